@@ -106,6 +106,24 @@ export const text = <Value extends string = string>(charsMax: number): Codec<Val
     },
   );
 
+/** Ids that were read lately: those of all machines and their sessions, many times over. */
+const knownIds = new Map<string, string>();
+const knownIdsMax = 2_048;
+
+/** A text that comes again and again. Entries of the log stay in memory by the ten thousand: they share one copy of it. */
+export function id<Value extends string = string>(charsMax: number): Codec<Value> {
+  const plain = text<Value>(charsMax);
+  const read = (reader: Reader): Value => {
+    const value = plain.read(reader);
+    const known = knownIds.get(value);
+    if (known !== undefined) return known as Value;
+    if (knownIds.size === knownIdsMax) knownIds.clear();
+    knownIds.set(value, value);
+    return value;
+  };
+  return { ...plain, read };
+}
+
 /** Exactly `byteCount` bytes in memory as lower-case hex: hashes, at half the size of their text. */
 export const hex = <Value extends string = string>(byteCount: number): Codec<Value> =>
   scalar(

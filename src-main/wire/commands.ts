@@ -3,7 +3,6 @@ import type { ContentHash, FencingToken, JobId, KvKey, QueueName, WallTime } fro
 import { roles } from '../../shared/domain/member.ts';
 import { jobPriorities } from '../../shared/domain/task.ts';
 import {
-  idCharsMax,
   kvKeyCharsMax,
   kvStepsPerTransactionMax,
   kvValueBytesMax,
@@ -26,7 +25,7 @@ import { jobSpecFields, outcomeVariants } from '../core/state-machine/task-recor
 import { bool, decode, double, encode, hex, text, uint53, word, type Infer, type Same } from './codec.ts';
 import { list, message, nullable, optional, required, union } from './composite.ts';
 import { boxed, codecOf, variantCodec } from './described.ts';
-import { lock, name, node, reason, session, slot } from './fields.ts';
+import { client, lock, name, node, reason, session, slot } from './fields.ts';
 
 /** The commands of the log: what clients and the coordinator ask of the state machine. The rules of `messages.ts` hold. */
 const ownerCharsMax = 300;
@@ -143,6 +142,7 @@ const command = union('Command', 'type', {
       facts: required(2, codecOf('MachineFacts', machineFactsFields)),
     }),
   ],
+  'sessions-renewed': [7, message('SessionsRenewed', { renewals: list(1, uint53(), membersMax) })],
   'lock-requested': [
     10,
     message('LockRequested', {
@@ -345,7 +345,7 @@ const command = union('Command', 'type', {
 });
 
 const requestMessage = message('Request', {
-  client: required(1, text(idCharsMax)),
+  client: required(1, client),
   sequence: required(2, uint53()),
   answeredBelow: required(3, uint53()),
   command: required(4, command),

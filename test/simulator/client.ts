@@ -248,7 +248,7 @@ export class SimClient {
     const numbering = { sequence: 0 };
     this.#numbering = numbering;
     requests.submit(command, timeoutMs, (result) => {
-      world.acknowledged(this.#clientName, numbering.sequence, result);
+      world.acknowledged(this.#clientName, numbering.sequence, command, result);
       answer(result);
     });
   }

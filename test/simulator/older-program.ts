@@ -13,6 +13,7 @@ export function levelOf(command: Command): number {
   if (/^(message|queue|rest)/.test(command.type)) return 10;
   if (command.type === 'tasks-taken') return 11;
   if (command.type === 'machine-described') return command.facts.wake === undefined ? 14 : 21;
+  if (command.type === 'sessions-renewed') return 28;
   if (command.type === 'job-arranged') return 20;
   if (command.type !== 'job-submitted') return lowestLevel;
   if (command.taskCount > 100_000) return command.spec.outputs.length === 0 ? 23 : 27;

@@ -4,7 +4,7 @@ import type { JobId, NodeId, Slot } from '../../shared/domain/ids.ts';
 import type { MemberRole } from '../../shared/domain/member.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { NodeEvent, NodeInput, NodeMessage } from '../../src-main/core/node/messages.ts';
-import type { CommandResult } from '../../src-main/core/state-machine/command.ts';
+import type { Command, CommandResult } from '../../src-main/core/state-machine/command.ts';
 import { takeSnapshot } from '../../src-main/core/state-machine/snapshot.ts';
 import type { NodeEffect } from '../../src-main/runtime/outbox.ts';
 import { decodeFrame } from '../../src-main/wire/frame.ts';
@@ -307,8 +307,10 @@ export class World {
     this.#histories.read(client, key, value, index, start, this.queue.now);
   }
 
-  acknowledged(client: string, sequence: number, result: Result<CommandResult>): void {
-    this.#requests.acknowledged(client, sequence, result);
+  acknowledged(client: string, sequence: number, command: Command, result: Result<CommandResult>): void {
+    // It may share its entry with others, and has no name there.
+    if (command.type === 'session-renewed' && result.ok) this.locks.renewed(command.session, command.renewal);
+    else this.#requests.acknowledged(client, sequence, result);
     if (!result.ok && result.failure.code === 'unsupported-version') this.levels.refused(client, sequence);
     this.#histories.answered(client, sequence, result, this.queue.now);
     this.keyValues.acknowledged(client, sequence, result);

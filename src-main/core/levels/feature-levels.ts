@@ -45,11 +45,12 @@
  * |       | the policies `pack` and `spread`                                                       |
  * | 27    | jobs of more than 100,000 tasks bring files back; owners allow commands that work on   |
  * |       | results                                                                                |
+ * | 28    | one entry renews the sessions of many machines (`sessions-renewed`)                    |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.
  */
-export const supportedLevel = 27;
+export const supportedLevel = 28;
 
 /** From here on a job may have a priority. */
 export const priorityLevel = 2;
@@ -125,6 +126,9 @@ export const longJobsLevel = 23;
 
 /** From here on it may bring files back. */
 export const longResultsLevel = 27;
+
+/** From here on one entry may renew many sessions. */
+export const jointRenewalsLevel = 28;
 
 /** What a program of before the levels is taken for, and where a swarm of such programs begins. */
 export const lowestLevel = 1;

@@ -43,7 +43,7 @@ export class Sessions<Capacity> {
   /** Sorted by machine, so that it is the same list before and after a snapshot. */
   list(): readonly Session<Capacity>[] {
     this.#order ??= [...this.#byNode].sort(([left], [right]) => compareText(left, right)).map(([, id]) => id);
-    return this.#order.flatMap((id) => this.#byId.get(id) ?? []);
+    return this.#order.map((id) => this.#byId.get(id)).filter((session) => session !== undefined);
   }
 
   /**

@@ -34,14 +34,18 @@ export class Audience {
     this.#options = options;
   }
 
+  get isLarge(): boolean {
+    return this.#options.connected.size >= this.#options.timing.crowdFrom;
+  }
+
   get crowd(): ReadonlySet<NodeId> {
     return new Set([...this.#options.connected].filter((node) => this.isInCrowd(node)));
   }
 
   isInCrowd(node: NodeId): boolean {
-    const { timing, connected, config } = this.#options;
+    const { connected, config } = this.#options;
     const voters = config();
-    if (voters === null || !this.#severalVote || connected.size < timing.crowdFrom) return false;
+    if (voters === null || !this.#severalVote || !this.isLarge) return false;
     return connected.has(node) && voterIn(voters, node) === undefined;
   }
 

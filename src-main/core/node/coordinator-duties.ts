@@ -134,6 +134,7 @@ export class CoordinatorDuties {
   /** The next placements, unless earlier ones are still on their way through the log. `at` is the time that entries get now. */
   placements(now: Instant, at: WallTime, state: SwarmState): Command | null {
     if (this.#placedAt !== null && now - this.#placedAt < placementPatienceMs) return null;
+    if (state.tasks.waitingJobs().next().done === true) return null;
     const view = placementViewOf(state, {
       loadOf: (node) => this.#loads.get(node) ?? null,
       roundRobinFrom: this.#roundRobinFrom,

@@ -1,6 +1,6 @@
 import { nodeId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
-import { rolesLevel } from '../levels/feature-levels.ts';
+import { jointRenewalsLevel, rolesLevel } from '../levels/feature-levels.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import type { Departure } from '../membership/choice.ts';
@@ -280,7 +280,8 @@ export class CoordinatorWork {
 
   #proposePending(now: Instant, calm: boolean): void {
     const { replica, proposals, wall } = this.#options;
-    const requests = proposals.take(replica.room);
+    const joint = calm ? this.#jointRenewals() : [];
+    const requests = joint.concat(proposals.take(replica.room - joint.length));
     if (requests.length === 0) return;
     this.#become(calm);
     const at = wall();
@@ -288,6 +289,14 @@ export class CoordinatorWork {
       now,
       requests.map((request) => ({ request, at, ...this.#roleOf(request) })),
     );
+  }
+
+  /** Only at a heartbeat and with nothing in flight: then the state here is the one that the next entry meets everywhere. */
+  #jointRenewals(): readonly Request[] {
+    const { replica, proposals, audience, state } = this.#options;
+    const { levels, sessions } = state();
+    if (replica.inFlight > 0 || replica.room <= 0 || levels.level < jointRenewalsLevel) return [];
+    return audience.isLarge ? proposals.takeRenewals(sessions) : [];
   }
 
   /** News of entries that somebody waits for is a sign of life, which the next is to follow as soon as usual. */

@@ -425,6 +425,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#effects.emit({ type: 'snapshot-taken', snapshot });
     this.#effects.emit({ type: 'state-replaced', slot: snapshot.slot });
     this.#requesting.onStateReplaced();
+    this.#requesting.onRenewed(this.state.sessions);
   }
 
   /** Without `now` the entry is replayed at the start: nobody waits for its event. */
@@ -435,6 +436,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     if (request !== null) this.#requesting.settle(request);
     if (request?.command.type === 'tasks-assigned') this.#duties.placementsApplied();
     if (now !== undefined) this.#effects.emit({ type: 'applied', slot: chosen.slot, ...applied });
+    if (request?.command.type === 'sessions-renewed') this.#requesting.onRenewed(this.state.sessions);
     for (const event of applied.events)
       if (event.type === 'attempt-ended') this.#duties.noteEnded(event.key, this.state);
     if (this.#replica.phase === 'leading') this.#askers.concern(concernedBy(applied.events, this.state));

@@ -39,6 +39,8 @@ export function weighCommand(command: Command): number {
       );
     case 'messages-put':
       return command.messages.reduce((bytes, { body, key }) => bytes + 2 * (body.length + key.length) + 200, 400);
+    case 'sessions-renewed':
+      return 400 + 16 * command.renewals.length;
     default:
       return 400;
   }

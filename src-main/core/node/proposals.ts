@@ -3,6 +3,8 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { bytesInFlightMax, pendingRequestsMax } from '../machine/limits.ts';
 import type { Voter } from '../paxos/voters.ts';
 import type { Patience } from './group-commit.ts';
+import { joinRenewals } from './joint-renewals.ts';
+import type { SwarmState } from '../state-machine/state.ts';
 import { isEssential } from '../state-machine/command-table.ts';
 import { weighCommand } from './options.ts';
 import type { Command, Request } from '../state-machine/command.ts';
@@ -64,7 +66,20 @@ export class Proposals {
 
   /** In the coordinator's own name; conditional commands, so a repetition is harmless and needs no name. */
   addOwn(command: Command): void {
-    this.#pending.push({ client: `${this.#self}#coordinator`, sequence: 0, answeredBelow: 0, command });
+    this.#pending.push(this.#own(command));
+  }
+
+  #own(command: Command): Request {
+    return { client: `${this.#self}#coordinator`, sequence: 0, answeredBelow: 0, command };
+  }
+
+  /** Takes the renewals that wait as one request, which must get the very next slot; none where that gains nothing. */
+  takeRenewals(sessions: SwarmState['sessions']): readonly Request[] {
+    const joint = this.wantedVoters === null ? joinRenewals(this.#pending, sessions) : null;
+    if (joint === null) return [];
+    this.#pending = this.#pending.filter((request) => !joint.requests.has(request));
+    for (const request of joint.requests) this.settle(request);
+    return [this.#own(joint.command)];
   }
 
   /** How long all that waits here can wait: as long as the least patient of it. */

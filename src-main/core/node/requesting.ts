@@ -3,9 +3,11 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { bytesPerProposalMax, entriesPerMessageMax } from '../machine/limits.ts';
 import type { LockTable } from '../locks/lock-table.ts';
 import type { Instant } from '../machine/time.ts';
-import type { Request } from '../state-machine/command.ts';
+import type { CommandResult, Request } from '../state-machine/command.ts';
+import type { SwarmState } from '../state-machine/state.ts';
 import type { ClientTable } from '../state-machine/dedupe.ts';
 import { mayPropose } from '../state-machine/command-table.ts';
+import { isRenewed } from './joint-renewals.ts';
 import type { NodeEvent, NodeMessage, ProposalMessage } from './messages.ts';
 import { weighCommand } from './options.ts';
 import { OutstandingRequests, tooManyOutstanding } from './outstanding.ts';
@@ -98,9 +100,17 @@ export class Requesting {
 
   /** The state was replaced: the entries of some own requests are not seen, but their results are kept in it. */
   onStateReplaced(): void {
-    const { applied, emit } = this.#options;
-    const answered = this.#outstanding.takeAnswered(({ client, sequence }) => applied().resultOf(client, sequence));
-    for (const { request, result } of answered) emit({ type: 'request-answered', request, result });
+    this.#answer(({ client, sequence }) => this.#options.applied().resultOf(client, sequence));
+  }
+
+  /** An own renewal may have taken effect without an entry of its own. */
+  onRenewed(sessions: SwarmState['sessions']): void {
+    this.#answer((request) => (isRenewed(request, sessions) ? { type: 'done' } : null));
+  }
+
+  #answer(resultOf: (request: Request) => CommandResult | null): void {
+    for (const answered of this.#outstanding.takeAnswered(resultOf))
+      this.#options.emit({ type: 'request-answered', ...answered });
   }
 
   #admit(from: NodeId, asked: readonly Request[]): void {

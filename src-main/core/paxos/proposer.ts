@@ -429,7 +429,7 @@ export class Proposer<Payload> {
       state.progress.set(from, message.committed);
       state.copies.noteProgress(message.committed);
     }
-    this.#noteQuorum(state);
+    if (message.seated) this.#noteQuorum(state);
   }
 
   /** The latest heartbeat that a quorum of voters has answered under this ballot; 0 before the first. */

@@ -38,6 +38,14 @@ export function renewSession({ state }: ApplyContext, command: CommandOf<'sessio
   return renewed.ok ? doneWith() : refused(renewed.failure);
 }
 
+/** Only by one step: a forced new quorum may have lost entries before this one, and the places with them. */
+export function renewSessions({ state }: ApplyContext, { renewals }: CommandOf<'sessions-renewed'>): Applied {
+  state.sessions.list().forEach(({ id, renewal }, place) => {
+    if (renewals[place] === renewal + 1) state.sessions.renew(id, renewal + 1);
+  });
+  return doneWith();
+}
+
 export function closeSession(context: ApplyContext, command: CommandOf<'session-closed'>): Applied {
   const ended = context.state.sessions.end(command.session);
   if (ended === null) return refused(sessionNotAlive(command.session).failure);

@@ -4,6 +4,7 @@ import type { KvOperation } from '../kv/commands.ts';
 import {
   inventoryLevel,
   jobMessagesLevel,
+  jointRenewalsLevel,
   lackingLevel,
   lowestLevel,
   noLevel,
@@ -85,6 +86,13 @@ export const commandTable: { readonly [Type in Command['type']]: Rule<CommandOf<
     isOwn: ofItsSession,
     whenFull: true,
     apply: sessions.renewSession,
+  },
+  'sessions-renewed': {
+    right: coordinator('renew the sessions of other machines'),
+    isOwn: nobody,
+    whenFull: true,
+    novelty: () => ({ level: jointRenewalsLevel, what: 'One renewal for many sessions' }),
+    apply: sessions.renewSessions,
   },
   'session-closed': {
     right: everybody('take part'),

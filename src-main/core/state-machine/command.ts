@@ -37,6 +37,8 @@ export type SessionCommand =
       readonly program?: Program | undefined;
     }
   | { readonly type: 'session-renewed'; readonly session: SessionId; readonly renewal: number }
+  /** The next renewal of each session, in the order of their machines; 0 for one that has asked for none. */
+  | { readonly type: 'sessions-renewed'; readonly renewals: readonly number[] }
   /** Takes effect only while the session's last renewal is still this one: expiry may be late, never early. */
   | { readonly type: 'session-expired'; readonly session: SessionId; readonly renewal: number }
   | { readonly type: 'session-closed'; readonly session: SessionId }

@@ -15,6 +15,7 @@ type Words = {
 const words: Words = {
   'session-opened': ({ name, ttlMs }) => `${name}, for ${Math.round(ttlMs / 1_000)} s at a time`,
   'session-renewed': ({ renewal, session }, machineOf) => `renewal ${renewal} of ${machineOf(session)}`,
+  'sessions-renewed': ({ renewals }) => counted(renewals.filter((renewal) => renewal > 0).length, 'machine'),
   'session-expired': ({ renewal, session }, machineOf) => `renewal ${renewal} of ${machineOf(session)}`,
   'session-closed': ({ session }, machineOf) => machineOf(session),
   'capacity-changed': ({ session, capacity }, machineOf) => `${machineOf(session)}: ${counted(capacity.slots, 'slot')}`,

@@ -239,9 +239,10 @@ export class SessionKeeper {
   #heard(event: NodeEvent): void {
     if (this.#session === null) return;
     if (event.type === 'applied') {
+      const type = event.request?.command.type;
       if (event.events.some((change) => change.type === 'session-ended' && change.session === this.#session))
         this.#lost();
-      else if (event.request?.command.type === 'session-renewed') this.#renewAfter(joinsAfter);
+      else if (type === 'session-renewed' || type === 'sessions-renewed') this.#renewAfter(joinsAfter);
     } else if (event.type === 'state-replaced' && this.#options.replica.state().sessions.get(this.#session) === null) {
       this.#lost();
     }

@@ -11,7 +11,9 @@
   const tail = $derived(app.logTail.view);
   /** Signs of life are most of a quiet log, and seldom what somebody looks for. */
   const shown = $derived(
-    (tail?.entries ?? []).filter((entry) => renewals || (entry.type !== 'session-renewed' && entry.type !== 'barrier')),
+    (tail?.entries ?? []).filter(
+      (entry) => renewals || !['session-renewed', 'sessions-renewed', 'barrier'].includes(entry.type),
+    ),
   );
 
   $effect(() => app.followHere(app.logTail, (client, signal) => client.consensus.watchLog({ limit: 200 }, { signal })));

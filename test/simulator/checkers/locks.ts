@@ -26,6 +26,8 @@ export class Locks implements Checker {
   readonly #highest = new Map<LockName, FencingToken>();
   readonly #granted = new Map<string, SessionId>();
   readonly #leases = new Map<SessionId, Lease>();
+  /** Also of sessions that have ended. */
+  readonly #everLeased = new Map<SessionId, Lease>();
   /** The resources: the highest token each has seen. */
   readonly #seen = new Map<LockName, FencingToken>();
   /** Clocks may be this much too fast, relatively. */
@@ -39,6 +41,13 @@ export class Locks implements Checker {
   onAgreed(entry: AgreedEntry, now: number): void {
     this.#followLease(entry, now);
     for (const event of entry.events) this.#onEvent(entry, event, now);
+  }
+
+  /** A machine was told that its session is renewed. */
+  renewed(session: SessionId, renewal: number): void {
+    const agreed = this.#everLeased.get(session)?.renewal ?? 0;
+    if (agreed < renewal)
+      this.#broken('acknowledged is durable', `${session} was told of renewal ${renewal}; the log has ${agreed}`);
   }
 
   /** Somebody writes to what the lock protects. Answers whether the resource let it. */
@@ -83,15 +92,31 @@ export class Locks implements Checker {
     }
   }
 
+  /** Such an entry names sessions by their place, so it must meet the sessions that it was made for. */
+  #followJointRenewals(renewals: readonly number[], now: number): void {
+    const leases = [...this.#leases].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, lease]) => lease);
+    const fits = leases.every(({ renewal }, place) => renewals[place] === 0 || renewals[place] === renewal + 1);
+    if (!fits || leases.length !== renewals.length)
+      this.#broken('expiry safety', `renewals ${renewals.join()} meet ${leases.map(({ renewal }) => renewal).join()}`);
+    for (const lease of leases.filter((_, place) => renewals[place] !== 0)) {
+      lease.renewal += 1;
+      lease.since = now;
+    }
+  }
+
   #followLease({ request, result, events }: AgreedEntry, now: number): void {
     const command = request?.command;
     if (command?.type === 'session-opened' && events.some((event) => event.type === 'session-opened')) {
-      this.#leases.set(command.session, { renewal: 0, ttlMs: command.ttlMs, since: now });
+      const lease = { renewal: 0, ttlMs: command.ttlMs, since: now };
+      this.#leases.set(command.session, lease);
+      this.#everLeased.set(command.session, lease);
     } else if (command?.type === 'session-renewed' && result.type === 'done') {
       const lease = this.#leases.get(command.session);
       if (lease === undefined || command.renewal <= lease.renewal) return;
       lease.renewal = command.renewal;
       lease.since = now;
+    } else if (command?.type === 'sessions-renewed') {
+      this.#followJointRenewals(command.renewals, now);
     } else if (command?.type === 'session-expired' && result.type === 'done') {
       const lease = this.#leases.get(command.session);
       if (lease !== undefined && lease.renewal !== command.renewal) {

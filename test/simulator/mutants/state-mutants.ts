@@ -19,6 +19,14 @@ export const stateMutants: readonly Mutant[] = [
     seedsMax: 200,
   },
   {
+    name: 'renewed-with-the-others',
+    fault: 'a machine takes an entry that renews the sessions of others for the answer to its own renewal',
+    file: 'src-main/core/node/joint-renewals.ts',
+    original: 'command.renewal <= (sessions',
+    mutated: 'command.renewal - 1 <= (sessions',
+    seedsMax: 200,
+  },
+  {
     name: 'session-expired-early',
     fault: 'a new coordinator counts a lease from before its term',
     file: 'src-main/core/node/coordinator-duties.ts',

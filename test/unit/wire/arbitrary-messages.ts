@@ -142,6 +142,7 @@ const command = fc.oneof(
   variant('session-opened', { session, node, name, ttlMs: count, capacity, program }),
   variant('level-raised', { level }),
   variant('session-renewed', { session, renewal: count }),
+  variant('sessions-renewed', { renewals: few(count) }),
   variant('session-expired', { session, renewal: count }),
   variant('session-closed', { session }),
   variant('capacity-changed', { session, capacity }),

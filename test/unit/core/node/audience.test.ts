@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
-import { crowdLevel, supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { crowdLevel, jointRenewalsLevel, supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { lanTiming } from '../../../../src-main/core/machine/timing.ts';
+import { ownEntryEvery } from '../../../../src-main/core/node/joint-renewals.ts';
 import type { NodeMessage } from '../../../../src-main/core/node/messages.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
 import { Cluster, put } from './cluster.ts';
@@ -140,5 +141,65 @@ describe('a coordinator of many machines', () => {
     const { cluster, heard, others } = crowded(crowdLevel - 1);
     cluster.pass(3_000);
     for (const other of others) expect(heard.get(other)).toBeGreaterThanOrEqual(9);
+  });
+});
+
+describe('the renewals of many machines', () => {
+  function withSessions(level?: number) {
+    const { cluster, coordinator, others } = crowded(level);
+    for (const id of others) openSession(cluster, id);
+    cluster.pass(5_000);
+    /** Answers how many entries that took. */
+    const renewAll = (ids: readonly NodeId[], renewal: number): number => {
+      const before = cluster.at(coordinator).committed;
+      for (const id of ids) renew(cluster, id, renewal + 1);
+      cluster.until(() => ids.every((id) => cluster.at(id).outstandingCount === 0), 6_000);
+      return cluster.at(coordinator).committed - before;
+    };
+    const renewalsAt = (node: NodeId) => others.map((id) => cluster.at(node).state.sessions.ofNode(id)?.renewal);
+    return { cluster, coordinator, others, renewAll, renewalsAt };
+  }
+
+  it('are one entry, which answers those that asked and renews nobody else', () => {
+    const { cluster, others, renewAll, renewalsAt } = withSessions();
+    expect(renewAll(others.slice(2, 7), 1)).toBe(1);
+    cluster.pass(100);
+    const asked = [0, 0, 1, 1, 1, 1, 1, 0, 0];
+    for (const id of cluster.ids) expect(renewalsAt(id)).toEqual(asked);
+    expect(others.map((id) => cluster.events(id, 'request-answered').length)).toEqual(asked);
+  });
+
+  it('leave out a session that is over, whose machine is told so', () => {
+    const { cluster, coordinator, others, renewAll, renewalsAt } = withSessions();
+    const [gone = coordinator] = others;
+    ask(cluster, gone, 9, { type: 'session-closed', session: sessionId(`${gone}#i1.1`) });
+    cluster.pass(100);
+    renewAll(others, 1);
+    expect(renewalsAt(coordinator)).toEqual([undefined, 1, 1, 1, 1, 1, 1, 1, 1]);
+    const own = cluster.events(gone, 'applied').findLast(({ request }) => request?.client === `${gone}#i1.1`);
+    expect(own?.result).toMatchObject({ failure: { code: 'not-found' } });
+  });
+
+  it('are not joined behind an entry that may still change the sessions', () => {
+    const { cluster, coordinator, others, renewalsAt } = withSessions();
+    cluster.passes = ({ message }) => message.type !== 'accepted';
+    openSession(cluster, coordinator);
+    for (const id of others.slice(0, 2)) renew(cluster, id, 2);
+    cluster.pass(1_000);
+    cluster.passes = () => true;
+    cluster.pass(2_000);
+    expect(renewalsAt(coordinator)).toEqual([1, 1, 0, 0, 0, 0, 0, 0, 0]);
+    expect(cluster.at(coordinator).state.sessions.ofNode(coordinator)?.renewal).toBe(0);
+  });
+
+  it('have entries of their own now and then, so that an idle machine is not forgotten as a client', () => {
+    const { others, renewAll } = withSessions();
+    const entries = Array.from({ length: ownEntryEvery }, (_, index) => renewAll(others, index + 1));
+    expect(entries.slice(-2)).toEqual([1, others.length]);
+  });
+
+  it('stay apart as long as there may be programs that need it', () => {
+    const { others, renewAll } = withSessions(jointRenewalsLevel - 1);
+    expect(renewAll(others, 1)).toBe(others.length);
   });
 });

@@ -462,6 +462,8 @@ function createHints(
       return answered.ok ? answered.value : null;
     },
     loadHeard: (id, load) => driver.input({ type: 'load-heard', node: id, load }),
+    sessions: () => replica.state().sessions,
+    renewed: (id) => network.vouch(id),
     looked: (load) => history.look(load),
     members: () => membership.digest,
     membersHeard: (id, members) => network.compareMembers(id, members),

@@ -1,8 +1,10 @@
 import { Socket } from 'node:net';
 import { createLibp2p } from 'libp2p';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { Libp2pByteStreams } from '../../src-main/adapters/libp2p/byte-streams.ts';
 import { sharedParts } from '../../src-main/adapters/libp2p/create-node.ts';
 import { endDeadConnections } from '../../src-main/adapters/libp2p/liveness.ts';
+import { looksEvery } from '../unit/adapters/libp2p/looks.ts';
 import { connectedPair, TestSwarm, until } from './libp2p-swarm.ts';
 
 let swarm: TestSwarm;
@@ -65,7 +67,7 @@ test('a machine is asked whether it is there without a stream of its own', async
     const connection = await asker.dial(asked.getMultiaddrs());
     const opened = vi.spyOn(connection, 'newStream');
     const written = vi.spyOn(Socket.prototype, 'write');
-    const stop = endDeadConnections(asker, null, { everyMs: 10, againMs: 0 });
+    const stop = endDeadConnections(asker, null, { watch: looksEvery(10), againMs: 0 });
     await until(() => written.mock.calls.length >= 20, 'questions and answers are written');
     stop();
     expect(opened).not.toHaveBeenCalled();
@@ -73,4 +75,25 @@ test('a machine is asked whether it is there without a stream of its own', async
   } finally {
     await Promise.all([asker.stop(), asked.stop()]);
   }
+});
+
+test('both ends know for how long an exchange is under way, however it ends', async () => {
+  const [first, second] = await connectedPair(swarm);
+  const isUnderWay = () => [
+    (first.network.streams as Libp2pByteStreams).isInExchange(second.identity.id),
+    (second.network.streams as Libp2pByteStreams).isInExchange(first.identity.id),
+  ];
+  second.network.streams.handle('echo', async (stream) => {
+    for await (const chunk of stream.chunks) await stream.write(chunk);
+  });
+  for (const ending of ['closeWrite', 'abort'] as const) {
+    const stream = await first.network.streams.open(second.identity.id, 'echo');
+    await until(() => !isUnderWay().includes(false), 'both count it');
+    await stream[ending]('enough');
+    await until(() => !isUnderWay().includes(true), 'neither counts it');
+  }
+  await expect(
+    first.network.streams.open(second.identity.id, 'echo', { signal: AbortSignal.abort() }),
+  ).rejects.toThrow();
+  await until(() => !isUnderWay().includes(true), 'one that never began does not count');
 });

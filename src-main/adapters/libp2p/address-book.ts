@@ -22,6 +22,8 @@ export class AddressBook {
   readonly #addresses = new Map<NodeId, readonly string[]>();
   /** Port of the last run, so that addresses others remember stay true. */
   listenPort: number | null = null;
+  /** Counts the changes of addresses. */
+  changes = 0;
   #onNew: (id: NodeId) => void = () => undefined;
 
   of(id: NodeId): readonly string[] {
@@ -35,15 +37,16 @@ export class AddressBook {
 
   /** Takes an address unless it is none we could dial. `worked` puts it first. */
   add(id: NodeId, text: string, worked = false): void {
-    const address = dialableAddress(text);
-    if (address === null) return;
     const known = this.of(id);
-    if (known.includes(address) && !worked) return;
+    const address = known.includes(text) ? text : dialableAddress(text);
+    if (address === null) return;
+    if (worked ? known[0] === address : known.includes(address)) return;
     if (!this.#addresses.has(id) && this.#addresses.size >= peersMax) return;
     const others = known.filter((other) => other !== address);
     // A newcomer goes behind the one that worked, and pushes out the oldest hint.
     const next = worked ? [address, ...others] : [...others.slice(0, 1), address, ...others.slice(1)];
     this.#addresses.set(id, next.slice(0, addressesPerPeerMax));
+    this.changes += 1;
     if (!known.includes(address)) this.#onNew(id);
   }
 

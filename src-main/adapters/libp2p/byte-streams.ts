@@ -17,6 +17,8 @@ type ServiceHandler = (stream: ByteStream) => Promise<void>;
 export class Libp2pByteStreams implements ByteStreams {
   readonly #logger: Logger;
   readonly #handlers = new Map<string, ServiceHandler>();
+  /** How many exchanges with each machine are open, or being opened. */
+  readonly #underWay = new Map<NodeId, number>();
   #node: SkeinNode | null = null;
 
   constructor(logger: Logger) {
@@ -28,6 +30,10 @@ export class Libp2pByteStreams implements ByteStreams {
     this.#handlers.set(service, handler);
   }
 
+  isInExchange(peer: NodeId): boolean {
+    return this.#underWay.has(peer);
+  }
+
   async open(
     to: NodeId,
     service: string,
@@ -36,11 +42,12 @@ export class Libp2pByteStreams implements ByteStreams {
     assert(isServiceName(service), `a service name has 1 to ${String(serviceNameBytesMax)} plain characters`);
     const timeout = AbortSignal.timeout(options.timeoutMs ?? openTimeoutMs);
     const signal = options.signal === undefined ? timeout : AbortSignal.any([timeout, options.signal]);
+    this.#count(to, 1);
     try {
       const connection = this.#node?.getConnections(peerIdFromString(to)).findLast(({ status }) => status === 'open');
       if (connection === undefined) throw new Error('there is no connection');
       const stream = await connection.newStream(protocol, { signal, maxOutboundStreams: exchangesPerPeerMax });
-      const bytes = new Libp2pByteStream(to, stream);
+      const bytes = this.#exchange(to, stream);
       // The stream's own signal ends with the opening; a later abort by the caller must still end the stream.
       options.signal?.addEventListener(
         'abort',
@@ -54,6 +61,8 @@ export class Libp2pByteStreams implements ByteStreams {
       return bytes;
     } catch (cause) {
       throw openFailure(to, service, { timedOut: timeout.aborted, cancelled: options.signal?.aborted === true, cause });
+    } finally {
+      this.#count(to, -1);
     }
   }
 
@@ -75,8 +84,22 @@ export class Libp2pByteStreams implements ByteStreams {
     this.#node = null;
   }
 
+  #exchange(peer: NodeId, stream: Stream): Libp2pByteStream {
+    if (stream.status === 'open') {
+      this.#count(peer, 1);
+      stream.addEventListener('close', () => this.#count(peer, -1), { once: true });
+    }
+    return new Libp2pByteStream(peer, stream);
+  }
+
+  #count(peer: NodeId, change: 1 | -1): void {
+    const count = (this.#underWay.get(peer) ?? 0) + change;
+    if (count > 0) this.#underWay.set(peer, count);
+    else this.#underWay.delete(peer);
+  }
+
   async #serve(stream: Stream, connection: Connection): Promise<void> {
-    const bytes = new Libp2pByteStream(nodeId(connection.remotePeer.toString()), stream);
+    const bytes = this.#exchange(nodeId(connection.remotePeer.toString()), stream);
     const timer = setTimeout(() => {
       bytes.abort('no service was named in time');
     }, headerTimeoutMs);

@@ -52,6 +52,8 @@ const toEachPeerItself = {
   gossipFactor: 0,
   // What is left to look after is old messages to be forgotten.
   heartbeatInterval: 30_000,
+  mcacheLength: 1,
+  mcacheGossip: 1,
 };
 
 /** Members for whom the limits are sized, with room for a doubled connection each. */
@@ -118,19 +120,32 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
       }),
       dht: (components: KadDHTComponents) => {
         boundNotes(components.datastore, (id) => id === options.identity.id || options.isMember?.(id) !== false);
-        return kadDHT({
+        const table = kadDHT({
           protocol: `/skein/${options.swarm.slice(0, 16)}/kad/1.0.0`,
           clientMode: false,
           peerInfoMapper: passthroughMapper,
           allowQueryWithZeroPeers: true,
+          // A member enters the table when it connects. To look for more asks twenty of them.
+          querySelfInterval: 3_600_000,
           reprovide: { validity: providedMs },
           networkDialTimeout: { minTimeout: 400, maxTimeout: 1_000 },
           validators: options.validators,
           selectors: options.selectors,
         })(components);
+        return withoutTagging(table);
       },
     },
   });
+}
+
+/**
+ * Every five seconds the library works out which connections to spare when there are too many, and has no option against it.
+ * Those of members are never too many.
+ */
+function withoutTagging(table: KadDHT & { routingTable?: { closestPeerTagger?: { start: () => unknown } } }): KadDHT {
+  const tagger = table.routingTable?.closestPeerTagger;
+  if (tagger !== undefined) tagger.start = () => undefined;
+  return table;
 }
 
 /** What the main node and the short-lived pairing node have in common. */

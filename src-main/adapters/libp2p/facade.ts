@@ -92,6 +92,8 @@ export interface SkeinNetwork {
   addAddress(address: string): Result<null>;
   /** A member has said which list of members it has (`MembershipSet.digest`): where they differ, both are put together. */
   compareMembers(id: NodeId, digest: string): void;
+  /** The log shows that a member was alive a moment ago: among many, that stands for its signs of life. */
+  vouch(id: NodeId): void;
   /** Round trip in milliseconds; fails with `peer-unreachable` or `timed-out`. */
   ping(id: NodeId): Promise<Result<number>>;
   /** Whether a new connection to where a connected member listens is taken; null when nobody knows where that is. */

@@ -15,7 +15,7 @@ export interface FrameLinkEvents {
 export class FrameLink {
   readonly peer: NodeId;
   /** When something was last sent, on the clock that nobody sets. */
-  sentAt = 0;
+  sentAt = Number.NEGATIVE_INFINITY;
   readonly #stream: Stream;
   readonly #events: FrameLinkEvents;
   #queue: Uint8Array[] = [];

@@ -7,7 +7,8 @@ import type { FrameTransport } from '../../ports/transport.ts';
 import type { SkeinNode } from './create-node.ts';
 import { FrameLink } from './frame-link.ts';
 import { frameBytesMax } from '../../core/machine/limits.ts';
-import { openTimeoutMs, signOfLifeMs } from './limits.ts';
+import { openTimeoutMs } from './limits.ts';
+import { SignsOfLife } from './signs-of-life.ts';
 
 const protocol = '/skein/frames/1';
 const reopenDelayMs = 100;
@@ -19,11 +20,10 @@ const isSignOfLife = (frame: Uint8Array): boolean => frame.length === 2 && frame
 /** Frames over one long-lived stream per pair; the peer with the smaller id opens it, so that there is just one. */
 export class Libp2pFrames implements FrameTransport {
   readonly self: NodeId;
+  readonly signs: SignsOfLife;
   readonly #logger: Logger;
   readonly #links = new Map<NodeId, FrameLink>();
   readonly #opening = new Set<NodeId>();
-  /** When the latest frame of each peer came, on the clock that nobody sets. */
-  readonly #heardAt = new Map<NodeId, number>();
   readonly #timers = new Set<NodeJS.Timeout>();
   #nextSigns: NodeJS.Timeout | null = null;
   readonly #watchers: ((peer: NodeId, connected: boolean) => void)[] = [];
@@ -32,8 +32,9 @@ export class Libp2pFrames implements FrameTransport {
   #peerHandler: (peer: NodeId, connected: boolean) => void = () => undefined;
   readonly counters = { framesSent: 0, framesReceived: 0, framesDropped: 0, bytesSent: 0, bytesReceived: 0 };
 
-  constructor(self: NodeId, logger: Logger) {
+  constructor(self: NodeId, logger: Logger, isInExchange: (peer: NodeId) => boolean) {
     this.self = self;
+    this.signs = new SignsOfLife({ self, isInExchange, others: () => this.#links.size, now: () => performance.now() });
     this.#logger = logger;
   }
 
@@ -53,12 +54,6 @@ export class Libp2pFrames implements FrameTransport {
 
   isConnected(peer: NodeId): boolean {
     return this.#links.has(peer);
-  }
-
-  /** Whether this peer, over the stream that is open now, sends at least its signs of life. */
-  hasHeard(peer: NodeId): boolean {
-    const heardAt = this.#heardAt.get(peer);
-    return heardAt !== undefined && performance.now() - heardAt <= 1.5 * signOfLifeMs(this.#links.size);
   }
 
   onFrame(handler: (from: NodeId, frame: Uint8Array) => void): void {
@@ -102,9 +97,8 @@ export class Libp2pFrames implements FrameTransport {
    * one that has nothing else to do is woken once for all of them.
    */
   #giveSigns(): void {
-    const now = performance.now();
-    const everyMs = signOfLifeMs(this.#links.size);
-    for (const link of this.#links.values()) if (now - link.sentAt >= everyMs / 4) link.send(signOfLife);
+    const { everyMs } = this.signs;
+    for (const link of this.#links.values()) if (this.signs.isOwed(link.peer, link.sentAt)) link.send(signOfLife);
     const waitMs = everyMs - (Date.now() % everyMs);
     this.#nextSigns = setTimeout(() => this.#giveSigns(), waitMs < everyMs / 4 ? waitMs + everyMs : waitMs);
   }
@@ -158,7 +152,7 @@ export class Libp2pFrames implements FrameTransport {
     this.#links.get(peer)?.close('replaced by a newer stream');
     const link: FrameLink = new FrameLink(peer, stream, {
       onFrame: (frame) => {
-        this.#heardAt.set(peer, performance.now());
+        this.signs.heard(peer);
         if (isSignOfLife(frame)) return;
         this.counters.framesReceived += 1;
         this.counters.bytesReceived += frame.length;
@@ -167,7 +161,7 @@ export class Libp2pFrames implements FrameTransport {
       onClosed: () => {
         if (this.#links.get(peer) !== link) return;
         this.#links.delete(peer);
-        this.#heardAt.delete(peer);
+        this.signs.forget(peer);
         this.#announce(peer, false);
         this.#openLater(peer);
       },

@@ -50,13 +50,7 @@ export const providedContentsMax = 64;
 export const providedMs = 24 * 3_600_000;
 export const hashTableTimeoutMs = 5_000;
 export const pingTimeoutMs = 5_000;
-/**
- * A machine that has nothing to say to the others says that it is there this often: more seldom to many, for each of them
- * is woken by all. Every time is a multiple of the shorter ones, so that machines that count differently speak together.
- */
-export const signOfLifeMs = (others: number): number => (others <= 10 ? 2_000 : others <= 20 ? 4_000 : 8_000);
-/** Between looks who is silent, and how long the answer of one that is may take. */
-export const livenessEveryMs = 2_000;
+/** How long the answer of a machine that is silent may take. */
 export const livenessTimeoutMs = 5_000;
 /** The same where this machine has just lost an address. */
 export const movedTimeoutMs = 1_500;

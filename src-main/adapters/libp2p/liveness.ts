@@ -1,7 +1,8 @@
 import { networkInterfaces } from 'node:os';
 import type { Connection } from '@libp2p/interface';
 import type { Logger } from '../../ports/logger.ts';
-import { askAgainMs, askSpareAgainMs, livenessEveryMs, livenessTimeoutMs, movedTimeoutMs } from './limits.ts';
+import { watchInterfaces, type Interfaces } from './interface-watch.ts';
+import { askAgainMs, askSpareAgainMs, livenessTimeoutMs, movedTimeoutMs } from './limits.ts';
 
 /** The part of the node that is needed here. */
 export interface Connected {
@@ -13,20 +14,28 @@ const pingProtocol = '/ipfs/ping/1.0.0';
 
 /** What the multiplexer of a connection has beyond the interface: a question and an answer of one small packet each. */
 interface Multiplexer {
-  ping: (options: { readonly signal: AbortSignal }) => Promise<unknown>;
+  ping: () => Promise<unknown>;
 }
 
 const isMultiplexer = (value: unknown): value is Multiplexer =>
   typeof value === 'object' && value !== null && 'ping' in value && typeof value.ping === 'function';
 
-async function ping(connection: Pick<Connection, 'newStream'>, signal: AbortSignal): Promise<void> {
+/** Resolves when the other end has answered. */
+export async function ping(connection: Pick<Connection, 'newStream'>, signal: AbortSignal): Promise<void> {
   const muxer = 'muxer' in connection ? connection.muxer : null;
-  if (isMultiplexer(muxer)) await muxer.ping({ signal });
-  else (await connection.newStream(pingProtocol, { signal })).abort(new Error('it answers'));
+  if (!isMultiplexer(muxer))
+    return (await connection.newStream(pingProtocol, { signal })).abort(new Error('it answers'));
+  // The multiplexer goes on waiting: it ends a connection over an answer that it no longer expects.
+  const answered = Promise.withResolvers<unknown>();
+  const giveUp = (): void => answered.reject(signal.reason);
+  signal.addEventListener('abort', giveUp);
+  muxer.ping().then(answered.resolve, answered.reject);
+  await answered.promise.finally(() => signal.removeEventListener('abort', giveUp));
 }
 
 interface Looks {
-  readonly everyMs: number;
+  /** Calls for a look from time to time. */
+  readonly watch: typeof watchInterfaces;
   readonly timeoutMs: number;
   readonly againMs: number;
   readonly spareAgainMs: number;
@@ -36,7 +45,7 @@ interface Looks {
 
 /** What else there is with the same machine. */
 interface Among {
-  readonly isOnly: boolean;
+  readonly isHeard: boolean;
   readonly newest: object | undefined;
   /** This machine has just lost an address. */
   readonly hasMoved: boolean;
@@ -54,7 +63,7 @@ export function endDeadConnections(
   node: Connected,
   logger: Logger | null = null,
   {
-    everyMs = livenessEveryMs,
+    watch = watchInterfaces,
     timeoutMs = livenessTimeoutMs,
     againMs = askAgainMs,
     spareAgainMs = askSpareAgainMs,
@@ -68,15 +77,14 @@ export function endDeadConnections(
   const ask = async (
     connection: ReturnType<Connected['getConnections']>[number],
     peer: string,
-    { isOnly, newest, hasMoved }: Among,
+    { isHeard, newest, hasMoved }: Among,
   ): Promise<void> => {
     const answer = answers.get(connection);
-    const isHeard = hasHeard(peer);
     const restMs = isHeard && answer?.newest === newest ? spareAgainMs : againMs;
     const answered = answer !== undefined && performance.now() - answer.at < restMs;
     // A slow answer is waited for once, not once for every look.
     if (connection.status !== 'open' || asked.has(connection)) return;
-    if (!hasMoved && (answered || (isOnly && isHeard))) return;
+    if (!hasMoved && answered) return;
     const patienceMs = hasMoved ? movedTimeoutMs : timeoutMs;
     asked.add(connection);
     const patience = new AbortController();
@@ -95,28 +103,29 @@ export function endDeadConnections(
       asked.delete(connection);
     }
   };
-  const timer = setInterval(() => {
-    const hasMoved = lostAddress();
+  const stopWatching = watch((interfaces) => {
+    const hasMoved = lostAddress(interfaces);
     const ofPeers = Map.groupBy(node.getConnections(), ({ remotePeer }) => remotePeer.toString());
     for (const [peer, connections] of ofPeers) {
-      const among = { isOnly: connections.length === 1, newest: connections.at(-1), hasMoved };
+      const isHeard = hasHeard(peer);
+      if (isHeard && connections.length === 1 && !hasMoved) continue;
+      const among = { isHeard, newest: connections.at(-1), hasMoved };
       for (const connection of connections) void ask(connection, peer, among);
     }
-  }, everyMs);
-  timer.unref();
+  });
   return () => {
-    clearInterval(timer);
+    stopWatching();
     stopping.abort();
   };
 }
 
 /** Answers at each look whether this machine has just lost an address: connections from there are dead. */
-function watchAddresses(): () => boolean {
-  const present = (): readonly string[] =>
-    Object.values(networkInterfaces()).flatMap((list) => (list ?? []).map(({ address }) => address));
-  let before = present();
-  return () => {
-    const now = present();
+function watchAddresses(): (interfaces: Interfaces) => boolean {
+  const present = (interfaces: Interfaces): readonly string[] =>
+    Object.values(interfaces).flatMap((list) => (list ?? []).map(({ address }) => address));
+  let before = present(networkInterfaces());
+  return (interfaces) => {
+    const now = present(interfaces);
     const hasLost = before.some((address) => !now.includes(address));
     before = now;
     return hasLost;

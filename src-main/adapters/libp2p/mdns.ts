@@ -4,10 +4,12 @@ import multicastDns from 'multicast-dns';
 import type { SwarmId } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { NetworkLink } from '../../ports/network-probe.ts';
+import { watchInterfaces, type Interfaces } from './interface-watch.ts';
 
-const lookEveryMs = 2_000;
 /** Of so many looks at the interfaces one asks who is there. */
 const looksPerQuery = 5;
+/** Everybody answers a question and hears all answers: so many looks lie between two for each machine that is known already. */
+const looksPerKnown = 3;
 const interfacesMax = 16;
 const answersMax = 32;
 const textBytesMax = 255;
@@ -28,6 +30,8 @@ export interface MdnsOptions {
   readonly texts: () => readonly string[];
   /** What one machine has told, perhaps this one. */
   readonly onHeard: (texts: readonly string[]) => void;
+  /** How many machines need not be found any more. */
+  readonly known?: () => number;
   /** While it is, nothing is said or heard. */
   readonly isCut?: () => boolean;
   readonly logger: Logger;
@@ -40,30 +44,31 @@ export interface MdnsOptions {
  */
 export class MdnsDiscovery {
   readonly #options: MdnsOptions;
+  readonly #openResponder: typeof multicastDns;
   readonly #service: string;
   /** New on every start: it must not follow a machine from network to network. */
   readonly #label = randomBytes(16).toString('hex');
   readonly #responders = new Map<string, multicastDns.MulticastDNS>();
-  #timer: NodeJS.Timeout | null = null;
+  /** Looks since anybody asked there: the answers were for all (RFC 6762, section 7.3). */
+  readonly #unasked = new WeakMap<multicastDns.MulticastDNS, number>();
+  #stopWatching: (() => void) | null = null;
 
-  constructor(options: MdnsOptions) {
+  constructor(options: MdnsOptions, openResponder = multicastDns) {
+    this.#openResponder = openResponder;
     this.#options = options;
     this.#service = serviceName(options.service);
   }
 
   start(): void {
-    this.#look();
-    let looks = 0;
-    this.#timer = setInterval(() => {
-      this.#look();
-      looks += 1;
-      if (looks % looksPerQuery === 0) for (const responder of this.#responders.values()) this.#ask(responder);
-    }, lookEveryMs);
+    this.#look(networkInterfaces());
+    this.#stopWatching = watchInterfaces((interfaces) => {
+      this.#look(interfaces);
+      this.#askWhereDue();
+    });
   }
 
   async stop(): Promise<void> {
-    if (this.#timer !== null) clearInterval(this.#timer);
-    this.#timer = null;
+    this.#stopWatching?.();
     const responders = [...this.#responders.values()];
     this.#responders.clear();
     await Promise.all(
@@ -82,8 +87,8 @@ export class MdnsDiscovery {
   }
 
   /** Cables and radios come and go, and addresses change. */
-  #look(): void {
-    const usable = usableLinks().map(({ address }) => address);
+  #look(interfaces: Interfaces): void {
+    const usable = usableLinks(interfaces).map(({ address }) => address);
     for (const [address, responder] of this.#responders) {
       if (usable.includes(address)) continue;
       this.#responders.delete(address);
@@ -96,20 +101,32 @@ export class MdnsDiscovery {
     return this.#options.isCut?.() === true;
   }
 
+  #askWhereDue(): void {
+    const due = Math.max(looksPerQuery, looksPerKnown * (this.#options.known?.() ?? 0));
+    for (const responder of this.#responders.values()) {
+      const looks = (this.#unasked.get(responder) ?? 0) + 1;
+      this.#unasked.set(responder, looks);
+      if (looks >= due) this.#ask(responder);
+    }
+  }
+
   #ask(responder: multicastDns.MulticastDNS): void {
+    this.#unasked.delete(responder);
     if (this.#isCut) return;
     responder.query({ questions: [{ name: this.#service, type: 'PTR' }] });
   }
 
   #open(address: string): void {
-    const responder = multicastDns({ interface: address, bind: '0.0.0.0' });
+    const responder = this.#openResponder({ interface: address, bind: '0.0.0.0' });
     const complain = (cause: Error): void => {
       this.#options.logger.debug('local discovery is hindered', { interface: address, cause: cause.message });
     };
     responder.on('warning', complain);
     responder.on('error', complain);
     responder.on('query', ({ questions }) => {
-      if (questions?.some(({ name }) => name === this.#service) === true) this.#answer(responder);
+      if (questions?.some(({ name }) => name === this.#service) !== true) return;
+      this.#unasked.delete(responder);
+      this.#answer(responder);
     });
     responder.on('response', ({ answers, additionals }) => {
       this.#hear([...(answers ?? []), ...(additionals ?? [])].slice(0, answersMax));
@@ -141,8 +158,8 @@ export class MdnsDiscovery {
 }
 
 /** Each interface that leads out of this machine, with one of its addresses. */
-export const usableLinks = (): readonly NetworkLink[] =>
-  Object.entries(networkInterfaces())
+export const usableLinks = (interfaces = networkInterfaces()): readonly NetworkLink[] =>
+  Object.entries(interfaces)
     .flatMap(([name, addresses]) => {
       const found = addresses?.find(({ family, internal }) => family === 'IPv4' && !internal);
       return found === undefined ? [] : { name, address: found.address };

@@ -17,6 +17,7 @@ import type { Identity } from './identity.ts';
 import { pairingAddresses } from './inviter.ts';
 import { localNetworkHint } from './local-network-hint.ts';
 import { askIn } from './join.ts';
+import { watchInterfaces } from './interface-watch.ts';
 import type { Joined } from './join.ts';
 import { letIn } from './letting-in.ts';
 import type { JoinRequest } from './letting-in.ts';
@@ -83,7 +84,6 @@ const talkMs = 600_000;
 const talksMax = 8;
 /** Strangers that may ask in an hour: whoever sits in between must not be able to try until the words agree. */
 const strangersPerHour = 60;
-const tidyMs = 1_000;
 /** A connection without a conversation is ended after this time. */
 const idleMs = 10_000;
 
@@ -100,7 +100,7 @@ export class Nearby {
   #told = '';
   #node: Libp2p | null = null;
   #discovery: MdnsDiscovery | null = null;
-  #timer: NodeJS.Timeout | null = null;
+  #stopTidying: (() => void) | null = null;
 
   constructor(options: NearbyOptions) {
     this.#options = options;
@@ -122,7 +122,7 @@ export class Nearby {
       if (port !== 0) return this.start(0);
       return fail('internal', `Listening for machines nearby failed: ${String(cause)}.`);
     }
-    this.#timer = setInterval(() => this.#tidy(), tidyMs);
+    this.#stopTidying = watchInterfaces(() => this.#tidy());
     return ok(null);
   }
 
@@ -132,6 +132,8 @@ export class Nearby {
       service: nearbyService,
       texts: () => this.texts(),
       onHeard: (texts) => this.hear(texts),
+      // A member looks for machines without a swarm, and those speak up by themselves.
+      known: () => this.#options.membership()?.members().length ?? 0,
       isCut: () => this.#options.cable?.isOut === true,
       logger: this.#options.logger,
     });
@@ -140,7 +142,7 @@ export class Nearby {
 
   async stop(): Promise<void> {
     this.#ended.abort();
-    if (this.#timer !== null) clearInterval(this.#timer);
+    this.#stopTidying?.();
     await this.#discovery?.stop();
     await this.#node?.stop();
   }
@@ -321,7 +323,9 @@ export class Nearby {
 
   #tidy(): void {
     const now = performance.now();
-    const told = this.texts().join('\n');
+    // New addresses are told by the discovery itself.
+    const own = this.#options.membership();
+    const told = own === null ? '' : `${own.swarm} ${String(this.#mayLetIn(own))}`;
     if (told !== this.#told) this.#discovery?.announce();
     this.#told = told;
     for (const { id, heardAt } of this.#seen.values()) {

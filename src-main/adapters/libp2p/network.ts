@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import type { Connection } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
@@ -24,7 +25,7 @@ import { Libp2pGossip } from './gossip.ts';
 import { Libp2pHashTable } from './kademlia.ts';
 import { pingTimeoutMs } from './limits.ts';
 import { MemberLines } from './member-lines.ts';
-import { endDeadConnections } from './liveness.ts';
+import { endDeadConnections, ping } from './liveness.ts';
 import { MdnsDiscovery, memberService } from './mdns.ts';
 import { MembershipSync } from './membership-sync.ts';
 import { NetworkCable } from './network-cable.ts';
@@ -54,14 +55,14 @@ class Libp2pNetwork implements SkeinNetwork {
   #sync: MembershipSync | null = null;
   #stops: (() => void | Promise<void>)[] = [];
   #strangersRefused = 0;
-  #savedBook = '';
+  #savedChanges = -1;
 
   constructor(options: SkeinNetworkOptions) {
     this.#options = options;
     this.#cable = options.cable ?? new NetworkCable();
     const { identity, membership, logger } = options;
     const isMember = (id: NodeId): boolean => membership.isMember(id);
-    this.transport = new Libp2pFrames(identity.id, logger);
+    this.transport = new Libp2pFrames(identity.id, logger, (peer) => this.streams.isInExchange(peer));
     this.streams = new Libp2pByteStreams(logger);
     this.lines = new MemberLines({ streams: this.streams, logger, addressOf: (peer) => this.#addressOf(peer) });
     this.broadcast = new Libp2pGossip({ swarm: membership.swarm, topics: options.topics ?? [], isMember, logger });
@@ -74,6 +75,7 @@ class Libp2pNetwork implements SkeinNetwork {
   async start(): Promise<Result<null>> {
     if (this.#node !== null) return fail('already-exists', 'The network is already running.');
     this.#book = await openAddressBook(this.#options.home);
+    this.#savedChanges = -1;
     const started = await this.#listen();
     if (!started.ok) return started;
     const node = started.value;
@@ -137,12 +139,19 @@ class Libp2pNetwork implements SkeinNetwork {
     this.#sync?.compare(id, digest);
   }
 
+  vouch(id: NodeId): void {
+    this.transport.signs.vouch(id);
+  }
+
   async ping(id: NodeId): Promise<Result<number>> {
     const signal = AbortSignal.timeout(pingTimeoutMs);
     try {
-      if (this.#node === null || !this.transport.isConnected(id))
+      const connection = this.#connectionWith(id);
+      if (connection === undefined || !this.transport.isConnected(id))
         return fail('peer-unreachable', `${id} is not connected.`, 'Check that the machine is on and in the network.');
-      return ok(await this.#node.services.ping.ping(peerIdFromString(id), { signal }));
+      const from = performance.now();
+      await ping(connection, signal);
+      return ok(Math.round(performance.now() - from));
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause);
       return fail(signal.aborted ? 'timed-out' : 'peer-unreachable', `${id} did not answer a ping: ${reason}.`);
@@ -232,7 +241,7 @@ class Libp2pNetwork implements SkeinNetwork {
     });
     const timer = setInterval(() => void this.#saveBook(), saveAddressesEveryMs);
     const stopLiveness = endDeadConnections(node, logger, {
-      hasHeard: (peer) => this.transport.hasHeard(nodeId(peer)),
+      hasHeard: (peer) => !this.transport.signs.isMissed(nodeId(peer)),
     });
     this.#stops = [
       stopLiveness,
@@ -260,6 +269,7 @@ class Libp2pNetwork implements SkeinNetwork {
         for (const { id, address } of addressesIn(texts))
           if (id !== identity.id && membership.isMember(id)) this.#book.add(id, address);
       },
+      known: () => this.transport.connected().length,
       isCut: () => this.#cable.isOut,
       logger,
     });
@@ -267,9 +277,13 @@ class Libp2pNetwork implements SkeinNetwork {
     this.#stops.push(() => discovery.stop());
   }
 
+  #connectionWith(id: NodeId): Connection | undefined {
+    return this.#node?.getConnections(peerIdFromString(id)).findLast(({ status }) => status === 'open');
+  }
+
   /** The host that a connected machine talks from, with the port it listens on there. */
   #addressOf(id: NodeId): { host: string; port: number } | null {
-    const connection = this.#node?.getConnections(peerIdFromString(id)).findLast(({ status }) => status === 'open');
+    const connection = this.#connectionWith(id);
     const host = connection === undefined ? null : hostOf(connection.remoteAddr.toString());
     if (connection === undefined || host === null) return null;
     const known = [
@@ -302,9 +316,8 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   async #saveBook(): Promise<void> {
-    const text = JSON.stringify([this.#book.listenPort, this.#book.toJson(() => true)]);
-    if (text === this.#savedBook) return;
-    this.#savedBook = text;
+    if (this.#book.changes === this.#savedChanges) return;
+    this.#savedChanges = this.#book.changes;
     const saved = await saveAddressBook(this.#options.home, this.#book);
     if (!saved.ok) this.#options.logger.warn('addresses could not be saved', { failure: saved.failure.message });
   }

@@ -4,6 +4,8 @@ import type { Rest } from '../../../shared/domain/lending.ts';
 import { absences, type Absence } from '../../../shared/domain/member.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
+import type { Command } from '../../core/state-machine/command.ts';
+import type { SwarmState } from '../../core/state-machine/state.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { parseJson } from '../common/node-record.ts';
@@ -18,7 +20,7 @@ const lookMs = 2_000;
  * milliseconds per machine lie between its messages with news, and between those without.
  */
 const newsMsPerMachine = 500;
-const calmMsPerMachine = 2_000;
+const calmMsPerMachine = 4_000;
 /** The same for a few machines. */
 const calmMsMin = 12_000;
 /** What counts as news: a tenth of all cores, or entries that came in meanwhile. */
@@ -26,7 +28,7 @@ const loadNews = 0.1;
 const slotsNews = 20;
 /** Of the entries each machine makes one every so often for its session, also when nothing happens. */
 const renewalMs = 2_500;
-/** Between measurements of round trips: a ping opens a stream. Several at once only where nothing is known yet. */
+/** Between measurements of round trips. Several at once only where nothing is known yet. */
 const pingMs = 20_000;
 const firstPingsAtOnce = 3;
 /** A statement says nothing about now when its machine has kept silent for so many times as long as it does without news. */
@@ -59,6 +61,9 @@ export interface HintsOptions {
   readonly sync: () => { readonly p50Ms: number; readonly p99Ms: number } | null;
   readonly ping: (node: NodeId) => Promise<number | null>;
   readonly loadHeard: (node: NodeId, load: number) => void;
+  readonly sessions: () => SwarmState['sessions'];
+  /** The log says that this machine has renewed its session. */
+  readonly renewed: (node: NodeId) => void;
   /** The share of all cores that worked since the last look. */
   readonly looked: (load: number) => void;
   /** Stands for the list of members that this machine has. */
@@ -85,6 +90,7 @@ export class Hints {
   #published: Published | null = null;
   #cancelPing: (() => void) | null = null;
   #coordinatorLostAt: Instant | null;
+  #steadyLoad = 0;
   #coreTimes = coreTimes();
   #coordinatorSince = { at: 0, reason: '' };
 
@@ -168,9 +174,11 @@ export class Hints {
       if (event.coordinator !== null) this.#coordinatorSince = { at: this.#options.clock.wall(), reason: event.reason };
     }
     if (event.type !== 'applied') return;
-    const command = event.request?.command;
-    if (command?.type === 'session-opened' || command?.type === 'session-renewed')
-      this.#renewals.set(command.session, this.#options.clock.now());
+    const { clock, sessions, renewed } = this.#options;
+    for (const { id, node } of renewedBy(event.request?.command, sessions())) {
+      this.#renewals.set(id, clock.now());
+      renewed(node);
+    }
     for (const change of event.events) if (change.type === 'session-ended') this.#renewals.delete(change.session);
   }
 
@@ -201,12 +209,16 @@ export class Hints {
     this.#loads.set(self, { load, running: running(), heardAt: clock.now() });
     loadHeard(self, load);
     this.#options.looked(load);
+    const listeners = connected().length;
+    // What is told stands until the next message: the longer that is, the less a moment counts.
+    const weight = this.#published === null ? 1 : Math.min(1, lookMs / (newsMsPerMachine * listeners));
+    this.#steadyLoad += weight * (load - this.#steadyLoad);
     const now = {
-      load,
+      load: this.#steadyLoad,
       running: running(),
       slot: committed(),
       members: members(),
-      listeners: connected().length,
+      listeners,
       at: clock.now(),
     };
     if (this.#published === null || isDue(now, this.#published)) {
@@ -275,6 +287,18 @@ export class Hints {
       if (rttMs !== null) this.#roundTrips.set(node, rttMs);
     });
   }
+}
+
+/** By the sessions as they are now, which may be some entries later. */
+function renewedBy(
+  command: Command | undefined,
+  sessions: SwarmState['sessions'],
+): readonly { readonly id: SessionId; readonly node: NodeId }[] {
+  if (command?.type === 'sessions-renewed')
+    return sessions.list().filter(({ renewal }, place) => renewal > 0 && renewal === command.renewals[place]);
+  if (command?.type !== 'session-opened' && command?.type !== 'session-renewed') return [];
+  const session = sessions.get(command.session);
+  return session === null ? [] : [session];
 }
 
 /** What was last told, to how many, and when. */

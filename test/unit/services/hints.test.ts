@@ -2,6 +2,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import { createState } from '../../../src-main/core/state-machine/state.ts';
 import { Hints } from '../../../src-main/services/swarm/hints.ts';
 import { HeldClock } from '../runtime/fakes.ts';
 
@@ -33,6 +34,8 @@ function tenMinutesAmong(others: number, entries = 100): { readonly messages: nu
     loadHeard: () => undefined,
     looked: () => undefined,
     members: () => '',
+    sessions: () => createState().sessions,
+    renewed: () => undefined,
     membersHeard: () => undefined,
   });
   hints.start();
@@ -53,6 +56,8 @@ test('a machine that sleeps or is switched off says so, and others know until it
       ping: () => Promise.resolve(1),
       loadHeard: () => undefined,
       looked: () => undefined,
+      sessions: () => createState().sessions,
+      renewed: () => undefined,
       membersHeard: () => undefined,
     },
   };
@@ -88,4 +93,17 @@ test('sessions of others that go on are no news', () => {
   const others = 11;
   const renewals = 2 * ((others + 1) / 5);
   expect(tenMinutesAmong(others, renewals).messages).toBeLessThan(30);
+});
+
+test('among many, a load that only goes up and down is no news', () => {
+  const times = { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 };
+  const quiet = tenMinutesAmong(49, 0).messages;
+  vi.mocked(os.cpus).mockImplementation(() => {
+    const busy = (times.user + times.idle) % 200 === 0 ? 0 : 15;
+    times.user += busy;
+    times.idle += 100 - busy;
+    return [{ model: '', speed: 0, times }];
+  });
+  expect(tenMinutesAmong(49, 0).messages).toBe(quiet);
+  vi.mocked(os.cpus).mockReturnValue([]);
 });

@@ -4,6 +4,7 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { endDeadConnections } from '../../../../src-main/adapters/libp2p/liveness.ts';
 import type { Logger } from '../../../../src-main/ports/logger.ts';
+import { looksEvery } from './looks.ts';
 
 const silent: Logger = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
 const hourMs = 3_600_000;
@@ -28,7 +29,7 @@ describe('connections whose other end may be gone', () => {
     const connectionOf = (newStream: Ask): Connection => ({ ...common, newStream }) as unknown as Connection;
     const connections = [pinged, ...Array.from({ length: others }, () => answers)].map(connectionOf);
     const connect = (): void => void connections.push(connectionOf(answers));
-    const options = { everyMs: 100, timeoutMs: 250, againMs: 0, spareAgainMs: 1_000, hasHeard };
+    const options = { watch: looksEvery(100), timeoutMs: 250, againMs: 0, spareAgainMs: 1_000, hasHeard };
     const stop = endDeadConnections({ getConnections: () => connections }, silent, options);
     return { ended, pinged, connect, stop };
   }

@@ -52,6 +52,7 @@ export class Driver {
   #running = false;
   #halted = false;
   #cancelTick: (() => void) | null = null;
+  #tickSetAt = Number.POSITIVE_INFINITY;
 
   constructor(options: DriverOptions) {
     this.#options = options;
@@ -113,6 +114,7 @@ export class Driver {
     this.#running = true;
     try {
       if (this.#watch.look()) this.#inputs.unshift({ type: 'woke' });
+      if (this.#options.clock.now() - this.#tickSetAt >= clockTickMs / 2) this.#tick();
       this.#patient.look();
       do {
         this.#stepAll();
@@ -194,13 +196,12 @@ export class Driver {
     this.#timers.delete(timer);
   }
 
-  /** Looks at the clocks even when nothing happens, so that a silence of our own is told from one of others. */
+  /** Looks at the clocks when nothing else has for a while, so that a silence of our own is told from one of others. */
   #tick(): void {
-    this.#cancelTick = this.#options.clock.setTimer(clockTickMs, () => {
-      if (this.#halted) return;
-      this.#run();
-      this.#tick();
-    });
+    const { clock } = this.#options;
+    this.#cancelTick?.();
+    this.#tickSetAt = clock.now();
+    this.#cancelTick = clock.setTimer(clockTickMs, () => this.#run());
   }
 
   #failBecause(cause: unknown): void {

@@ -8,10 +8,11 @@ const busyShare = 0.1;
 
 /**
  * Calls after which V8 compiles a function well (Maglev) and very well (Turbofan), which costs ten times as much. Its own
- * numbers are 400 and 3,000.
+ * numbers are 400 and 3,000. An idle program would go on paying for Turbofan for hours, and gain nothing. What is compiled
+ * meanwhile has to count its calls all the same, or it would never get there.
  */
-const patient = ['--invocation-count-for-maglev=400', '--invocation-count-for-turbofan=30000'];
-const hasty = ['--invocation-count-for-maglev=100', '--invocation-count-for-turbofan=500'];
+const patient = ['--invocation-count-for-maglev=400', '--force-emit-interrupt-budget-checks', '--no-turbofan'];
+const hasty = ['--invocation-count-for-maglev=100', '--invocation-count-for-turbofan=500', '--turbofan'];
 
 /** The part of the time since the last call in which the event loop worked. */
 export function loopMeter(): () => number {
@@ -30,7 +31,7 @@ export function loopMeter(): () => number {
  * machine more than it gives. The numbers are looked up with every decision of the engine, so they may change while it runs.
  */
 export function hurryEngineWhenBusy(setFlag: (flag: string) => void = setFlagsFromString, busy = loopMeter()): void {
-  let hurries = false;
+  let hurries: boolean | null = null;
   setInterval(() => {
     const isBusy = busy() >= busyShare;
     if (isBusy === hurries) return;

@@ -1,6 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createSkein, giveBackMemoryWhenCalm, hurryEngineWhenBusy, openJsonLogger } from '../../compose.ts';
+import {
+  createSkein,
+  giveBackMemoryWhenCalm,
+  hurryEngineWhenBusy,
+  keepBufferPoolsSmall,
+  openJsonLogger,
+} from '../../compose.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { visibleJson, visibleText } from '../../../shared/domain/visible-text.ts';
 import { isNodeAnswering } from './control-socket.ts';
@@ -24,6 +30,7 @@ async function run(options: NodeOptions): Promise<void> {
   watchProcess(log, stop.resolve);
   const claim = await claimHome(options.home, () => isNodeAnswering(options.home));
   hurryEngineWhenBusy();
+  keepBufferPoolsSmall();
   giveBackMemoryWhenCalm();
   let isAgain = await live(options, log, stop);
   // The desktop app starts its node by itself.

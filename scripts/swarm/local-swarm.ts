@@ -70,12 +70,15 @@ export class LocalSwarm {
 
   /** Waits until a coordinator is known everywhere, all members are reachable and the right number of them votes. */
   async settled(withinMs = 60_000): Promise<void> {
-    const voters = this.nodes.length >= 3 ? 3 : 1;
+    // Five vote where enough machines have been steady for ten minutes.
+    const voters = this.nodes.length >= 3 ? [3, 5] : [1];
     for (const node of this.nodes.filter(({ running }) => running)) {
       await until(`${node.name} to see a settled swarm`, withinMs, async () => {
         const { view } = await node.api.swarm.overview();
         const ready =
-          view.coordinator !== null && view.quorum.voters.length === voters && view.members.total === this.nodes.length;
+          view.coordinator !== null &&
+          voters.includes(view.quorum.voters.length) &&
+          view.members.total === this.nodes.length;
         return ready ? view : null;
       });
     }

@@ -1,6 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { whyNotIsolated } from '../../chaos/isolation.ts';
+import { homeNetwork } from '../../swarm/home-network.ts';
 import { LocalSwarm } from '../../swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../swarm/node-process.ts';
 import { failovers } from '../failover.ts';
@@ -19,6 +21,8 @@ const slotsInAll = 12;
 
 export interface SizeFigures {
   readonly machines: number;
+  /** They look for each other as in a real network, which takes one of their own. */
+  readonly discovers: boolean;
   /** From the first process to a swarm that all see whole. */
   readonly settledSeconds: number;
   /** Shares of one core. */
@@ -35,6 +39,16 @@ export interface SizeFigures {
 
 /** Founds a swarm of so many machines, measures it and removes it. */
 export async function measureSize(size: number, options: SizesOptions): Promise<SizeFigures> {
+  const network = whyNotIsolated() === null ? await homeNetwork(1) : null;
+  try {
+    return await measureIn(network?.machines[0] ?? [], size, options);
+  } finally {
+    network?.end();
+  }
+}
+
+async function measureIn(inside: readonly string[], size: number, options: SizesOptions): Promise<SizeFigures> {
+  const discovers = inside.length > 0;
   const program = await builtNode();
   const flags = ['--log-level', 'warn', '--slots', String(Math.max(1, Math.floor(slotsInAll / size)))];
   const { profiles } = options;
@@ -44,7 +58,7 @@ export async function measureSize(size: number, options: SizesOptions): Promise<
     name: 'bench',
     machines: Array.from({ length: size }, (_, index) => `machine-${index + 1}`),
     atOnce: joinAtOnce,
-    build: (name, home) => new NodeProcess({ name, home, flags, program, environment }),
+    build: (name, home) => new NodeProcess({ name, home, flags, program, environment, inside, discovers }),
   });
   try {
     const settledSeconds = round((performance.now() - from) / 1_000, 1);
@@ -55,7 +69,14 @@ export async function measureSize(size: number, options: SizesOptions): Promise<
     const failoverMs = await failoverMsOf(swarm, options.failovers);
     // What a machine that has done something pays all day: after its start the engine still compiles for minutes.
     note(`bench: ${size} machines: ${options.idleAfterMs / 1_000} s of rest`);
-    return { machines: size, settledSeconds, idle: await idleOf(swarm, options.idleAfterMs), tasks, failoverMs };
+    return {
+      machines: size,
+      discovers,
+      settledSeconds,
+      idle: await idleOf(swarm, options.idleAfterMs),
+      tasks,
+      failoverMs,
+    };
   } finally {
     await swarm.dispose();
   }

@@ -42,6 +42,8 @@ export const saidOfJobs: Words = {
   'take the lock of a task': 'die Sperre einer Aufgabe nehmen',
   'A queue': 'Eine Warteschlange',
   'take part': 'mitmachen',
+  'renew the sessions of other machines': 'die Sitzungen anderer Rechner verlängern',
+  'One renewal for many sessions': 'Eine Verlängerung für viele Sitzungen',
   'end the session of a machine': 'die Sitzung eines Rechners beenden',
   'Telling what a machine can do': 'Dass ein Rechner sagt, was er kann,',
   'raise the feature level': 'den Stand des Schwarms anheben',

@@ -245,12 +245,16 @@ describe.skipIf(chromium === null)(
         JSON.stringify([(await app.recorded('app-menu')).at(-1), (await app.recorded('tray-menu')).at(-1)]);
       const choose = (language: string): unknown =>
         app.ask('evaluate', `localStorage.setItem("skein.language", "${language}"); location.reload()`);
+      // The two menus are asked for one after the other, and the language may change in between.
+      const say = (...words: string[]): Promise<string> =>
+        app.until(menus, (labels) => words.every((word) => labels.includes(word)));
       await choose('de');
-      const german = await app.until(menus, (labels) => labels.includes('Diesen Rechner pausieren'));
-      expect(german).toContain('"Bearbeiten"');
-      expect(german).toContain('(dieser Rechner): online');
-      await choose('en');
-      await app.until(menus, (labels) => labels.includes('Pause this machine') && labels.includes('"Edit"'));
+      try {
+        expect(await say('"Bearbeiten"', 'Diesen Rechner pausieren')).toContain('(dieser Rechner): online');
+      } finally {
+        await choose('en');
+        await say('"Edit"', 'Pause this machine');
+      }
     });
 
     test('the browser is started with a private page, so that no key is in the list of processes', async () => {

@@ -4,6 +4,7 @@ import type { JobId, NodeId, SessionId } from '../shared/domain/ids.ts';
 import { join } from 'node:path';
 import { graphicsCards } from './adapters/process/graphics-cards.ts';
 import { versionOf } from './adapters/process/program-version.ts';
+import { loadMeter } from './adapters/system/load-meter.ts';
 import { machineSurvey } from './adapters/system/machine-survey.ts';
 import { magicPackets } from './adapters/system/magic-packet.ts';
 import { hasProgram, programPath } from './adapters/system/program-search.ts';
@@ -455,6 +456,7 @@ function createHints(
     connected: () => network.transport.connected(),
     isMember: (id) => membership.isMember(id),
     running: () => executor.running,
+    ownLoad: loadMeter(),
     committed: () => replica.status().committed,
     sync: () => diskTiming.figures(),
     ping: async (id) => {

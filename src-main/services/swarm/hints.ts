@@ -1,4 +1,3 @@
-import { cpus } from 'node:os';
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import type { Rest } from '../../../shared/domain/lending.ts';
 import { absences, type Absence } from '../../../shared/domain/member.ts';
@@ -56,6 +55,8 @@ export interface HintsOptions {
   readonly connected: () => readonly NodeId[];
   readonly isMember: (node: NodeId) => boolean;
   readonly running: () => number;
+  /** The share of all cores that worked since the last call. */
+  readonly ownLoad: () => number;
   /** How far this machine has the log, and how fast its disk is: told to the others for their screens. */
   readonly committed: () => number;
   readonly sync: () => { readonly p50Ms: number; readonly p99Ms: number } | null;
@@ -64,7 +65,7 @@ export interface HintsOptions {
   readonly sessions: () => SwarmState['sessions'];
   /** The log says that this machine has renewed its session. */
   readonly renewed: (node: NodeId) => void;
-  /** The share of all cores that worked since the last look. */
+  /** What `ownLoad` has answered. */
   readonly looked: (load: number) => void;
   /** Stands for the list of members that this machine has. */
   readonly members: () => string;
@@ -91,7 +92,6 @@ export class Hints {
   #cancelPing: (() => void) | null = null;
   #coordinatorLostAt: Instant | null;
   #steadyLoad = 0;
-  #coreTimes = coreTimes();
   #coordinatorSince = { at: 0, reason: '' };
 
   constructor(options: HintsOptions) {
@@ -205,7 +205,7 @@ export class Hints {
   /** Measures this machine, and tells the others when that is news. */
   #look(): void {
     const { clock, connected, running, self, loadHeard, committed, members } = this.#options;
-    const load = this.#ownLoad();
+    const load = this.#options.ownLoad();
     this.#loads.set(self, { load, running: running(), heardAt: clock.now() });
     loadHeard(self, load);
     this.#options.looked(load);
@@ -235,14 +235,6 @@ export class Hints {
     const rests = rest === null ? {} : { rests: rest };
     const statement = { load: Math.round(load * 100) / 100, running, slot, members, ...away, ...rests, ...sync };
     this.#options.broadcast.publish(loadTopic, Buffer.from(JSON.stringify(statement)));
-  }
-
-  /** The share of all cores that worked since the last call: says the same on every system. */
-  #ownLoad(): number {
-    const before = this.#coreTimes;
-    const now = coreTimes();
-    this.#coreTimes = now;
-    return now.all > before.all ? Math.min(1, Math.max(0, (now.busy - before.busy) / (now.all - before.all))) : 0;
   }
 
   #heard(from: NodeId, bytes: Uint8Array): void {
@@ -329,21 +321,4 @@ const hundredths = (ms: number): number => Math.round(ms * 100) / 100;
 
 function roundedSync(sync: { readonly p50Ms: number; readonly p99Ms: number } | null): object {
   return sync === null ? {} : { sync50: hundredths(sync.p50Ms), sync99: hundredths(sync.p99Ms) };
-}
-
-interface CoreTimes {
-  readonly busy: number;
-  readonly all: number;
-}
-
-/** Milliseconds all cores together have worked and have existed, since the machine started. */
-function coreTimes(): CoreTimes {
-  let busy = 0;
-  let all = 0;
-  for (const { times } of cpus()) {
-    const working = times.user + times.nice + times.sys + times.irq;
-    busy += working;
-    all += working + times.idle;
-  }
-  return { busy, all };
 }

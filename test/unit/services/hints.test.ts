@@ -1,23 +1,15 @@
-import { syncBuiltinESMExports } from 'node:module';
-import os from 'node:os';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
 import { Hints } from '../../../src-main/services/swarm/hints.ts';
 import { HeldClock } from '../runtime/fakes.ts';
 
-// How busy the computer is that runs this is no part of it.
-beforeAll(() => {
-  vi.spyOn(os, 'cpus').mockReturnValue([]);
-  syncBuiltinESMExports();
-});
-afterAll(() => {
-  vi.restoreAllMocks();
-  syncBuiltinESMExports();
-});
-
 /** What one machine says and asks in ten minutes, with so many others around it and so many entries at each look. */
-function tenMinutesAmong(others: number, entries = 100): { readonly messages: number; readonly pings: number } {
+function tenMinutesAmong(
+  others: number,
+  entries = 100,
+  ownLoad = () => 0,
+): { readonly messages: number; readonly pings: number } {
   const clock = new HeldClock();
   const peers = Array.from({ length: others }, (_, index) => nodeId(`peer-${index}`));
   let [messages, pings, slot] = [0, 0, 0];
@@ -28,6 +20,7 @@ function tenMinutesAmong(others: number, entries = 100): { readonly messages: nu
     connected: () => peers,
     isMember: () => true,
     running: () => 0,
+    ownLoad,
     committed: () => (slot += entries),
     sync: () => null,
     ping: () => Promise.resolve(++pings),
@@ -55,6 +48,7 @@ test('a machine that sleeps or is switched off says so, and others know until it
     ...{
       ping: () => Promise.resolve(1),
       loadHeard: () => undefined,
+      ownLoad: () => 0,
       looked: () => undefined,
       sessions: () => createState().sessions,
       renewed: () => undefined,
@@ -96,14 +90,7 @@ test('sessions of others that go on are no news', () => {
 });
 
 test('among many, a load that only goes up and down is no news', () => {
-  const times = { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 };
-  const quiet = tenMinutesAmong(49, 0).messages;
-  vi.mocked(os.cpus).mockImplementation(() => {
-    const busy = (times.user + times.idle) % 200 === 0 ? 0 : 15;
-    times.user += busy;
-    times.idle += 100 - busy;
-    return [{ model: '', speed: 0, times }];
-  });
-  expect(tenMinutesAmong(49, 0).messages).toBe(quiet);
-  vi.mocked(os.cpus).mockReturnValue([]);
+  let looks = 0;
+  const wavering = (): number => (looks++ % 2 === 0 ? 0 : 0.15);
+  expect(tenMinutesAmong(49, 0, wavering).messages).toBe(tenMinutesAmong(49, 0).messages);
 });

@@ -6,8 +6,11 @@ import type { SwarmState } from '../state-machine/state.ts';
 /** How long a request that can wait for a `moment` waits for others to share a round of the log. */
 export const groupCommitMs = 2;
 
-/** The renewal of a lease at least this long is not missed for the time between two heartbeats. */
-export const calmLeaseMs = 10_000;
+/**
+ * The renewal of a lease at least this long can wait for a heartbeat. Those of a crowd come so seldom that its leases are more
+ * than eight seconds old when the next renewal is answered, and a change of coordinator must still fit in.
+ */
+export const calmLeaseMs = 20_000;
 
 /** `beat`: until the next heartbeat, which all machines are woken by anyway. */
 export type Patience = 'none' | 'moment' | 'beat';

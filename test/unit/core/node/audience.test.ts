@@ -17,8 +17,8 @@ const ask = (cluster: Cluster, id: NodeId, sequence: number, command: Command): 
     requests: [{ client: `${id}#i1.1`, sequence, answeredBelow: 1, command }],
   });
 
-function openSession(cluster: Cluster, id: NodeId): void {
-  const terms = { ttlMs: 20_000, capacity, program: { version: '1.0.0', supports: supportedLevel } };
+function openSession(cluster: Cluster, id: NodeId, ttlMs = 20_000): void {
+  const terms = { ttlMs, capacity, program: { version: '1.0.0', supports: supportedLevel } };
   ask(cluster, id, 1, { type: 'session-opened', session: sessionId(`${id}#i1.1`), node: id, name: id, ...terms });
 }
 
@@ -137,6 +137,18 @@ describe('a coordinator of many machines', () => {
     );
   });
 
+  it('does not let a short lease wait for a sign of life: two such waits would outlast the trust in it', () => {
+    const { cluster, coordinator, others } = crowded();
+    const [other = coordinator] = others;
+    openSession(cluster, other, 10_000);
+    for (let sequence = 2; sequence <= 5; sequence++) {
+      cluster.pass(2_500);
+      renew(cluster, other, sequence);
+      cluster.pass(2 * lanTiming.crowdNewsMs);
+      expect(cluster.at(other).outstandingCount).toBe(0);
+    }
+  });
+
   it('wakes them with every sign of life as long as there may be programs that need it', () => {
     const { cluster, heard, others } = crowded(crowdLevel - 1);
     cluster.pass(3_000);
@@ -167,6 +179,21 @@ describe('the renewals of many machines', () => {
     const asked = [0, 0, 1, 1, 1, 1, 1, 0, 0];
     for (const id of cluster.ids) expect(renewalsAt(id)).toEqual(asked);
     expect(others.map((id) => cluster.events(id, 'request-answered').length)).toEqual(asked);
+  });
+
+  it('of the voters share a round, though the coordinator hears of those of the crowd first', () => {
+    const { cluster, coordinator, others } = withSessions();
+    const voters = cluster.ids.slice(0, 3);
+    for (const id of voters) openSession(cluster, id);
+    cluster.pass(1_000);
+    const before = cluster.at(coordinator).committed;
+    for (const id of others) renew(cluster, id, 2);
+    for (const id of [coordinator, ...voters.filter((voter) => voter !== coordinator)]) {
+      cluster.until(() => cluster.at(id).committed > before);
+      renew(cluster, id, 2);
+    }
+    cluster.until(() => voters.every((id) => cluster.at(id).outstandingCount === 0), 2_000);
+    expect(cluster.at(coordinator).committed).toBe(before + 2);
   });
 
   it('leave out a session that is over, whose machine is told so', () => {

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createInterface } from 'node:readline';
 import { hasDesktop, openInBrowser } from '../src-main/hosts/cli/open-browser.ts';
+import { engineFlag } from '../src-main/hosts/engine-flag.ts';
 import { writeOpeningPage } from '../src-main/hosts/opening-page.ts';
 import { buildDesktop } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
@@ -43,7 +44,7 @@ async function startInBrowser(args: readonly string[]): Promise<number> {
   say('       For a window of its own: npx install-electron, or set ELECTRON_PATH to the program.');
   const ui = await buildRenderer();
   const program = join(root, 'src-main', 'hosts', 'node', 'main.ts');
-  const child = spawn(process.execPath, [program, '--json', '--ui', ui, ...args], {
+  const child = spawn(process.execPath, [engineFlag, program, '--json', '--ui', ui, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
     cwd: root,
   });

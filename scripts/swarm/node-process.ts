@@ -9,6 +9,7 @@ import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
 import { callLinePath } from '../../shared/contract/call-frames.ts';
 import { CallLink } from '../../src-main/hosts/cli/call-link.ts';
+import { engineFlag } from '../../src-main/hosts/engine-flag.ts';
 import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
 
 /** The node as it stands in the source; a built one may be given instead. */
@@ -102,6 +103,7 @@ export class NodeProcess {
     const [command = process.execPath, ...args] = [
       ...this.#inside,
       process.execPath,
+      engineFlag,
       this.#program,
       ...flags,
       ...this.#flags,

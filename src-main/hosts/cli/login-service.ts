@@ -5,7 +5,7 @@ import { homedir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { homeFiles } from '../home-folder.ts';
-import { nodeProgram } from './node-process.ts';
+import { nodeArguments } from './node-process.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -138,7 +138,7 @@ function runKey(home: string, env: Environment): LoginService {
   };
 }
 
-const wordsFor = (home: string): readonly string[] => [process.execPath, nodeProgram(), '--home', home];
+const wordsFor = (home: string): readonly string[] => [process.execPath, ...nodeArguments(), '--home', home];
 
 async function write(file: string, text: string): Promise<void> {
   await mkdir(dirname(file), { recursive: true });

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { open, readFile, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { engineFlag } from '../engine-flag.ts';
 import { homeFiles } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
@@ -18,7 +19,7 @@ const logTailBytes = 2_000;
 const roomBytes = 64 * 1_024;
 
 /** The program of the node: in a clone its source, so that no old build is in the way, otherwise the built one. */
-export function nodeProgram(): string {
+function nodeProgram(): string {
   const { folder } = ownPackage() ?? { folder: import.meta.dirname };
   const places = ['src-main/hosts/node/main.ts', 'out/node/main.js'].map((place) => join(folder, place));
   const found = places.find((place) => existsSync(place));
@@ -32,10 +33,13 @@ export function nodeProgram(): string {
   return found;
 }
 
+/** What Node is given to run the node. */
+export const nodeArguments = (): readonly string[] => [engineFlag, nodeProgram()];
+
 /** Runs the node in the foreground with our streams and answers with its exit code. Ctrl+C reaches it by itself. */
 export function runNode(context: CliContext, args: readonly string[]): Promise<number> {
   const json = context.format === 'json' ? ['--json'] : [];
-  const child = spawn(process.execPath, [nodeProgram(), ...args, ...json], {
+  const child = spawn(process.execPath, [...nodeArguments(), ...args, ...json], {
     stdio: 'inherit',
     env: context.world.env,
   });
@@ -72,7 +76,7 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
   const logPath = join(context.home, homeFiles.log);
   const log = await open(logPath, 'a', 0o600);
   const logStart = (await log.stat()).size;
-  const child = spawn(process.execPath, [nodeProgram(), ...args], {
+  const child = spawn(process.execPath, [...nodeArguments(), ...args], {
     detached: true,
     windowsHide: true,
     stdio: ['ignore', log.fd, log.fd],

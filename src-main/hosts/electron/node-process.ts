@@ -1,4 +1,5 @@
 import { MessageChannelMain, utilityProcess, type MessagePortMain, type UtilityProcess } from 'electron';
+import { engineFlag } from '../engine-flag.ts';
 import type { OwnerSigns } from './power.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 
@@ -72,6 +73,7 @@ export class NodeProcess {
     this.#become({ kind: 'starting' });
     const child = utilityProcess.fork(this.#options.program, [...this.#options.args], {
       serviceName: 'Skein node',
+      execArgv: [`--js-flags=${engineFlag}`],
       stdio: 'pipe',
     });
     this.#child = child;

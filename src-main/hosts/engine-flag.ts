@@ -1,0 +1,6 @@
+/**
+ * What the engine of a node process is started with: it sizes its heap before any of the program runs. Left to itself, it shrinks
+ * the young generation of an idle program to 1 MiB. The buffers of each connection then count as old by its next packet, and to
+ * collect them is a fifth of what a coordinator of fifty machines pays.
+ */
+export const engineFlag = '--min-semi-space-size=3';

@@ -17,6 +17,9 @@ const reopenDelayMs = 100;
 const signOfLife = Uint8Array.of(8, 1);
 const isSignOfLife = (frame: Uint8Array): boolean => frame.length === 2 && frame[0] === 8 && frame[1] === 1;
 
+export const carriesFrames = ({ streams }: Pick<Connection, 'streams'>): boolean =>
+  streams.some((stream) => stream.protocol === protocol && stream.status === 'open');
+
 /** Frames over one long-lived stream per pair; the peer with the smaller id opens it, so that there is just one. */
 export class Libp2pFrames implements FrameTransport {
   readonly self: NodeId;

@@ -6,7 +6,7 @@ import { askAgainMs, askSpareAgainMs, livenessTimeoutMs, movedTimeoutMs } from '
 
 /** The part of the node that is needed here. */
 export interface Connected {
-  getConnections(): readonly Pick<Connection, 'remotePeer' | 'status' | 'abort' | 'newStream'>[];
+  getConnections(): readonly Pick<Connection, 'remotePeer' | 'status' | 'abort' | 'newStream' | 'streams'>[];
 }
 
 /** Any answer to a wish for this one shows life, a refusal too. */
@@ -41,6 +41,8 @@ interface Looks {
   readonly spareAgainMs: number;
   /** Whether the peer of this id has lately sent anything: then it need not be asked. */
   readonly hasHeard: (peer: string) => boolean;
+  /** Whether this is the connection on which its peer is heard. */
+  readonly isHeardOn: (connection: Pick<Connection, 'streams'>) => boolean;
 }
 
 /** What else there is with the same machine. */
@@ -54,10 +56,10 @@ interface Among {
 /**
  * Ends connections whose other end answers no ping, so that a new one can be dialled; a cut link closes nothing by
  * itself. Where frames come in nobody is asked. A link cut one way is found by the end that hears nothing. Of several
- * connections with one machine each is asked: it may have moved, and is heard on the newest. What has answered since
- * that one came is a spare, and asked seldom. All this in place of libp2p's own monitor, which adapts its patience by the
- * wall clock: when that clock is set back by an hour, its average becomes "not a number" and stays so, and from then on
- * it ends every connection at every look. Answers what stops it.
+ * connections with one machine the others are asked: it may have moved, and is heard on the newest. What has answered
+ * since that one came is a spare, and asked seldom. All this in place of libp2p's own monitor, which adapts its
+ * patience by the wall clock: when that clock is set back by an hour, its average becomes "not a number" and stays so,
+ * and from then on it ends every connection at every look. Answers what stops it.
  */
 export function endDeadConnections(
   node: Connected,
@@ -68,6 +70,7 @@ export function endDeadConnections(
     againMs = askAgainMs,
     spareAgainMs = askSpareAgainMs,
     hasHeard = () => false,
+    isHeardOn = () => false,
   }: Partial<Looks> = {},
 ): () => void {
   const stopping = new AbortController();
@@ -84,7 +87,7 @@ export function endDeadConnections(
     const answered = answer !== undefined && performance.now() - answer.at < restMs;
     // A slow answer is waited for once, not once for every look.
     if (connection.status !== 'open' || asked.has(connection)) return;
-    if (!hasMoved && answered) return;
+    if (!hasMoved && (answered || (isHeard && isHeardOn(connection)))) return;
     const patienceMs = hasMoved ? movedTimeoutMs : timeoutMs;
     asked.add(connection);
     const patience = new AbortController();

@@ -20,7 +20,7 @@ import { createNode } from './create-node.ts';
 import type { SkeinNode } from './create-node.ts';
 import { Dialler } from './dialler.ts';
 import type { NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } from './facade.ts';
-import { Libp2pFrames } from './frame-transport.ts';
+import { carriesFrames, Libp2pFrames } from './frame-transport.ts';
 import { Libp2pGossip } from './gossip.ts';
 import { Libp2pHashTable } from './kademlia.ts';
 import { pingTimeoutMs } from './limits.ts';
@@ -242,6 +242,7 @@ class Libp2pNetwork implements SkeinNetwork {
     const timer = setInterval(() => void this.#saveBook(), saveAddressesEveryMs);
     const stopLiveness = endDeadConnections(node, logger, {
       hasHeard: (peer) => !this.transport.signs.isMissed(nodeId(peer)),
+      isHeardOn: carriesFrames,
     });
     this.#stops = [
       stopLiveness,

@@ -21,7 +21,7 @@ describe('connections whose other end may be gone', () => {
   const answers: Ask = () => Promise.resolve({ abort: () => undefined });
 
   /** `others`: connections with the same machine besides. */
-  async function watched(ask: Ask, hasHeard = () => false, others = 0) {
+  async function watched(ask: Ask, hasHeard = () => false, others = 0, heardOn = -1) {
     const remotePeer = peerIdFromPrivateKey(await generateKeyPair('Ed25519'));
     const ended: Error[] = [];
     const pinged = vi.fn(ask);
@@ -30,7 +30,8 @@ describe('connections whose other end may be gone', () => {
     const connections = [pinged, ...Array.from({ length: others }, () => answers)].map(connectionOf);
     const connect = (): void => void connections.push(connectionOf(answers));
     const options = { watch: looksEvery(100), timeoutMs: 250, againMs: 0, spareAgainMs: 1_000, hasHeard };
-    const stop = endDeadConnections({ getConnections: () => connections }, silent, options);
+    const isHeardOn = (connection: object): boolean => connection === connections[heardOn];
+    const stop = endDeadConnections({ getConnections: () => connections }, silent, { ...options, isHeardOn });
     return { ended, pinged, connect, stop };
   }
 
@@ -77,10 +78,22 @@ describe('connections whose other end may be gone', () => {
         new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(new Error('no answer')))),
       () => true,
       1,
+      1,
     );
     await vi.advanceTimersByTimeAsync(440);
     expect(dead.ended.map(({ message }) => message)).toEqual(['no answer']);
     dead.stop();
+  });
+
+  it('are not asked where they are the one of several on which their machine is heard, as long as it is', async () => {
+    let hears = true;
+    const { pinged, stop } = await watched(answers, () => hears, 1, 0);
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect(pinged).not.toHaveBeenCalled();
+    hears = false;
+    await vi.advanceTimersByTimeAsync(100);
+    expect(pinged).toHaveBeenCalledTimes(1);
+    stop();
   });
 
   it('are asked seldom where a machine has several, until yet another one comes', async () => {

@@ -104,16 +104,16 @@ export class CoordinatorDuties {
   /** Conditional expiries of sessions whose time is over by this clock. */
   overdueSessions(now: Instant, state: SwarmState): Command[] {
     const expiries: Command[] = [];
-    const alive = new Set<SessionId>();
     for (const session of state.sessions.list()) {
-      alive.add(session.id);
       const watched = this.#watch(now, session.id, session.renewal);
       const again = watched.expiryProposedAt === null || now - watched.expiryProposedAt > expiryRepeatMs;
       if (now - watched.since <= session.ttlMs || !again) continue;
       watched.expiryProposedAt = now;
       expiries.push({ type: 'session-expired', session: session.id, renewal: session.renewal });
     }
-    for (const session of this.#sessions.keys()) if (!alive.has(session)) this.#sessions.delete(session);
+    // All that are alive are watched now: any more have ended.
+    if (this.#sessions.size > state.sessions.size)
+      for (const id of this.#sessions.keys()) if (state.sessions.get(id) === null) this.#sessions.delete(id);
     return expiries;
   }
 

@@ -24,6 +24,9 @@ const margin = 0.03;
 /** After a sleep connections may stand that have ended; by then they are known to have. */
 const settleMs = 20_000;
 
+/** Within an hour, looks that follow each other more closely than this see nothing new that matters. */
+const lookMs = 10_000;
+
 const bands = topBand + 1;
 
 interface Met {
@@ -48,6 +51,7 @@ export class Evidence {
   #passed = 0;
   #movedIn: number | null = null;
   #awakeSince: Instant | null = null;
+  #lookedAt = Number.NEGATIVE_INFINITY;
 
   /** `known`: what this machine had seen when its program ended; null for nothing. */
   constructor(self: NodeId, known: EvidenceRecord | null = null) {
@@ -78,6 +82,8 @@ export class Evidence {
     if (now - this.#awakeSince < settleMs) return null;
     const hour = Math.floor(wall / hourMs);
     const turned = hour !== this.#hour;
+    if (!turned && now - this.#lookedAt < lookMs) return null;
+    this.#lookedAt = now;
     if (turned) this.#turn(hour);
     this.#note(this.#self, hour);
     for (const node of connected) this.#note(node, hour);

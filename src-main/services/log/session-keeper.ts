@@ -66,6 +66,8 @@ export class SessionKeeper {
   #state: SessionState = 'opening';
   #renewal = 0;
   #renewing = false;
+  /** When one entry last renewed many sessions. */
+  #jointAt = Number.NEGATIVE_INFINITY;
   /** Both clocks at the moment the last successful renewal was sent, not answered. */
   #trustedFrom: { instant: Instant; wall: WallTime };
   #unsubscribe: (() => void) | null = null;
@@ -201,8 +203,10 @@ export class SessionKeeper {
     const sinceMs = this.#sinceTrustedMs();
     if (sinceMs >= trustedShare * ttlMs) this.#become('uncertain');
     // All machines renew at the same moments, as far as their clocks agree: then all of them share a round of the log.
-    const [wall, checkMs] = [clock.wall(), ttlMs / checksPerTtl];
-    this.#renewAfter(wall % (ttlMs / renewalsPerTtl) < checkMs ? joinsAfter : 1);
+    // Where many do so in one entry, that sets the pace: a second one would only add rounds.
+    const [wall, checkMs, everyMs] = [clock.wall(), ttlMs / checksPerTtl, ttlMs / renewalsPerTtl];
+    const isTheMoment = wall % everyMs < checkMs && clock.now() - this.#jointAt > everyMs;
+    this.#renewAfter(isTheMoment ? joinsAfter : 1);
     this.#cancelCheck = clock.setTimer(checkMs - (wall % checkMs), () => this.#check());
   }
 
@@ -240,6 +244,7 @@ export class SessionKeeper {
     if (this.#session === null) return;
     if (event.type === 'applied') {
       const type = event.request?.command.type;
+      if (type === 'sessions-renewed') this.#jointAt = this.#options.clock.now();
       if (event.events.some((change) => change.type === 'session-ended' && change.session === this.#session))
         this.#lost();
       else if (type === 'session-renewed' || type === 'sessions-renewed') this.#renewAfter(joinsAfter);

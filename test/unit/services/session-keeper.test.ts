@@ -70,6 +70,20 @@ describe('a session', () => {
     expect(renewals()).toBe(3);
   });
 
+  it('keeps the pace of entries that renew many, whatever the clock on the wall says, and its own when they end', async () => {
+    const renewals = (): number => replica.commands.filter((command) => command.type === 'session-renewed').length;
+    replica.apply({ type: 'sessions-renewed', renewals: [0] });
+    for (let round = 1; round <= 12; round++) {
+      await clock.advance(4_200);
+      expect(renewals()).toBe(round - 1);
+      replica.apply({ type: 'sessions-renewed', renewals: [0] });
+      await settled();
+      expect(renewals()).toBe(round);
+    }
+    await clock.advance(ttlMs / 4 + ttlMs / 20);
+    expect(renewals()).toBe(13);
+  });
+
   it('is uncertain once 70 % of its time have passed without a renewal, and surely before its end', async () => {
     replica.held = true;
     await clock.advance(0.7 * ttlMs - 1_001);

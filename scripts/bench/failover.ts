@@ -39,7 +39,10 @@ async function failoverOnce({ failover, serverCount }: Stricken, blow: Blow): Pr
   // Blows at one fixed phase of the heartbeat would measure that phase.
   await sleep(calmMs[blow] + Math.random() * 1_000);
   const leader = await failover.leader();
-  const survivors = Array.from({ length: serverCount }, (_, server) => server).filter((server) => server !== leader);
+  // The first and the last. Probes that wake fifty processes of one computer in turn would keep it from answering any in time.
+  const survivors = Array.from({ length: serverCount }, (_, server) => server)
+    .filter((server) => server !== leader)
+    .filter((_, index, all) => index === 0 || index === all.length - 1);
   for (const survivor of survivors) await failover.probe(survivor, 5_000);
   const from = performance.now();
   const hitting = failover.hit(leader, blow);

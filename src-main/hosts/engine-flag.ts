@@ -3,4 +3,4 @@
  * the young generation of an idle program to 1 MiB. The buffers of each connection then count as old by its next packet, and to
  * collect them is a fifth of what a coordinator of fifty machines pays.
  */
-export const engineFlag = '--min-semi-space-size=3';
+export const engineFlag = '--min-semi-space-size=4';

@@ -6,31 +6,49 @@ const lookMs = 30_000;
 const calmShare = 0.1;
 const megabyte = 1_024 * 1_024;
 
-/** Both give memory back to the system that the program has freed. */
+/** The C library of Linux, which keeps memory that the program has freed. */
+interface Library {
+  /** Gives back what is free, but for the end of each thread's own stock. */
+  trim(): void;
+  /** While it is, that end goes back too, as soon as its thread frees anything. Work would pay for every page anew. */
+  beSparing(isSparing: boolean): void;
+}
+
 interface Keepers {
-  /** The C library of Linux. Null where nobody can tell it to. */
-  readonly library: (() => void) | null;
-  /** The engine, which keeps whole pages of its heap until it is told that memory is short. */
+  /** Null where nobody can tell it anything. */
+  readonly library: Library | null;
+  /** Has the engine give back the pages of its heap, which it keeps until it is told that memory is short. */
   readonly engine: () => Promise<void>;
 }
 
 /** What a keeper has taken since the last time must be worth the work: a few milliseconds for the library, a hundred for the engine. */
-const worthBytes = { library: 4 * megabyte, engine: 24 * megabyte };
+const worthBytes = { library: 4 * megabyte, engine: 16 * megabyte };
 /** The same for the engine where work has just ended: most of that is garbage. What an idle program takes anew, it needs. */
 const worthAfterWorkBytes = 12 * megabyte;
 
 /** What the library that calls functions of C offers of itself. */
 interface Native {
-  load(path: null): { func(prototype: string): (keptBytes: number) => number };
+  load(path: null): { func(prototype: string): (...numbers: number[]) => number };
 }
 
+/** See mallopt(3). Once one of the two is set the library adjusts neither, so both are: to the most that it would come to. */
+const trimThreshold = { option: -1, sparingBytes: 128 * 1_024, bytes: 64 * megabyte };
+const mapThreshold = { option: -3, bytes: 32 * megabyte };
+
 /** Null where it does not work: on other systems, with other C libraries, and where npm left out the library that calls it. */
-function trimmer(): (() => void) | null {
+function libraryOfLinux(): Library | null {
   if (process.platform !== 'linux') return null;
   try {
-    const native = createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`) as Native;
-    const trim = native.load(null).func('int malloc_trim(size_t kept)');
-    return () => void trim(0);
+    const native = (createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`) as Native).load(null);
+    const trim = native.func('int malloc_trim(size_t kept)');
+    const set = native.func('int mallopt(int option, int value)');
+    return {
+      trim: () => void trim(0),
+      beSparing(isSparing) {
+        set(mapThreshold.option, mapThreshold.bytes);
+        set(trimThreshold.option, isSparing ? trimThreshold.sparingBytes : trimThreshold.bytes);
+      },
+    };
   } catch {
     return null;
   }
@@ -58,7 +76,7 @@ export function keepBufferPoolsSmall(): void {
 
 /** Gives memory back that is kept in case it is wanted again: where many machines have connected, a quarter of what an idle node holds. */
 export function giveBackMemoryWhenCalm(
-  { library, engine }: Keepers = { library: trimmer(), engine: collectAll },
+  { library, engine }: Keepers = { library: libraryOfLinux(), engine: collectAll },
   busy = loopMeter(),
   held: () => number = process.memoryUsage.rss,
 ): void {
@@ -69,8 +87,13 @@ export function giveBackMemoryWhenCalm(
     worked = busy() > calmShare;
     if (worked || held() < before.library + worthBytes.library) return;
     const isWhole = held() >= before.engine + (hasWorked ? worthAfterWorkBytes : worthBytes.engine);
-    if (isWhole) await engine();
-    library?.();
+    if (isWhole) {
+      // The engine's threads take part in a collection, and so free something.
+      library?.beSparing(true);
+      await engine();
+      library?.beSparing(false);
+    }
+    library?.trim();
     before.library = held();
     if (isWhole) before.engine = held();
   };

@@ -12,5 +12,5 @@ const calmYoungBytes = `
 test('the engine of a node keeps room for young objects even when it has given back all that it can', () => {
   const flags = nodeArguments().slice(0, -1);
   const bytes = Number(execFileSync(process.execPath, [...flags, '-e', calmYoungBytes], { encoding: 'utf8' }));
-  expect(bytes).toBeGreaterThanOrEqual(3 * 1_024 * 1_024);
+  expect(bytes).toBeGreaterThanOrEqual(4 * 1_024 * 1_024);
 });

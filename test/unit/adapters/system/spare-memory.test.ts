@@ -9,9 +9,13 @@ const megabyte = 1_024 * 1_024;
 it('memory goes back once there is some and nothing to do', async () => {
   let [held, share] = [200 * megabyte, 0.5];
   const library = vi.fn(() => void (held = Math.min(held, 150 * megabyte)));
-  const engine = vi.fn(async () => void (held = 160 * megabyte));
+  const sparing = { now: false, whileCollecting: [] as boolean[] };
+  const engine = vi.fn(async () => {
+    sparing.whileCollecting.push(sparing.now);
+    held = 160 * megabyte;
+  });
   giveBackMemoryWhenCalm(
-    { library, engine },
+    { library: { trim: library, beSparing: (isSparing) => void (sparing.now = isSparing) }, engine },
     () => share,
     () => held,
   );
@@ -31,6 +35,7 @@ it('memory goes back once there is some and nothing to do', async () => {
   expect(await given()).toEqual([2, 3]);
   share = 0.01;
   expect(await given()).toEqual([3, 4]);
+  expect(sparing).toEqual({ now: false, whileCollecting: [true, true, true] });
 });
 
 it('the engine gives back what it kept', async () => {

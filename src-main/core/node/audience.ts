@@ -1,10 +1,12 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { crowdLevel } from '../levels/feature-levels.ts';
+import { crowdLevel, jointRenewalsLevel } from '../levels/feature-levels.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import { voterIn, type VoterConfig } from '../paxos/voters.ts';
 
 /** Heartbeats from one sign of life to the next where nobody waits for anything. */
 const beatsWhenCalm = 2;
+/** The same where the coordinator has a crowd to pay for as well. */
+const beatsWhenCalmAndLarge = 4;
 /** The same for the crowd, whatever happens. */
 const beatsOfCrowd = 14;
 
@@ -67,16 +69,22 @@ export class Audience {
 
   /** A sign of life is due: who gets it. */
   forBeat(): readonly NodeId[] {
-    const { connected, calm } = this.#options;
-    this.#sinceCrowdBeat += this.#beats;
-    this.#beats = this.#tellsSeldom && this.#severalVote && calm() ? beatsWhenCalm : 1;
+    const { connected } = this.#options;
+    const isForAll = this.#sinceCrowdBeat + this.#beats >= beatsOfCrowd;
+    this.#sinceCrowdBeat = isForAll ? 0 : this.#sinceCrowdBeat + this.#beats;
+    this.#beats = this.#nextBeats();
     const seldom = this.#tellsSeldom ? this.crowd : nobody;
     const informed = this.#informed;
     this.#informed = seldom;
-    if (this.#sinceCrowdBeat < beatsOfCrowd)
-      return [...connected].filter((node) => !seldom.has(node) || !informed.has(node));
-    this.#sinceCrowdBeat = 0;
-    return [...connected];
+    return [...connected].filter((node) => isForAll || !seldom.has(node) || !informed.has(node));
+  }
+
+  #nextBeats(): number {
+    const { calm, level } = this.#options;
+    if (!this.#tellsSeldom || !this.#severalVote || !calm()) return 1;
+    // Not every older voter waits for so long.
+    if (!this.isLarge || level() < jointRenewalsLevel) return beatsWhenCalm;
+    return Math.min(beatsWhenCalmAndLarge, beatsOfCrowd - this.#sinceCrowdBeat);
   }
 
   /** The next sign of life is for these machines, too: they are about to matter. */

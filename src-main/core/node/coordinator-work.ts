@@ -142,9 +142,9 @@ export class CoordinatorWork {
   /** Before every heartbeat: a hand-over that came to nothing ends, and what waited for this goes with it. */
   onBeat(now: Instant): void {
     this.#handOver.expire(now);
-    const { audience, replica } = this.#options;
-    // Voters renew their sessions when this heartbeat tells them of the crowd's, the coordinator has already: they share a round.
-    if (audience.isLarge && this.#calm && replica.hasCommitNews) return;
+    const { audience, replica, proposals } = this.#options;
+    // Voters renew their sessions when this heartbeat tells them of the crowd's: the coordinator's own renewal waits for theirs.
+    if (audience.isLarge && replica.hasCommitNews && proposals.areAllOwn) return;
     if (this.#handOver.successor === null && this.#patience() === 'beat') this.#proposePending(now, true);
   }
 

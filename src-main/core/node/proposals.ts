@@ -82,6 +82,11 @@ export class Proposals {
     return [this.#own(joint.command)];
   }
 
+  /** No other machine waits for anything here. */
+  get areAllOwn(): boolean {
+    return this.#pending.every(({ client }) => client.startsWith(`${this.#self}#`));
+  }
+
   /** How long all that waits here can wait: as long as the least patient of it. */
   patience(of: (request: Request) => Patience): Patience {
     let least: Patience = this.#pending.length === 0 ? 'none' : 'beat';

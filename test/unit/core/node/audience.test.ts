@@ -64,25 +64,66 @@ describe('a coordinator of many machines', () => {
     expect(heard.get(bystander)).toBeLessThanOrEqual(3);
   });
 
-  it('gives every other sign of life while sessions are all that is renewed, and all of them once somebody works', () => {
-    const { cluster, coordinator, heard, voters } = crowded();
-    const [voter = coordinator] = voters;
-    const beatsIn = (ms: number): number => {
-      const before = heard.get(voter) ?? 0;
-      cluster.pass(ms);
-      return (heard.get(voter) ?? 0) - before;
+  it.each([
+    [supportedLevel, 4 / 14],
+    [jointRenewalsLevel - 1, 1 / 2],
+  ])(
+    'gives fewer signs of life while only sessions are renewed, and all once somebody works (level %i)',
+    (level, share) => {
+      const { cluster, coordinator, heard, voters } = crowded(level);
+      const [voter = coordinator] = voters;
+      const beatsIn = (ms: number): number => {
+        const before = heard.get(voter) ?? 0;
+        cluster.pass(ms);
+        return (heard.get(voter) ?? 0) - before;
+      };
+      openSession(cluster, voter);
+      cluster.pass(1_000);
+      renew(cluster, voter, 2);
+      cluster.pass(3_000);
+      const news = cluster.events(voter, 'coordinator-changed').length;
+      const beats = 15_000 / lanTiming.heartbeatMs;
+      expect(Math.abs(beatsIn(15_000) - share * beats)).toBeLessThanOrEqual(1);
+      expect(cluster.events(voter, 'coordinator-changed').length).toBe(news);
+      cluster.input(voter, { type: 'requested', requests: [put(voter, 3)] });
+      cluster.pass(1_000);
+      expect(beatsIn(15_000)).toBeGreaterThanOrEqual(beats - 1);
+    },
+  );
+
+  function calm() {
+    const swarm = crowded();
+    const [voter = swarm.coordinator] = swarm.voters;
+    openSession(swarm.cluster, voter);
+    swarm.cluster.pass(1_000);
+    renew(swarm.cluster, voter, 2);
+    swarm.cluster.pass(20_000);
+    return swarm;
+  }
+
+  it('keeps the pause that it has announced to each, also while all is calm', () => {
+    const { cluster } = calm();
+    const due = new Map<NodeId, number>();
+    const lateMs: number[] = [];
+    cluster.passes = ({ message, to }) => {
+      if (message.type !== 'heartbeat') return true;
+      lateMs.push(cluster.now - (due.get(to) ?? cluster.now));
+      due.set(to, cluster.now + (message.pauseMs ?? lanTiming.heartbeatMs));
+      return true;
     };
-    openSession(cluster, voter);
-    cluster.pass(1_000);
-    renew(cluster, voter, 2);
-    cluster.pass(1_000);
-    const news = cluster.events(voter, 'coordinator-changed').length;
-    const beats = 15_000 / lanTiming.heartbeatMs;
-    expect(beatsIn(15_000)).toBeLessThanOrEqual(beats / 2 + 1);
-    expect(cluster.events(voter, 'coordinator-changed').length).toBe(news);
-    cluster.input(voter, { type: 'requested', requests: [put(voter, 3)] });
-    cluster.pass(1_000);
-    expect(beatsIn(15_000)).toBeGreaterThanOrEqual(beats - 1);
+    cluster.pass(30_000);
+    expect(due.size).toBe(cluster.ids.length - 1);
+    expect(Math.max(...lateMs)).toBeLessThanOrEqual(10);
+  });
+
+  it('is replaced within two and a half seconds when it falls silent in the calm, at whichever moment', () => {
+    for (let afterMs = 0; afterMs < 4_200; afterMs += 700) {
+      const { cluster, coordinator, voters } = calm();
+      cluster.pass(afterMs);
+      cluster.passes = ({ from, to }) => from !== coordinator && to !== coordinator;
+      cluster.pass(2_500);
+      expect(voters.filter((id) => cluster.at(id).role === 'coordinator')).toHaveLength(1);
+    }
   });
 
   it('gets the answer of a machine that it seldom asks together with what that machine wants next', () => {
@@ -192,7 +233,7 @@ describe('the renewals of many machines', () => {
       cluster.until(() => cluster.at(id).committed > before);
       renew(cluster, id, 2);
     }
-    cluster.until(() => voters.every((id) => cluster.at(id).outstandingCount === 0), 2_000);
+    cluster.until(() => voters.every((id) => cluster.at(id).outstandingCount === 0), 3_000);
     expect(cluster.at(coordinator).committed).toBe(before + 2);
   });
 

@@ -3,7 +3,8 @@ import type { SizeFigures } from './size.ts';
 const columns: readonly (readonly [string, (figures: SizeFigures) => string])[] = [
   ['machines', ({ machines }) => String(machines)],
   ['settled', ({ settledSeconds }) => `${settledSeconds} s`],
-  ['idle: coordinator', ({ idle }) => `${idle.coordinatorPercent} %`],
+  ['idle: voters', ({ idle }) => String(idle.voters)],
+  ['coordinator', ({ idle }) => `${idle.coordinatorPercent} %`],
   ['others', ({ idle }) => `${idle.othersPercent} %`],
   ['memory', ({ idle }) => `${idle.memoryMegabytes} MB`],
   ['tasks', ({ tasks }) => `${tasks.perSecond}/s`],

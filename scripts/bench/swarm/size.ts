@@ -27,6 +27,8 @@ export interface SizeFigures {
   readonly settledSeconds: number;
   /** Shares of one core. */
   readonly idle: {
+    /** Each costs the coordinator something. A large swarm has three at first, and five after ten calm minutes. */
+    readonly voters: number;
     readonly coordinatorPercent: number;
     readonly othersPercent: number;
     readonly memoryMegabytes: number;
@@ -85,6 +87,7 @@ async function measureIn(inside: readonly string[], size: number, options: Sizes
 async function idleOf(swarm: LocalSwarm, idleAfterMs: number): Promise<SizeFigures['idle']> {
   await sleep(idleAfterMs);
   const coordinator = await swarm.coordinator();
+  const { view } = await coordinator.api.swarm.overview();
   const pids = swarm.nodes.map(({ pid }) => pid);
   const before = await Promise.all(pids.map(usage));
   await sleep(idleMs);
@@ -94,6 +97,7 @@ async function idleOf(swarm: LocalSwarm, idleAfterMs: number): Promise<SizeFigur
   );
   const others = percents.filter((_, index) => swarm.nodes[index] !== coordinator);
   return {
+    voters: view.quorum.voters.length,
     coordinatorPercent: round(percents[swarm.nodes.indexOf(coordinator)] ?? 0, 2),
     othersPercent: others.length === 0 ? 0 : round(quantile(others, 0.5), 2),
     memoryMegabytes: Math.round(Math.max(...after.map((now) => now?.rssBytes ?? 0)) / 1e6),

@@ -45,7 +45,8 @@
  * |       | the policies `pack` and `spread`                                                       |
  * | 27    | jobs of more than 100,000 tasks bring files back; owners allow commands that work on   |
  * |       | results                                                                                |
- * | 28    | one entry renews the sessions of many machines (`sessions-renewed`)                    |
+ * | 28    | one entry renews the sessions of many machines (`sessions-renewed`); the voters of a   |
+ * |       | large calm swarm hear every fourth heartbeat                                           |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.

@@ -80,11 +80,23 @@ export class Audience {
   }
 
   #nextBeats(): number {
-    const { calm, level } = this.#options;
-    if (!this.#tellsSeldom || !this.#severalVote || !calm()) return 1;
-    // Not every older voter waits for so long.
-    if (!this.isLarge || level() < jointRenewalsLevel) return beatsWhenCalm;
-    return Math.min(beatsWhenCalmAndLarge, beatsOfCrowd - this.#sinceCrowdBeat);
+    if (!this.#tellsSeldom || !this.#severalVote || !this.#options.calm()) return 1;
+    return this.#votersWait ? Math.min(beatsWhenCalmAndLarge, beatsOfCrowd - this.#sinceCrowdBeat) : beatsWhenCalm;
+  }
+
+  /** The crowd renews its sessions when it hears the coordinator: a later heartbeat than the one that is due will carry that. */
+  get awaitsCrowd(): boolean {
+    return this.#votersWait && this.#options.calm() && this.#sinceCrowdBeat > 0;
+  }
+
+  /** How long the renewal of this machine's session may take, where its coordinator has announced this pause. */
+  renewalMs(pauseMs: number): number {
+    return pauseMs > 0 && this.#votersWait ? beatsOfCrowd * this.#options.timing.heartbeatMs : pauseMs;
+  }
+
+  /** In the calm, voters go at the pace of the crowd. Not every older one waits for so long. */
+  get #votersWait(): boolean {
+    return this.isLarge && this.#severalVote && this.#options.level() >= jointRenewalsLevel;
   }
 
   /** The next sign of life is for these machines, too: they are about to matter. */

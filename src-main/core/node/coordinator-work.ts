@@ -143,8 +143,8 @@ export class CoordinatorWork {
   onBeat(now: Instant): void {
     this.#handOver.expire(now);
     const { audience, replica, proposals } = this.#options;
-    // Voters renew their sessions when this heartbeat tells them of the crowd's: the coordinator's own renewal waits for theirs.
-    if (audience.isLarge && replica.hasCommitNews && proposals.areAllOwn) return;
+    // Each round is a write to the disk of every voter: their renewals share that of the crowd, and grow no older than its own.
+    if (audience.awaitsCrowd && proposals.areAllOf(replica.config?.voters ?? [])) return;
     if (this.#handOver.successor === null && this.#patience() === 'beat') this.#proposePending(now, true);
   }
 

@@ -76,13 +76,13 @@ export class OutstandingRequests {
     waiting.sends = 1;
   }
 
-  /** What is due to be sent to this coordinator now; marks it as sent. `pauseMs`: how long it may stay silent if nothing happens. */
-  due(now: Instant, coordinator: NodeId, pauseMs: number): Request[] {
+  /** What is due to be sent to this coordinator now; marks it as sent. `renewalMs`: how long a renewal may take if nothing happens. */
+  due(now: Instant, coordinator: NodeId, renewalMs: number): Request[] {
     const due: Request[] = [];
     for (const waiting of this.#waiting.values()) {
       const fresh = waiting.sentTo !== coordinator || waiting.sentAt === null;
-      // The renewal of a session is nothing that somebody waits for: the answer comes with the next sign of life.
-      const answerMs = waiting.request.command.type === 'session-renewed' && !waiting.isRefused ? pauseMs : 0;
+      // The renewal of a session is nothing that somebody waits for: the answer comes with a sign of life.
+      const answerMs = waiting.request.command.type === 'session-renewed' && !waiting.isRefused ? renewalMs : 0;
       const patienceMs = answerMs + this.#retryMs * Math.min(backoffMax, 2 ** (waiting.sends - 1));
       if (!fresh && now - (waiting.sentAt ?? now) < patienceMs) continue;
       waiting.sends = fresh ? 1 : waiting.sends + 1;

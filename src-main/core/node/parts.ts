@@ -99,7 +99,7 @@ export function createParts(options: NodeOptions, { effects, connected, members,
     applied: () => replicated.state.clients,
     locks: () => replicated.state.locks,
     leading: () => replica.phase === 'leading',
-    pauseMs: () => bully.pauseMs,
+    renewalMs: () => audience.renewalMs(bully.pauseMs),
     tooEarly: (request) => tooEarly(request, { state: replicated.state, members: members() }),
   });
   const reading = new Reading({ ...ways, firstAttempt: random.below(2 ** 30) * 2 ** 20 });

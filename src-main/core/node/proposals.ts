@@ -82,9 +82,9 @@ export class Proposals {
     return [this.#own(joint.command)];
   }
 
-  /** No other machine waits for anything here. */
-  get areAllOwn(): boolean {
-    return this.#pending.every(({ client }) => client.startsWith(`${this.#self}#`));
+  /** No other machine than these waits for anything here. */
+  areAllOf(voters: readonly Voter[]): boolean {
+    return this.#pending.every(({ client }) => voters.some(({ node }) => client.startsWith(`${node}#`)));
   }
 
   /** How long all that waits here can wait: as long as the least patient of it. */

@@ -23,8 +23,8 @@ export interface RequestingOptions {
   readonly coordinator: () => NodeId | null;
   /** This node has a phase-1 quorum. */
   readonly leading: () => boolean;
-  /** How long the coordinator may stay silent if nothing happens. */
-  readonly pauseMs: () => number;
+  /** How long the renewal of a session may take if nothing happens. */
+  readonly renewalMs: () => number;
   readonly send: (to: NodeId, message: NodeMessage) => void;
   readonly emit: (event: NodeEvent) => void;
   /** Why a request belongs to a feature level that the swarm has not reached; null when it has. */
@@ -77,7 +77,7 @@ export class Requesting {
   sendDue(now: Instant): void {
     const coordinator = this.#options.coordinator();
     if (coordinator === null || this.#outstanding.size === 0) return;
-    this.#hand(coordinator, this.#outstanding.due(now, coordinator, this.#options.pauseMs()));
+    this.#hand(coordinator, this.#outstanding.due(now, coordinator, this.#options.renewalMs()));
   }
 
   #hand(coordinator: NodeId, requests: readonly Request[]): void {

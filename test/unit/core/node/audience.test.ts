@@ -222,19 +222,69 @@ describe('the renewals of many machines', () => {
     expect(others.map((id) => cluster.events(id, 'request-answered').length)).toEqual(asked);
   });
 
-  it('of the voters share a round, though the coordinator hears of those of the crowd first', () => {
-    const { cluster, coordinator, others } = withSessions();
+  /** Each renews as its keeper does: once it has its answer and 2.5 s are over. Voters begin at moments of their own. */
+  function kept(cluster: Cluster) {
+    const leases = cluster.ids.map((id, place) => ({
+      id,
+      sequence: 1,
+      sent: cluster.now + 900 * (place % 3),
+      from: cluster.now,
+    }));
+    /** Answers the greatest age that the lease of each machine reached. */
+    return (ms: number, ids = cluster.ids): number[] => {
+      const ages = new Map<NodeId, number>();
+      for (const end = cluster.now + ms; cluster.now < end; cluster.pass(10)) {
+        for (const lease of leases.filter(({ id }) => ids.includes(id))) {
+          ages.set(lease.id, Math.max(ages.get(lease.id) ?? 0, cluster.now - lease.from));
+          if (cluster.at(lease.id).outstandingCount > 0) continue;
+          lease.from = Math.min(lease.sent, cluster.now);
+          if (cluster.now - lease.sent < 2_500) continue;
+          lease.sent = cluster.now;
+          renew(cluster, lease.id, ++lease.sequence);
+        }
+      }
+      return [...ages.values()];
+    };
+  }
+
+  function allRenewing() {
+    const { cluster, coordinator } = withSessions();
+    for (const id of cluster.ids.slice(0, 3)) openSession(cluster, id);
+    cluster.pass(1_000);
+    const renewFor = kept(cluster);
+    renewFor(15_000);
+    return { cluster, coordinator, renewFor };
+  }
+
+  it('of the voters share the round of the crowd, are asked for once, and leave no lease older than two such rounds', () => {
+    const { cluster, coordinator, renewFor } = allRenewing();
+    const before = cluster.at(coordinator).committed;
+    let asked = 0;
+    cluster.passes = ({ message, from }) => {
+      if (message.type === 'propose' && from !== coordinator) asked += 1;
+      return true;
+    };
+    expect(Math.max(...renewFor(10 * 4_200))).toBeLessThan(8_500);
+    expect(cluster.at(coordinator).committed).toBe(before + 10);
+    expect(asked).toBe(10 * (cluster.ids.length - 1));
+  });
+
+  it('keep every lease trusted when the coordinator falls silent, at whichever moment', () => {
+    for (let afterMs = 0; afterMs < 4_200; afterMs += 300) {
+      const { cluster, coordinator, renewFor } = allRenewing();
+      renewFor(afterMs);
+      cluster.passes = ({ from, to }) => from !== coordinator && to !== coordinator;
+      const survivors = cluster.ids.filter((id) => id !== coordinator);
+      expect(Math.max(...renewFor(20_000, survivors))).toBeLessThan(12_000);
+    }
+  });
+
+  it('of a voter do not wait for ever for a crowd that renews nothing', () => {
+    const { cluster, renewAll } = withSessions();
     const voters = cluster.ids.slice(0, 3);
     for (const id of voters) openSession(cluster, id);
     cluster.pass(1_000);
-    const before = cluster.at(coordinator).committed;
-    for (const id of others) renew(cluster, id, 2);
-    for (const id of [coordinator, ...voters.filter((voter) => voter !== coordinator)]) {
-      cluster.until(() => cluster.at(id).committed > before);
-      renew(cluster, id, 2);
-    }
-    cluster.until(() => voters.every((id) => cluster.at(id).outstandingCount === 0), 3_000);
-    expect(cluster.at(coordinator).committed).toBe(before + 2);
+    expect([1, 2, 3].map((renewal) => renewAll(voters, renewal))).toEqual([1, 1, 1]);
   });
 
   it('leave out a session that is over, whose machine is told so', () => {

@@ -57,6 +57,9 @@ export class ReplicatedState {
     this.#entries += 1;
     if (entry.type !== 'payload') return nothing;
     this.#weight += weigh(entry.payload);
+    const { command } = entry.payload.request;
+    // As the entries that it stands for, or an idle swarm would keep those of a whole day in memory.
+    if (command.type === 'sessions-renewed') this.#entries += command.renewals.length - 1;
     const { result, events } = apply(this.#state, slot, entry.payload);
     this.noteLevel(this.#state.levels.level);
     return { request: entry.payload.request, result, events };

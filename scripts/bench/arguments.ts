@@ -41,6 +41,7 @@ tasks:
   --share PERCENT       of a core for each machine, as if it were a computer of its own (Linux, root)
 swarm:
   --machines LIST       sizes of the swarm (default 3,12,30)
+  --idle-for SECONDS    how long an idle swarm is measured (default 180)
   --tasks N             in the job (default 1000)`;
 
 /** What was asked for cannot be done: a complaint for people, answered with the usage. */
@@ -63,6 +64,7 @@ function parse(args: readonly string[]) {
         'cold-entries': text('1000000'),
         'simulator-seeds': text('8'),
         'idle-after': text('30'),
+        'idle-for': text('180'),
         size: text('1024'),
         files: text('5000'),
         limit: text('120'),
@@ -148,6 +150,7 @@ function sizesOptions(values: Values): SizesOptions {
     tasks: count(values, 'tasks'),
     failovers: Math.min(5, count(values, 'failovers')),
     idleAfterMs: 1_000 * count(values, 'idle-after'),
+    idleMs: 1_000 * count(values, 'idle-for'),
     profiles: values.profile === undefined ? null : resolve(values.profile),
   };
 }

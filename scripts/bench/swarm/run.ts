@@ -12,6 +12,8 @@ export interface SizesOptions {
   readonly failovers: number;
   /** How long a swarm has had nothing to do before that is measured. */
   readonly idleAfterMs: number;
+  /** And for how long. The engine collects all garbage every five minutes or so: a shorter time may miss that, or overrate it. */
+  readonly idleMs: number;
   /** Where the processor profiles of the node processes go; null for none. */
   readonly profiles: string | null;
 }

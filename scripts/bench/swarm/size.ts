@@ -12,8 +12,6 @@ import { usage } from '../usage.ts';
 import { processorSecondsOf } from './processor-time.ts';
 import type { SizesOptions } from './run.ts';
 
-/** The engine collects garbage once a minute or so: over less than some of them the figures would differ by half. */
-const idleMs = 180_000;
 const tasksWithinMs = 600_000;
 /** More processes that start at once would only wait for each other. */
 const joinAtOnce = 4;
@@ -75,7 +73,7 @@ async function measureIn(inside: readonly string[], size: number, options: Sizes
       machines: size,
       discovers,
       settledSeconds,
-      idle: await idleOf(swarm, options.idleAfterMs),
+      idle: await idleOf(swarm, options),
       tasks,
       failoverMs,
     };
@@ -84,7 +82,7 @@ async function measureIn(inside: readonly string[], size: number, options: Sizes
   }
 }
 
-async function idleOf(swarm: LocalSwarm, idleAfterMs: number): Promise<SizeFigures['idle']> {
+async function idleOf(swarm: LocalSwarm, { idleAfterMs, idleMs }: SizesOptions): Promise<SizeFigures['idle']> {
   await sleep(idleAfterMs);
   const coordinator = await swarm.coordinator();
   const { view } = await coordinator.api.swarm.overview();

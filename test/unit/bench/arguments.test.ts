@@ -31,10 +31,12 @@ describe('the arguments of the bench', () => {
   });
 
   it('are the sizes of swarms that are compared', () => {
-    expect(wantedBy(['swarm', '--machines', '3,24', '--tasks', '50', '--failovers', '2'])).toEqual({
-      bench: 'sizes',
-      options: { sizes: [3, 24], tasks: 50, failovers: 2, idleAfterMs: 30_000, profiles: null },
-    });
+    expect(wantedBy(['swarm', '--machines', '3,24', '--tasks', '50', '--failovers', '2', '--idle-for', '600'])).toEqual(
+      {
+        bench: 'sizes',
+        options: { sizes: [3, 24], tasks: 50, failovers: 2, idleAfterMs: 30_000, idleMs: 600_000, profiles: null },
+      },
+    );
   });
 
   it('give the window less time when it has to be quick', () => {

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { failureOf, joinSwarm } from '../../shared/contract/client.ts';
+import { joinSwarm } from '../../shared/contract/client.ts';
 import { NodeProcess, until } from './node-process.ts';
 
 const interruptions = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -56,7 +56,7 @@ export class LocalSwarm {
       say(`${founder.name} founded the swarm “${options.name}”`);
       const link = others.length === 0 ? '' : await invitationFor(founder, others.length);
       await inLanes(options.atOnce ?? 1, others, async (node) => {
-        await admit(node, link);
+        await joinSwarm(node.api, link);
         say(`${node.name} joined`);
       });
       for (const node of nodes) await node.api.policy.set({ accepts: { from: 'everyone' } });
@@ -109,7 +109,6 @@ export class LocalSwarm {
   }
 }
 
-const admissionsMax = 20;
 const invitationMs = 3_600_000;
 
 async function inLanes<Item>(
@@ -127,16 +126,4 @@ async function inLanes<Item>(
 async function invitationFor(founder: NodeProcess, machines: number): Promise<string> {
   const { link } = await founder.api.swarm.invite({ role: 'admin', autoApprove: true, machines, ttlMs: invitationMs });
   return link;
-}
-
-/** On a machine that is busy with other work a connection may take longer than pairing waits. */
-async function admit(node: NodeProcess, link: string): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      await joinSwarm(node.api, link);
-      return;
-    } catch (error) {
-      if (attempt === admissionsMax || failureOf(error).code !== 'peer-unreachable') throw error;
-    }
-  }
 }

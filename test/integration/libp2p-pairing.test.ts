@@ -213,6 +213,20 @@ test('a truncated link is malformed, and an inviter that has stopped unreachable
   ]);
 });
 
+test('an inviter that is too busy to shake hands for three seconds is waited for', async () => {
+  const { invitation } = await open();
+  const port = Number(invitation.addresses[0]?.split('/').at(-1));
+  const slow = createServer((joiner) => {
+    const behind = connect(port, '127.0.0.1').on('error', () => joiner.destroy());
+    joiner.on('error', () => behind.destroy());
+    setTimeout(() => joiner.pipe(behind).pipe(joiner), 3_000);
+  });
+  await once(slow.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void slow.close());
+  const addresses = [`/ip4/127.0.0.1/tcp/${(slow.address() as AddressInfo).port}`];
+  expect(codeOf(await join(formatInvitation({ ...invitation, addresses })))).toBe('joined');
+});
+
 const steps = { bytesMax: 1_000_000, timeoutMs: 10_000 };
 
 /** Asks with the invitation's link as a program of its own would, message by message. */

@@ -39,13 +39,11 @@ it('a dozen machines come with one invitation, work together, and share what the
   await founder.services.swarm.create({ name: 'room' }, call);
   const wish = { role: 'worker', ttlMs: 3_600_000, autoApprove: true, machines: others.length } as const;
   const { id, link = '' } = await founder.services.swarm.invite(wish, call);
-  // All share one thread: with more at once, a busy computer may let a handshake wait past its few seconds.
-  for (let from = 0; from < others.length; from += 4)
-    await Promise.all(
-      others.slice(from, from + 4).map(async ({ services }) => {
-        for await (const event of services.swarm.join({ link }, call)) void event;
-      }),
-    );
+  await Promise.all(
+    others.map(async ({ services }) => {
+      for await (const event of services.swarm.join({ link }, call)) void event;
+    }),
+  );
   expect(await founder.services.swarm.invitations(call)).toMatchObject([{ id, used: others.length }]);
   for (const { services } of machines)
     await until('all to see all', waitMs, async () => {

@@ -47,7 +47,6 @@ export interface Joined {
   readonly words: readonly string[];
 }
 
-const dialTimeoutMs = 10_000;
 const answerTimeoutMs = 15_000;
 /** The longest an invitation can live, so the longest a person can take. */
 const decisionTimeoutMs = 86_400_000;
@@ -83,7 +82,7 @@ export async function joinWithLink(link: string, options: JoinOptions): Promise<
 
 async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptions): Promise<Result<PairingChannel>> {
   const { inviter, addresses, expiresAt, swarm } = invitation;
-  const timeout = AbortSignal.timeout(dialTimeoutMs);
+  const timeout = AbortSignal.timeout(answerTimeoutMs);
   const signal = options.signal === undefined ? timeout : AbortSignal.any([timeout, options.signal]);
   try {
     const connection = await dialSideBySide(node, inviter, addresses, signal);

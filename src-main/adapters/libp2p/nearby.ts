@@ -24,7 +24,7 @@ import type { JoinRequest } from './letting-in.ts';
 import { MdnsDiscovery, nearbyService } from './mdns.ts';
 import type { NetworkCable } from './network-cable.ts';
 import { PairingChannel } from './pairing-channel.ts';
-import { createPairingNode } from './pairing-node.ts';
+import { createPairingNode, handshakeMs } from './pairing-node.ts';
 import { dialSideBySide } from './side-by-side.ts';
 
 /** A machine in the same network that could join a swarm, or let this one into its own. */
@@ -76,7 +76,6 @@ export const meetingPort = 41_730;
 const seenMax = 100;
 /** Three rounds of questions without an answer. */
 const forgetMs = 35_000;
-const dialTimeoutMs = 5_000;
 /** Two machines without a swarm wait for each other, if somebody has typed an address. */
 const offerTimeoutMs = 5_000;
 /** How long two people have to compare words. */
@@ -166,7 +165,7 @@ export class Nearby {
       return fail('not-found', 'That machine is no longer seen in this network.', 'See whether Skein runs there.');
     const node = this.#node;
     const open = async (): Promise<PairingChannel> => {
-      const signal = AbortSignal.timeout(dialTimeoutMs);
+      const signal = AbortSignal.timeout(handshakeMs);
       const connection = await dialSideBySide(node, id, seen.addresses, signal);
       return new PairingChannel(id, await connection.newStream(protocol, { signal }));
     };
@@ -180,7 +179,7 @@ export class Nearby {
     if (!/^[\w.:-]+$/.test(host))
       return fail('bad-input', `“${host}” is no address.`, 'Write it like 192.168.1.20, or like desk.local.');
     const kind = isIP(host) === 0 ? 'dns' : `ip${isIP(host)}`;
-    const signal = AbortSignal.timeout(dialTimeoutMs);
+    const signal = AbortSignal.timeout(handshakeMs);
     try {
       const connection = await this.#node?.dial(multiaddr(`/${kind}/${host}/tcp/${port}`), { signal });
       if (connection === undefined) return notLooking;

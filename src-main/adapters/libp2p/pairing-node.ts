@@ -4,13 +4,15 @@ import type { Ping } from '@libp2p/ping';
 import { createLibp2p } from 'libp2p';
 import { sharedParts, silentLogger } from './create-node.ts';
 import type { Identity } from './identity.ts';
-import { addressDialTimeoutMs } from './limits.ts';
 import { endDeadConnections } from './liveness.ts';
 import type { NetworkCable } from './network-cable.ts';
 
 export const pairingProtocol = '/skein/pair/2';
 /** Without commitments: what older programs speak that made a link. */
 export const olderPairingProtocol = '/skein/pair/1';
+
+/** A person waits and nothing tries again, and the inviter may be busy with a whole room. */
+export const handshakeMs = 10_000;
 
 interface PairingNodeOptions {
   readonly listen?: readonly string[];
@@ -38,8 +40,8 @@ export async function createPairingNode(
       maxConnections: 15 + machines,
       maxIncomingPendingConnections: 3 + machines,
       inboundConnectionThreshold: 4 + machines,
-      inboundUpgradeTimeout: 5_000,
-      addressDialTimeout: addressDialTimeoutMs,
+      inboundUpgradeTimeout: handshakeMs,
+      addressDialTimeout: handshakeMs,
       reconnectRetries: 0,
     },
     connectionMonitor: { enabled: false },

@@ -25,6 +25,8 @@ interface Keepers {
 const worthBytes = { library: 4 * megabyte, engine: 16 * megabyte };
 /** The same for the engine where work has just ended: most of that is garbage. What an idle program takes anew, it needs. */
 const worthAfterWorkBytes = 12 * megabyte;
+/** When the engine of an idle program collects by itself, it takes more for a while. To follow it would make the next time come sooner. */
+const lastingLooks = 4;
 
 /** What the library that calls functions of C offers of itself. */
 interface Native {
@@ -82,11 +84,13 @@ export function giveBackMemoryWhenCalm(
 ): void {
   const before = { library: 0, engine: 0 };
   let worked = true;
+  let largeLooks = 0;
   const look = async (): Promise<void> => {
     const hasWorked = worked;
     worked = busy() > calmShare;
-    if (worked || held() < before.library + worthBytes.library) return;
-    const isWhole = held() >= before.engine + (hasWorked ? worthAfterWorkBytes : worthBytes.engine);
+    largeLooks = held() >= before.engine + worthBytes.engine ? largeLooks + 1 : 0;
+    const isWhole = hasWorked ? held() >= before.engine + worthAfterWorkBytes : largeLooks >= lastingLooks;
+    if (worked || (!isWhole && held() < before.library + worthBytes.library)) return;
     if (isWhole) {
       // The engine's threads take part in a collection, and so free something.
       library?.beSparing(true);
@@ -95,7 +99,7 @@ export function giveBackMemoryWhenCalm(
     }
     library?.trim();
     before.library = held();
-    if (isWhole) before.engine = held();
+    if (isWhole) [before.engine, largeLooks] = [held(), 0];
   };
   setInterval(() => void look(), lookMs).unref();
 }

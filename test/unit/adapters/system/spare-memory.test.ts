@@ -28,14 +28,33 @@ it('memory goes back once there is some and nothing to do', async () => {
   expect(await given()).toEqual([1, 1]);
   held += 15 * megabyte;
   expect(await given()).toEqual([1, 2]);
-  held += 30 * megabyte;
-  expect(await given()).toEqual([2, 3]);
   share = 0.5;
   held += 15 * megabyte;
-  expect(await given()).toEqual([2, 3]);
+  expect(await given()).toEqual([1, 2]);
   share = 0.01;
-  expect(await given()).toEqual([3, 4]);
-  expect(sparing).toEqual({ now: false, whileCollecting: [true, true, true] });
+  expect(await given()).toEqual([2, 3]);
+  expect(sparing).toEqual({ now: false, whileCollecting: [true, true] });
+});
+
+it('an idle engine is left alone with what it takes for a minute, but not with what it keeps', async () => {
+  let held = 130 * megabyte;
+  const engine = vi.fn(async () => void (held = 130 * megabyte));
+  giveBackMemoryWhenCalm(
+    { library: null, engine },
+    () => 0,
+    () => held,
+  );
+  const collectionsAfter = async (megabytes: number, ms: number): Promise<number> => {
+    held = megabytes * megabyte;
+    await vi.advanceTimersByTimeAsync(ms);
+    return engine.mock.calls.length;
+  };
+  expect(await collectionsAfter(130, 30_000)).toBe(1);
+  expect(await collectionsAfter(150, 60_000)).toBe(1);
+  expect(await collectionsAfter(135, 60_000)).toBe(1);
+  expect(await collectionsAfter(150, 60_000)).toBe(1);
+  expect(await collectionsAfter(150, 60_000)).toBe(2);
+  expect(await collectionsAfter(130, 600_000)).toBe(2);
 });
 
 it('the engine gives back what it kept', async () => {

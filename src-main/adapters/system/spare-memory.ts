@@ -21,8 +21,11 @@ interface Keepers {
   readonly engine: () => Promise<void>;
 }
 
-/** What a keeper has taken since the last time must be worth the work: a few milliseconds for the library, a hundred for the engine. */
-const worthBytes = { library: 4 * megabyte, engine: 16 * megabyte };
+/**
+ * What a keeper has taken since the last time must be worth the work: a few milliseconds for the library, hundreds for the engine.
+ * A coordinator of fifty machines needs 8 MB again at once, and 9 more until its engine collects by itself.
+ */
+const worthBytes = { library: 4 * megabyte, engine: 20 * megabyte };
 /** The same for the engine where work has just ended: most of that is garbage. What an idle program takes anew, it needs. */
 const worthAfterWorkBytes = 12 * megabyte;
 /** When the engine of an idle program collects by itself, it takes more for a while. To follow it would make the next time come sooner. */

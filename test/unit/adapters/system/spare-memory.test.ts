@@ -51,7 +51,7 @@ it('an idle engine is left alone with what it takes for a minute, but not with w
   };
   expect(await collectionsAfter(130, 30_000)).toBe(1);
   expect(await collectionsAfter(150, 60_000)).toBe(1);
-  expect(await collectionsAfter(135, 60_000)).toBe(1);
+  expect(await collectionsAfter(147, 600_000)).toBe(1);
   expect(await collectionsAfter(150, 60_000)).toBe(1);
   expect(await collectionsAfter(150, 60_000)).toBe(2);
   expect(await collectionsAfter(130, 600_000)).toBe(2);

@@ -213,18 +213,35 @@ test('a truncated link is malformed, and an inviter that has stopped unreachable
   ]);
 });
 
-test('an inviter that is too busy to shake hands for three seconds is waited for', async () => {
+/** A link to the inviter by way of a relay, which is asked about each visitor that says something. */
+async function linkThrough(visit: (pass: () => void, drop: () => void) => void): Promise<string> {
   const { invitation } = await open();
   const port = Number(invitation.addresses[0]?.split('/').at(-1));
-  const slow = createServer((joiner) => {
-    const behind = connect(port, '127.0.0.1').on('error', () => joiner.destroy());
-    joiner.on('error', () => behind.destroy());
-    setTimeout(() => joiner.pipe(behind).pipe(joiner), 3_000);
+  const relay = createServer((joiner) => {
+    const pass = (): void => {
+      const behind = connect(port, '127.0.0.1').on('error', () => joiner.destroy());
+      joiner.pipe(behind).pipe(joiner);
+    };
+    joiner.on('error', () => undefined);
+    joiner.once('readable', () => (joiner.readableLength > 0 ? visit(pass, () => joiner.destroy()) : joiner.destroy()));
   });
-  await once(slow.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void slow.close());
-  const addresses = [`/ip4/127.0.0.1/tcp/${(slow.address() as AddressInfo).port}`];
-  expect(codeOf(await join(formatInvitation({ ...invitation, addresses })))).toBe('joined');
+  await once(relay.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void relay.close());
+  const addresses = [`/ip4/127.0.0.1/tcp/${(relay.address() as AddressInfo).port}`];
+  return formatInvitation({ ...invitation, addresses });
+}
+
+test('an inviter that is too busy to shake hands for three seconds is waited for', async () => {
+  expect(codeOf(await join(await linkThrough((pass) => setTimeout(pass, 3_000))))).toBe('joined');
+});
+
+test.for([
+  [2, 3, 'joined'],
+  [Infinity, 5, 'peer-unreachable'],
+] as const)('an inviter that gives up %d handshakes is tried %d times: %s', async ([dropped, tries, code]) => {
+  let visits = 0;
+  const link = await linkThrough((pass, drop) => (++visits > dropped ? pass() : drop()));
+  expect([codeOf(await join(link)), visits]).toEqual([code, tries]);
 });
 
 const steps = { bytesMax: 1_000_000, timeoutMs: 10_000 };

@@ -1,4 +1,5 @@
-import type { Libp2p } from '@libp2p/interface';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Libp2p, Stream } from '@libp2p/interface';
 import { fail, FailureError, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { swarmId } from '../../../shared/domain/ids.ts';
@@ -20,10 +21,11 @@ import {
 } from '../../swarm/pairing.ts';
 import type { Comparison, PairingMessage, Transcript } from '../../swarm/pairing.ts';
 import type { Identity } from './identity.ts';
+import { addressDialTimeoutMs } from './limits.ts';
 import { localNetworkHint } from './local-network-hint.ts';
 import { PairingChannel } from './pairing-channel.ts';
 import { createPairingNode, olderPairingProtocol, pairingProtocol } from './pairing-node.ts';
-import { dialSideBySide } from './side-by-side.ts';
+import { answersAtAny, dialSideBySide } from './side-by-side.ts';
 
 export interface JoinOptions {
   readonly identity: Identity;
@@ -48,6 +50,8 @@ export interface Joined {
 }
 
 const answerTimeoutMs = 15_000;
+const triesMax = 5;
+const tryAgainMs = 500;
 /** The longest an invitation can live, so the longest a person can take. */
 const decisionTimeoutMs = 86_400_000;
 
@@ -80,15 +84,29 @@ export async function joinWithLink(link: string, options: JoinOptions): Promise<
   }
 }
 
+/** An inviter that listens but does not finish the handshake is busy, as with a whole room that joins: it is tried again. */
+async function reach(node: Libp2p, invitation: InvitationLink, cancelled: AbortSignal | undefined): Promise<Stream> {
+  const { inviter, addresses, swarm } = invitation;
+  const protocols = [pairingProtocol, ...(swarm === undefined ? [] : [olderPairingProtocol])];
+  const within = (ms: number): AbortSignal =>
+    AbortSignal.any([AbortSignal.timeout(ms), ...(cancelled === undefined ? [] : [cancelled])]);
+  for (let tries = 1; ; tries++) {
+    const signal = within(answerTimeoutMs);
+    try {
+      const connection = await dialSideBySide(node, inviter, addresses, signal);
+      return await connection.newStream(protocols, { signal });
+    } catch (cause) {
+      if (tries === triesMax || isOtherPeer(cause)) throw cause;
+      if (!(await answersAtAny(addresses, within(addressDialTimeoutMs)))) throw cause;
+      await sleep(tryAgainMs, undefined, { signal: cancelled });
+    }
+  }
+}
+
 async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptions): Promise<Result<PairingChannel>> {
-  const { inviter, addresses, expiresAt, swarm } = invitation;
-  const timeout = AbortSignal.timeout(answerTimeoutMs);
-  const signal = options.signal === undefined ? timeout : AbortSignal.any([timeout, options.signal]);
+  const { inviter, addresses, expiresAt } = invitation;
   try {
-    const connection = await dialSideBySide(node, inviter, addresses, signal);
-    const olderToo = swarm === undefined ? [] : [olderPairingProtocol];
-    const stream = await connection.newStream([pairingProtocol, ...olderToo], { signal });
-    const channel = new PairingChannel(inviter, stream);
+    const channel = new PairingChannel(inviter, await reach(node, invitation, options.signal));
     options.signal?.addEventListener(
       'abort',
       () => {

@@ -11,7 +11,7 @@ export const pairingProtocol = '/skein/pair/2';
 /** Without commitments: what older programs speak that made a link. */
 export const olderPairingProtocol = '/skein/pair/1';
 
-/** A person waits and nothing tries again, and the inviter may be busy with a whole room. */
+/** Longer than between members: a person waits for it, and the inviter may be busy with a whole room. */
 export const handshakeMs = 10_000;
 
 interface PairingNodeOptions {

@@ -41,6 +41,12 @@ async function answersTcp(address: string, signal: AbortSignal): Promise<void> {
   if (endpoint !== null) await knock(endpoint, signal);
 }
 
+export const answersAtAny = (addresses: readonly string[], signal: AbortSignal): Promise<boolean> =>
+  Promise.any(addresses.map((address) => answersTcp(address, signal))).then(
+    () => true,
+    () => false,
+  );
+
 export const answersAt = (endpoint: Endpoint, signal: AbortSignal): Promise<boolean> =>
   knock(endpoint, signal).then(
     () => true,

@@ -289,6 +289,8 @@ export const saidOfTasks: Words = {
   'Put quotes around a cell that holds the separator, and the names of the columns into the first line.':
     'Setz eine Zelle, die das Trennzeichen enthält, in Anführungszeichen und die Namen der Spalten in die erste Zeile.',
   'Taken as a title above the table, not as a row: {1}.': 'Als Überschrift der Tabelle genommen, nicht als Zeile: {1}.',
+  'Line {1} lacks cells: it is a task all the same, with empty ones.':
+    'In Zeile {1} fehlen Zellen: Sie wird trotzdem eine Aufgabe, mit leeren Werten.',
   'A quote is opened and never closed.': 'Ein Anführungszeichen wird geöffnet und nie geschlossen.',
   'Line {1}: a quote stands where none may be.': 'Zeile {1}: Ein Anführungszeichen steht, wo keins stehen darf.',
   'Put quotes around the whole cell, right beside the separators, and double those inside: "5"" disk".':

@@ -27,7 +27,7 @@ const lineCharsMax = 65_536;
 
 /** Reads CSV, TSV and the like as spreadsheets save them, JSON Lines, and a JSON array of objects. Throws `bad-input`, naming the line. */
 export function readTable(marked: string): Table {
-  const text = marked.replace(/^\uFEFF/, '');
+  const text = unfenced(marked.replace(/^\uFEFF/, ''));
   const table = /^\s*(\{\s*["}]|\[\s*\{)/.test(text) ? jsonTable(text) : csvTable(text);
   if (table.rows.length === 0)
     refuse('The table has no rows below the names of its columns.', 'Give at least one row.');
@@ -52,6 +52,13 @@ export function columnAt({ columns }: Table, name: string): number | null {
   return /^[1-9]\d{0,4}$/.test(name) && Number(name) <= columns.length ? Number(name) - 1 : null;
 }
 
+/** Without the two lines of backticks that come along from a chat or a README. The other lines keep their numbers. */
+function unfenced(text: string): string {
+  const [opening] = /^```\w*(?=[\r\n])/.exec(text) ?? [];
+  const whole = text.trimEnd();
+  return opening !== undefined && /[\r\n]```$/.test(whole.slice(-4)) ? whole.slice(opening.length, -3) : text;
+}
+
 function csvTable(text: string): Table {
   const [line = '', named] = /^sep=(.)(?:\r\n|\n|\r)/i.exec(text) ?? [];
   const body = text.slice(line.length);
@@ -68,12 +75,13 @@ function csvTable(text: string): Table {
       'Put quotes around a cell that holds the separator, and the names of the columns into the first line.',
     );
   const above = rows.slice(0, Math.max(0, title)).map(({ cells }) => `“${cells[0] ?? ''}”`);
-  return {
-    columns,
-    rows: others.map(({ cells }) => columns.map((_, at) => cells[at] ?? '')),
-    remarks:
-      above.length === 0 ? [] : [`Taken as a title above the table, not as a row: ${above.slice(0, 3).join(', ')}.`],
-  };
+  const remarks: string[] = [];
+  if (above.length > 0)
+    remarks.push(`Taken as a title above the table, not as a row: ${above.slice(0, 3).join(', ')}.`);
+  // It may be a note below the table.
+  const short = others.find(({ cells }) => cells.length < filledWidth(columns));
+  if (short !== undefined) remarks.push(`Line ${short.line} lacks cells: it is a task all the same, with empty ones.`);
+  return { columns, rows: others.map(({ cells }) => columns.map((_, at) => cells[at] ?? '')), remarks };
 }
 
 /** Cells up to the last one that holds anything. */

@@ -52,7 +52,22 @@ describe('a table', () => {
     ]);
   });
 
+  it('says where a row is too short, as a note below the table is', () => {
+    expect(readTable('name,city\nAnna,\nBob,Bern\n(2 rows)\n').remarks).toEqual([
+      'Line 4 lacks cells: it is a task all the same, with empty ones.',
+    ]);
+  });
+
   it.each([
+    '```csv\nname,city\nAnna,Bonn\n```\n',
+    '```\r\nname;city\r\nAnna;Bonn\r\n```',
+    '```json\n{"name": "Anna", "city": "Bonn"}\n```\n\n',
+  ])('reads a table between the backticks of Markdown: %j', (text) => {
+    expect(readTable(text)).toEqual({ columns: ['name', 'city'], rows: [['Anna', 'Bonn']], remarks: [] });
+  });
+
+  it.each([
+    ['```\nname,city\nBob,Bern\nAnna,Köln,DE\n```\n', 'Line 4 has 3 cells, but line 2 names 2 columns.'],
     ['name,city\n', 'The table has no rows'],
     ['name,city\nAnna,Köln\nBob,Bern,CH\n', 'Line 3 has 3 cells, but line 1 names 2 columns.'],
     ['sep=,\nname,city\nAnna,"Kö"ln\n', 'Line 3: a quote stands where none may be.'],

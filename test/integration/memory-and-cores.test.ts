@@ -58,7 +58,8 @@ it.runIf(onLinux)(
 );
 
 it.runIf(onLinux)('memory that processes share counts once, and what they took at most is known', async () => {
-  const forks = Array.from({ length: 6 }, () => '(sleep 0.8; :) &').join(' ');
+  // Where a look takes long, as on a busy computer, the next comes a second or two later.
+  const forks = Array.from({ length: 6 }, () => '(sleep 3; :) &').join(' ');
   const exit = await run(holding(100, `${forks} wait`), { memoryBytes: 500 * megabyte });
   expect(exit).toMatchObject({ type: 'exited', exitCode: 0 });
   expect(exit.peakBytes).toBeGreaterThan(100 * megabyte);

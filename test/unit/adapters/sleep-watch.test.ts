@@ -35,6 +35,7 @@ describe.skipIf(process.platform !== 'linux')('a machine that systemd puts to sl
       failed: (reason) => heard.push(String(reason)),
       path: `${folder}:/usr/bin:/bin`,
     });
+    await expect.poll(noted).toBe('locked\n');
     await writeFile(join(folder, 'true'), '');
     await expect.poll(() => heard).toEqual(['sleep']);
     expect(await noted()).toBe('locked\n');

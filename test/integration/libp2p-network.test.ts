@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { once } from 'node:events';
+import { getEventListeners, once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { identify } from '@libp2p/identify';
 import { multiaddr } from '@multiformats/multiaddr';
@@ -122,6 +122,25 @@ test('a reader that is slower than its writer all the way gets everything', asyn
     await new Promise((resolve) => setTimeout(resolve, 2));
   }
   expect(taken).toBe(bytes);
+});
+
+test('a signal ends the streams that are open, and keeps none of those that are over', async () => {
+  const [first, second] = await running(2);
+  second.network.streams.handle('echo', async (stream) => {
+    for await (const chunk of stream.chunks) await stream.write(chunk);
+  });
+  const stopping = new AbortController();
+  const open = () => first.network.streams.open(second.identity.id, 'echo', { signal: stopping.signal });
+  for (let count = 0; count < 5; count++) {
+    const stream = await open();
+    await stream.closeWrite();
+    await Array.fromAsync(stream.chunks);
+  }
+  (await open()).abort('enough');
+  await expect.poll(() => getEventListeners(stopping.signal, 'abort')).toHaveLength(0);
+  const reading = Array.fromAsync((await open()).chunks);
+  stopping.abort();
+  await expect(reading).rejects.toThrow('cancelled');
 });
 
 test('an unknown service and an absent machine are failures with a name', async () => {

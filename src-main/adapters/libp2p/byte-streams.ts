@@ -48,14 +48,7 @@ export class Libp2pByteStreams implements ByteStreams {
       if (connection === undefined) throw new Error('there is no connection');
       const stream = await connection.newStream(protocol, { signal, maxOutboundStreams: exchangesPerPeerMax });
       const bytes = this.#exchange(to, stream);
-      // The stream's own signal ends with the opening; a later abort by the caller must still end the stream.
-      options.signal?.addEventListener(
-        'abort',
-        () => {
-          if (!bytes.closed) bytes.abort('cancelled');
-        },
-        { once: true },
-      );
+      if (options.signal !== undefined) endWith(options.signal, stream, bytes);
       const name = Buffer.from(service);
       await bytes.write(Buffer.concat([Uint8Array.of(name.length), name]));
       return bytes;
@@ -114,6 +107,16 @@ export class Libp2pByteStreams implements ByteStreams {
     await handler(named.rest);
     await bytes.closeWrite();
   }
+}
+
+/** The library heeds a signal only while it opens the stream. The signal may live far longer, and must not keep what is over. */
+function endWith(signal: AbortSignal, stream: Stream, bytes: Libp2pByteStream): void {
+  if (stream.status !== 'open') return;
+  const end = (): void => {
+    if (!bytes.closed) bytes.abort('cancelled');
+  };
+  signal.addEventListener('abort', end, { once: true });
+  stream.addEventListener('close', () => signal.removeEventListener('abort', end), { once: true });
 }
 
 /** Reads the name and gives back the stream without it. */

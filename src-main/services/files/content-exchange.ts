@@ -150,9 +150,8 @@ export class ContentExchange {
 
   async #open(source: NodeId, signal: AbortSignal, isLittle = false): Promise<Supplier> {
     const within = AbortSignal.any([signal, AbortSignal.timeout(openMs)]);
-    const supplier = new Supplier(await this.#options.lines.open(source, service, within, isLittle));
-    if (!isLittle) signal.addEventListener('abort', () => supplier.close(), { once: true });
-    return supplier;
+    const line = await this.#options.lines.open(source, service, within, isLittle);
+    return new Supplier(line, isLittle ? undefined : signal);
   }
 
   /** Over the line that was kept, or a new one where there is none or it has broken meanwhile. */

@@ -76,10 +76,13 @@ const isPlace = (value: unknown): value is number =>
 /** Whoever gives contents, as seen from the other end of a line. Questions may be asked ahead. */
 export class Supplier {
   readonly #line: Line;
+  readonly #closed = new AbortController();
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(line: Line) {
+  /** It closes with `signal`, which keeps nothing of it once it is closed. */
+  constructor(line: Line, signal?: AbortSignal) {
     this.#line = line;
+    signal?.addEventListener('abort', () => this.close(), { signal: this.#closed.signal });
   }
 
   get peer(): NodeId {
@@ -87,6 +90,7 @@ export class Supplier {
   }
 
   close(): void {
+    this.#closed.abort('closed');
     this.#line.close();
   }
 

@@ -1,7 +1,9 @@
 import type { TaskRow } from './options.ts';
 
 export const own = 'Skein';
-export const rivalNames = ['ssh', 'GNU Parallel', 'xargs'] as const;
+/** Skein itself, where one machine has to do all. */
+export const alone = 'one machine';
+export const rivalNames = [alone, 'ssh', 'GNU Parallel', 'xargs'] as const;
 export type RivalName = (typeof rivalNames)[number];
 
 /** What everybody has to do, as lines of shell that begin in a folder of their own, which holds the files of `small-files`. */
@@ -11,6 +13,8 @@ export interface Row {
   readonly isCommand: boolean;
   /** $1 is the program, with the home of the first machine in its environment. */
   readonly skein: string;
+  /** The same for one machine. */
+  readonly alone?: string;
   /** $1 is the configuration for ssh, $2 an empty folder on the other machine. */
   readonly rivals: Partial<Record<RivalName, string>>;
   readonly aim: { readonly most: number; readonly than?: RivalName };
@@ -22,6 +26,7 @@ export const fileCount = 400;
 export const slots = 4;
 
 const connection = { ssh: 'ssh -F "$1" rival true' };
+const onOne = `"$1" submit -n --array 1-${taskCount} --on one --wait -- true`;
 const manyTimes = {
   'GNU Parallel': `seq ${taskCount} | parallel --will-cite -j${slots} true {}`,
   xargs: `seq ${taskCount} | xargs -P${slots} -n1 true`,
@@ -47,7 +52,7 @@ export const rows: Readonly<Record<TaskRow, Row>> = {
   'one-machine': {
     label: `${taskCount} x true, one machine`,
     isCommand: false,
-    skein: `"$1" submit -n --array 1-${taskCount} --on one --wait -- true`,
+    skein: onOne,
     rivals: manyTimes,
     aim: { most: 0.33, than: 'GNU Parallel' },
   },
@@ -55,8 +60,9 @@ export const rows: Readonly<Record<TaskRow, Row>> = {
     label: `${taskCount} x true, three machines`,
     isCommand: false,
     skein: `"$1" submit -n --array 1-${taskCount} --wait -- true`,
-    rivals: manyTimes,
-    aim: { most: 1, than: 'GNU Parallel' },
+    alone: onOne,
+    rivals: {},
+    aim: { most: 1, than: alone },
   },
   'small-files': {
     label: `gzip of ${fileCount} files, elsewhere`,

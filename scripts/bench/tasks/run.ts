@@ -20,7 +20,7 @@ import { note, quantile, round } from '../measure.ts';
 import { builtNode } from '../skein.ts';
 import { renderTable } from '../table.ts';
 import type { TaskRow, TasksOptions } from './options.ts';
-import { fileCount, own, rivalNames, rows, slots, type RivalName } from './rows.ts';
+import { alone, fileCount, own, rivalNames, rows, slots, type RivalName } from './rows.ts';
 import { Shares } from './shares.ts';
 import { verdicts, type TaskResults } from './verdicts.ts';
 
@@ -28,6 +28,7 @@ const program = fileURLToPath(new URL('../../skein.cjs', import.meta.url));
 const commandTurns = 20;
 /** What each needs, with where Debian has it. */
 const needs: Readonly<Record<RivalName, Readonly<Record<string, string>>>> = {
+  [alone]: {},
   ssh: { sshd: 'openssh-server', ssh: 'openssh-client' },
   'GNU Parallel': { parallel: 'parallel', rsync: 'rsync' },
   xargs: { xargs: 'findutils' },
@@ -83,10 +84,12 @@ async function measure(name: TaskRow, bench: Bench): Promise<void> {
   const turns = row.isCommand ? commandTurns : options.rounds;
   note(`bench: ${name}, ${turns} turns`);
   const home = ['env', `SKEIN_HOME=${swarm.nodes[0]?.home ?? ''}`];
+  const skein = (line: string) => (at: string) => timeShell(`cd "$2" && ${line}`, [program, at], options.limitMs, home);
   const contestants = [
-    { who: own, turn: (at: string) => timeShell(`cd "$2" && ${row.skein}`, [program, at], options.limitMs, home) },
+    { who: own, turn: skein(row.skein) },
+    ...(row.alone === undefined ? [] : [{ who: alone, turn: skein(row.alone) }]),
     ...rivalsOf(name, bench),
-  ] as const;
+  ];
   const seconds: Record<string, number[]> = (results.seconds[name] = {});
   results.busyPercent.push(await calm());
   // The first turn of a command is not counted: engines compile as they run.
@@ -96,6 +99,8 @@ async function measure(name: TaskRow, bench: Bench): Promise<void> {
       await mkdir(at);
       try {
         if (name === 'small-files') await randomFolder(join(at, 'files'), fileCount);
+        // What the last one has left to do would be work of this one.
+        if (!row.isCommand) await calm();
         const took = await take(at);
         if (name === 'small-files') await checkFiles(join(at, 'files'), who);
         if (turn > 0) (seconds[who] ??= []).push(took);

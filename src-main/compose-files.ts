@@ -8,6 +8,7 @@ import { KeptTails } from './services/files/kept-tails.ts';
 import { keptContents, reasonsToKeep } from './services/disk/kept-contents.ts';
 import { ContentExchange } from './services/files/content-exchange.ts';
 import { Courier } from './services/files/courier.ts';
+import { TailSender } from './services/files/tail-sender.ts';
 import { InputCopies } from './services/files/input-copies.ts';
 import { RateLimit, limitedLines } from './services/files/rate-limit.ts';
 import { KeptResults } from './services/files/kept-results.ts';
@@ -33,6 +34,7 @@ export interface FileParts {
   readonly progress: TaskProgress;
   readonly timesLeft: TimesLeft;
   readonly courier: Courier;
+  readonly tailSender: TailSender;
   readonly keptResults: KeptResults;
   readonly inputCopies: InputCopies;
   readonly submissions: SubmissionRecords;
@@ -123,6 +125,7 @@ export function createFileParts(
     progress,
     timesLeft: new TimesLeft({ tasks: () => replica.state().tasks, progress, clock: systemClock }),
     courier,
+    tailSender: new TailSender({ ...common, isAway: (job) => books.isAway(job) }),
     submissions,
     copies,
     sharedResults: new SharedResults({

@@ -187,7 +187,7 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
     submissions,
     sharedResults,
     manifests,
-    courier,
+    tailSender,
   } = files;
   let endTaking: (() => void) | null = null;
   const stop = async (): Promise<void> => {
@@ -212,7 +212,7 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
       hints,
       wakeWatch,
       outages,
-      courier,
+      tailSender,
       delivery,
       transfers,
       progress,
@@ -364,7 +364,7 @@ async function createSendingParts(
 function createExecutor(
   { policy, lending, runner, confinement, logger, store, load }: Machine,
   { self, replica, network, membership }: Joined,
-  parts: Pick<FileParts, 'exchange' | 'manifests' | 'transfers' | 'progress' | 'courier' | 'inputs'> & {
+  parts: Pick<FileParts, 'exchange' | 'manifests' | 'transfers' | 'progress' | 'courier' | 'tailSender' | 'inputs'> & {
     readonly keeper: SessionKeeper;
     readonly lostLocks: LostLocks;
     readonly bookSession: SessionId;

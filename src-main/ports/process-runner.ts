@@ -52,6 +52,8 @@ export type ProcessExit = (
 ) & {
   /** What the program wrote onto a full disk, at the end of its output. */
   readonly dropped: DroppedOutput;
+  /** Its files of output are known to be empty. */
+  readonly isSilent?: boolean;
   /** The most memory that it was seen to take at a time; absent or 0 where nobody looked. */
   readonly peakBytes?: number;
 };

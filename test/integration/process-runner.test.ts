@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -241,6 +242,19 @@ describe.runIf(onLinux)('a process tree', () => {
   it('that yields has a low priority, and so has what it starts', async () => {
     await run(['sh', '-c', 'until [ "$(nice)" = 10 ]; do :; done; nice'], { yields: true });
     expect(await readFile(join(dir, 'out'), 'utf8')).toBe('10\n');
+  });
+
+  it.skipIf(!existsSync('/proc/self/autogroup'))(
+    'that yields and stays has a low priority between sessions',
+    async () => {
+      const script = 'until grep -q "nice 10" /proc/self/autogroup; do sleep 0.01; done';
+      expect(await run(['sh', '-c', script], { yields: true, timeoutMs: 10_000 })).toMatchObject({ exitCode: 0 });
+    },
+  );
+
+  it('is known to be silent where neither stream has a byte', async () => {
+    const exits = [await run(['true']), await run(['echo']), await run(['sh', '-c', 'echo >&2'])];
+    expect(exits.map(({ isSilent }) => isSilent)).toEqual([true, false, false]);
   });
 
   it('does not outlive its program', async () => {

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { valueOf } from '../../shared/domain/failure.ts';
 import { nodeId, sessionId } from '../../shared/domain/ids.ts';
 import { openContentStore } from '../../src-main/adapters/disk/file-content-store.ts';
-import { readOutput, readTail } from '../../src-main/adapters/disk/output-reader.ts';
 import { systemClock } from '../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../src-main/ports/content-store.ts';
@@ -75,7 +74,7 @@ beforeAll(async () => {
   const [here, there] = [at(replica.self, own), at(worker, theirs)];
   fetching = there.exchange;
   manifests = here.manifests;
-  courier = new Courier({ ...there, outputFiles: { read: readOutput, tail: readTail } });
+  courier = new Courier(there);
   new Collector({
     ...here,
     tails: new KeptTails(join(root, 'tails'), silentLogger),

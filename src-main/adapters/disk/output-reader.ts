@@ -97,6 +97,7 @@ async function look(path: string): Promise<{ readonly parts: readonly Part[]; re
 
 /** Nothing where the part has been dropped in the meantime. */
 async function readPart({ path, start }: Part, from: number, bytesMax: number): Promise<Uint8Array> {
+  if (bytesMax <= 0) return new Uint8Array(0);
   const file = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
     if (start > 0 && error.code === 'ENOENT') return null;
     throw error;

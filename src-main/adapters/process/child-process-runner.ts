@@ -206,10 +206,10 @@ export class ChildProcessRunner implements ProcessRunner {
       program.started(fail(report.code, report.message));
       return;
     }
-    const { dropped, peakBytes } = report;
+    const { dropped, isSilent, peakBytes } = report;
     if (dropped.stdout + dropped.stderr > 0)
       this.#options.logger?.warn('output was lost on a full disk', { pid: program.pid, ...dropped });
-    program.ended({ ...report.exit, dropped, peakBytes });
+    program.ended({ ...report.exit, dropped, isSilent, peakBytes });
   }
 
   /** The helper is gone: nothing is reported any more, so what it had started is ended and said to be killed. */

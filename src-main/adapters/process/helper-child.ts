@@ -100,9 +100,9 @@ export class HelperChild {
         if (child.pid === undefined) refuse(order, error, report, outputs);
       });
       if (child.pid === undefined) return null;
-      if (order.yields === true) lowerPriority(child.pid);
       const tree = { pid: child.pid, mark: order.env[treeVariable] ?? '' };
       const started = new HelperChild(child, tree, outputs, order, report);
+      if (order.yields === true) lowerPriority(child.pid, () => started.#exited);
       report({ type: 'started', id: order.id, pid: child.pid });
       const endUse = binding.use();
       started.#follow(() => {
@@ -209,6 +209,7 @@ export class HelperChild {
       id: this.#order.id,
       exit,
       dropped: { stdout, stderr },
+      isSilent: this.#outputs.every((output) => output.writtenBytes === 0),
       peakBytes: this.#memory.peakBytes,
     });
   }

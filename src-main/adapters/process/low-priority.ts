@@ -3,23 +3,25 @@ import { constants, setPriority } from 'node:os';
 
 /** Linux lets a user change the priority of one session in so many milliseconds: proc(5), autogroup. */
 const againMs = 150;
+/** So programs that are over at once must not take that from those that stay. */
+const sessionAfterMs = 50;
 
 /**
  * Makes room for whatever else runs here: for the processor and, as Linux derives one from the other, for the disk. What the
  * program starts has the same priority.
  */
-export function lowerPriority(pid: number): void {
+export function lowerPriority(pid: number, isOver: () => boolean): void {
   try {
     setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
   } catch {
     // It is over already, or this process itself has a lower one.
   }
-  if (process.platform === 'linux') lowerSession(pid, 2);
-}
-
-/** Each program has a session of its own, and between sessions only their priorities count: sched(7), autogroups. */
-function lowerSession(pid: number, triesLeft: number): void {
-  writeFile(`/proc/${String(pid)}/autogroup`, String(constants.priority.PRIORITY_BELOW_NORMAL), (error) => {
-    if (error?.code === 'EAGAIN' && triesLeft > 1) setTimeout(() => lowerSession(pid, triesLeft - 1), againMs).unref();
-  });
+  /** Each program has a session of its own, and between sessions only their priorities count: sched(7), autogroups. */
+  const lowerSession = (triesLeft: number): void => {
+    if (isOver()) return;
+    writeFile(`/proc/${String(pid)}/autogroup`, String(constants.priority.PRIORITY_BELOW_NORMAL), (error) => {
+      if (error?.code === 'EAGAIN' && triesLeft > 1) setTimeout(lowerSession, againMs, triesLeft - 1).unref();
+    });
+  };
+  if (process.platform === 'linux') setTimeout(lowerSession, sessionAfterMs, 2).unref();
 }

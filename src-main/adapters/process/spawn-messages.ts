@@ -94,6 +94,7 @@ export type HelperReport =
       readonly id: number;
       readonly exit: HelperExit;
       readonly dropped: { readonly stdout: number; readonly stderr: number };
+      readonly isSilent: boolean;
       readonly peakBytes: number;
     };
 

@@ -10,7 +10,7 @@ import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import { outputFilesMax } from './attempt-folder.ts';
 import { askedOutputs } from './asked-outputs.ts';
 import { IncomingRoom } from './incoming-room.ts';
-import { tailMessageBytesMax, type KeptTails } from './kept-tails.ts';
+import type { KeptTails } from './kept-tails.ts';
 import type { Manifests } from './manifests.ts';
 import { bytesOf, checkedEntries, filesOf } from './staged-entries.ts';
 import {
@@ -21,7 +21,6 @@ import {
   deliveriesAtOnce,
   storeList,
   takeIn,
-  tailService,
 } from './courier.ts';
 import { Gates } from '../common/concurrency.ts';
 import { bytesText } from '../../../shared/domain/sizes.ts';
@@ -35,6 +34,7 @@ import { isRecord, malformed, StreamReader, writeMessage } from '../common/strea
 import { attemptName } from './attempt-numbers.ts';
 import { itemOf } from './long-list.ts';
 import type { SubmissionRecords } from './submission-records.ts';
+import { checkedTail, tailMessageBytesMax, tailService } from './tail-messages.ts';
 
 /** Of what nobody asked for, so much is named. */
 const strangeNamesMax = 3;
@@ -91,7 +91,7 @@ export class Collector {
     options.streams.handle(collectService, (stream) =>
       this.#guarded(stream, () => this.#offers.run(stream.peer, () => this.#collect(stream))),
     );
-    options.streams.handle(tailService, (stream) => this.#guarded(stream, () => this.#takeTail(stream)));
+    options.streams.handle(tailService, (stream) => this.#guarded(stream, () => this.#takeTails(stream)));
   }
 
   async #guarded(stream: ByteStream, work: () => Promise<void>): Promise<void> {
@@ -213,13 +213,17 @@ export class Collector {
     return [...(await this.#options.store.missing(byHash.keys()))].flatMap((hash) => byHash.get(hash) ?? []);
   }
 
-  async #takeTail(stream: ByteStream): Promise<void> {
+  async #takeTails(stream: ByteStream): Promise<void> {
     const message = await new StreamReader(stream).message(tailMessageBytesMax);
-    const key = isRecord(message) ? attemptKeyOf(message['key']) : null;
-    if (key === null || !isRecord(message)) throw malformed('a tail that is none');
-    const verdict = this.#judge(key, stream.peer, false);
-    if (verdict.type === 'ours') await this.#options.tails.keep(key, message);
-    await writeMessage(stream, verdict.type === 'again' ? { again: true } : {});
+    const more: readonly unknown[] = isRecord(message) && Array.isArray(message['more']) ? message['more'] : [];
+    const tails = [message, ...more].map((said) => {
+      const key = isRecord(said) ? attemptKeyOf(said['key']) : null;
+      if (key === null || !isRecord(said)) throw malformed('a tail that is none');
+      return { key, tail: checkedTail(said), verdict: this.#judge(key, stream.peer, false).type };
+    });
+    const isEarly = tails.some(({ verdict }) => verdict === 'again');
+    await this.#options.tails.keep(tails.filter(({ verdict }) => verdict === 'ours'));
+    await writeMessage(stream, isEarly ? { again: true } : { taken: tails.length });
     await stream.closeWrite();
   }
 

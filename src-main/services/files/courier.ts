@@ -7,15 +7,13 @@ import type { Clock } from '../../ports/clock.ts';
 import type { ContentHold, ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
-import type { AttemptFolder, Outputs } from './attempt-folder.ts';
+import type { Outputs } from './attempt-folder.ts';
 import type { AttemptWork } from '../common/attempt-work.ts';
 import { withBackoff } from '../common/backoff.ts';
-import { Gate, Gates } from '../common/concurrency.ts';
+import { Gate } from '../common/concurrency.ts';
 import { letGoSoon } from '../common/keeping-times.ts';
 import { answerOnceCome } from '../common/still-coming.ts';
-import { leftIn } from './left-files.ts';
 import { privateList } from './private-lists.ts';
-import type { OutputFiles } from './output-files.ts';
 import { bytesOf, entriesDocument, filesOf } from './staged-entries.ts';
 import {
   breakOnAbort,
@@ -29,24 +27,16 @@ import { attemptName } from './attempt-numbers.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 
 export const collectService = 'collect';
-export const tailService = 'tail';
-/** The end of each output stream that the submitter keeps, so that it survives the worker. */
-export const tailBytesMax = 64 * 1_024;
 /** 100,000 files take some 25 MB. */
 export const collectMessageBytesMax = 64 * 1_024 * 1_024;
 export const deliveriesAtOnce = 6;
-const tailsAtOnce = 2;
-/** Tails that wait to be sent; beyond it they are left to be read from this machine while it is there. */
-const tailsWaitingMax = 2_000;
 /** A submitter that sleeps over a week-end still gets its outputs: they are kept here and offered again. */
 const deliverRetry = { firstMs: 100, longestMs: 30_000, triesMax: 10_000 };
-const tailRetry = { firstMs: 500, longestMs: 10_000, triesMax: 5 };
 
 export interface CourierOptions {
   readonly self: NodeId;
   readonly store: ContentStore;
   readonly records: SubmissionRecords;
-  readonly outputFiles: OutputFiles;
   readonly streams: ByteStreams;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -57,20 +47,13 @@ export interface CourierOptions {
   };
 }
 
-/** Brings outputs and the end of the output text from the machine that ran an attempt to the one that asked for it. */
+/** Brings outputs from the machine that ran an attempt to the one that asked for it. */
 export class Courier {
   readonly #options: CourierOptions;
   readonly #deliveries = new Gate(deliveriesAtOnce);
-  readonly #tails = new Gates(tailsAtOnce);
-  readonly #stopping = new AbortController();
-  #tailsWaiting = 0;
 
   constructor(options: CourierOptions) {
     this.#options = options;
-  }
-
-  stop(): void {
-    this.#stopping.abort('this machine is stopping');
   }
 
   /**
@@ -105,18 +88,6 @@ export class Courier {
       filesOf(outputs.entries).map((file) => file.hash),
     );
     return summary;
-  }
-
-  /** Sends the ends of the output text in the background; a loss means only that they must be read from here. */
-  sendTail(work: AttemptWork, folder: AttemptFolder): void {
-    if (work.submitter === this.#options.self || this.#tailsWaiting >= tailsWaitingMax) return;
-    this.#tailsWaiting++;
-    void this.#tails
-      .run(work.submitter, () => this.#sendTail(work, folder))
-      .catch((error: unknown) =>
-        this.#options.logger.debug('a tail was not sent', { job: work.key.job, reason: String(error) }),
-      )
-      .finally(() => this.#tailsWaiting--);
   }
 
   /** Null when the submitter wants to be asked again. Throws a FailureError. */
@@ -159,45 +130,6 @@ export class Courier {
     for await (const chunk of createReadStream(path, { highWaterMark: chunkBytesMax }))
       await stream.write(chunk as Uint8Array);
   }
-
-  async #sendTail(work: AttemptWork, folder: AttemptFolder): Promise<void> {
-    const tail = {
-      key: work.key,
-      stdout: await this.#tailOf(folder.stdout),
-      stderr: await this.#tailOf(folder.stderr),
-      left: await leftIn(folder),
-    };
-    if (tail.stdout === null && tail.stderr === null) return;
-    const isAway = this.#options.meanwhile?.isAway(work.key.job) === true;
-    await withBackoff(this.#options.clock, isAway ? deliverRetry : tailRetry, this.#stopping.signal, async () => {
-      try {
-        const stream = await this.#options.streams.open(work.submitter, tailService, {
-          signal: this.#stopping.signal,
-          timeoutMs: 5_000,
-        });
-        await writeMessage(stream, tail);
-        await stream.closeWrite();
-        const answer = await new StreamReader(stream).message(1_024);
-        return isRecord(answer) && answer['again'] !== true ? true : null;
-      } catch (error) {
-        this.#options.logger.debug('a tail could not be sent yet', { job: work.key.job, reason: String(error) });
-        return null;
-      }
-    });
-  }
-
-  async #tailOf(path: string): Promise<TailText | null> {
-    const tail = await this.#options.outputFiles.tail(path, tailBytesMax);
-    return tail.ok
-      ? { totalBytes: tail.value.totalBytes, base64: Buffer.from(tail.value.bytes).toString('base64') }
-      : null;
-  }
-}
-
-/** The end of a stream of output as it travels and is kept: `totalBytes` says how much there was. */
-export interface TailText {
-  readonly totalBytes: number;
-  readonly base64: string;
 }
 
 /**

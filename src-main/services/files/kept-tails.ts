@@ -1,26 +1,26 @@
-import { mkdir, rm, stat } from 'node:fs/promises';
+import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JobId } from '../../../shared/domain/ids.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
+import { Turns } from '../common/concurrency.ts';
 import { parseJson } from '../common/node-record.ts';
 import { isRecord } from '../common/stream-messages.ts';
-import { checkedPaths } from './left-files.ts';
-import { tailBytesMax, type TailText } from './courier.ts';
+import { checkedTail, tailMessageBytesMax, type Tail } from './tail-messages.ts';
 
-export const tailMessageBytesMax = 4 * tailBytesMax;
 /** Of one job. The rest is read from the machines that ran it. */
 const jobBytesMax = 1_024 ** 3;
+/** So many neighbouring tasks share a file, */
+const tasksPerFile = 128;
+/** up to this size. A tail that does not fit in has a file of its own. */
+const sharedBytesMax = 64 * 1_024;
 
 type Attempt = Pick<AttemptKey, 'job' | 'index' | 'attempt'>;
 
-/** The output text of an attempt of ours, as far as it was copied here. */
-interface KeptTail {
-  readonly stdout: TailText | null;
-  readonly stderr: TailText | null;
-  /** Files it made that nobody asked for. */
-  readonly left: readonly string[];
+export interface TailOfAttempt {
+  readonly key: Attempt;
+  readonly tail: Tail;
 }
 
 /** The ends of the output text of this machine's own jobs, so that they survive the machines that ran them. */
@@ -30,6 +30,7 @@ export class KeptTails {
   readonly #bytesMax: number;
   /** What those of each job take that came in this run. */
   readonly #bytes = new Map<JobId, number>();
+  readonly #turns = new Turns();
 
   constructor(home: string, logger: Logger, bytesMax = jobBytesMax) {
     this.#home = home;
@@ -37,24 +38,15 @@ export class KeptTails {
     this.#bytesMax = bytesMax;
   }
 
-  async of(attempt: Attempt): Promise<KeptTail | null> {
-    const found = await readSmallFile(this.#pathOf(attempt), tailMessageBytesMax);
-    if (!found.ok || found.value === null) return null;
-    const parsed = parseJson(found.value.toString('utf8'));
-    return isRecord(parsed) ? tailOf(parsed) : null;
+  async of(key: Attempt): Promise<Tail | null> {
+    const found = (await recordIn(this.#sharedPathOf(key)))?.[nameOf(key)] ?? (await recordIn(this.#ownPathOf(key)));
+    return isRecord(found) ? checkedTail(found) : null;
   }
 
-  /** Takes what the machine that ran the attempt says, as far as there is a place for it. */
-  async keep(attempt: Attempt, said: Readonly<Record<string, unknown>>): Promise<void> {
-    const path = this.#pathOf(attempt);
-    const text = JSON.stringify(tailOf(said));
-    const before = await stat(path).catch(() => null);
-    const bytes = (this.#bytes.get(attempt.job) ?? 0) + text.length - (before?.size ?? 0);
-    if (bytes > this.#bytesMax) return;
-    this.#bytes.set(attempt.job, bytes);
-    await mkdir(this.#folderOf(attempt.job), { recursive: true, mode: 0o700 });
-    const written = await writeFileAtomically(path, text);
-    if (!written.ok) this.#logger.warn('a tail could not be kept', { path, reason: written.failure.message });
+  /** Takes what the machine that ran the attempts says, as far as there is a place for it. */
+  async keep(tails: readonly TailOfAttempt[]): Promise<void> {
+    for (const [path, neighbours] of Map.groupBy(tails, ({ key }) => this.#sharedPathOf(key)))
+      await this.#turns.run(path, () => this.#keepTogether(path, neighbours));
   }
 
   async forget(job: JobId): Promise<void> {
@@ -62,22 +54,61 @@ export class KeptTails {
     await rm(this.#folderOf(job), { recursive: true, force: true });
   }
 
+  async #keepTogether(path: string, tails: readonly TailOfAttempt[]): Promise<void> {
+    const shared = new Map(Object.entries((await recordIn(path)) ?? {}));
+    let bytes = bytesOf(Object.fromEntries(shared));
+    let isChanged = false;
+    for (const { key, tail } of tails) {
+      const name = nameOf(key);
+      const before = shared.has(name) ? bytesOf({ [name]: shared.get(name) }) : 0;
+      const more = bytesOf({ [name]: tail }) - before;
+      if (bytes + more > sharedBytesMax) {
+        await this.#keepAlone(key, tail);
+      } else if (this.#takes(key.job, more)) {
+        shared.set(name, tail);
+        bytes += more;
+        isChanged = true;
+      }
+    }
+    if (isChanged) await this.#write(path, Object.fromEntries(shared));
+  }
+
+  async #keepAlone(key: Attempt, tail: Tail): Promise<void> {
+    const path = this.#ownPathOf(key);
+    const before = await stat(path).catch(() => null);
+    if (this.#takes(key.job, bytesOf(tail) - (before?.size ?? 0))) await this.#write(path, tail);
+  }
+
+  #takes(job: JobId, more: number): boolean {
+    const bytes = (this.#bytes.get(job) ?? 0) + more;
+    if (bytes <= this.#bytesMax) this.#bytes.set(job, bytes);
+    return bytes <= this.#bytesMax;
+  }
+
+  async #write(path: string, document: object): Promise<void> {
+    const written = await writeFileAtomically(path, JSON.stringify(document));
+    if (!written.ok) this.#logger.warn('a tail could not be kept', { path, reason: written.failure.message });
+  }
+
   #folderOf(job: JobId): string {
     return join(this.#home, String(job));
   }
 
-  #pathOf({ job, index, attempt }: Attempt): string {
-    return join(this.#folderOf(job), `${index}.${attempt}.json`);
+  #sharedPathOf({ job, index }: Attempt): string {
+    return join(this.#folderOf(job), `from-${index - (index % tasksPerFile)}.json`);
+  }
+
+  #ownPathOf(key: Attempt): string {
+    return join(this.#folderOf(key.job), `${nameOf(key)}.json`);
   }
 }
 
-const tailOf = (said: Readonly<Record<string, unknown>>): KeptTail => ({
-  stdout: tailTextOf(said['stdout']),
-  stderr: tailTextOf(said['stderr']),
-  left: checkedPaths(said['left']),
-});
+const nameOf = ({ index, attempt }: Attempt): string => `${index}.${attempt}`;
 
-function tailTextOf(value: unknown): TailText | null {
-  if (!isRecord(value) || typeof value['totalBytes'] !== 'number' || typeof value['base64'] !== 'string') return null;
-  return { totalBytes: value['totalBytes'], base64: value['base64'].slice(0, 2 * tailBytesMax) };
+const bytesOf = (document: object): number => Buffer.byteLength(JSON.stringify(document));
+
+async function recordIn(path: string): Promise<Readonly<Record<string, unknown>> | null> {
+  const found = await readSmallFile(path, tailMessageBytesMax);
+  const parsed = found.ok && found.value !== null ? parseJson(found.value.toString('utf8')) : null;
+  return isRecord(parsed) ? parsed : null;
 }

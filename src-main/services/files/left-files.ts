@@ -25,9 +25,9 @@ interface Noting {
 
 /**
  * Notes beside the output text which files a program made or changed that nobody asked for: they are about to go with their
- * folder.
+ * folder. Answers whether there are any.
  */
-export async function noteLeft(folder: AttemptFolder, { inputs, store, logger }: Noting): Promise<void> {
+export async function noteLeft(folder: AttemptFolder, { inputs, store, logger }: Noting): Promise<boolean> {
   const placed = new Map(inputs.map((input) => [input.path, input]));
   const left: string[] = [];
   try {
@@ -42,6 +42,7 @@ export async function noteLeft(folder: AttemptFolder, { inputs, store, logger }:
   } catch (error) {
     logger.debug('the files that a program left could not be noted', { folder: folder.root, reason: String(error) });
   }
+  return left.length > 0;
 }
 
 /** A program that sets back the date of what it wrote keeps its secret: this is a hint, and each file need not be read for it. */

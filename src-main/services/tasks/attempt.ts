@@ -88,6 +88,8 @@ export interface TaskLock {
 export interface AttemptEnd {
   readonly outcome: AttemptOutcome;
   readonly outputs: OutputSummary | null;
+  /** Its program is known to have printed nothing, and left no files that nobody asked for. */
+  readonly isQuiet?: boolean;
 }
 
 /** Runs one attempt from its files to its delivered outputs. Never throws for what the world does; `signal` ends it early. */
@@ -121,7 +123,10 @@ export async function runAttempt(
       return work.spec.lock === null ? program(null) : around.underLock(work, work.spec.lock, signal, program);
     });
     if ('outcome' in exit) return exit;
-    return await bringBack(work, { item, inputs, exit, hold }, around, signal);
+    const mayHaveLeft = exit.type === 'exited' && exit.exitCode === 0 && work.spec.outputs.length === 0;
+    const hasLeft = mayHaveLeft && (await noteLeft(around.folder, { ...around, inputs }));
+    const end = await bringBack(work, { item, inputs, exit, hold }, around, signal);
+    return { ...end, isQuiet: exit.isSilent === true && !hasLeft };
   } catch (error) {
     if (signal.aborted) return broken(`The attempt was stopped: ${String(signal.reason)}`, true);
     if (error instanceof FailureError) return broken(error.failure.message, mayWorkElsewhere(error.failure));
@@ -193,7 +198,6 @@ async function bringBack(
 ): Promise<AttemptEnd> {
   const outcome = outcomeOf(ended.exit, work.spec, signal, around.level());
   const good = outcome.type === 'exited' && outcome.exitCode === 0;
-  if (good && work.spec.outputs.length === 0) await noteLeft(around.folder, { ...around, inputs: ended.inputs });
   if (outcome.type === 'broken' || work.spec.outputs.length === 0) return { outcome, outputs: null };
   if (!good) {
     await bringRemains(work, ended, around, signal);

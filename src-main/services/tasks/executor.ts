@@ -36,6 +36,7 @@ import type { ContentExchange } from '../files/content-exchange.ts';
 import type { Courier } from '../files/courier.ts';
 import type { Manifests } from '../files/manifests.ts';
 import { bytesOf, filesOf } from '../files/staged-entries.ts';
+import type { TailSender } from '../files/tail-sender.ts';
 import type { Transfers } from '../files/transfers.ts';
 import { WorkFolders } from '../files/work-folders.ts';
 import { untilAnsweredMs, type Replica } from '../log/replica.ts';
@@ -70,6 +71,7 @@ export interface ExecutorOptions {
   readonly programPath: ProgramPath;
   readonly versionOf: ProgramVersion;
   readonly courier: Courier;
+  readonly tailSender: Pick<TailSender, 'send'>;
   readonly inputs: Pick<Inputs, 'of'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -252,12 +254,12 @@ export class Executor {
   }
 
   async #see(name: string, work: AttemptWork, ending: Promise<AttemptEnd>): Promise<void> {
-    const { logger, courier, attemptsHome } = this.#options;
+    const { logger, tailSender, attemptsHome } = this.#options;
     const folder = attemptFolder(attemptsHome, work.key);
-    let hasExited = false;
+    let [hasExited, wasQuiet] = [false, false];
     try {
-      const end = await ending;
-      hasExited = end.outcome.type === 'exited';
+      const { isQuiet = false, ...end } = await ending;
+      [hasExited, wasQuiet] = [end.outcome.type === 'exited', isQuiet];
       if (this.#isLive(work.key)) this.#reportsOn(work).finished({ ...work.key, ...end });
     } catch (error) {
       logger.error('an attempt failed in a way that was not foreseen', { attempt: name, reason: String(error) });
@@ -272,11 +274,16 @@ export class Executor {
       this.#running.delete(name);
       if (this.#isLive(work.key)) this.#over.add(name);
     }
-    courier.sendTail(work, folder);
+    tailSender.send(work, wasQuiet ? null : folder, this.#hasMoreOf(work.key.job));
     await this.#folders.release(folder, hasExited);
     await this.#ended
       .ended(folderName(work.key))
       .catch((error: unknown) => logger.warn('folders of old attempts stay', { reason: String(error) }));
+  }
+
+  /** Tasks wait for a slot here, or those of the job for a machine. */
+  #hasMoreOf(job: JobId): boolean {
+    return this.#room.waiting > 0 || (this.#options.replica.state().tasks.job(job)?.counts.waiting ?? 0) > 0;
   }
 
   /** Why this machine does not run the work of a submitter, by the policy and the membership as they are now. */

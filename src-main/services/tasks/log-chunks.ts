@@ -1,4 +1,4 @@
-import type { TailText } from '../files/courier.ts';
+import type { TailText } from '../files/tail-messages.ts';
 
 export type LogEncoding = 'text' | 'base64';
 

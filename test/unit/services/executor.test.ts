@@ -27,6 +27,7 @@ import type {
   RunningProcess,
 } from '../../../src-main/ports/process-runner.ts';
 import { ContentExchange } from '../../../src-main/services/files/content-exchange.ts';
+import { TailSender } from '../../../src-main/services/files/tail-sender.ts';
 import { Courier } from '../../../src-main/services/files/courier.ts';
 import { Executor } from '../../../src-main/services/tasks/executor.ts';
 import { signJob, type Submission } from '../../../src-main/services/tasks/job-signature.ts';
@@ -141,7 +142,8 @@ describe('the executor', () => {
       programPath: async (program) => ({ file: `/usr/bin/${program}`, folders: '/usr/bin' }),
       versionOf: async () => '4.4.1',
       inputs: { of: async function* () {} },
-      courier: new Courier({ ...common, outputFiles: { read: readOutput, tail: readTail } }),
+      courier: new Courier(common),
+      tailSender: new TailSender({ ...common, outputFiles: { read: readOutput, tail: readTail }, isAway: () => false }),
       killGraceMs: 7,
       policy: () => ({ accepts, limits, slots: 2 }),
       rest: () => rest,

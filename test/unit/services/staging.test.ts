@@ -1,4 +1,5 @@
 import { valueOf } from '../../../shared/domain/failure.ts';
+import { getEventListeners } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,9 +18,11 @@ import type { AttemptWork } from '../../../src-main/services/common/attempt-work
 import { StreamReader, writeMessage } from '../../../src-main/services/common/stream-messages.ts';
 import { Collector, offersAtOnce, type CollectorOptions } from '../../../src-main/services/files/collector.ts';
 import { ContentExchange } from '../../../src-main/services/files/content-exchange.ts';
-import { collectService, Courier, tailService, takeIn } from '../../../src-main/services/files/courier.ts';
+import { collectService, Courier, takeIn } from '../../../src-main/services/files/courier.ts';
 import { Delivery } from '../../../src-main/services/files/delivery.ts';
 import { KeptTails } from '../../../src-main/services/files/kept-tails.ts';
+import { tailService } from '../../../src-main/services/files/tail-messages.ts';
+import { TailSender } from '../../../src-main/services/files/tail-sender.ts';
 import { Logs } from '../../../src-main/services/tasks/logs.ts';
 import { manifestDocument, readOutputList } from '../../../src-main/services/files/manifest.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
@@ -99,7 +102,6 @@ describe('files between submitter and worker', () => {
       self: worker,
       store: theirs,
       records,
-      outputFiles,
       streams: network.of(worker),
       clock: systemClock,
       logger: silentLogger,
@@ -163,6 +165,14 @@ describe('files between submitter and worker', () => {
     });
     expect(fetched.ok).toBe(true);
     expect(await Promise.all(hashes.map((hash) => theirs.has(hash)))).toEqual([true, true, true]);
+  });
+
+  it('leave nothing of their fetching with a signal that lives on', async () => {
+    exchangeOf(replica.self, own);
+    const hashes = (await filesOf(own, { a: 'a', b: 'b'.repeat(5_000_000) })).map((file) => file.hash);
+    const { signal } = new AbortController();
+    valueOf(await exchangeOf(worker, theirs).fetch(hashes, { sources: () => [replica.self], signal }));
+    await expect.poll(() => getEventListeners(signal, 'abort')).toHaveLength(0);
   });
 
   it.each([1, supportedLevel])(
@@ -361,6 +371,24 @@ describe('files between submitter and worker', () => {
     expect(await say(runJob(), 300)).toBe('300');
   });
 
+  it('leave with the submitter only the tails of attempts that were given to their sender', async () => {
+    const tails = keptTails();
+    collector({ tails });
+    const say = async (from: NodeId, [first, ...more]: readonly AttemptKey[]): Promise<unknown> => {
+      const stream = await network.of(from).open(replica.self, tailService);
+      await writeMessage(stream, { key: first, left: ['a'], more: more.map((key) => ({ key, left: ['b'] })) });
+      return new StreamReader(stream).message(1_000);
+    };
+    const keys = [work.key, { ...work.key, attempt: 2 }, runJob().key];
+    const kept = () => Promise.all(keys.map(async (key) => (await tails.of(key))?.left));
+    await say(nodeId('third'), keys);
+    expect(await kept()).toEqual([undefined, undefined, undefined]);
+    expect(await say(worker, keys)).toEqual({ taken: 3 });
+    expect(await kept()).toEqual([['a'], undefined, ['b']]);
+    const ahead = { ...work.key, token: (work.key.token + 100) as AttemptKey['token'] };
+    expect(await say(worker, [work.key, ahead])).toEqual({ again: true });
+  });
+
   it('leave the end of the output text with the submitter, to be read when the worker is gone', async () => {
     const tails = keptTails();
     collector({ tails });
@@ -377,7 +405,8 @@ describe('files between submitter and worker', () => {
       source: 'worker',
       ended: false,
     });
-    courier().sendTail(work, folder);
+    const around = { outputFiles, streams: network.of(worker), clock: systemClock, logger: silentLogger };
+    new TailSender({ ...around, self: worker, isAway: () => false }).send(work, folder, false);
     while ((await tails.of(work.key)) === null) await settled();
     network.cut.add(worker);
     const tail = await logs.read(work.key, worker, { ...ask, offset: 0, bytesMax: 100_000 }, never);

@@ -1,0 +1,112 @@
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { jobId, nodeId } from '../../../shared/domain/ids.ts';
+import { readOutput, readTail } from '../../../src-main/adapters/disk/output-reader.ts';
+import type { AttemptKey } from '../../../src-main/core/tasks/commands.ts';
+import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
+import { StreamReader, writeMessage } from '../../../src-main/services/common/stream-messages.ts';
+import { attemptFolder } from '../../../src-main/services/files/attempt-folder.ts';
+import { KeptTails } from '../../../src-main/services/files/kept-tails.ts';
+import { tailMessageBytesMax, tailService, type Tail } from '../../../src-main/services/files/tail-messages.ts';
+import { TailSender } from '../../../src-main/services/files/tail-sender.ts';
+import { ManualClock, settled, silentLogger } from './fakes.ts';
+import { StreamSwitch } from './paired-streams.ts';
+
+let root: string;
+beforeEach(async () => {
+  root = await mkdtemp(join(tmpdir(), 'skein-tails-'));
+});
+afterEach(() => rm(root, { recursive: true, force: true }));
+
+const keyOf = (index: number, attempt = 1) => ({ job: jobId(7), index, attempt, token: 9 }) as AttemptKey;
+const textOf = (text: string) => ({ totalBytes: text.length, base64: Buffer.from(text).toString('base64') });
+const tailOf = (text: string): Tail => ({ stdout: textOf(text), stderr: textOf(''), left: [] });
+const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
+
+describe('tails on their way', () => {
+  type Said = Tail & { key: AttemptKey };
+  const [worker, submitter] = [nodeId('worker'), nodeId('submitter')];
+
+  /** `answer` is that of the submitter to a message with so many tails. */
+  function sending(answer: (count: number) => object = (taken) => ({ taken })) {
+    const network = new StreamSwitch();
+    const clock = new ManualClock();
+    const messages: Said[][] = [];
+    network.of(submitter).handle(tailService, async (stream) => {
+      const said = (await new StreamReader(stream).message(tailMessageBytesMax)) as Said & { more: Said[] };
+      messages.push([said, ...said.more]);
+      await writeMessage(stream, answer(1 + said.more.length));
+    });
+    const sender = new TailSender({
+      ...{ self: worker, streams: network.of(worker), clock, logger: silentLogger, isAway: () => false },
+      outputFiles: { read: readOutput, tail: readTail },
+    });
+    const end = async (index: number, moreFollow: boolean, text?: string): Promise<void> => {
+      const folder = attemptFolder(root, keyOf(index));
+      if (text !== undefined) await mkdir(folder.root).then(() => writeFile(folder.stdout, text));
+      sender.send({ key: keyOf(index), submitter } as AttemptWork, text === undefined ? null : folder, moreFollow);
+    };
+    return { clock, messages, end, indices: () => messages.map((tails) => tails.map(({ key }) => key.index)) };
+  }
+
+  it('wait for each other while tasks follow, but not for long, and the last one not at all', async () => {
+    const { clock, end, indices, messages } = sending();
+    await end(0, true, 'first');
+    await end(1, true);
+    await settled();
+    expect(indices()).toEqual([]);
+    await clock.advance(200);
+    await expect.poll(indices).toEqual([[0, 1]]);
+    expect(messages[0]).toMatchObject([{ stdout: textOf('first') }, tailOf('')]);
+    await end(2, true);
+    await end(3, false);
+    await expect.poll(() => indices().slice(1)).toEqual([[2, 3]]);
+  });
+
+  it('take as many messages as their size needs', async () => {
+    const { end, indices } = sending();
+    for (const index of upTo(5)) await end(index, index < 4, 'x'.repeat(100_000));
+    await expect.poll(() => indices().flat()).toEqual(upTo(5));
+    expect(indices().map(({ length }) => length)).toEqual([2, 2, 1]);
+  });
+
+  it('all reach a submitter of an earlier version, which takes the first of each message', async () => {
+    const { end, indices } = sending(() => ({}));
+    for (const index of upTo(3)) await end(index, index < 2);
+    await expect.poll(() => indices().map(([first]) => first)).toEqual(upTo(3));
+  });
+});
+
+describe('kept tails', () => {
+  const kept = (): KeptTails => new KeptTails(root, silentLogger);
+
+  it('of short texts share their files, whoever brings them at the same time', async () => {
+    const tails = kept();
+    const all = upTo(300).map((index) => ({ key: keyOf(index), tail: tailOf(`task ${index}`) }));
+    await Promise.all(upTo(3).map((machine) => tails.keep(all.filter(({ key }) => key.index % 3 === machine))));
+    expect(await readdir(join(root, '7'))).toHaveLength(3);
+    expect(await Promise.all(all.map(({ key }) => kept().of(key)))).toEqual(all.map(({ tail }) => tail));
+    expect(await tails.of(keyOf(0, 2))).toBeNull();
+  });
+
+  it('are all there, whatever their sizes', async () => {
+    const sizes = [65_536, 0, 30_000, 30_000, 10, 65_536];
+    const all = sizes.map((size, index) => ({ key: keyOf(index), tail: tailOf('x'.repeat(size)) }));
+    await kept().keep(all);
+    expect(await Promise.all(all.map(({ key }) => kept().of(key)))).toEqual(all.map(({ tail }) => tail));
+  });
+
+  it('are read where an earlier version has left a file for each, and beside a damaged one', async () => {
+    await mkdir(join(root, '7'));
+    await writeFile(join(root, '7', '3.1.json'), JSON.stringify(tailOf('earlier')));
+    await writeFile(join(root, '7', 'from-0.json'), '{"4.1');
+    await kept().keep([{ key: keyOf(5), tail: tailOf('later') }]);
+    expect(await Promise.all([3, 4, 5].map((index) => kept().of(keyOf(index))))).toEqual([
+      tailOf('earlier'),
+      null,
+      tailOf('later'),
+    ]);
+  });
+});

@@ -92,8 +92,8 @@ async function measure(name: TaskRow, bench: Bench): Promise<void> {
   ];
   const seconds: Record<string, number[]> = (results.seconds[name] = {});
   results.busyPercent.push(await calm());
-  // The first turn of a command is not counted: engines compile as they run.
-  for (let turn = row.isCommand ? 0 : 1; turn <= turns; turn++) {
+  // Engines compile as they run: the first turn is not counted where it is short, or would do that for the next contestant.
+  for (let turn = row.isCommand || row.alone !== undefined ? 0 : 1; turn <= turns; turn++) {
     for (const { who, turn: take } of contestants) {
       const at = join(folder, 'work');
       await mkdir(at);

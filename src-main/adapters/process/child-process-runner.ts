@@ -13,7 +13,7 @@ import { GuardedTrees } from './guarded-trees.ts';
 import { HelperLink } from './helper-link.ts';
 import { machineMs } from './lease-guard.ts';
 import { endMarked, endTreesNow, treeVariable } from './process-tree.ts';
-import type { HelperReport } from './spawn-messages.ts';
+import type { HelperOrder, HelperReport } from './spawn-messages.ts';
 
 export interface ProcessRunnerOptions {
   /** Names the state folder: at the start, trees that an earlier run of the same folder left behind are ended. */
@@ -95,8 +95,11 @@ export class ChildProcessRunner implements ProcessRunner {
   }
 
   #tellLease(): void {
-    if (this.#lease !== null && !this.#stopped)
-      this.#helper().send({ type: 'lease', ...this.#lease, trees: this.#guarded.list });
+    if (this.#lease !== null && !this.#stopped) this.#helper().send(...this.#leaseOrders());
+  }
+
+  #leaseOrders(): readonly HelperOrder[] {
+    return this.#lease === null ? [] : [{ type: 'lease', ...this.#lease, trees: this.#guarded.list }];
   }
 
   async start(request: ProcessRequest): Promise<Result<RunningProcess>> {
@@ -109,9 +112,8 @@ export class ChildProcessRunner implements ProcessRunner {
     const source = typeof input === 'string' ? ({ type: 'file', path: input } as const) : null;
     return new Promise((started) => {
       const taken = (): void => undefined;
-      this.#tellLease();
       this.#programs.set(id, { mark, started, ended: exit.resolve, exit: exit.promise, pid: 0, taken });
-      this.#helper().send({
+      this.#helper().send(...this.#leaseOrders(), {
         ...request,
         type: 'start',
         id,

@@ -46,8 +46,9 @@ export class HelperLink {
     });
   }
 
-  send(order: HelperOrder): void {
-    this.#child.stdin.write(`${JSON.stringify(order)}\n`);
+  /** In one write, which wakes the helper once. */
+  send(...orders: readonly HelperOrder[]): void {
+    this.#child.stdin.write(orders.map((order) => `${JSON.stringify(order)}\n`).join(''));
   }
 
   /** A helper that does not answer is of no more use: it counts as gone from now on. */

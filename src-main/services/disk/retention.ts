@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore, KeptContents } from '../../ports/content-store.ts';
@@ -39,6 +40,8 @@ export class Retention {
   readonly #copies: PromisedCopies;
   /** Submissions that the log did not have an hour ago. */
   #unknown: ReadonlySet<ContentHash> = new Set();
+  /** The date of the folder of all attempts when their texts were last weighed, with none running. */
+  #weighedAsOfMs: number | undefined;
   #cancel: (() => void) | null = null;
 
   constructor(options: RetentionOptions) {
@@ -76,18 +79,24 @@ export class Retention {
   }
 
   async #tidy(): Promise<void> {
-    const { home, store, replica } = this.#options;
-    const tasks = replica()?.state().tasks;
-    // Without the log nobody knows whose they are.
-    if (tasks !== undefined)
-      await pruneTexts(
-        home.attempts,
-        (name) => this.#isLive(name),
-        (name) => ownerIn(tasks, name),
-        textBytesMax,
-      );
+    const { store } = this.#options;
+    await this.#pruneTexts();
     await this.#forgetSubmissions();
     await store.prune(Number.MAX_SAFE_INTEGER, async () => wantedContents(await this.reasons()), isOutOfUse);
+  }
+
+  /** To weigh thousands of folders takes seconds: not again while they are the same, and nothing was written into them. */
+  async #pruneTexts(): Promise<void> {
+    const { self, home, replica } = this.#options;
+    const tasks = replica()?.state().tasks;
+    // Without the log nobody knows whose they are.
+    if (tasks === undefined) return;
+    const changedMs = (await stat(home.attempts).catch(() => null))?.mtimeMs;
+    if (changedMs === this.#weighedAsOfMs) return;
+    const isAtRest = tasks.runningOn(self).length === 0;
+    const isLive = (name: string): boolean => this.#isLive(name);
+    await pruneTexts(home.attempts, isLive, (name) => ownerIn(tasks, name), textBytesMax);
+    this.#weighedAsOfMs = isAtRest ? changedMs : undefined;
   }
 
   /** Those of jobs that are no longer in the log, or had not come to it at the last look either. */

@@ -17,6 +17,12 @@ const pathCharsMax = 1_000;
 /** Systems keep the date of a file less exactly than others. */
 const sameDateMs = 2_000;
 
+/** People are told what the first tasks that succeeded have left: so many of them. */
+export const tasksAsked = 20;
+
+/** Whether a task is likely to be among these. All later ones are spared a walk through their folders. */
+export const isAmongFirst = (index: number, succeeded: number): boolean => index < tasksAsked || succeeded < tasksAsked;
+
 interface Noting {
   readonly inputs: readonly StagedEntry[];
   readonly store: ContentStore;

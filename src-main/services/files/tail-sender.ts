@@ -13,7 +13,7 @@ import type { OutputFiles } from './output-files.ts';
 import { tailBytesMax, tailMessageBytesMax, tailService, type Tail, type TailText } from './tail-messages.ts';
 
 /** How long a tail waits for those of the next tasks, */
-const gatherMs = 200;
+const gatherMs = 500;
 /** and how many are then in memory together. */
 const batchMax = 64;
 const batchesAtOnce = 2;

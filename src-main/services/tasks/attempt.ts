@@ -19,7 +19,7 @@ import type { ProgramSearch } from '../../ports/program-search.ts';
 import type { ProgramVersion } from '../../ports/program-version.ts';
 import { whyNotHeld } from '../files/foreign-names.ts';
 import { filesOf } from '../files/staged-entries.ts';
-import { noteLeft } from '../files/left-files.ts';
+import { isAmongFirst, noteLeft } from '../files/left-files.ts';
 import { isWorthHanding, type TaskInputs } from '../files/work-folders.ts';
 import { noteDropped, storeOutputs, type AttemptFolder, type Outputs } from '../files/attempt-folder.ts';
 import { taskEnvironment } from './environment.ts';
@@ -50,6 +50,8 @@ export interface AttemptSurroundings {
   attend(program: RunningProcess, argv: readonly string[]): () => void;
   /** In milliseconds; null for none. */
   timeLimit(work: AttemptWork): number | null;
+  /** How many tasks of the job have. */
+  succeeded(): number;
   /** The feature level of the swarm. */
   level(): number;
   readonly store: ContentStore;
@@ -124,7 +126,8 @@ export async function runAttempt(
     });
     if ('outcome' in exit) return exit;
     const mayHaveLeft = exit.type === 'exited' && exit.exitCode === 0 && work.spec.outputs.length === 0;
-    const hasLeft = mayHaveLeft && (await noteLeft(around.folder, { ...around, inputs }));
+    const isAsked = mayHaveLeft && isAmongFirst(work.key.index, around.succeeded());
+    const hasLeft = isAsked && (await noteLeft(around.folder, { ...around, inputs }));
     const end = await bringBack(work, { item, inputs, exit, hold }, around, signal);
     return { ...end, isQuiet: exit.isSilent === true && !hasLeft };
   } catch (error) {

@@ -351,6 +351,7 @@ export class Executor {
       },
       timeLimit: ({ key, spec }) =>
         timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job)),
+      succeeded: () => replica.state().tasks.job(work.key.job)?.counts.succeeded ?? 0,
       level: () => replica.state().levels.level,
       killGraceMs,
       store,

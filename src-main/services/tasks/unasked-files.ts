@@ -3,9 +3,9 @@ import type { TaskItem } from '../../../shared/domain/task.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import { wordsInBraces } from '../common/placeholders.ts';
 import type { RunningPeer } from '../common/running-peer.ts';
+import { tasksAsked } from '../files/left-files.ts';
 import { itemOf } from '../files/long-list.ts';
 
-const tasksAsked = 20;
 const patternsMax = 10;
 
 /** What the programs of a job made or changed though it brings nothing back: the first files, and output patterns that would name them. */

@@ -8,7 +8,7 @@ import { openContentStore } from '../../../src-main/adapters/disk/file-content-s
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { attemptFolder } from '../../../src-main/services/files/attempt-folder.ts';
 import { selectFiles } from '../../../src-main/services/files/file-selection.ts';
-import { leftIn, noteLeft } from '../../../src-main/services/files/left-files.ts';
+import { isAmongFirst, leftIn, noteLeft } from '../../../src-main/services/files/left-files.ts';
 import { storeEntries } from '../../../src-main/services/files/storing.ts';
 import { looks, silentLogger } from './fakes.ts';
 
@@ -36,7 +36,11 @@ it('names what a program made or changed, whatever it did to the dates of its in
   await utimes(join(folder.work, 'rewritten'), later, later);
   await write('longer', 'as longer was, and more');
   await write('made', '');
-  await noteLeft(folder, { inputs, store, logger: silentLogger });
+  expect(await noteLeft(folder, { inputs, store, logger: silentLogger })).toBe(true);
   hold.release();
   expect(await leftIn(folder)).toEqual(['longer', 'made', 'rewritten']);
+});
+
+it('looks after the first tasks, however late they end, and after later ones until enough have succeeded', () => {
+  expect([isAmongFirst(19, 500), isAmongFirst(500, 19), isAmongFirst(20, 20)]).toEqual([true, true, false]);
 });

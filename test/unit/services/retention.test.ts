@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi, type MockInstance } from 'vitest';
@@ -297,6 +297,17 @@ describe('on a full disk', () => {
       expect(await left(contents)).toEqual(['failing', 'waiting']);
       await pass(2 * 24);
       expect(await left(contents)).toEqual(['waiting']);
+    });
+
+    it('output text beyond its limit, which is weighed again only after a task', async () => {
+      const askedWhose = vi.spyOn(replica.state().tasks, 'job');
+      const weighedAfter = async (folder: string | null): Promise<number> => {
+        if (folder !== null) await mkdir(join(swarmHome(root).attempts, folder), { recursive: true });
+        askedWhose.mockClear();
+        await pass(1);
+        return askedWhose.mock.calls.length;
+      };
+      expect([await weighedAfter('1.0.1'), await weighedAfter(null), await weighedAfter('1.1.1')]).toEqual([1, 0, 2]);
     });
 
     it('the record of a submission that has not come to the log meanwhile, and no other', async () => {

@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { getEventListeners, once } from 'node:events';
 import { connect, createServer } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { identify } from '@libp2p/identify';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
@@ -134,11 +135,11 @@ test('a signal ends the streams that are open, and keeps none of those that are 
   for (let count = 0; count < 5; count++) {
     const stream = await open();
     await stream.closeWrite();
-    await Array.fromAsync(stream.chunks);
+    await buffer(stream.chunks);
   }
   (await open()).abort('enough');
   await expect.poll(() => getEventListeners(stopping.signal, 'abort')).toHaveLength(0);
-  const reading = Array.fromAsync((await open()).chunks);
+  const reading = buffer((await open()).chunks);
   stopping.abort();
   await expect(reading).rejects.toThrow('cancelled');
 });

@@ -17,7 +17,6 @@ import type { Rest } from '../../../shared/domain/lending.ts';
 import type { AcceptPolicy, Role } from '../../../shared/domain/member.ts';
 import { roomLevel, type JobSpec } from '../../../shared/domain/task.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
-import { readOutput, readTail } from '../../../src-main/adapters/disk/output-reader.ts';
 import type { Task } from '../../../src-main/core/tasks/job.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import type {
@@ -27,7 +26,6 @@ import type {
   RunningProcess,
 } from '../../../src-main/ports/process-runner.ts';
 import { ContentExchange } from '../../../src-main/services/files/content-exchange.ts';
-import { TailSender } from '../../../src-main/services/files/tail-sender.ts';
 import { Courier } from '../../../src-main/services/files/courier.ts';
 import { Executor } from '../../../src-main/services/tasks/executor.ts';
 import { signJob, type Submission } from '../../../src-main/services/tasks/job-signature.ts';
@@ -143,7 +141,7 @@ describe('the executor', () => {
       versionOf: async () => '4.4.1',
       inputs: { of: async function* () {} },
       courier: new Courier(common),
-      tailSender: new TailSender({ ...common, outputFiles: { read: readOutput, tail: readTail }, isAway: () => false }),
+      tailSender: { send: () => undefined },
       killGraceMs: 7,
       policy: () => ({ accepts, limits, slots: 2 }),
       rest: () => rest,

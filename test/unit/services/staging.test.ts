@@ -272,7 +272,6 @@ describe('files between submitter and worker', () => {
       self: nodeId('stranger'),
       store: theirs,
       records,
-      outputFiles,
       streams: network.of(nodeId('stranger')),
       clock: systemClock,
       logger: silentLogger,

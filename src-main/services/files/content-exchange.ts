@@ -27,6 +27,8 @@ const askedAhead = 4;
 /** Contents looked for in the hash table at a time: who has one of a job mostly has the others. */
 const lookedForMax = 4;
 const openMs = 10_000;
+/** How long a line waits for the next question. The next job mostly comes at once, or not soon; the next of its short tasks at once. */
+const keptMs = { documents: 30_000, files: 1_000 };
 /** About ten minutes: a submitter that restarts or sleeps for a moment must not cost its tasks an attempt. */
 const retry = { firstMs: 100, longestMs: 10_000, triesMax: 65 };
 /** The bytes of a content are handed on in buffers of this size. */
@@ -61,7 +63,7 @@ export class ContentExchange {
   readonly holders: ContentHolders;
   readonly #options: ContentExchangeOptions;
   readonly #earlier: EarlierExchange;
-  readonly #suppliers: KeptSuppliers;
+  readonly #suppliers: Readonly<Record<keyof typeof keptMs, KeptSuppliers>>;
   readonly #gate = new Gate(linesAtOnce);
   readonly #underway = new Map<ContentHash, Promise<Failure | null>>();
 
@@ -69,7 +71,10 @@ export class ContentExchange {
     this.#options = options;
     this.holders = new ContentHolders(options);
     this.#earlier = new EarlierExchange(options);
-    this.#suppliers = new KeptSuppliers(options.clock);
+    this.#suppliers = {
+      documents: new KeptSuppliers(options.clock, keptMs.documents),
+      files: new KeptSuppliers(options.clock, keptMs.files),
+    };
     const server = new ContentServer(options);
     options.lines.handle(service, (line) => server.serve(line));
   }
@@ -133,11 +138,7 @@ export class ContentExchange {
   async #exchange(source: NodeId, hashes: readonly ContentHash[], options: FetchOptions): Promise<Failure | null> {
     if (!takesTrees(this.#options.level())) return this.#earlier.fetch(source, hashes, options.signal);
     try {
-      const large = await (options.isLittle === true
-        ? this.#takeDocuments(source, hashes, options)
-        : this.#open(source, options.signal).then((supplier) =>
-            this.#takeSmall(supplier, hashes, options).finally(() => supplier.close()),
-          ));
+      const large = await this.#takeOverKept(source, hashes, options);
       for (const [hash, announced] of large) await this.#takeLarge(source, hash, announced, options);
       return null;
     } catch (error) {
@@ -148,25 +149,25 @@ export class ContentExchange {
     }
   }
 
-  async #open(source: NodeId, signal: AbortSignal, isLittle = false): Promise<Supplier> {
+  #open(source: NodeId, signal: AbortSignal, isLittle = false): Promise<Line> {
     const within = AbortSignal.any([signal, AbortSignal.timeout(openMs)]);
-    const line = await this.#options.lines.open(source, service, within, isLittle);
-    return new Supplier(line, isLittle ? undefined : signal);
+    return this.#options.lines.open(source, service, within, isLittle);
   }
 
-  /** Over the line that was kept, or a new one where there is none or it has broken meanwhile. */
-  async #takeDocuments(
+  /** Over a line that was kept, or a new one where there is none or it has broken meanwhile. */
+  async #takeOverKept(
     source: NodeId,
     hashes: readonly ContentHash[],
     options: FetchOptions,
   ): Promise<ReadonlyMap<ContentHash, Announced>> {
-    const { signal } = options;
-    const takeOver = async (supplier: Supplier): Promise<ReadonlyMap<ContentHash, Announced>> => {
+    const { signal, isLittle = false } = options;
+    const suppliers = this.#suppliers[isLittle ? 'documents' : 'files'];
+    const takeOver = async (supplier: Supplier, wanted: readonly ContentHash[]) => {
       const close = (): void => supplier.close();
       signal.addEventListener('abort', close, { once: true });
       try {
-        const large = await this.#takeSmall(supplier, hashes, options);
-        this.#suppliers.keep(supplier);
+        const large = await this.#takeSmall(supplier, wanted, options);
+        suppliers.keep(supplier);
         return large;
       } catch (error) {
         close();
@@ -175,10 +176,13 @@ export class ContentExchange {
         signal.removeEventListener('abort', close);
       }
     };
-    const kept = this.#suppliers.take(source);
-    const taken = kept === null ? null : await takeOver(kept).catch(() => null);
     signal.throwIfAborted();
-    return taken ?? takeOver(await this.#open(source, signal, true));
+    const kept = suppliers.take(source);
+    const taken = kept === null ? null : await takeOver(kept, hashes).catch(() => null);
+    signal.throwIfAborted();
+    if (taken !== null) return taken;
+    const missing = kept === null ? hashes : [...(await this.#options.store.missing(hashes))];
+    return takeOver(new Supplier(await this.#open(source, signal, isLittle)), missing);
   }
 
   /** Takes in what comes whole. Answers what goes in pieces, with the hashes of these. */
@@ -234,7 +238,7 @@ export class ContentExchange {
       arrived(more);
     };
     try {
-      const join = (peer: NodeId): Promise<Supplier> => this.#open(peer, signal);
+      const join = async (peer: NodeId): Promise<Supplier> => new Supplier(await this.#open(peer, signal), signal);
       const download = new Download({ hash, content, clock, signal, arrived: count, join });
       there = download.bytesThere;
       arrived(there);

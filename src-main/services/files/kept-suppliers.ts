@@ -2,30 +2,32 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Supplier } from './content-line.ts';
 
-/** The next job of the same machine mostly comes at once, or not soon. */
-const keptMs = 30_000;
-
-/** Lines that are kept for the next document: to open one takes as long as to ask for it. */
+/** Lines that are kept for the next question: to open one takes longer than to ask for something small. */
 export class KeptSuppliers {
   readonly #clock: Clock;
-  readonly #kept = new Map<NodeId, { readonly supplier: Supplier; readonly cancel: () => void }>();
+  readonly #keptMs: number;
+  /** Each with the cancellation of its end; the one used last is the last. */
+  readonly #kept = new Map<Supplier, () => void>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, keptMs: number) {
     this.#clock = clock;
+    this.#keptMs = keptMs;
   }
 
   /** For this one alone, until it is kept again. It may have broken meanwhile. */
   take(source: NodeId): Supplier | null {
-    const kept = this.#kept.get(source);
-    if (kept === undefined) return null;
-    kept.cancel();
-    this.#kept.delete(source);
-    return kept.supplier;
+    const supplier = [...this.#kept.keys()].findLast(({ peer }) => peer === source);
+    if (supplier === undefined) return null;
+    this.#kept.get(supplier)?.();
+    this.#kept.delete(supplier);
+    return supplier;
   }
 
   keep(supplier: Supplier): void {
-    this.take(supplier.peer)?.close();
-    const cancel = this.#clock.setTimer(keptMs, () => this.take(supplier.peer)?.close());
-    this.#kept.set(supplier.peer, { supplier, cancel });
+    const end = (): void => {
+      this.#kept.delete(supplier);
+      supplier.close();
+    };
+    this.#kept.set(supplier, this.#clock.setTimer(this.#keptMs, end));
   }
 }

@@ -51,10 +51,10 @@ beforeAll(async () => {
 });
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-const fetchNew = async (text: string): Promise<boolean> => {
+const fetchNew = async (text: string, isLittle = true): Promise<boolean> => {
   const { hash }: { hash: ContentHash } = valueOf(await from.putBytes(Buffer.from(text)));
   const signal = AbortSignal.timeout(10_000);
-  return (await to.fetch([hash], { sources: () => [submitter], signal, isLittle: true })).ok;
+  return (await to.fetch([hash], { sources: () => [submitter], signal, isLittle })).ok;
 };
 
 it('keeps a line for the next documents, until nobody wants any or it has broken', async () => {
@@ -66,4 +66,16 @@ it('keeps a line for the next documents, until nobody wants any or it has broken
   await clock.advance(60_000);
   expect(await fetchNew('five')).toBe(true);
   expect(lines).toHaveLength(3);
+});
+
+it('keeps as many lines for files as were used at once, for a moment', async () => {
+  const before = lines.length;
+  const fetchAll = (...texts: string[]): Promise<boolean[]> => Promise.all(texts.map((text) => fetchNew(text, false)));
+  const fetched = [];
+  for (const round of 'abcde') fetched.push(...(await fetchAll(`${round}1`, `${round}2`)));
+  expect(fetched).toEqual(Array.from({ length: 10 }, () => true));
+  expect(lines.length - before).toBeLessThanOrEqual(2);
+  await clock.advance(1_000);
+  for (const line of lines.slice(before)) await expect(line.read(new Uint8Array(1))).rejects.toThrow();
+  expect(await fetchAll('later')).toEqual([true]);
 });

@@ -22,7 +22,7 @@ it('what many short tasks printed and left is known to their submitter when thei
   });
   await until('all tails to be kept', 30_000, async () => {
     const kept = await readFile(join(swarmHome(ada.home).tails, String(job), 'from-0.json'), 'utf8').catch(() => '{}');
-    return Object.keys(JSON.parse(kept) as object).length === count;
+    return Object.keys(JSON.parse(kept) as object).length === count || null;
   });
   const selector = String(job);
   await until('the job to end', 30_000, async () => (await ada.api.tasks.show({ selector })).view.job.endedAt);

@@ -83,6 +83,11 @@ export class TailSender {
     if (!moreFollow || batch.ended.length === batchMax) this.#dispatch(batch);
   }
 
+  /** Sends at once what waits for others. */
+  flush(): void {
+    for (const batch of this.#gathering.values()) this.#dispatch(batch);
+  }
+
   #dispatch(batch: Batch): void {
     const { job, submitter, ended } = batch;
     batch.cancel();

@@ -71,7 +71,7 @@ export interface ExecutorOptions {
   readonly programPath: ProgramPath;
   readonly versionOf: ProgramVersion;
   readonly courier: Courier;
-  readonly tailSender: Pick<TailSender, 'send'>;
+  readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly inputs: Pick<Inputs, 'of'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -184,6 +184,7 @@ export class Executor {
     for (const reports of [this.#reports, this.#bookReports]) reports.flush();
     this.#stopAll('this machine is stopping');
     await Promise.all([...this.#running.values()].map((running) => running.done));
+    this.#options.tailSender.flush();
     this.#reports.stop();
     this.#bookReports.stop();
     this.#guests.stop();

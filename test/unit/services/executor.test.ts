@@ -141,7 +141,7 @@ describe('the executor', () => {
       versionOf: async () => '4.4.1',
       inputs: { of: async function* () {} },
       courier: new Courier(common),
-      tailSender: { send: () => undefined },
+      tailSender: { send: () => undefined, flush: () => undefined },
       killGraceMs: 7,
       policy: () => ({ accepts, limits, slots: 2 }),
       rest: () => rest,

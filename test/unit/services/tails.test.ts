@@ -48,7 +48,7 @@ describe('tails on their way', () => {
       if (text !== undefined) await mkdir(folder.root).then(() => writeFile(folder.stdout, text));
       sender.send({ key: keyOf(index), submitter } as AttemptWork, text === undefined ? null : folder, moreFollow);
     };
-    return { clock, messages, end, indices: () => messages.map((tails) => tails.map(({ key }) => key.index)) };
+    return { sender, clock, messages, end, indices: () => messages.map((tails) => tails.map(({ key }) => key.index)) };
   }
 
   it('wait for each other while tasks follow, but not for long, and the last one not at all', async () => {
@@ -63,6 +63,13 @@ describe('tails on their way', () => {
     await end(2, true);
     await end(3, false);
     await expect.poll(() => indices().slice(1)).toEqual([[2, 3]]);
+  });
+
+  it('wait no longer when their machine is about to stop', async () => {
+    const { sender, end, indices } = sending();
+    await end(0, true);
+    sender.flush();
+    await expect.poll(indices).toEqual([[0]]);
   });
 
   it('take as many messages as their size needs', async () => {

@@ -1,5 +1,6 @@
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { FailureError, unlessFailure } from '../../../shared/domain/failure.ts';
 import type { JobId } from '../../../shared/domain/ids.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -39,11 +40,15 @@ export class KeptTails {
   }
 
   async of(key: Attempt): Promise<Tail | null> {
-    const found = (await recordIn(this.#sharedPathOf(key)))?.[nameOf(key)] ?? (await recordIn(this.#ownPathOf(key)));
+    const readable = (path: string) => recordIn(path).catch(unlessFailure(null));
+    const found = (await readable(this.#sharedPathOf(key)))?.[nameOf(key)] ?? (await readable(this.#ownPathOf(key)));
     return isRecord(found) ? checkedTail(found) : null;
   }
 
-  /** Takes what the machine that ran the attempts says, as far as there is a place for it. */
+  /**
+   * Takes what the machine that ran the attempts says, as far as there is a place for it. Throws a FailureError where a shared file
+   * cannot be read just now: to write it anew would lose the tails in it.
+   */
   async keep(tails: readonly TailOfAttempt[]): Promise<void> {
     for (const [path, neighbours] of Map.groupBy(tails, ({ key }) => this.#sharedPathOf(key)))
       await this.#turns.run(path, () => this.#keepTogether(path, neighbours));
@@ -107,8 +112,10 @@ const nameOf = ({ index, attempt }: Attempt): string => `${index}.${attempt}`;
 
 const bytesOf = (document: object): number => Buffer.byteLength(JSON.stringify(document));
 
+/** Null where there is none, or a damaged one. Throws what the disk answers. */
 async function recordIn(path: string): Promise<Readonly<Record<string, unknown>> | null> {
   const found = await readSmallFile(path, tailMessageBytesMax);
+  if (!found.ok && found.failure.code !== 'corrupt') throw new FailureError(found.failure);
   const parsed = found.ok && found.value !== null ? parseJson(found.value.toString('utf8')) : null;
   return isRecord(parsed) ? parsed : null;
 }

@@ -105,6 +105,12 @@ describe('kept tails', () => {
     expect(await Promise.all(all.map(({ key }) => kept().of(key)))).toEqual(all.map(({ tail }) => tail));
   });
 
+  it('are refused, to be sent again, while the file of their neighbours cannot be read', async () => {
+    await mkdir(join(root, '7', 'from-0.json'), { recursive: true });
+    await expect(kept().keep([{ key: keyOf(1), tail: tailOf('new') }])).rejects.toThrow('could not be read');
+    expect(await kept().of(keyOf(1))).toBeNull();
+  });
+
   it('are read where an earlier version has left a file for each, and beside a damaged one', async () => {
     await mkdir(join(root, '7'));
     await writeFile(join(root, '7', '3.1.json'), JSON.stringify(tailOf('earlier')));

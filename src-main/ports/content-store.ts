@@ -8,6 +8,19 @@ export interface StoredContent {
   readonly bytes: number;
 }
 
+/** A folder in which a program runs, inside one for what else belongs to its task. */
+interface NestedFolders {
+  readonly root: string;
+  readonly work: string;
+}
+
+export interface Passing {
+  readonly from: NestedFolders;
+  readonly to: NestedFolders;
+}
+
+export type Passed = keyof NestedFolders | 'nothing';
+
 /** Contents that nobody else is known to have and this machine has a use for. */
 export interface KeptContents {
   /** Losing one would lose work. */
@@ -140,6 +153,8 @@ export interface ContentStore {
   unpack(entries: readonly StagedEntry[], folder: string, isMarked?: boolean): Promise<Result<Marks>>;
   /** Removes everything from a folder but files that are as they were marked. Answers the marks of those. */
   strip(folder: string, marks: Marks): Promise<Result<Marks>>;
+  /** Empties the inner folder and moves it; with the outer one where that holds nothing else. Never fails: it moves nothing then. */
+  passOn(passing: Passing): Promise<Passed>;
   /** All there is, and whether somebody holds it. */
   contents(): AsyncIterable<StoredContent & { readonly held: boolean }>;
   /** Whether a file is what this content was stored from, which may have left the store. Small ones may share a content. */

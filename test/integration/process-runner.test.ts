@@ -98,7 +98,7 @@ describe('a program', () => {
   });
 
   it('that writes to both streams in turn leaves a note of the order', async () => {
-    const until = (file: string): string => `until grep -q x ${file}; do sleep 0.01; done`;
+    const until = (file: string): string => `until grep -qs x ${file}; do sleep 0.01; done`;
     await run(['sh', '-c', `echo x; ${until('out')}; echo x >&2; ${until('err')}; echo more`]);
     expect(await readFile(join(dir, 'out.order'), 'utf8')).toBe('out 2\nerr 2\n');
   });
@@ -265,6 +265,17 @@ describe.runIf(onLinux)('a process tree', () => {
     ]);
     expect(await program.exit).toMatchObject({ type: 'exited', exitCode: 7 });
     expect(alive(await writtenPids(1))).toEqual([]);
+  });
+
+  it('leaves no zombie of what has lost its parent, and does not cost another program its own', async () => {
+    const lasting = await start(['sh', '-c', '(sleep 60 & echo $! >> pids); (true & echo $! >> pids); exec sleep 60']);
+    const [orphan = 0, ended = 0] = await writtenPids(2);
+    await eventually('the ended one is gone', () => !existsSync(`/proc/${ended}`));
+    expect(await run(['true'])).toMatchObject({ type: 'exited', exitCode: 0 });
+    expect(alive([orphan])).toEqual([orphan]);
+    lasting.kill(0);
+    await lasting.exit;
+    expect(alive([orphan])).toEqual([]);
   });
 
   it('that wipes its environment is still found by its session', async () => {

@@ -42,7 +42,7 @@ test.runIf(process.platform === 'linux')('programs are started quickly on Linux'
 });
 
 describe.skipIf(quick === null)('a program that is started quickly', () => {
-  const start = quick ?? withNode;
+  const start = quick?.start.bind(quick) ?? withNode;
   const usual = process.env['PATH'] ?? '';
   const cases: readonly (readonly [string, Partial<ProgramToStart>, unknown])[] = [
     ['says how it ended', { argv: ['sh', '-c', 'echo a; echo b >&2; exit 3'] }, [[3, null], 'a\n', 'b\n']],

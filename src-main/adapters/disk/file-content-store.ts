@@ -22,6 +22,7 @@ import type {
 import type { FlushFileSystem } from '../../ports/file-system-flush.ts';
 import { Arrivals, isWanted } from './contents/arrivals.ts';
 import { chunksOf, copyChecked, copyOut, flush, isNamedAfter, storingFailure } from './contents/copying.ts';
+import { askedTogether } from './contents/asked-together.ts';
 import { Departures } from './contents/departures.ts';
 import { entriesOf, expendable, hashPattern, type Entry, type MayGo } from './contents/entries.ts';
 import { fileDate } from './contents/file-dates.ts';
@@ -107,6 +108,9 @@ class FileContentStore implements ContentStore {
   #coming = 0;
   readonly #hands = new TreeHands();
   readonly looks = new ThreadLooks(this.#hands);
+  readonly passOn: ContentStore['passOn'] = askedTogether((passings) =>
+    this.#hands.do({ type: 'pass-on', passings }).catch(() => passings.map(() => 'nothing')),
+  );
   readonly #flush: FlushAtOnce;
   /** Large contents whose bytes were checked as they came, since this machine started. */
   readonly #checked = new Set<ContentHash>();

@@ -113,7 +113,7 @@ export class ChildProcessRunner implements ProcessRunner {
     return new Promise((started) => {
       const taken = (): void => undefined;
       this.#programs.set(id, { mark, started, ended: exit.resolve, exit: exit.promise, pid: 0, taken });
-      this.#helper().send(...this.#leaseOrders(), {
+      this.#helper().sendSoon(...this.#leaseOrders(), {
         ...request,
         type: 'start',
         id,

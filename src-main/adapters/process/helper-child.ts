@@ -39,7 +39,8 @@ function scan(): Promise<Scan> {
 }
 
 /** Starts by the threads of the desktop app hear of no signals. */
-const startQuickly = isMainThread ? quickStart() : null;
+const quick = isMainThread ? quickStart() : null;
+quick?.adoptOrphans();
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -58,16 +59,12 @@ export class HelperChild {
   #limit: RunningLimit | null = null;
   #killer: NodeJS.Timeout | undefined;
 
-  private constructor(
-    child: StartedProgram,
-    tree: Tree,
-    outputs: readonly KeptOutput[],
-    order: StartOrder,
-    report: Report,
-  ) {
+  private constructor(child: StartedProgram, tree: Tree, order: StartOrder, report: Report) {
     this.#child = child;
     this.tree = tree;
-    this.#outputs = outputs;
+    this.#outputs = [order.stdoutPath, order.stderrPath].map(
+      (path) => new KeptOutput(path, order.outputBytesMax, order.isFollowed),
+    );
     this.#written = new OutputOrder(`${order.stdoutPath}.order`);
     this.#order = order;
     this.#report = report;
@@ -84,12 +81,9 @@ export class HelperChild {
 
   /** Starts the program; reports `started` or `refused`. `onEnd` follows the last report of a started one. */
   static start(order: StartOrder, report: Report, onEnd: () => void): HelperChild | null {
-    const outputs: KeptOutput[] = [];
     let input: number | null = null;
     try {
       const binding = bindingFor(order);
-      outputs.push(new KeptOutput(order.stdoutPath, order.outputBytesMax, order.isFollowed));
-      outputs.push(new KeptOutput(order.stderrPath, order.outputBytesMax, order.isFollowed));
       input = order.input.type === 'file' ? openSync(order.input.path, 'r') : null;
       const child = startProgram(
         { ...order, argv: binding.argv },
@@ -97,11 +91,11 @@ export class HelperChild {
       );
       child.on('error', (error) => {
         // Later errors are failed signals; only a program that never started has no process id.
-        if (child.pid === undefined) refuse(order, error, report, outputs);
+        if (child.pid === undefined) refuse(order, error, report);
       });
       if (child.pid === undefined) return null;
       const tree = { pid: child.pid, mark: order.env[treeVariable] ?? '' };
-      const started = new HelperChild(child, tree, outputs, order, report);
+      const started = new HelperChild(child, tree, order, report);
       if (order.yields === true) lowerPriority(child.pid, () => started.#exited);
       report({ type: 'started', id: order.id, pid: child.pid });
       const endUse = binding.use();
@@ -111,7 +105,7 @@ export class HelperChild {
       });
       return started;
     } catch (error) {
-      refuse(order, error, report, outputs);
+      refuse(order, error, report);
       return null;
     } finally {
       if (input !== null) closeSync(input);
@@ -216,7 +210,7 @@ export class HelperChild {
 
   /** The program is over, so is its tree: what it left running would use the machine behind its owner's back. */
   async #endStragglers(): Promise<void> {
-    if (process.platform === 'win32') return;
+    if (process.platform === 'win32' || quick?.mayHaveOrphans() === false) return;
     signalTree(this.tree, 'SIGKILL', []);
     for (let sweep = 0; sweep < sweepsMax; sweep++) {
       const processes = await scan();
@@ -231,7 +225,7 @@ function startProgram({ argv, cwd, env }: StartOrder, stdin: number | 'pipe' | '
   const [program, ...args] = argv;
   if (program === undefined) throw new Error('no program was named');
   return (
-    startQuickly?.({ argv, cwd, env, stdin }) ??
+    quick?.start({ argv, cwd, env, stdin }) ??
     spawn(program, args, {
       cwd,
       env,
@@ -242,8 +236,7 @@ function startProgram({ argv, cwd, env }: StartOrder, stdin: number | 'pipe' | '
   );
 }
 
-function refuse(order: StartOrder, error: unknown, report: Report, outputs: readonly KeptOutput[]): void {
-  for (const output of outputs) output.close();
+function refuse(order: StartOrder, error: unknown, report: Report): void {
   const code = error instanceof Error && 'code' in error ? error.code : '';
   const reason = error instanceof Error ? error.message : String(error);
   const program = order.argv[0] ?? '';

@@ -17,6 +17,7 @@ export class HelperLink {
   readonly #child: HelperProgram;
   readonly #gone = Promise.withResolvers<void>();
   readonly #over: (reason: string) => void;
+  readonly #gathered: HelperOrder[] = [];
 
   constructor(options: HelperLinkOptions) {
     this.#child = startHelper(options);
@@ -46,9 +47,16 @@ export class HelperLink {
     });
   }
 
-  /** In one write, which wakes the helper once. */
+  /** In one write, which wakes the helper once, behind those that were to go soon. */
   send(...orders: readonly HelperOrder[]): void {
-    this.#child.stdin.write(orders.map((order) => `${JSON.stringify(order)}\n`).join(''));
+    const all = [...this.#gathered.splice(0), ...orders];
+    if (all.length > 0) this.#child.stdin.write(all.map((order) => `${JSON.stringify(order)}\n`).join(''));
+  }
+
+  /** With the others that follow from the same event. */
+  sendSoon(...orders: readonly HelperOrder[]): void {
+    if (this.#gathered.length === 0) process.nextTick(() => this.send());
+    this.#gathered.push(...orders);
   }
 
   /** A helper that does not answer is of no more use: it counts as gone from now on. */
@@ -59,6 +67,7 @@ export class HelperLink {
 
   /** Closes the helper's input, by which it ends all its trees and itself. */
   async close(): Promise<void> {
+    this.send();
     this.#child.stdin.end();
     const timer = setTimeout(() => this.#child.kill(), closeMs);
     await this.#gone.promise;

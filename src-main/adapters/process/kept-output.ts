@@ -12,7 +12,7 @@ interface Part {
 }
 
 /**
- * One output stream on disk, within a limit: its beginning in the file `path`, and its end in files beside it, each named
+ * One output stream on disk, within a limit: its beginning in the file `path`, made for its first byte, and its end in files beside it, each named
  * by the byte it begins with (`stdout.25165824`). What lies between goes first. While somebody follows closely nothing
  * goes that they have not read: the program has to wait for them.
  */
@@ -20,7 +20,8 @@ export class KeptOutput {
   readonly path: string;
   readonly #partBytes: number;
   readonly #last: Part[] = [];
-  #descriptor: number | null;
+  #descriptor: number | null = null;
+  #isClosed = false;
   #writtenBytes = 0;
   #partEnd: number;
   #lostBytes = 0;
@@ -35,7 +36,6 @@ export class KeptOutput {
     this.#partBytes = Math.ceil(bytesMax / (firstParts + lastParts));
     this.#partEnd = firstParts * this.#partBytes;
     this.#heldUntil = isFollowed ? performance.now() + heldMs : 0;
-    this.#descriptor = openSync(path, 'a', 0o600);
   }
 
   get writtenBytes(): number {
@@ -51,8 +51,9 @@ export class KeptOutput {
   write(chunk: Buffer, onRoom: () => void): boolean {
     let at = 0;
     try {
-      while (at < chunk.length && this.#descriptor !== null) {
+      while (at < chunk.length && !this.#isClosed) {
         if (this.#writtenBytes === this.#partEnd) this.#beginPart();
+        this.#descriptor ??= openSync(this.path, 'a', 0o600);
         const room = this.#partEnd - this.#writtenBytes;
         const written = writeSync(this.#descriptor, chunk, at, Math.min(room, chunk.length - at));
         at += written;
@@ -60,6 +61,7 @@ export class KeptOutput {
       }
     } catch {
       // A full disk must not end the program; what is lost from here on is counted.
+      this.#isClosed = true;
       this.#closeFile();
     }
     this.#lostBytes += chunk.length - at;
@@ -79,6 +81,7 @@ export class KeptOutput {
   /** Returns the bytes that could not be written. */
   close(): number {
     clearTimeout(this.#timer);
+    this.#isClosed = true;
     this.#closeFile();
     return this.#lostBytes;
   }

@@ -25,8 +25,9 @@ export class LeaseGuard {
   }
 
   renew(lease: LeaseOrder): void {
+    const isWatched = this.#lease?.untilMs === lease.untilMs;
     this.#lease = lease;
-    this.#look(false);
+    if (!isWatched) this.#look(false);
   }
 
   #look(hasRead: boolean): void {

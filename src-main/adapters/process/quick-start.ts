@@ -3,7 +3,7 @@
  * Node forks, which copies what describes that memory first: three times the work of both. On macOS Node does it this way itself.
  */
 import { EventEmitter } from 'node:events';
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
@@ -42,22 +42,32 @@ const ownSession = 0x80;
 const givenMask = 0x08;
 const givenDefaults = 0x04;
 const withoutWaiting = 1;
+const anyChild = -1;
+const becomeSubreaper = 36;
 /** Larger than any of their structures. */
 const structureBytes = 1_024;
 const usualPath = '/bin:/usr/bin';
 
 const errors = constants.errno;
 
-/** Throws what the system answers, with its `code`. */
-export type QuickStart = (program: ProgramToStart) => StartedProgram;
+export interface QuickStart {
+  /** Throws what the system answers, with its `code`. */
+  start(program: ProgramToStart): StartedProgram;
+  /**
+   * From now on this process is the parent of whatever its programs leave behind (prctl(2), subreaper), and waits for all its
+   * children: so it must start none in another way.
+   */
+  adoptOrphans(): void;
+  /** False when it is sure that nothing lives on of the programs that have ended. */
+  mayHaveOrphans(): boolean;
+}
 
 /** Null where it does not work: on other systems, and where npm left out the library. */
 export function quickStart(): QuickStart | null {
   if (process.platform !== 'linux') return null;
   try {
     const native = createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`) as Native;
-    const spawner = new Spawner(native.load(null));
-    return (program) => spawner.start(program);
+    return new Spawner(native.load(null));
   } catch {
     return null;
   }
@@ -78,7 +88,7 @@ class Running extends EventEmitter implements StartedProgram {
   }
 }
 
-class Spawner {
+class Spawner implements QuickStart {
   readonly #spawn: Call;
   readonly #begin: Call;
   readonly #changeFolder: Call;
@@ -88,9 +98,11 @@ class Spawner {
   readonly #pipe: Call;
   readonly #close: Call;
   readonly #wait: Call;
+  readonly #control: Call;
   /** The same for all: a session of their own, and no signal held up or ignored, as Node itself ignores some. */
   readonly #attributes = Buffer.alloc(structureBytes);
   readonly #running = new Map<number, Running>();
+  #adopts = false;
 
   constructor(library: ReturnType<Native['load']>) {
     const of = (name: string, values: string): Call => library.func(`int ${name}(${values})`);
@@ -106,6 +118,7 @@ class Spawner {
     this.#pipe = of('pipe2', 'void *ends, int flags');
     this.#close = of('close', 'int fd');
     this.#wait = of('waitpid', 'int pid, void *status, int options');
+    this.#control = of('prctl', 'int option, long a, long b, long c, long d');
     const allSignals = Buffer.alloc(structureBytes);
     of('sigfillset', 'void *signals')(allSignals);
     of('posix_spawnattr_init', 'void *attributes')(this.#attributes);
@@ -116,6 +129,20 @@ class Spawner {
     of('posix_spawnattr_setsigdefault', 'void *attributes, void *signals')(this.#attributes, allSignals);
     of('posix_spawnattr_setsigmask', 'void *attributes, void *signals')(this.#attributes, Buffer.alloc(structureBytes));
     process.on('SIGCHLD', () => this.#lookForEnded());
+  }
+
+  adoptOrphans(): void {
+    this.#adopts = this.#control(becomeSubreaper, 1, 0, 0, 0) === 0;
+  }
+
+  mayHaveOrphans(): boolean {
+    try {
+      const children = readFileSync(`/proc/self/task/${String(process.pid)}/children`, 'utf8').split(' ');
+      return !this.#adopts || children.some((pid) => pid !== '' && !this.#running.has(Number(pid)));
+    } catch {
+      // Not every kernel is built to tell.
+      return true;
+    }
   }
 
   start({ argv, cwd, env, stdin }: ProgramToStart): StartedProgram {
@@ -187,14 +214,16 @@ class Spawner {
   /** One signal may stand for several. */
   #lookForEnded(): void {
     const status = new Int32Array(1);
-    for (const [pid, running] of this.#running) {
-      if (this.#wait(pid, status, withoutWaiting) !== pid) continue;
-      this.#running.delete(pid);
-      const [bits = 0] = status;
-      const signal = bits & 0x7f;
-      if (signal === 0) running.emit('exit', (bits >> 8) & 0xff, null);
-      else running.emit('exit', null, signalName(signal));
-    }
+    for (const child of this.#adopts ? [anyChild] : [...this.#running.keys()])
+      for (let pid; (pid = this.#wait(child, status, withoutWaiting)) > 0;) this.#ended(pid, status[0] ?? 0);
+  }
+
+  #ended(pid: number, status: number): void {
+    const running = this.#running.get(pid);
+    this.#running.delete(pid);
+    const signal = status & 0x7f;
+    if (signal === 0) running?.emit('exit', (status >> 8) & 0xff, null);
+    else running?.emit('exit', null, signalName(signal));
   }
 }
 

@@ -20,8 +20,11 @@ const lease = new LeaseGuard(({ graceMs }) => {
   for (const tree of guarded) void endTree(tree, graceMs);
 });
 
+/** Those of one turn go in one write, which wakes the node process once. */
+const reports: string[] = [];
 function report(message: HelperReport): void {
-  process.stdout.write(`${JSON.stringify(message)}\n`);
+  if (reports.length === 0) setImmediate(() => process.stdout.write(reports.splice(0).join('')));
+  reports.push(`${JSON.stringify(message)}\n`);
 }
 
 function obey(order: HelperOrder): void {

@@ -47,11 +47,12 @@
  * |       | results                                                                                |
  * | 28    | one entry renews the sessions of many machines (`sessions-renewed`); the voters of a   |
  * |       | large calm swarm hear every fourth heartbeat                                           |
+ * | 29    | still more tasks ahead, of those that take milliseconds                                |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.
  */
-export const supportedLevel = 28;
+export const supportedLevel = 29;
 
 /** From here on a job may have a priority. */
 export const priorityLevel = 2;
@@ -130,6 +131,9 @@ export const longResultsLevel = 27;
 
 /** From here on one entry may renew many sessions. */
 export const jointRenewalsLevel = 28;
+
+/** From here on a machine may have still more tasks ahead, of those that take milliseconds. */
+export const fleetingTasksLevel = 29;
 
 /** What a program of before the levels is taken for, and where a swarm of such programs begins. */
 export const lowestLevel = 1;

@@ -1,8 +1,9 @@
-import { queueLevel, quickTasksLevel } from '../levels/feature-levels.ts';
-import { briefPerSlot, quickPerSlot } from '../tasks/seats.ts';
+import { fleetingTasksLevel, queueLevel, quickTasksLevel } from '../levels/feature-levels.ts';
+import { briefPerSlot, fleetingPerSlot, quickPerSlot } from '../tasks/seats.ts';
 
 /** What the log takes at this feature level. */
 export function tasksPerSlotMax(level: number): number {
   if (level < queueLevel) return 1;
-  return level < quickTasksLevel ? briefPerSlot : quickPerSlot;
+  if (level < quickTasksLevel) return briefPerSlot;
+  return level < fleetingTasksLevel ? quickPerSlot : fleetingPerSlot;
 }

@@ -17,6 +17,7 @@ import {
   NearestFirst,
   offerFor,
   OwnMachine,
+  quickPerSlot,
   seatsOf,
 } from './seats.ts';
 import type { Chooser, Seat, Worker } from './seats.ts';
@@ -72,7 +73,7 @@ interface Plan {
 export function place(view: PlacementView, limit: number, assigner?: Assigner): Placement {
   const waiting = waitingFor(view, assigner);
   if (waiting.length === 0) return { assignments: [], roundRobinNext: view.roundRobinFrom };
-  const perSlot = waiting.reduce((least, { id }) => Math.min(least, view.perSlot(id)), Number.POSITIVE_INFINITY);
+  const perSlot = waiting.reduce((least, job) => Math.min(least, perSlotOf(view, job)), Number.POSITIVE_INFINITY);
   const seats = seatsOf(view.workers, (session) => view.tasks.takenInSession(session), view.loadOf, perSlot);
   let slotsFree = seats.reduce((sum, seat) => sum + freeSlots(seat), 0);
   let roundRobinNext = view.roundRobinFrom;
@@ -99,6 +100,17 @@ export function place(view: PlacementView, limit: number, assigner?: Assigner): 
   };
   while (assignments.length < limit && slotsFree > 0 && turns.next(placeOne));
   return { assignments, roundRobinNext };
+}
+
+/**
+ * The next tasks of a job may take far longer than the last, and stay where they are: so half of those that wait are kept back
+ * (guided self-scheduling: Polychronopoulos and Kuck, 1987).
+ */
+function perSlotOf({ perSlot, workers }: PlacementView, { id, spec, counts }: Job): number {
+  const most = perSlot(id);
+  if (most <= quickPerSlot) return most;
+  const slots = workers.reduce((sum, worker) => sum + (asksFor(spec, worker.node) ? worker.slots : 0), 0);
+  return Math.min(most, Math.max(quickPerSlot, Math.floor(counts.waiting / (2 * Math.max(1, slots)))));
 }
 
 /** Jobs with tasks that could begin now, if they are this assigner's to give. */

@@ -25,6 +25,7 @@ export interface Worker {
 /** Tasks that a machine may have for each of its slots: one that runs, and others that have their files there and go next. */
 export const briefPerSlot = 2;
 export const quickPerSlot = 6;
+export const fleetingPerSlot = 24;
 
 /** A machine while one placement fills it. */
 export interface Seat {

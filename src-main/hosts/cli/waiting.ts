@@ -45,7 +45,7 @@ function progressWords({ job }: JobDetail): string {
   const over = counts.succeeded + counts.failed + counts.cancelled;
   const failed = counts.failed === 0 ? '' : `, ${counts.failed} failed`;
   const files = transfer === undefined ? '' : `; files: ${transferWords(transfer)}`;
-  return `${over} of ${job.taskCount} done, ${counts.active} running${failed}${files}`;
+  return `${over} of ${job.taskCount} done, ${counts.active} under way${failed}${files}`;
 }
 
 /** The last line about a job: how it ended, how long it took, where its files are and what to do next. */

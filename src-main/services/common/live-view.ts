@@ -52,22 +52,15 @@ export class Changes {
     });
   }
 
-  #pause(ms: number, signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const cancel = this.#clock.setTimer(ms, () => {
-        signal.removeEventListener('abort', leave);
-        resolve();
-      });
-      const leave = (): void => {
-        cancel();
-        resolve();
-      };
-      signal.addEventListener('abort', leave, { once: true });
-    });
-  }
-
-  /** Yields the view now and after every change, the newest only, until `signal` aborts. Throws `limit-reached`. */
-  async *watch<View>(build: () => View | Promise<View>, signal: AbortSignal): AsyncGenerator<View> {
+  /**
+   * Yields the view now and after every change, the newest only, until `signal` aborts. Throws `limit-reached`.
+   * `isAwaited`: the next frame is one that must not wait for its turn.
+   */
+  async *watch<View>(
+    build: () => View | Promise<View>,
+    signal: AbortSignal,
+    isAwaited: () => boolean = () => false,
+  ): AsyncGenerator<View> {
     if (this.#watchers.size >= watchersMax) {
       throw new FailureError(
         fail('limit-reached', `${watchersMax} live views are open on this machine.`, 'Close some windows or commands.')
@@ -79,6 +72,16 @@ export class Changes {
     this.#watchers.add(onChange);
     if (this.#watchers.size === 1) this.#tick();
     signal.addEventListener('abort', onChange, { once: true });
+    const isDue = (): boolean => signal.aborted || isAwaited();
+    const pause = (ms: number): Promise<void> =>
+      new Promise((resolve) => {
+        const cancel = this.#clock.setTimer(ms, resolve);
+        wake = () => {
+          if (!isDue()) return;
+          cancel();
+          resolve();
+        };
+      });
     /** When all frames so far were over if each took its time. */
     let paidUntil = 0;
     try {
@@ -89,7 +92,7 @@ export class Changes {
         if (!signal.aborted && this.#sequence === shown) await new Promise<void>((resolve) => (wake = resolve));
         paidUntil = Math.max(paidUntil, this.#clock.now()) + frameMs;
         const early = paidUntil - this.#clock.now() - atOnceMax * frameMs;
-        if (early > 0 && !signal.aborted) await this.#pause(early, signal);
+        if (early > 0 && !isDue()) await pause(early);
       }
     } finally {
       this.#watchers.delete(onChange);

@@ -93,7 +93,8 @@ export class ContentExchange {
       if (missing.length === 0) return true;
       let first: Failure | null = null;
       for await (const source of this.#sourcesOf(missing, options)) {
-        const failure = await this.#fetchFrom(source, [...(await store.missing(missing))], options);
+        const still: readonly ContentHash[] = first === null ? missing : [...(await store.missing(missing))];
+        const failure = await this.#fetchFrom(source, still, options);
         if (failure === null) return true;
         // The first source is the one that must have them; that the others have not is no news.
         first ??= failure;

@@ -126,15 +126,13 @@ async function oldestFirst(attemptsHome: string): Promise<readonly string[]> {
   return dated.map(({ name }) => name);
 }
 
-/** Two files of text are mostly all there is. */
+/** A file of text or two are mostly all there is. */
 async function removeEnded(folder: string): Promise<void> {
-  try {
-    await unlink(join(folder, 'stdout'));
-    await unlink(join(folder, 'stderr'));
-    await rmdir(folder);
-  } catch {
-    await removeAtOnce(folder);
+  for (const name of ['stdout', 'stderr']) {
+    await succeeds(unlink(join(folder, name)));
+    if (await succeeds(rmdir(folder))) return;
   }
+  await removeAtOnce(folder);
 }
 
 /**

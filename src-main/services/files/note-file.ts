@@ -1,4 +1,4 @@
-import { mkdir, open } from 'node:fs/promises';
+import { mkdir, open, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 interface Batch {
@@ -42,12 +42,16 @@ export class NoteFile {
   }
 
   async #write({ notes, mustStay }: Batch): Promise<number> {
-    await mkdir(dirname(this.#path), { recursive: true });
-    await using file = await open(this.#path, 'a');
+    await using file = (await open(this.#path, 'a').catch(unlessAbsent)) ?? (await this.#create());
     const { size } = await file.stat();
     await file.appendFile(Buffer.concat(notes));
     if (mustStay) await file.datasync();
     return size;
+  }
+
+  async #create(): Promise<FileHandle> {
+    await mkdir(dirname(this.#path), { recursive: true });
+    return open(this.#path, 'a');
   }
 }
 

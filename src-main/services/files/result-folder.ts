@@ -1,4 +1,4 @@
-import { constants } from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import { access, chmod, lstat, mkdir, readlink, rm, symlink, utimes } from 'node:fs/promises';
 import { basename, dirname, join, posix } from 'node:path';
 import { nameFromBytes, readableName } from '../../../shared/domain/file-names.ts';
@@ -78,8 +78,7 @@ export class ResultFolder {
 
   /** Into the folder itself, or one in it that is called `own`. Throws a FailureError, or what the system answers. */
   async place(entries: readonly StagedEntry[], own: string | null): Promise<void> {
-    await mkdir(systemPath(this.#root), { recursive: true });
-    this.#folders.set('.', (await realPath(this.#root)) ?? this.#root);
+    this.#folders.set('.', (await realPath(this.#root)) ?? (await this.#makeRoot()));
     if (own !== null) {
       const inner = await this.#folderAt(own);
       this.#folders.clear();
@@ -100,6 +99,11 @@ export class ResultFolder {
       await chmod(systemPath(path), entry.mode);
       if (entry.modifiedMs !== null) await utimes(systemPath(path), entry.modifiedMs / 1_000, entry.modifiedMs / 1_000);
     }
+  }
+
+  async #makeRoot(): Promise<string> {
+    await mkdir(systemPath(this.#root), { recursive: true });
+    return (await realPath(this.#root)) ?? this.#root;
   }
 
   /** Those in whose place nothing lies go first, together: what becomes of the others depends on what is there. */
@@ -229,11 +233,14 @@ export class ResultFolder {
   /** Null where something else is, also a link to a folder, or a folder that takes no files: an earlier result may be one. */
   async #enter(path: string): Promise<string | null> {
     const place = systemPath(path);
-    await mkdir(place).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'EEXIST') throw error;
-    });
-    const isOpen =
-      (await lstat(place)).isDirectory() && (await succeeds(access(place, constants.W_OK | constants.X_OK)));
+    const make = async (): Promise<Stats> => {
+      await mkdir(place).catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== 'EEXIST') throw error;
+      });
+      return lstat(place);
+    };
+    const found = await lstat(place).catch(make);
+    const isOpen = found.isDirectory() && (await succeeds(access(place, constants.W_OK | constants.X_OK)));
     return isOpen ? path : null;
   }
 }

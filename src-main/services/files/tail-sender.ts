@@ -134,14 +134,15 @@ export class TailSender {
       this.#textOf(folder.stderr),
       leftIn(folder),
     ]);
-    return { key, stdout, stderr, left };
+    // A stream has a file from its first byte on. Without any, nobody knows whether the program ran, or its folder is gone.
+    const isUnknown = stdout === noText && stderr === noText && left.length === 0;
+    return isUnknown ? { key, stdout: null, stderr: null, left } : { key, stdout, stderr, left };
   }
 
   async #textOf(path: string): Promise<TailText | null> {
     const tail = await this.#options.outputFiles.tail(path, tailBytesMax);
-    return tail.ok
-      ? { totalBytes: tail.value.totalBytes, base64: Buffer.from(tail.value.bytes).toString('base64') }
-      : null;
+    if (!tail.ok) return tail.failure.code === 'not-found' ? noText : null;
+    return { totalBytes: tail.value.totalBytes, base64: Buffer.from(tail.value.bytes).toString('base64') };
   }
 }
 

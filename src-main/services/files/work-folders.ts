@@ -10,6 +10,7 @@ import { removeTree } from '../common/remove-folder.ts';
 import { succeeds } from '../common/succeeds.ts';
 import { removeWork, type AttemptFolder } from './attempt-folder.ts';
 import { bytesOf, filesOf, isSameList } from './staged-entries.ts';
+import { VacantFolders } from './vacant-folders.ts';
 
 /** Fewer and smaller files are written as quickly as those that are there are looked through. */
 const handedFilesMin = 100;
@@ -17,6 +18,8 @@ const handedBytesMin = 16 * 1_024 * 1_024;
 const sparesMax = 8;
 /** The next task comes at once, the next job after a look at the results. */
 const spareMs = 60_000;
+/** A task that took longer gains nothing by a used folder, and may leave much that the next one would wait for. */
+const briefMs = 1_000;
 
 export interface TaskInputs {
   readonly submitter: NodeId;
@@ -29,6 +32,10 @@ export interface TaskInputs {
 interface Handed extends Pick<TaskInputs, 'submitter' | 'shared'> {
   /** Of the shared files that are there. */
   readonly marks: Marks;
+}
+
+interface Used extends Handed {
+  readonly since: number;
 }
 
 interface Coming extends Handed {
@@ -48,25 +55,29 @@ export interface WorkFoldersOptions {
 
 /**
  * The folders in which programs run. Each begins with its inputs and nothing else. Where tasks share many files or large ones,
- * the folder of one that has ended becomes that of the next: only what the first has changed is written again.
+ * the folder of one that has ended becomes that of the next: only what the first has changed is written again. Those of
+ * other tasks are emptied for it, where they follow each other quickly.
  */
 export class WorkFolders {
   readonly #options: WorkFoldersOptions;
-  readonly #used = new Map<string, Handed>();
+  readonly #used = new Map<string, Used>();
+  readonly #vacant: VacantFolders;
   #spares: readonly Spare[] = [];
   /** On their way to become spares: the next task may come before they are. */
   #coming: readonly Coming[] = [];
 
   constructor(options: WorkFoldersOptions) {
     this.#options = options;
+    this.#vacant = new VacantFolders(options);
   }
 
   /** Throws a FailureError that names the file. */
   async prepare(folder: AttemptFolder, inputs: TaskInputs): Promise<void> {
     const { submitter, shared } = inputs;
-    const marks = await this.#begin(folder, submitter, shared);
+    const isTaken = !isWorthHanding(shared) && (await this.#vacant.take(folder, submitter));
+    const marks = isTaken ? new Map() : await this.#begin(folder, submitter, shared);
     const placed = await this.#fill(folder, inputs, marks);
-    if (marks.size + placed.size > 0) this.#used.set(folder.work, { submitter, shared, marks: placed });
+    this.#used.set(folder.work, { submitter, shared, marks: placed, since: this.#options.clock.now() });
   }
 
   /** Writes what is not there yet. Answers the marks of the shared files where they are worth handing on. */
@@ -94,12 +105,21 @@ export class WorkFolders {
     return emptied.ok ? store.unpack(entries, work, true) : emptied;
   }
 
-  /** Frees the disk of a task's files, or keeps those that the next one needs. Its program must have ended by itself for that. */
-  async release(folder: AttemptFolder, hasEnded: boolean): Promise<void> {
-    const { logger } = this.#options;
-    const used = this.#used.get(folder.work);
+  /**
+   * Frees the disk of a task's files, or keeps those that the next one needs. Its program must have ended by itself for that.
+   * `moreFollow`: other tasks are about to begin. Answers whether the folder for its output text is still there.
+   */
+  async release(folder: AttemptFolder, hasEnded: boolean, moreFollow = false): Promise<boolean> {
+    const { clock, logger } = this.#options;
+    const used = hasEnded ? this.#used.get(folder.work) : undefined;
     this.#used.delete(folder.work);
-    if (used === undefined || !hasEnded) return removeWork(folder, logger);
+    if (used?.marks.size === 0 && moreFollow && clock.now() - used.since < briefMs)
+      return (await this.#vacant.offer(folder, used.submitter)) !== 'root';
+    await (used === undefined || used.marks.size === 0 ? removeWork(folder, logger) : this.#keep(folder, used));
+    return true;
+  }
+
+  async #keep(folder: AttemptFolder, used: Handed): Promise<void> {
     const coming = { ...used, done: this.#handOn(folder, used) };
     this.#coming = [...this.#coming, coming];
     await coming.done.finally(() => (this.#coming = this.#coming.filter((other) => other !== coming)));
@@ -117,6 +137,7 @@ export class WorkFolders {
 
   /** Once every program has ended. */
   async stop(): Promise<void> {
+    await this.#vacant.removeAll();
     await this.#remove(this.#spares);
   }
 

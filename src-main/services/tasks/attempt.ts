@@ -59,6 +59,8 @@ export interface AttemptSurroundings {
   /** What it starts sees nothing beside its folder. */
   readonly isConfined: boolean;
   readonly hasProgram: ProgramSearch;
+  /** Those whose program this machine was seen to have. Should it go, the start of the next task tells. */
+  readonly jobsWithProgram: WeakSet<JobSpec>;
   readonly versionOf: ProgramVersion;
   fetchManifest(work: AttemptWork, signal: AbortSignal): Promise<JobManifest>;
   fetchFiles(work: AttemptWork, files: readonly StagedEntry[], signal: AbortSignal): Promise<void>;
@@ -298,8 +300,11 @@ function notStarted(
 /** Looked for before any file is fetched, which may take long. */
 async function isLacking(work: AttemptWork, item: TaskItem, around: AttemptSurroundings): Promise<boolean> {
   const { argv } = work.spec;
+  const found = around.jobsWithProgram;
+  if (found.has(work.spec) || !isOfMachine(argv, item)) return false;
   const { PATH } = taskEnvironment(work, item, around.self, work.key.token, around.folder);
-  return isOfMachine(argv, item) && !(await around.hasProgram(argv[0] ?? '', PATH));
+  if (await around.hasProgram(argv[0] ?? '', PATH)) found.add(work.spec);
+  return !found.has(work.spec);
 }
 
 const noProgram = ({ spec }: AttemptWork): Failure =>

@@ -10,7 +10,7 @@ import { FailureError } from '../../../shared/domain/failure.ts';
 import type { JobId, NodeId, SessionId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../shared/domain/member.ts';
 import type { Rest } from '../../../shared/domain/lending.ts';
-import type { StagedFile } from '../../../shared/domain/task.ts';
+import type { JobSpec, StagedFile } from '../../../shared/domain/task.ts';
 import { isOfBook } from '../../core/book/book.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
@@ -109,6 +109,7 @@ export class Executor {
   readonly #signatures: JobSignatures;
   readonly #ended: EndedFolders;
   readonly #folders: WorkFolders;
+  readonly #jobsWithProgram = new WeakSet<JobSpec>();
   #unsubscribe: (() => void)[] = [];
 
   constructor(options: ExecutorOptions) {
@@ -195,7 +196,8 @@ export class Executor {
     if (event.type === 'state-replaced') this.#reconcile();
     if (event.type !== 'applied') return;
     for (const change of event.events) {
-      if (change.type === 'attempt-assigned' && this.#sessions().has(change.session)) this.#assigned(change.key);
+      if (change.type === 'attempt-assigned' && this.#sessions().has(change.session) && this.#isLive(change.key))
+        this.#begin(change);
       if (change.type === 'attempt-ended') {
         this.#over.delete(nameOf(change.key));
         this.#running.get(nameOf(change.key))?.stop.abort(`it is ${change.state} in the log`);
@@ -213,11 +215,6 @@ export class Executor {
     for (const attempt of live) this.#begin(attempt);
   }
 
-  #assigned(key: AttemptKey): void {
-    const attempt = this.#live().find((other) => nameOf(other.key) === nameOf(key));
-    if (attempt !== undefined) this.#begin(attempt);
-  }
-
   #sessions(): ReadonlySet<SessionId> {
     const { keeper, bookSession } = this.#options;
     return new Set(keeper.session === null ? [bookSession] : [keeper.session, bookSession]);
@@ -228,7 +225,7 @@ export class Executor {
     return [...this.#sessions()].flatMap((session) => tasks.attemptsOfSession(session));
   }
 
-  #begin(attempt: LiveAttempt): void {
+  #begin(attempt: Pick<LiveAttempt, 'key' | 'session'>): void {
     const name = nameOf(attempt.key);
     const { replica, keeper } = this.#options;
     const job = replica.state().tasks.job(attempt.key.job);
@@ -275,8 +272,9 @@ export class Executor {
       this.#running.delete(name);
       if (this.#isLive(work.key)) this.#over.add(name);
     }
-    tailSender.send(work, wasQuiet ? null : folder, this.#hasMoreOf(work.key.job));
-    await this.#folders.release(folder, hasExited);
+    const moreFollow = this.#hasMoreOf(work.key.job);
+    tailSender.send(work, wasQuiet ? null : folder, moreFollow);
+    if (!(await this.#folders.release(folder, hasExited, moreFollow))) return;
     await this.#ended
       .ended(folderName(work.key))
       .catch((error: unknown) => logger.warn('folders of old attempts stay', { reason: String(error) }));
@@ -359,6 +357,7 @@ export class Executor {
       runner: isOwn ? runner : this.#lentRunner(work, folder),
       isConfined: confinement.isOn && !isOwn,
       hasProgram,
+      jobsWithProgram: this.#jobsWithProgram,
       // A program that says its version has to start for that.
       versionOf: async (program) =>
         isOwn || mayStart(this.#options.policy().limits, work.submitter, program) ? versionOf(program) : null,

@@ -72,6 +72,17 @@ export function createTasksService(
     const page: TaskPage = { offset, limit, state, failedFirst, index };
     return frame(peer, jobDetail(peer, job, page, await peer.manifests.read(job.manifest)));
   };
+  const watched = (input: ShowInput, signal: AbortSignal): AsyncGenerator<Frame<JobDetail>> => {
+    let last: JobDetail['job'] | null = null;
+    const build = async (): Promise<Frame<JobDetail>> => {
+      const built = await shown(input);
+      last = built.view.job;
+      return built;
+    };
+    const hasJustEnded = (): boolean =>
+      last?.endedAt === null && (holder.current?.replica.state().tasks.job(jobId(last.id))?.endedAt ?? null) !== null;
+    return changes.watch(build, signal, hasJustEnded);
+  };
   const submitted: SkeinServices['tasks']['submit'] = async (input, { signal }) => {
     const peer = requirePeer(holder);
     const answer = await submitJob(peer, input, { signal, readings });
@@ -101,7 +112,7 @@ export function createTasksService(
       const now = Date.now();
       return swarmTimelineOf(requirePeer(holder), { since: now - minutes * 60_000, now, most: timelineAttempts });
     },
-    watchOne: (input, call) => changes.watch(() => shown(input), call.signal),
+    watchOne: (input, call) => watched(input, call.signal),
     cancel: async ({ selector, reason }) => {
       const peer = requirePeer(holder);
       const { job, index } = readSelector(peer.replica.state(), peer.self, selector);

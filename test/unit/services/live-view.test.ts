@@ -50,6 +50,27 @@ describe('a live view', () => {
     await reading;
   });
 
+  it('shows what somebody waits for without waiting for its turn', async () => {
+    const ending = new AbortController();
+    const seen = { value: 0, frames: [] as number[] };
+    const isAwaited = () => seen.value === -1 && seen.frames.at(-1) !== -1;
+    const reading = (async () => {
+      for await (const frame of changes.watch(() => seen.value, ending.signal, isAwaited)) seen.frames.push(frame);
+    })();
+    await settled();
+    const change = async (value: number): Promise<void> => {
+      seen.value = value;
+      changes.changed();
+      await clock.advance(5);
+    };
+    for (let value = 1; value <= 10; value++) await change(value);
+    expect(seen.frames).not.toContain(10);
+    await change(-1);
+    expect(seen.frames.at(-1)).toBe(-1);
+    ending.abort();
+    await reading;
+  });
+
   it('gives a slow reader the newest view, not every one', async () => {
     let value = 0;
     const ending = new AbortController();

@@ -1,7 +1,7 @@
-import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { fail, valueOf } from '../../../shared/domain/failure.ts';
 import { jobId, nodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
@@ -85,4 +85,58 @@ it.runIf(isHandedHere)('a folder that waits goes when its room is needed', async
 it('a file that a task is about may come with what all tasks get', async () => {
   const folder = await begin(0, shared.slice(0, 1));
   expect(await readFile(join(folder.work, 'in', '0'), 'utf8')).toBe('shared');
+});
+
+describe('the folder of a brief task', () => {
+  const prepared = async (index: number, submitter = ada): Promise<AttemptFolder> => {
+    const folder = attemptFolder(root, { job: jobId(1), index, attempt: 1 });
+    await folders.prepare(folder, { submitter, shared: [], own: [] });
+    expect(await readdir(folder.root)).toEqual(['work']);
+    expect(await readdir(folder.work)).toEqual([]);
+    return folder;
+  };
+
+  it('becomes that of the next one, as new', async () => {
+    const first = await prepared(0);
+    await mkdir(join(first.work, 'closed'));
+    await writeFile(join(first.work, 'closed', 'left'), '');
+    for (const path of [join(first.work, 'closed'), first.work]) await chmod(path, 0o500);
+    const stays = folders.release(first, true, true);
+    const next = await prepared(1);
+    expect(await stays).toBe(false);
+    expect((await stat(next.work)).mode & 0o777).toBe(0o700);
+    expect(await readdir(root)).not.toContain('1.0.1');
+  });
+
+  it('keeps its output text', async () => {
+    const first = await prepared(0);
+    await writeFile(first.stdout, 'said');
+    const stays = folders.release(first, true, true);
+    await prepared(1);
+    expect(await stays).toBe(true);
+    expect(await readdir(first.root)).toEqual(['stdout']);
+  });
+
+  it('does not go to the task of another machine, and is removed when none comes', async () => {
+    const first = await prepared(0);
+    const stays = folders.release(first, true, true);
+    await prepared(1, nodeId('bob'));
+    expect(await readdir(first.root)).toEqual(['work']);
+    await clock.advance(250);
+    expect(await stays).toBe(true);
+    expect(await readdir(first.root)).toEqual([]);
+  });
+
+  it('is not emptied through a link that its program has put in its place', async () => {
+    const first = await prepared(0);
+    await mkdir(join(root, 'precious'));
+    await writeFile(join(root, 'precious', 'file'), '');
+    await rm(first.work, { recursive: true });
+    await symlink(join(root, 'precious'), first.work);
+    const stays = folders.release(first, true, true);
+    await prepared(1);
+    await stays;
+    expect(await readdir(join(root, 'precious'))).toEqual(['file']);
+    expect(await readdir(first.root)).toEqual([]);
+  });
 });

@@ -55,6 +55,7 @@ export function strip(root: string, marks: Marks): Marks {
     }
     return !isEmpty;
   };
+  if (!lstatSync(systemPath(root)).isDirectory()) throw new Error(`${root} is no folder any more`);
   stripFolder(root, '');
   return kept;
 }

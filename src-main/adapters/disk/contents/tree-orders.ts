@@ -1,8 +1,17 @@
-import type { Marks, PlacedPart } from '../../../ports/content-store.ts';
+import type { Marks, Passed, Passing, PlacedPart } from '../../../ports/content-store.ts';
 
 /** What a thread for files is asked, and answers. */
 export type TreeOrder =
-  LookOrder | ListOrder | PackOrder | UnpackOrder | StripOrder | DigestOrder | KeepOrder | TakeOutOrder | NameOrder;
+  | LookOrder
+  | ListOrder
+  | PackOrder
+  | UnpackOrder
+  | StripOrder
+  | PassOrder
+  | DigestOrder
+  | KeepOrder
+  | TakeOutOrder
+  | NameOrder;
 
 /** Hashes bytes where they are: to copy them would take longer than to hash them. */
 export interface DigestOrder {
@@ -43,6 +52,12 @@ export interface StripOrder {
   readonly type: 'strip';
   readonly folder: string;
   readonly marks: Marks;
+}
+
+/** Makes folders of ended tasks those of others. */
+export interface PassOrder {
+  readonly type: 'pass-on';
+  readonly passings: readonly Passing[];
 }
 
 /** Gives a file its place in the store. */
@@ -111,6 +126,7 @@ export interface TreeAnswers {
   readonly pack: Packed;
   readonly unpack: Marks;
   readonly strip: Marks;
+  readonly 'pass-on': readonly Passed[];
   /** Bytes of what was there before. */
   readonly keep: number;
   /** False when the content is not what its name says. */

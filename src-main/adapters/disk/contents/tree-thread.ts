@@ -24,6 +24,7 @@ import { fileDate } from './file-dates.ts';
 import { list, lookAt } from './looks.ts';
 import { systemPath } from '../../../system-path.ts';
 import { markOf, strip, tellsChanges, waitForNextTick } from './marks.ts';
+import { passOn } from './passing-on.ts';
 import { keep, name, takeOut } from './settling.ts';
 import type { Packed, TreeError, TreeOrder, TreeReply, UnpackEntry, UnpackOrder } from './tree-orders.ts';
 
@@ -46,6 +47,8 @@ function answer(id: number, order: TreeOrder): TreeReply {
         return { id, ok: true, value: unpack(order) };
       case 'strip':
         return { id, ok: true, value: strip(order.folder, order.marks) };
+      case 'pass-on':
+        return { id, ok: true, value: order.passings.map(passOn) };
       case 'keep':
         return { id, ok: true, value: keep(order) };
       case 'take-out':

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, lockName, nodeId } from '../../../../shared/domain/ids.ts';
-import { queueLevel, quickTasksLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { fleetingTasksLevel, queueLevel, quickTasksLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob, explainTask } from '../../../../src-main/core/tasks/explain.ts';
 import { Pace } from '../../../../src-main/core/tasks/pace.ts';
@@ -157,6 +157,23 @@ describe('place', () => {
     for (const key of log.assignAll()) log.finish('a', key);
     pace.noteEnded(log.job(1), log.task(1, 1));
     expect(place(view(), 20).assignments).toHaveLength(12);
+  });
+
+  it.each([
+    ['still more where tasks take milliseconds', fleetingTasksLevel, 1_000, {}, 48],
+    ['no more than half of those that wait', fleetingTasksLevel, 62, {}, 30],
+    ['as before of tasks that are to run once', fleetingTasksLevel, 1_000, { once: true }, 12],
+    ['as before while a machine has an earlier version', fleetingTasksLevel - 1, 1_000, {}, 12],
+  ] as const)('gives them %s', (_name, level, tasks, spec, given) => {
+    const log = swarm({ a: 2 });
+    log.submit(tasks, spec);
+    log.state.levels.raise(level, []);
+    const pace = new Pace();
+    for (const key of log.assignAll()) log.finish('a', key);
+    pace.noteEnded(log.job(1), log.task(1, 1));
+    const { assignments } = place(placementViewOf(log.state, { perSlot: (job) => pace.perSlot(job) }), 256);
+    expect(assignments).toHaveLength(given);
+    expect(log.do({ type: 'tasks-assigned', assignments })).toMatchObject({ count: given });
   });
 
   it('keeps slots free for a long job as soon as one waits', () => {

@@ -60,9 +60,10 @@ export function createFileParts(
   const around = { streams, replica, outputFiles, clock: systemClock, logger };
   const common = { ...around, self, store, records: submissions, copies, manifests };
   const fileRate = (): RateLimit => new RateLimit(systemClock, () => policy.current.filesPerSecond);
+  const limits = { out: fileRate(), in: fileRate() };
   const exchange = new ContentExchange({
     ...common,
-    lines: limitedLines(lines, { out: fileRate(), in: fileRate() }),
+    lines: limitedLines(lines, limits),
     table: network.dht,
     ping: (id) => network.ping(id),
     level: () => replica.state().levels.level,
@@ -86,6 +87,7 @@ export function createFileParts(
   });
   new Collector({
     ...common,
+    limit: limits.in,
     exchange,
     transfers,
     tails,
@@ -94,6 +96,7 @@ export function createFileParts(
   });
   const courier: Courier = new Courier({
     ...common,
+    limit: limits.out,
     meanwhile: { isAway: (job) => books.isAway(job), keep: (...results) => keptResults.keep(...results) },
   });
   const { transport } = network;

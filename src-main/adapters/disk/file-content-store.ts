@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { renameSync } from 'node:fs';
-import { chmod, mkdir, readdir, readFile, rm, stat, utimes } from 'node:fs/promises';
+import { chmod, mkdir, readdir, rm, stat, utimes } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../shared/domain/ids.ts';
@@ -240,13 +240,13 @@ class FileContentStore implements ContentStore {
   }
 
   async read(hash: ContentHash, bytesMax: number): Promise<Result<Uint8Array>> {
-    const path = await this.pathOf(hash);
-    if (path === null) return fail('not-found', `content ${hash} is not stored here`);
+    if (!hashPattern.test(hash)) return absent(hash);
+    const path = this.#placeOf(hash);
     try {
-      const { size } = await stat(path);
-      if (size > bytesMax)
-        return fail('limit-reached', `content ${hash} has ${String(size)} bytes, more than ${String(bytesMax)}`);
-      return ok(await readFile(path));
+      const read = await this.#hands.do({ type: 'read', path, bytesMax });
+      if (typeof read === 'number')
+        return fail('limit-reached', `content ${hash} has ${String(read)} bytes, more than ${String(bytesMax)}`);
+      return read === null ? absent(hash) : ok(Buffer.from(read.buffer, read.byteOffset, read.byteLength));
     } catch (error) {
       return { ok: false, failure: diskFailure(error, 'reading', path) };
     }
@@ -293,8 +293,7 @@ class FileContentStore implements ContentStore {
     try {
       const order = { source, hash, files: placed };
       if (!(await this.#hands.do({ type: 'take-out', ...order, flush: !atOnce }))) return damaged(hash);
-      const flush = atOnce && !(await this.#flush.flushed(folder));
-      await this.#hands.do({ type: 'name', files: placed, flush });
+      if (atOnce) await this.#hands.do({ type: 'name', files: placed, flush: !(await this.#flush.flushed(folder)) });
       return ok(null);
     } catch (error) {
       for (const { temporary } of placed) await rm(systemPath(temporary), { force: true });

@@ -22,7 +22,7 @@ export async function whileComing<Value>(
   try {
     return await work(over.signal);
   } finally {
-    over.abort();
+    over.abort('they have come');
     await telling;
   }
 }

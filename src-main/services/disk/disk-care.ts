@@ -136,8 +136,7 @@ export class DiskCare {
 
   /** Before so many bytes of contents are written: old ones go where these would leave less than this machine needs. */
   async roomFor(bytes: number): Promise<void> {
-    const now = this.#options.clock.now();
-    if (now < this.#measuredAt + plentyMs && this.#freeBytes > this.#neededBytes + bytes + plentyBytes) return;
+    if (this.#hasPlentyBeside(bytes)) return;
     await this.#measure();
     const missing = this.#neededBytes + bytes - this.#freeBytes;
     if (missing > 0) await this.#freed(() => this.#options.dropContents(missing));
@@ -148,6 +147,7 @@ export class DiskCare {
    * this one needs, or half of the little that there is.
    */
   async takes(bytes: number): Promise<boolean> {
+    if (this.#hasPlentyBeside(bytes)) return true;
     await this.roomFor(bytes);
     const found = await this.#options.reserve.space();
     if (!found.ok) return true;
@@ -274,6 +274,11 @@ export class DiskCare {
     this.#measuredAt = this.#options.clock.now();
     const found = await this.#options.reserve.space();
     if (found.ok) this.#freeBytes = found.value.freeBytes;
+  }
+
+  #hasPlentyBeside(bytes: number): boolean {
+    const isKnown = this.#options.clock.now() < this.#measuredAt + plentyMs;
+    return isKnown && this.#freeBytes > this.#neededBytes + bytes + plentyBytes;
   }
 
   #become(state: DiskState): void {

@@ -12,6 +12,7 @@ import { askedOutputs } from './asked-outputs.ts';
 import { IncomingRoom } from './incoming-room.ts';
 import type { KeptTails } from './kept-tails.ts';
 import type { Manifests } from './manifests.ts';
+import type { RateLimit } from './rate-limit.ts';
 import { bytesOf, checkedEntries, filesOf } from './staged-entries.ts';
 import {
   attemptKeyOf,
@@ -19,6 +20,8 @@ import {
   collectMessageBytesMax,
   collectService,
   deliveriesAtOnce,
+  enclosedBytesMax,
+  onlyContentOf,
   storeList,
   takeIn,
 } from './courier.ts';
@@ -63,6 +66,8 @@ export interface CollectorOptions {
   readonly streams: ByteStreams;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** How fast files may come to this machine. */
+  readonly limit?: Pick<RateLimit, 'pass'>;
   /** Whether the disk has room for so many bytes of others. */
   readonly takes: (bytes: number) => Promise<boolean>;
   /** Told why the results of a job are not taken in yet; empty once they are. */
@@ -131,7 +136,8 @@ export class Collector {
       hold.keep(filesOf(files).map((file) => file.hash));
       const taken = await this.#room.use(filesOf(files), async (arrived) => {
         this.#options.waits(key.job, '');
-        if (takesTrees(this.#options.replica.state().levels.level)) await this.#fetch(stream, key, files, arrived);
+        if (await this.#takeEnclosed(offer['enclosed'], files)) await writeMessage(stream, { wanted: [] });
+        else if (takesTrees(this.#options.replica.state().levels.level)) await this.#fetch(stream, key, files, arrived);
         else await this.#takeRaw(stream, reader, files);
         return takeIn(
           this.#options,
@@ -167,14 +173,25 @@ export class Collector {
     if (verdict.type !== 'ours') return verdict;
     const { manifests, exchange } = this.#options;
     const { manifest } = verdict;
-    const fetching = { sources: () => [worker], signal: AbortSignal.timeout(listMs) };
+    const fetching = () => ({ sources: () => [worker], signal: AbortSignal.timeout(listMs) });
     const list =
       (await manifests.read(manifest)) ??
-      (await manifests.fetch(manifest, exchange, fetching).catch(unlessFailure(null)));
+      (await manifests.fetch(manifest, exchange, fetching()).catch(unlessFailure(null)));
     const item = list === null ? undefined : itemOf(list, index);
     return item === undefined
       ? { type: 'refused', reason: 'the list of its tasks is lost there' }
       : { ...verdict, item };
+  }
+
+  /** False where nothing came with the offer, or not what these files are in: they are fetched then. */
+  async #takeEnclosed(enclosed: unknown, files: readonly StagedEntry[]): Promise<boolean> {
+    const hash = onlyContentOf(files);
+    if (hash === null || typeof enclosed !== 'string') return false;
+    const { store, limit } = this.#options;
+    const bytes = Buffer.from(enclosed, 'base64');
+    if (bytes.length > enclosedBytesMax) return false;
+    await limit?.pass(enclosed.length);
+    return (await store.putBytes(bytes, undefined, hash)).ok;
   }
 
   /** Takes the contents as any other, from the machine that offers them, and tells it from time to time that they are coming. */

@@ -13,6 +13,7 @@ import { withBackoff } from '../common/backoff.ts';
 import { Gate } from '../common/concurrency.ts';
 import { letGoSoon } from '../common/keeping-times.ts';
 import { answerOnceCome } from '../common/still-coming.ts';
+import type { RateLimit } from './rate-limit.ts';
 import { privateList } from './private-lists.ts';
 import { bytesOf, entriesDocument, filesOf } from './staged-entries.ts';
 import {
@@ -29,6 +30,8 @@ import type { SubmissionRecords } from './submission-records.ts';
 export const collectService = 'collect';
 /** 100,000 files take some 25 MB. */
 export const collectMessageBytesMax = 64 * 1_024 * 1_024;
+/** Outputs of up to this size come with their offer: to ask for them takes longer than to send them in vain. */
+export const enclosedBytesMax = 32 * 1_024;
 export const deliveriesAtOnce = 6;
 /** A submitter that sleeps over a week-end still gets its outputs: they are kept here and offered again. */
 const deliverRetry = { firstMs: 100, longestMs: 30_000, triesMax: 10_000 };
@@ -40,6 +43,8 @@ export interface CourierOptions {
   readonly streams: ByteStreams;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** How fast files may leave this machine. */
+  readonly limit?: Pick<RateLimit, 'pass'>;
   /** Has the results of jobs that go on without their submitters. */
   readonly meanwhile?: {
     readonly isAway: (job: JobId) => boolean;
@@ -104,11 +109,12 @@ export class Courier {
     { entries, remarks }: Outputs,
     signal: AbortSignal,
   ): Promise<OutputSummary | null> {
+    const enclosed = await this.#enclosed(entries);
     const stream = await this.#options.streams.open(work.submitter, collectService, { signal, timeoutMs: 5_000 });
     const release = breakOnAbort(stream, signal);
     try {
       const reader = new StreamReader(stream);
-      await writeMessage(stream, { key: work.key, files: entriesDocument(entries), remarks });
+      await writeMessage(stream, { key: work.key, files: entriesDocument(entries), remarks, enclosed });
       const wanted = wantedOf(await reader.message(collectMessageBytesMax));
       if (wanted === null) return null;
       for (const hash of wanted) await this.#sendContent(stream, hash, entries);
@@ -121,6 +127,18 @@ export class Courier {
     } finally {
       release();
     }
+  }
+
+  /** The one content that holds all files, where that is small. Submitters of earlier versions pass it over. */
+  async #enclosed(entries: Outputs['entries']): Promise<string | undefined> {
+    const hash = onlyContentOf(entries);
+    if (hash === null || bytesOf(entries) > enclosedBytesMax) return undefined;
+    const { store, limit } = this.#options;
+    const read = await store.read(hash, enclosedBytesMax);
+    if (!read.ok) return undefined;
+    const text = Buffer.from(read.value).toString('base64');
+    await limit?.pass(text.length);
+    return text;
   }
 
   async #sendContent(stream: ByteStream, hash: ContentHash, files: Outputs['entries']): Promise<void> {
@@ -161,6 +179,12 @@ export async function storeList(
   { owner, hold }: { readonly owner: NodeId | null; readonly hold: ContentHold },
 ): Promise<ContentHash> {
   return valueOf(await store.putBytes(listText(entries, owner), hold)).hash;
+}
+
+/** Null where the files lie in several, or there are none. */
+export function onlyContentOf(entries: Outputs['entries']): ContentHash | null {
+  const [only = null, other] = new Set(filesOf(entries).map((file) => file.hash));
+  return other === undefined ? only : null;
 }
 
 function listText(entries: Outputs['entries'], owner: NodeId | null): Uint8Array {

@@ -9,9 +9,19 @@ interface Batch {
   readonly written: Promise<number>;
 }
 
+/** To open and close the file costs more than a note. */
+const openMs = 200;
+
+interface Opened {
+  readonly file: FileHandle;
+  readonly closing: NodeJS.Timeout;
+  bytes: number;
+}
+
 /** Notes at the end of a file, a line each. Those that come while others are being written go together, and are synced together. */
 export class NoteFile {
   readonly #path: string;
+  #opened: Opened | null = null;
   #next: Batch | null = null;
   #last: Promise<unknown> = Promise.resolve();
 
@@ -31,6 +41,20 @@ export class NoteFile {
     return (await batch.written) + at;
   }
 
+  /** The line that begins at this place. Throws what the system answers. */
+  async lineAt(at: number): Promise<string> {
+    // It may be closed meanwhile.
+    const line = this.#opened === null ? null : await lineIn(this.#opened.file, at).catch(() => null);
+    if (line !== null) return line;
+    await using file = await open(this.#path);
+    return await lineIn(file, at);
+  }
+
+  /** Once what has been added is written. A further note opens it again. */
+  close(): Promise<unknown> {
+    return (this.#last = this.#last.then(() => this.#close()));
+  }
+
   #begin(): Batch {
     const written = this.#last.then(() => {
       this.#next = null;
@@ -42,16 +66,41 @@ export class NoteFile {
   }
 
   async #write({ notes, mustStay }: Batch): Promise<number> {
-    await using file = (await open(this.#path, 'a').catch(unlessAbsent)) ?? (await this.#create());
-    const { size } = await file.stat();
-    await file.appendFile(Buffer.concat(notes));
-    if (mustStay) await file.datasync();
-    return size;
+    const opened = (this.#opened ??= await this.#open());
+    const { file, bytes: at, closing } = opened;
+    const text = Buffer.concat(notes);
+    try {
+      await file.appendFile(text);
+      if (mustStay) await file.datasync();
+    } catch (error) {
+      // Nobody knows how long it is now.
+      await this.#close();
+      throw error;
+    }
+    opened.bytes += text.length;
+    closing.refresh();
+    return at;
+  }
+
+  async #open(): Promise<Opened> {
+    const file = (await open(this.#path, 'a+').catch(unlessAbsent)) ?? (await this.#create());
+    const { size } = await file
+      .stat()
+      .catch((error: unknown) => file.close().then(() => Promise.reject(error as Error)));
+    return { file, bytes: size, closing: setTimeout(() => void this.close(), openMs).unref() };
+  }
+
+  async #close(): Promise<void> {
+    const opened = this.#opened;
+    this.#opened = null;
+    clearTimeout(opened?.closing);
+    // What had to stay was synced before.
+    await opened?.file.close().catch(() => undefined);
   }
 
   async #create(): Promise<FileHandle> {
     await mkdir(dirname(this.#path), { recursive: true });
-    return open(this.#path, 'a');
+    return open(this.#path, 'a+');
   }
 }
 
@@ -80,9 +129,7 @@ export async function* linesOf(
   if (begun.length > 0) yield { at, line: begun };
 }
 
-/** The line that begins at this place. Throws what the system answers. */
-export async function lineAt(path: string, at: number): Promise<string> {
-  await using file = await open(path);
+async function lineIn(file: FileHandle, at: number): Promise<string> {
   for (let bytes = 4_096; ; bytes *= 16) {
     const { buffer, bytesRead } = await file.read(Buffer.alloc(bytes), 0, bytes, at);
     const end = buffer.indexOf(lineEnd);

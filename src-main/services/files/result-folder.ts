@@ -240,8 +240,9 @@ export class ResultFolder {
       return lstat(place);
     };
     const found = await lstat(place).catch(make);
-    const isOpen = found.isDirectory() && (await succeeds(access(place, constants.W_OK | constants.X_OK)));
-    return isOpen ? path : null;
+    if (!found.isDirectory()) return null;
+    const isOwnAndOpen = found.uid === process.getuid?.() && (found.mode & 0o300) === 0o300;
+    return isOwnAndOpen || (await succeeds(access(place, constants.W_OK | constants.X_OK))) ? path : null;
   }
 }
 

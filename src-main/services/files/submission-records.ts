@@ -8,7 +8,7 @@ import { parseJson } from '../common/node-record.ts';
 import { isRecord } from '../common/stream-messages.ts';
 import { outputFilesMax } from './attempt-folder.ts';
 import { ByAttempt } from './attempt-numbers.ts';
-import { lineAt, linesOf, NoteFile } from './note-file.ts';
+import { linesOf, NoteFile } from './note-file.ts';
 import { checkedEntries, entriesDocument, isHash } from './staged-entries.ts';
 
 /**
@@ -91,6 +91,7 @@ export class SubmissionRecords {
 
   /** Throws a FailureError of the disk. */
   async write(manifest: ContentHash, record: SubmissionRecord): Promise<void> {
+    await this.#files.get(manifest)?.close();
     const written = await writeFileAtomically(this.#pathOf(manifest), `${JSON.stringify(record)}\n`);
     if (!written.ok) throw new FailureError(written.failure);
     this.#histories.set(manifest, historyOf(record));
@@ -121,7 +122,7 @@ export class SubmissionRecords {
   /** Null where it is not on record, or damaged. Throws what the system answers. */
   async listOf(manifest: ContentHash, name: string): Promise<ResultList | null> {
     const at = (await this.#historyOf(manifest))?.received.get(name);
-    return at === undefined ? null : (receivedIn(await lineAt(this.#pathOf(manifest), at))?.list ?? null);
+    return at === undefined ? null : (receivedIn(await this.#fileOf(manifest).lineAt(at))?.list ?? null);
   }
 
   /** The lists of all attempts whose outputs have come, in that order. Throws what the system answers. */
@@ -179,16 +180,22 @@ export class SubmissionRecords {
   async forget(manifest: ContentHash): Promise<void> {
     this.#histories.delete(manifest);
     this.#reading.delete(manifest);
+    const closed = this.#files.get(manifest)?.close();
     this.#files.delete(manifest);
+    await closed;
     for (const path of [this.#pathOf(manifest), `${this.#pathOf(manifest)}${askedEnding}`])
       await rm(path, { force: true });
   }
 
   /** Answers where it begins. */
   #note(manifest: ContentHash, note: string, mustStay: boolean): Promise<number> {
+    return this.#fileOf(manifest).add(note, mustStay);
+  }
+
+  #fileOf(manifest: ContentHash): NoteFile {
     const file = this.#files.get(manifest) ?? new NoteFile(this.#pathOf(manifest));
     this.#files.set(manifest, file);
-    return file.add(note, mustStay);
+    return file;
   }
 
   async #historyOf(manifest: ContentHash): Promise<LiveHistory | null> {

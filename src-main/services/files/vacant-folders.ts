@@ -4,8 +4,8 @@ import type { ContentStore, Passed } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { removeWork, type AttemptFolder } from './attempt-folder.ts';
 
-/** The next task comes as soon as the log has heard of an end. */
-const vacantMs = 250;
+/** The next task comes as soon as the log has heard of an end, and its files are here. */
+const vacantMs = 1_000;
 
 interface Vacant {
   readonly folder: AttemptFolder;

@@ -22,7 +22,7 @@ export interface AttemptReportsOptions {
   readonly propose: (command: Command) => Promise<Result<unknown>>;
   /** Whether the log still waits for this attempt: only then is a report worth repeating. */
   readonly live: (key: AttemptKey) => boolean;
-  /** How many other tasks wait for a slot here: until these are used up nobody needs to hear of a report. */
+  /** How many more tasks are here than have a slot: until these are used up nobody needs to hear of a report. */
   readonly next: () => number;
 }
 
@@ -40,7 +40,7 @@ export class AttemptReports {
 
   progressed(key: AttemptKey, state: AttemptProgress['state']): void {
     // Only the latest state of an attempt is news.
-    const afterMs = this.#options.next() > 0 ? patientWindowMs : progressWindowMs;
+    const afterMs = this.#progressMs();
     const due = this.#options.clock.now() + afterMs;
     this.#progress = [
       ...this.#progress.filter(({ change }) => !isSame(change, key)),
@@ -67,6 +67,10 @@ export class AttemptReports {
     this.#flush?.cancel();
   }
 
+  #progressMs(): number {
+    return this.#options.next() > 0 ? patientWindowMs : progressWindowMs;
+  }
+
   /** An earlier wish moves the flush forward, never back. */
   #flushSoon(afterMs: number): void {
     const { clock } = this.#options;
@@ -86,7 +90,9 @@ export class AttemptReports {
     const now = this.#options.clock.now();
     const changes = this.#progress.filter(({ due }) => due <= now).map(({ change }) => change);
     this.#progress = this.#progress.filter(({ due }) => due > now);
-    for (const { due } of this.#progress) this.#flushSoon(due - now);
+    // Not each at its own time: that would be an entry for each.
+    const restMs = changes.length === 0 ? 0 : this.#progressMs();
+    for (const { due } of this.#progress) this.#flushSoon(Math.max(restMs, due - now));
     for (let offset = 0; offset < changes.length; offset += tasksPerCommandMax) {
       void this.#options.propose({
         type: 'attempts-progressed',

@@ -138,7 +138,7 @@ export class Executor {
         session,
         propose: (command) => replica.propose(command, { timeoutMs: untilAnsweredMs }),
         live: (key) => this.#isLive(key),
-        next: () => this.#room.waiting,
+        next: () => Math.max(this.#room.waiting, this.#running.size - options.policy().slots),
       });
     this.#reports = reportsAs(() => keeper.session);
     this.#bookReports = reportsAs(() => bookSession);

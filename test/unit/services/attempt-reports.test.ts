@@ -71,6 +71,16 @@ describe('what a machine reports of its tasks', () => {
     ]);
   });
 
+  it('says of many that they run in few entries', async () => {
+    next = 1;
+    for (let index = 0; index < 100; index++) {
+      reports.progressed(keyOf(index), 'running');
+      await clock.advance(2);
+    }
+    await clock.advance(200);
+    expect(sent.map((command) => ('changes' in command ? command.changes.length : 0))).toEqual([1, 50, 49]);
+  });
+
   it('says of each in its time, whichever began first', async () => {
     next = 1;
     reports.progressed(keyOf(0), 'running');

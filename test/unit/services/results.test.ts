@@ -227,7 +227,8 @@ describe('results', () => {
     delivery = deliveryOf();
     delivery.start();
     await until(() => delivery.stateOf(job)?.delivered === 12);
-    expect(await readdir(blocked)).toHaveLength(12);
+    // What was stopped may still be at its last try.
+    await expect.poll(() => readdir(blocked)).toHaveLength(12);
     expect(delivery.stateOf(job)).toMatchObject({ pending: 0, error: '' });
   });
 

@@ -300,6 +300,25 @@ describe('files between submitter and worker', () => {
     ]);
   });
 
+  it('come with their offer where they are small, within the limit of the owner, and are fetched where that is wrong', async () => {
+    const passed: number[] = [];
+    collector({ limit: { pass: async (bytes) => void passed.push(bytes) } });
+    const asked = runJob(await listIn(own));
+    await records.write(asked.manifest, { folder: root, perTask: false });
+    // Nobody answers on lines yet.
+    const small = await filesOf(theirs, { 'a.txt': 'abc' });
+    await courier().deliver(asked, { entries: small, remarks: [] }, theirs.hold(), never);
+    expect([await own.missing(small.map(({ hash }) => hash)), passed]).toEqual([new Set(), [4]]);
+    exchangeOf(worker, theirs);
+    replica.state().levels.begin(supportedLevel);
+    const entries = await filesOf(theirs, { 'a.txt': 'right' });
+    const stream = await network.of(worker).open(replica.self, collectService);
+    await writeMessage(stream, { key: asked.key, files: entriesDocument(entries), enclosed: btoa('wrong') });
+    const reader = new StreamReader(stream);
+    expect([await reader.message(99), await reader.message(999)]).toMatchObject([{ wanted: [] }, { bytes: 5 }]);
+    expect(String(valueOf(await own.read(entries[0]?.hash ?? asked.manifest, 9)))).toBe('right');
+  });
+
   it('wait while their machine has too many others on offer, and those of others do not', async () => {
     collector();
     const asked = runJob(await listIn(own));

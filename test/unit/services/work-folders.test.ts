@@ -122,7 +122,7 @@ describe('the folder of a brief task', () => {
     const stays = folders.release(first, true, true);
     await prepared(1, nodeId('bob'));
     expect(await readdir(first.root)).toEqual(['work']);
-    await clock.advance(250);
+    await clock.advance(1_000);
     expect(await stays).toBe(true);
     expect(await readdir(first.root)).toEqual([]);
   });

@@ -51,6 +51,7 @@ export function takeOut({ source, hash, files, flush }: TakeOutOrder): boolean {
       closeSync(file);
     }
   }
+  if (flush) name({ files, flush: false });
   return true;
 }
 
@@ -65,7 +66,7 @@ function openAnew(path: string | Buffer): number {
   }
 }
 
-export function name({ files, flush }: NameOrder): null {
+export function name({ files, flush }: Omit<NameOrder, 'type'>): null {
   if (flush) for (const { temporary } of files) flushed(temporary, 'r', fsyncSync);
   for (const { temporary, to } of files) renameSync(systemPath(temporary), systemPath(to));
   for (const folder of new Set(files.map(({ to }) => dirname(to)))) flushFolder(folder);

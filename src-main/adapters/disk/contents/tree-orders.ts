@@ -8,6 +8,7 @@ export type TreeOrder =
   | UnpackOrder
   | StripOrder
   | PassOrder
+  | ReadOrder
   | DigestOrder
   | KeepOrder
   | TakeOutOrder
@@ -30,6 +31,13 @@ export interface ListOrder {
   readonly type: 'list';
   readonly folder: string;
   readonly most: number;
+}
+
+/** Reads a content, which counts as used. */
+export interface ReadOrder {
+  readonly type: 'read';
+  readonly path: string;
+  readonly bytesMax: number;
 }
 
 /** Joins files into one. */
@@ -77,6 +85,7 @@ export interface TakeOutOrder {
   readonly source: string;
   readonly hash: string;
   readonly files: readonly (PlacedPart & Renamed)[];
+  /** Each is flushed and gets its name at once. */
   readonly flush: boolean;
 }
 
@@ -123,6 +132,8 @@ export interface TreeAnswers {
   /** As `looks.ts` reads it. */
   readonly look: Float64Array;
   readonly list: Listed;
+  /** How long it is where that is too long; null where it is not there. */
+  readonly read: Uint8Array | number | null;
   readonly pack: Packed;
   readonly unpack: Marks;
   readonly strip: Marks;

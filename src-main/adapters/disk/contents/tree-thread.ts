@@ -13,6 +13,7 @@ import {
   openSync,
   readFileSync,
   readSync,
+  statSync,
   symlinkSync,
   utimesSync,
   writeSync,
@@ -26,7 +27,16 @@ import { systemPath } from '../../../system-path.ts';
 import { markOf, strip, tellsChanges, waitForNextTick } from './marks.ts';
 import { passOn } from './passing-on.ts';
 import { keep, name, takeOut } from './settling.ts';
-import type { Packed, TreeError, TreeOrder, TreeReply, UnpackEntry, UnpackOrder } from './tree-orders.ts';
+import type {
+  Packed,
+  ReadOrder,
+  TreeAnswers,
+  TreeError,
+  TreeOrder,
+  TreeReply,
+  UnpackEntry,
+  UnpackOrder,
+} from './tree-orders.ts';
 
 type FileEntry = UnpackEntry & { readonly type: 'file' };
 
@@ -41,6 +51,8 @@ function answer(id: number, order: TreeOrder): TreeReply {
         return { id, ok: true, value: lookAt(order.paths) };
       case 'list':
         return { id, ok: true, value: list(order) };
+      case 'read':
+        return { id, ok: true, value: read(order) };
       case 'pack':
         return { id, ok: true, value: pack(order.paths, order.into) };
       case 'unpack':
@@ -61,6 +73,17 @@ function answer(id: number, order: TreeOrder): TreeReply {
   } catch (error) {
     return { id, ok: false, error: errorOf(error) };
   }
+}
+
+function read({ path, bytesMax }: ReadOrder): TreeAnswers['read'] {
+  try {
+    const now = new Date();
+    utimesSync(path, now, now);
+  } catch {
+    return null;
+  }
+  const { size } = statSync(path);
+  return size > bytesMax ? size : readFileSync(path);
 }
 
 function pack(paths: readonly string[], into: string): Packed {

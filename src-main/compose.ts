@@ -62,11 +62,14 @@ export interface Skein {
   start(): Promise<void>;
   /** This machine is about to sleep, or is awake again: the swarm is told while it can still be. Resolves when it may sleep. */
   noteSleep(aboutToSleep: boolean): Promise<void>;
+  /** Whether the latest job goes on, or has only just ended. */
+  hasTasks(): boolean;
   /** Ends running attempts, closes the session, then everything else. */
   stop(): Promise<void>;
 }
 
 const nameCharsMax = 60;
+const justEndedMs = 5_000;
 
 const silent: Logger = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
 
@@ -262,6 +265,10 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
         else logger.warn('machines nearby cannot be seen', { ...listening.failure });
       },
       noteSleep: (aboutToSleep) => life.noteSleep(aboutToSleep),
+      hasTasks: () => {
+        const [latest] = life.current?.replica.state().tasks.jobs() ?? [];
+        return latest !== undefined && Date.now() - (latest.endedAt ?? Infinity) < justEndedMs;
+      },
       stop: async () => {
         endSleepWatch?.();
         lending.stop();

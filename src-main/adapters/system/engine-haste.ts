@@ -13,6 +13,8 @@ const busyShare = 0.1;
  */
 const patient = ['--invocation-count-for-maglev=400', '--force-emit-interrupt-budget-checks', '--no-turbofan'];
 const hasty = ['--invocation-count-for-maglev=100', '--invocation-count-for-turbofan=500', '--turbofan'];
+/** Tasks run through much code, and through each part of it seldom: to compile all that very well costs them a tenth of their time. */
+const measured = ['--invocation-count-for-maglev=100', '--invocation-count-for-turbofan=5000', '--turbofan'];
 
 /** The part of the time since the last call in which the event loop worked. */
 export function loopMeter(): () => number {
@@ -30,12 +32,16 @@ export function loopMeter(): () => number {
  * would reach the usual numbers of calls only when the work is done; but to compile early what hardly runs costs an idle
  * machine more than it gives. The numbers are looked up with every decision of the engine, so they may change while it runs.
  */
-export function hurryEngineWhenBusy(setFlag: (flag: string) => void = setFlagsFromString, busy = loopMeter()): void {
-  let hurries: boolean | null = null;
+export function hurryEngineWhenBusy(
+  hasTasks: () => boolean,
+  setFlag: (flag: string) => void = setFlagsFromString,
+  busy = loopMeter(),
+): void {
+  let set: readonly string[] = [];
   setInterval(() => {
-    const isBusy = busy() >= busyShare;
-    if (isBusy === hurries) return;
-    hurries = isBusy;
-    for (const flag of isBusy ? hasty : patient) setFlag(flag);
+    const flags = busy() < busyShare ? patient : hasTasks() ? measured : hasty;
+    if (flags === set) return;
+    set = flags;
+    for (const flag of flags) setFlag(flag);
   }, lookMs).unref();
 }

@@ -6,6 +6,7 @@ import {
   hurryEngineWhenBusy,
   keepBufferPoolsSmall,
   openJsonLogger,
+  type Skein,
 } from '../../compose.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { visibleJson, visibleText } from '../../../shared/domain/visible-text.ts';
@@ -23,13 +24,15 @@ const stopWithinMs = 10_000;
 /** Where the desktop app reads that its node is to be started again. */
 const againCode = 75;
 
+let living: Skein | null = null;
+
 /** Runs one node until it is told to stop. */
 async function run(options: NodeOptions): Promise<void> {
   const log = openJsonLogger({ path: null, level: options.logLevel, fields: { pid: process.pid } });
   const stop = Promise.withResolvers<string>();
   watchProcess(log, stop.resolve);
   const claim = await claimHome(options.home, () => isNodeAnswering(options.home));
-  hurryEngineWhenBusy();
+  hurryEngineWhenBusy(() => living?.hasTasks() === true);
   keepBufferPoolsSmall();
   giveBackMemoryWhenCalm();
   let isAgain = await live(options, log, stop);
@@ -62,6 +65,7 @@ async function live(options: NodeOptions, log: NodeLog, stop: PromiseWithResolve
     askDesktop: () => questions.signs(),
     startAgain: () => again.resolve(null),
   });
+  living = skein;
   await skein.start();
   const host = await startNodeHost({
     home: options.home,

@@ -40,7 +40,7 @@ export class VacantFolders {
 
   /** Whether `folder` is there now, and empty. */
   async take(folder: AttemptFolder, submitter: NodeId): Promise<boolean> {
-    const vacant = this.#all.values().find((other) => other.submitter === submitter);
+    const vacant = [...this.#all].find((other) => other.submitter === submitter);
     return vacant !== undefined && (await this.#leave(vacant, folder)) !== 'nothing';
   }
 

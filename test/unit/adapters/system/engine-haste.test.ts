@@ -8,7 +8,9 @@ afterEach(() => void vi.useRealTimers());
 it('the engine hurries while there is work, and is told so once', () => {
   const flags: string[] = [];
   let share = 0.01;
+  let hasTasks = false;
   hurryEngineWhenBusy(
+    () => hasTasks,
     (flag) => flags.push(flag),
     () => share,
   );
@@ -22,6 +24,9 @@ it('the engine hurries while there is work, and is told so once', () => {
     '--invocation-count-for-turbofan=500',
     '--turbofan',
   ]);
+  hasTasks = true;
+  vi.advanceTimersByTime(10_000);
+  expect(flags.splice(0)).toContain('--invocation-count-for-turbofan=5000');
   share = 0.01;
   vi.advanceTimersByTime(10_000);
   expect(flags).toEqual(patient);
@@ -34,7 +39,7 @@ it('the real engine compiles a function well while it is idle, and the same one 
     mock.timers.enable();
     const triple = (number) => 3 * number + 1;
     let share;
-    hurryEngineWhenBusy(undefined, () => share);
+    hurryEngineWhenBusy(() => false, undefined, () => share);
     for (share of process.argv.slice(1).map(Number)) {
       mock.timers.tick(3000);
       new Array(200000).fill(1).forEach(triple);

@@ -6,8 +6,8 @@ export const jobs: Words = {
   'Cancel “{1}”': '„{1}“ abbrechen',
   'Cancelling…': 'Wird abgebrochen…',
   'Nothing was cancelled': 'Nichts wurde abgebrochen',
-  '{1} will not run to the end: {2} running now are stopped with everything they started. What is done stays done.':
-    '{1}: läuft nicht zu Ende. Was davon gerade läuft ({2}), wird angehalten, mit allem, was es gestartet hat. Was fertig ist, bleibt fertig.',
+  '{1} will not run to the end: {2} under way are stopped with everything they started. What is done stays done.':
+    '{1}: läuft nicht zu Ende. Was davon schon im Gang ist ({2}), wird angehalten, mit allem, was es gestartet hat. Was fertig ist, bleibt fertig.',
   'kept with the job': 'bleibt beim Auftrag',
   'Why it stands as it stands': 'Warum es so steht',
   'in {1}': 'in {1}',

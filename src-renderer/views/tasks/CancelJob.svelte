@@ -25,7 +25,7 @@
   {onclose}
 >
   <p>
-    {t`${formatCount(open, 'task')} will not run to the end: ${job.counts.active} running now are stopped with everything they
+    {t`${formatCount(open, 'task')} will not run to the end: ${job.counts.active} under way are stopped with everything they
     started. What is done stays done.`}
   </p>
   <ReasonField bind:value={reason} note={t`kept with the job`} lengthMax={400} />

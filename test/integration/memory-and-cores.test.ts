@@ -52,7 +52,7 @@ it.runIf(onLinux)(
     });
     expect(exit).toMatchObject({ type: 'over-memory' });
     expect(exit.type === 'over-memory' && exit.tookBytes).toBeGreaterThan(100 * megabyte);
-    expect(await written()).toBe('');
+    expect(exit.isSilent).toBe(true);
     expect(await other).toMatchObject({ type: 'exited', exitCode: 0 });
   },
 );

@@ -5,7 +5,7 @@ import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
 import { ProgressLine, transferWords } from './progress-line.ts';
 import { countWords, spanWords } from './words.ts';
 
-/** Waits until a job or task is over and its outputs are back. Throws `timed-out` after `timeoutMs`. */
+/** Waits until a job or task is over and its outputs are back; of the tasks it answers one. Throws `timed-out` after `timeoutMs`. */
 export async function waitForJob(context: CliContext, selector: string, timeoutMs: number | null): Promise<JobDetail> {
   const leaving = new AbortController();
   const timer = timeoutMs === null ? null : setTimeout(() => leaving.abort(), timeoutMs);
@@ -14,7 +14,7 @@ export async function waitForJob(context: CliContext, selector: string, timeoutM
   const line = new ProgressLine(context);
   let latest: JobDetail | null = null;
   try {
-    for await (const frame of await client.tasks.watchOne({ selector }, { signal: leaving.signal })) {
+    for await (const frame of await client.tasks.watchOne({ selector, limit: 1 }, { signal: leaving.signal })) {
       latest = frame.view;
       line.show(progressWords(latest));
       if (isOver(latest, oneTask) && !isDelivering(latest)) return latest;

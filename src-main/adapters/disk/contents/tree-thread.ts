@@ -25,7 +25,7 @@ import { fileDate } from './file-dates.ts';
 import { list, lookAt } from './looks.ts';
 import { systemPath } from '../../../system-path.ts';
 import { markOf, strip, tellsChanges, waitForNextTick } from './marks.ts';
-import { passOn } from './passing-on.ts';
+import { passOn } from './task-folder-reuse.ts';
 import { keep, name, takeOut } from './settling.ts';
 import type {
   Packed,

@@ -1,25 +1,23 @@
-import { spawn } from 'node:child_process';
 import { closeSync, openSync, statSync } from 'node:fs';
-import type { Readable } from 'node:stream';
 import { isMainThread } from 'node:worker_threads';
 import { bindingFor } from './core-binding.ts';
-import { KeptOutput } from './kept-output.ts';
-import { OutputOrder } from './output-order.ts';
 import type { Tree } from '../../ports/process-runner.ts';
 import { lowerPriority } from './low-priority.ts';
 import { memoryWatch, type WatchedMemory } from './memory-watch.ts';
 import { membersOf, ProcessTable, signal, signalTree, treeVariable } from './process-tree.ts';
-import { quickStart, type StartedProgram } from './quick-start.ts';
+import { ProgramOutput } from './program-output.ts';
+import { quickStart } from './quick-start.ts';
 import { RunningLimit } from './running-limit.ts';
 import type { HelperExit, HelperReport, StartOrder } from './spawn-messages.ts';
+import { startByNode, type StartedProgram } from './started-program.ts';
 
 /** After a timeout the program may tidy up this long before it is ended. */
 const timeoutGraceMs = 2_000;
 /** Between two looks for stragglers, and how many looks before one is given up as beyond our rights. */
 const sweepPauseMs = 20;
 const sweepsMax = 100;
-/** Output pipes close when the tree is gone; one that stays open this long is cut. */
-const pipeCloseMs = 2_000;
+/** To tell of a program, listen to it and watch it costs as much as to start it. Where one after the other ends in silence, that waits so long. */
+const unwatchedMs = 10;
 
 type Report = (report: HelperReport) => void;
 type Scan = ReturnType<ProcessTable['look']>;
@@ -44,15 +42,16 @@ quick?.adoptOrphans();
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
+let lastSilentEndMs = -Infinity;
+
 /** One program and everything that grows from it, from start to `ended`. */
 export class HelperChild {
   readonly tree: Tree;
   readonly #child: StartedProgram;
   readonly #order: StartOrder;
   readonly #report: Report;
-  readonly #outputs: readonly KeptOutput[];
-  readonly #written: OutputOrder;
-  readonly #memory: WatchedMemory;
+  #output: ProgramOutput | null = null;
+  #memory: WatchedMemory | null = null;
   #ending: HelperExit | null = null;
   #exited = false;
   #isHeld = false;
@@ -62,17 +61,9 @@ export class HelperChild {
   private constructor(child: StartedProgram, tree: Tree, order: StartOrder, report: Report) {
     this.#child = child;
     this.tree = tree;
-    this.#outputs = [order.stdoutPath, order.stderrPath].map(
-      (path) => new KeptOutput(path, order.outputBytesMax, order.isFollowed),
-    );
-    this.#written = new OutputOrder(`${order.stdoutPath}.order`);
     this.#order = order;
     this.#report = report;
     liveTrees.add(tree);
-    const limits = { bytes: order.memoryBytes ?? Infinity, sharedBytes: order.part?.memoryBytes ?? Infinity };
-    this.#memory = memoryWatch.watch(tree, limits, (tookBytes, isShared) =>
-      this.kill(0, { type: 'over-memory', tookBytes, isShared }),
-    );
   }
 
   get outlivesLease(): boolean {
@@ -80,31 +71,25 @@ export class HelperChild {
   }
 
   /** Starts the program; reports `started` or `refused`. `onEnd` follows the last report of a started one. */
-  static start(order: StartOrder, report: Report, onEnd: () => void): HelperChild | null {
+  static async start(order: StartOrder, report: Report, onEnd: () => void): Promise<HelperChild | null> {
     let input: number | null = null;
+    let endUse = (): void => undefined;
     try {
       const binding = bindingFor(order);
+      endUse = binding.use();
       input = order.input.type === 'file' ? openSync(order.input.path, 'r') : null;
-      const child = startProgram(
-        { ...order, argv: binding.argv },
-        input ?? (order.input.type === 'fed' ? 'pipe' : 'ignore'),
-      );
-      child.on('error', (error) => {
-        // Later errors are failed signals; only a program that never started has no process id.
-        if (child.pid === undefined) refuse(order, error, report);
-      });
-      if (child.pid === undefined) return null;
-      const tree = { pid: child.pid, mark: order.env[treeVariable] ?? '' };
-      const started = new HelperChild(child, tree, order, report);
-      if (order.yields === true) lowerPriority(child.pid, () => started.#exited);
-      report({ type: 'started', id: order.id, pid: child.pid });
-      const endUse = binding.use();
+      const stdin = input ?? (order.input.type === 'fed' ? 'pipe' : 'ignore');
+      const program = { argv: binding.argv, cwd: order.cwd, env: order.env, stdin } as const;
+      const child = await (quick?.start(program) ?? startByNode(program));
+      if (order.yields === true && !child.isOver()) lowerPriority(child, quick);
+      const started = new HelperChild(child, { pid: child.pid, mark: order.env[treeVariable] ?? '' }, order, report);
       started.#follow(() => {
         endUse();
         onEnd();
       });
       return started;
     } catch (error) {
+      endUse();
       refuse(order, error, report);
       return null;
     } finally {
@@ -124,7 +109,7 @@ export class HelperChild {
 
   /** A reader of the output file `path` has everything before `offset`. */
   heed(path: string, offset: number): void {
-    this.#outputs.find((output) => output.path === path)?.heed(offset);
+    this.#output?.heed(path, offset);
   }
 
   kill(graceMs: number, why: HelperExit = { type: 'killed' }): void {
@@ -168,44 +153,46 @@ export class HelperChild {
   }
 
   #follow(onEnd: () => void): void {
-    const { stdin, stdout, stderr } = this.#child;
     // A program need not read its input to the end.
-    stdin?.on('error', () => undefined);
-    const closed = Promise.all([stdout, stderr].map((stream, at) => follow(stream, this.#outputs[at], this.#written)));
+    this.#child.stdin?.on('error', () => undefined);
+    const mayWait = quick !== null && performance.now() - lastSilentEndMs < unwatchedMs;
+    const unwatched = mayWait ? setTimeout(() => this.#watch(), unwatchedMs) : undefined;
+    if (!mayWait) this.#watch();
     if (this.#order.timeoutMs !== null) {
       this.#limit = new RunningLimit(this.#order.timeoutMs, () => this.kill(timeoutGraceMs, { type: 'timed-out' }));
     }
-    this.#child.once('exit', (code, signalName) => {
-      const own: HelperExit =
-        code === null ? { type: 'signalled', signal: signalName ?? 'SIGKILL' } : { type: 'exited', exitCode: code };
+    void this.#child.exit.then((own) => {
       const exit = this.#ending ?? own;
       this.#exited = true;
       this.#limit?.count(false);
+      clearTimeout(unwatched);
       clearTimeout(this.#killer);
-      this.#memory.stop();
-      void this.#finish(closed, exit).finally(onEnd);
+      this.#memory?.stop();
+      void this.#finish(exit).finally(onEnd);
     });
   }
 
-  async #finish(closed: Promise<unknown>, exit: HelperExit): Promise<void> {
+  #watch(): ProgramOutput {
+    const order = this.#order;
+    this.#report({ type: 'started', id: order.id, pid: this.tree.pid });
+    this.#output = new ProgramOutput(this.#child, order);
+    if (this.#child.isOver()) return this.#output;
+    const limits = { bytes: order.memoryBytes ?? Infinity, sharedBytes: order.part?.memoryBytes ?? Infinity };
+    this.#memory = memoryWatch.watch(this.tree, limits, (tookBytes, isShared) =>
+      this.kill(0, { type: 'over-memory', tookBytes, isShared }),
+    );
+    return this.#output;
+  }
+
+  async #finish(exit: HelperExit): Promise<void> {
+    const output = this.#output ?? this.#watch();
     await this.#endStragglers();
     liveTrees.delete(this.tree);
-    // What a reader holds up is still in the pipe.
-    do await Promise.race([closed, pause(pipeCloseMs)]);
-    while (this.#outputs.some((output) => output.isHeld));
+    const { dropped, isSilent } = await output.end();
     this.#child.stdin?.destroy();
-    this.#child.stdout?.destroy();
-    this.#child.stderr?.destroy();
-    const [stdout = 0, stderr = 0] = this.#outputs.map((output) => output.close());
-    this.#written.close();
-    this.#report({
-      type: 'ended',
-      id: this.#order.id,
-      exit,
-      dropped: { stdout, stderr },
-      isSilent: this.#outputs.every((output) => output.writtenBytes === 0),
-      peakBytes: this.#memory.peakBytes,
-    });
+    lastSilentEndMs = isSilent ? performance.now() : -Infinity;
+    const peakBytes = this.#memory?.peakBytes ?? 0;
+    this.#report({ type: 'ended', id: this.#order.id, exit, dropped, isSilent, peakBytes });
   }
 
   /** The program is over, so is its tree: what it left running would use the machine behind its owner's back. */
@@ -219,21 +206,6 @@ export class HelperChild {
       await pause(sweepPauseMs);
     }
   }
-}
-
-function startProgram({ argv, cwd, env }: StartOrder, stdin: number | 'pipe' | 'ignore'): StartedProgram {
-  const [program, ...args] = argv;
-  if (program === undefined) throw new Error('no program was named');
-  return (
-    quick?.start({ argv, cwd, env, stdin }) ??
-    spawn(program, args, {
-      cwd,
-      env,
-      stdio: [stdin, 'pipe', 'pipe'],
-      detached: process.platform !== 'win32',
-      windowsHide: true,
-    })
-  );
 }
 
 function refuse(order: StartOrder, error: unknown, report: Report): void {
@@ -265,20 +237,4 @@ function refuse(order: StartOrder, error: unknown, report: Report): void {
   } else {
     report({ type: 'refused', id: order.id, code: 'internal', message: `cannot start ${program}: ${reason}` });
   }
-}
-
-function follow(stream: Readable | null, output: KeptOutput | undefined, order: OutputOrder): Promise<void> {
-  return new Promise((resolve) => {
-    if (stream === null || output === undefined) {
-      resolve();
-      return;
-    }
-    stream.on('data', (chunk: Buffer) => {
-      order.turnTo(output);
-      if (output.write(chunk, () => stream.resume())) stream.pause();
-    });
-    // A broken pipe only means that no more output comes.
-    stream.on('error', () => resolve());
-    stream.on('close', () => resolve());
-  });
 }

@@ -1,5 +1,7 @@
 import { writeFile } from 'node:fs';
 import { constants, setPriority } from 'node:os';
+import type { QuickStart } from './quick-start.ts';
+import type { StartedProgram } from './started-program.ts';
 
 /** Linux lets a user change the priority of one session in so many milliseconds: proc(5), autogroup. */
 const againMs = 150;
@@ -10,15 +12,16 @@ const sessionAfterMs = 50;
  * Makes room for whatever else runs here: for the processor and, as Linux derives one from the other, for the disk. What the
  * program starts has the same priority.
  */
-export function lowerPriority(pid: number, isOver: () => boolean): void {
+export function lowerPriority(program: StartedProgram, quick: QuickStart | null): void {
+  const { pid } = program;
   try {
-    setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
+    (quick ?? { setPriority }).setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
   } catch {
     // It is over already, or this process itself has a lower one.
   }
   /** Each program has a session of its own, and between sessions only their priorities count: sched(7), autogroups. */
   const lowerSession = (triesLeft: number): void => {
-    if (isOver()) return;
+    if (program.isOver()) return;
     writeFile(`/proc/${String(pid)}/autogroup`, String(constants.priority.PRIORITY_BELOW_NORMAL), (error) => {
       if (error?.code === 'EAGAIN' && triesLeft > 1) setTimeout(lowerSession, againMs, triesLeft - 1).unref();
     });

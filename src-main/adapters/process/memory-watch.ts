@@ -81,6 +81,8 @@ class MemoryWatch {
     const processes = grown.length === 0 ? [] : this.#table.look([...this.#all].map(({ tree }) => tree));
     for (const watched of grown) {
       const pids = pidsOf(watched, processes);
+      // What it started before it was marked has not inherited that.
+      if (watched.peakBytes === 0) for (const pid of pids) endFirst(pid);
       const bytes = bytesOf(pids, watched.peakBytes);
       // Of what forks between two of its readings more may be seen than there is.
       const { bytes: most } = watched.limits;

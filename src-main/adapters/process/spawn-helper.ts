@@ -9,14 +9,20 @@ import { endTree, hasNoGroup } from './guarded-trees.ts';
 import { endMarked, endTreesNow } from './process-tree.ts';
 import { HelperChild } from './helper-child.ts';
 import { LeaseGuard } from './lease-guard.ts';
-import { lineReader, type GuardedTree, type HelperOrder, type HelperReport } from './spawn-messages.ts';
+import { lineReader, type GuardedTree, type HelperOrder, type HelperReport, type StartOrder } from './spawn-messages.ts';
 
 const markPrefix = process.argv[2] ?? '';
 const children = new Map<number, HelperChild>();
+/** Resolves when it is among the children, or was refused. */
+const starting = new Map<number, Promise<void>>();
+let isEnding = false;
 let guarded: readonly GuardedTree[] = [];
 const lease = new LeaseGuard(({ graceMs }) => {
   const reason = 'the lease of this machine could not be renewed in time';
-  for (const child of children.values()) if (!child.outlivesLease) child.kill(graceMs, { type: 'killed', reason });
+  for (const id of [...children.keys(), ...starting.keys()])
+    tell(id, (child) => {
+      if (!child.outlivesLease) child.kill(graceMs, { type: 'killed', reason });
+    });
   for (const tree of guarded) void endTree(tree, graceMs);
 });
 
@@ -27,25 +33,40 @@ function report(message: HelperReport): void {
   reports.push(`${JSON.stringify(message)}\n`);
 }
 
+/** What is meant for a program that is still being started waits for it. */
+function tell(id: number, what: (child: HelperChild) => void): void {
+  const child = children.get(id);
+  if (child !== undefined) what(child);
+  else void starting.get(id)?.then(() => tell(id, what));
+}
+
+async function start(order: StartOrder): Promise<void> {
+  let isOver = false;
+  const child = await HelperChild.start(order, report, () => {
+    isOver = true;
+    children.delete(order.id);
+  });
+  starting.delete(order.id);
+  if (child !== null && !isOver) children.set(order.id, child);
+}
+
 function obey(order: HelperOrder): void {
   switch (order.type) {
-    case 'start': {
-      const child = HelperChild.start(order, report, () => children.delete(order.id));
-      if (child !== null) children.set(order.id, child);
+    case 'start':
+      if (!isEnding) starting.set(order.id, start(order));
       return;
-    }
     case 'kill':
       report({ type: 'ending', id: order.id });
-      children.get(order.id)?.kill(order.graceMs);
+      tell(order.id, (child) => child.kill(order.graceMs));
       return;
     case 'hold':
-      children.get(order.id)?.hold(order.isHeld);
+      tell(order.id, (child) => child.hold(order.isHeld));
       return;
     case 'heed':
       for (const child of children.values()) child.heed(order.path, order.offset);
       return;
     case 'input':
-      children.get(order.id)?.give(Buffer.from(order.base64, 'base64'));
+      tell(order.id, (child) => child.give(Buffer.from(order.base64, 'base64')));
       return;
     case 'lease':
       guarded = order.trees;
@@ -54,11 +75,13 @@ function obey(order: HelperOrder): void {
 }
 
 function endAll(): void {
+  isEnding = true;
   const own = [...children.values()].map((child) => child.tree);
   endTreesNow([...own, ...guarded.filter((tree) => !hasNoGroup(tree))]);
   for (const { mark } of guarded) endMarked(mark);
   if (markPrefix !== '') endMarked(markPrefix);
-  process.exit(0);
+  if (starting.size === 0) process.exit(0);
+  void Promise.race(starting.values()).then(endAll);
 }
 
 // Whoever ends every “node” by its name means others: this one has to see to it that nothing is left.

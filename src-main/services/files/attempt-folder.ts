@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { access, chmod, readFile, rmdir, writeFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { readableName } from '../../../shared/domain/file-names.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
@@ -39,7 +39,7 @@ export const folderName = ({ job, index, attempt }: Pick<AttemptKey, 'job' | 'in
 
 export function attemptFolder(attemptsHome: string, key: Pick<AttemptKey, 'job' | 'index' | 'attempt'>): AttemptFolder {
   const root = join(attemptsHome, folderName(key));
-  const of = (name: string): string => join(root, name);
+  const of = (name: string): string => `${root}${sep}${name}`;
   return { root, work: of('work'), stdout: of('stdout'), stderr: of('stderr'), progress: of('progress') };
 }
 

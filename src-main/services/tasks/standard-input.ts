@@ -49,7 +49,8 @@ export async function programInput(
 /** Input that comes while the program runs, read for as long as it does; remembers why it broke. */
 export class InputSource {
   readonly #open: (signal: AbortSignal) => AsyncIterable<Uint8Array>;
-  readonly #over = new AbortController();
+  /** Most programs have no such input. */
+  #over: AbortController | null = null;
   #failure: Failure | null = null;
 
   constructor(open: (signal: AbortSignal) => AsyncIterable<Uint8Array>) {
@@ -60,9 +61,14 @@ export class InputSource {
     return this.#failure;
   }
 
-  async *parts(): AsyncGenerator<Uint8Array> {
+  parts(): AsyncGenerator<Uint8Array> {
+    this.#over ??= new AbortController();
+    return this.#parts(this.#over.signal);
+  }
+
+  async *#parts(signal: AbortSignal): AsyncGenerator<Uint8Array> {
     try {
-      yield* this.#open(this.#over.signal);
+      yield* this.#open(signal);
     } catch (error) {
       if (error instanceof FailureError) this.#failure = error.failure;
       throw error;
@@ -70,6 +76,6 @@ export class InputSource {
   }
 
   stop(): void {
-    this.#over.abort('the program is over');
+    this.#over?.abort('the program is over');
   }
 }

@@ -1,0 +1,61 @@
+/** What Node lacks of the C library of Linux. */
+import { createRequire } from 'node:module';
+
+interface Call {
+  (...values: readonly unknown[]): number;
+  /** On one of Node's threads; the last value is called when it is done. Buffers must be kept alive until then. */
+  async(...values: readonly unknown[]): void;
+}
+
+/** What the library that calls functions of C offers of itself. */
+interface Native {
+  load(path: null): { func(prototype: string): Call };
+}
+
+const prototypes = {
+  posix_spawn: 'void *pid, const char *path, void *actions, void *attributes, const char **argv, const char **env',
+  posix_spawn_file_actions_init: 'void *actions',
+  posix_spawn_file_actions_addchdir_np: 'void *actions, const char *path',
+  posix_spawn_file_actions_addopen: 'void *actions, int fd, const char *path, int flags, int mode',
+  posix_spawn_file_actions_adddup2: 'void *actions, int from, int to',
+  posix_spawn_file_actions_destroy: 'void *actions',
+  posix_spawnattr_init: 'void *attributes',
+  posix_spawnattr_setflags: 'void *attributes, short flags',
+  posix_spawnattr_setsigdefault: 'void *attributes, void *signals',
+  posix_spawnattr_setsigmask: 'void *attributes, void *signals',
+  sigfillset: 'void *signals',
+  pipe2: 'void *ends, int flags',
+  close: 'int fd',
+  poll: 'void *fds, unsigned long count, int ms',
+  waitpid: 'int pid, void *status, int options',
+  prctl: 'int option, long a, long b, long c, long d',
+  setpriority: 'int which, unsigned int who, int priority',
+} as const;
+
+export type CLibrary = Readonly<Record<keyof typeof prototypes, Call>>;
+
+/** From the headers of both C libraries of Linux, for the processors that Skein comes for. */
+export const O_CLOEXEC = 0o2_000_000;
+export const POSIX_SPAWN_SETSIGDEF = 0x04;
+export const POSIX_SPAWN_SETSIGMASK = 0x08;
+export const POSIX_SPAWN_SETSID = 0x80;
+export const POLLIN = 0x01;
+export const POLLHUP = 0x10;
+export const WNOHANG = 1;
+export const WNOTHREAD = 0x20_00_00_00;
+export const PR_SET_CHILD_SUBREAPER = 36;
+export const PRIO_PGRP = 1;
+/** Larger than any of their structures. */
+export const structureBytes = 1_024;
+
+/** Null on other systems, and where npm left out the library that calls it. */
+export function cLibrary(): CLibrary | null {
+  if (process.platform !== 'linux') return null;
+  try {
+    const library = (createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`) as Native).load(null);
+    const calls = Object.entries(prototypes).map(([name, values]) => [name, library.func(`int ${name}(${values})`)]);
+    return Object.fromEntries(calls) as CLibrary;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,47 @@
+import { spawn } from 'node:child_process';
+import type { Readable, Writable } from 'node:stream';
+
+export interface ProgramToStart {
+  readonly argv: readonly string[];
+  readonly cwd: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** An open file, or what it is to have. */
+  readonly stdin: number | 'pipe' | 'ignore';
+}
+
+export type OwnExit =
+  { readonly type: 'exited'; readonly exitCode: number } | { readonly type: 'signalled'; readonly signal: string };
+
+/** It leads a session of its own, where the system has such. */
+export interface StartedProgram {
+  readonly pid: number;
+  readonly stdin: Writable | null;
+  readonly exit: Promise<OwnExit>;
+  /** Its number may be that of another process by now. */
+  isOver(): boolean;
+  /** Its standard output and error. To be asked for once, in the end if not before: null when nothing came, and nothing will. */
+  outputs(): readonly [Readable, Readable] | null;
+}
+
+/** Rejects with what the system answers, with its `code`. */
+export function startByNode({ argv: [program = '', ...rest], cwd, env, stdin }: ProgramToStart): Promise<StartedProgram> {
+  return new Promise((resolve, reject) => {
+    const child = spawn(program, rest, {
+      cwd,
+      env,
+      stdio: [stdin, 'pipe', 'pipe'],
+      detached: process.platform !== 'win32',
+      windowsHide: true,
+    });
+    child.on('error', reject);
+    const { pid, stdout, stderr } = child;
+    if (pid === undefined || stdout === null || stderr === null) return;
+    const exit = new Promise<OwnExit>((ended) =>
+      child.once('exit', (exitCode, signal) =>
+        ended(exitCode === null ? { type: 'signalled', signal: signal ?? 'SIGKILL' } : { type: 'exited', exitCode }),
+      ),
+    );
+    const isOver = (): boolean => child.exitCode !== null || child.signalCode !== null;
+    resolve({ pid, stdin: child.stdin, exit, isOver, outputs: () => [stdout, stderr] });
+  });
+}

@@ -32,6 +32,8 @@ export const collectService = 'collect';
 export const collectMessageBytesMax = 64 * 1_024 * 1_024;
 /** Outputs of up to this size come with their offer: to ask for them takes longer than to send them in vain. */
 export const enclosedBytesMax = 32 * 1_024;
+/** Entries of a list that is short. */
+const fewMax = 8;
 export const deliveriesAtOnce = 6;
 /** A submitter that sleeps over a week-end still gets its outputs: they are kept here and offered again. */
 const deliverRetry = { firstMs: 100, longestMs: 30_000, triesMax: 10_000 };
@@ -163,7 +165,8 @@ export async function takeIn(
   const name = attemptName(key.index, key.attempt);
   const summary = { fileCount: entries.length, bytes: bytesOf(entries) };
   const owner = spec.private === true ? submitter : null;
-  if ((await records.read(manifest))?.listsResults === true) {
+  const record = await records.read(manifest);
+  if (record?.listsResults === true || (record?.listsFew === true && entries.length <= fewMax)) {
     await records.noteReceived(manifest, name, { list: entries, remarks });
     return { manifest: hashOf(listText(entries, owner)), ...summary };
   }

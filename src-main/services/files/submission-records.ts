@@ -29,6 +29,8 @@ export interface SubmissionRecord {
   readonly sharedIn?: ContentHash | undefined;
   /** What tasks bring is listed here, not in documents of the store: a long job would have a million of them. */
   readonly listsResults?: boolean;
+  /** So are short lists: a document costs as much as a small result. */
+  readonly listsFew?: boolean;
 }
 
 /** What an attempt brought: the document of the store that lists it, or the list itself. */
@@ -244,6 +246,7 @@ function historyIn(line: string): LiveHistory | null {
     resultsTo: typeof record['resultsTo'] === 'string' ? record['resultsTo'] : undefined,
     sharedIn: isHash(record['sharedIn']) ? record['sharedIn'] : undefined,
     listsResults: record['listsResults'] === true,
+    listsFew: record['listsFew'] === true,
   });
 }
 

@@ -14,8 +14,9 @@ import { tailBytesMax, tailMessageBytesMax, tailService, type Tail, type TailTex
 
 /** How long a tail waits for those of the next tasks, */
 const gatherMs = 500;
-/** and how many are then in memory together. */
-const batchMax = 64;
+/** and how many are then in memory together: of those with text, and of all. */
+const textsMax = 64;
+const batchMax = 512;
 const batchesAtOnce = 2;
 /** Tails that wait to be sent; beyond it they are left to be read from this machine while it is there. */
 const waitingMax = 2_000;
@@ -41,6 +42,7 @@ interface Batch {
   readonly job: JobId;
   readonly submitter: NodeId;
   readonly ended: Ended[];
+  texts: number;
   readonly cancel: () => void;
 }
 
@@ -67,20 +69,22 @@ export class TailSender {
 
   /**
    * `folder`: null where nothing is to be read in it. `moreFollow`: other tasks are still to begin, so that nobody waits for this
-   * one yet.
+   * one yet. Nor does anybody for one of many that say nothing.
    */
-  send({ key, submitter }: AttemptWork, folder: AttemptFolder | null, moreFollow: boolean): void {
+  send({ key, submitter, taskCount }: AttemptWork, folder: AttemptFolder | null, moreFollow: boolean): void {
     const { self, clock } = this.#options;
     if (submitter === self || this.#waiting >= waitingMax || this.#stopping.signal.aborted) return;
     const { job } = key;
     const batch: Batch = this.#gathering.get(job) ?? {
-      ...{ job, submitter, ended: [] },
+      ...{ job, submitter, ended: [], texts: 0 },
       cancel: clock.setTimer(gatherMs, () => this.#dispatch(batch)),
     };
     this.#gathering.set(job, batch);
     batch.ended.push({ key, folder });
     this.#waiting++;
-    if (!moreFollow || batch.ended.length === batchMax) this.#dispatch(batch);
+    if (folder !== null) batch.texts += 1;
+    const mayWait = moreFollow || (batch.texts === 0 && taskCount > textsMax);
+    if (!mayWait || batch.texts === textsMax || batch.ended.length === batchMax) this.#dispatch(batch);
   }
 
   /** Sends at once what waits for others. */

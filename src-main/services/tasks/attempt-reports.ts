@@ -8,7 +8,7 @@ import type { Logger } from '../../ports/logger.ts';
 
 /** Reports that come within this time share one log entry, */
 const windowMs = 5;
-/** and within this time while the machine has its next tasks, up to as many reports as it has of those. */
+/** and within this time while the machine has its next tasks, up to as many reports as it has of those, or the last entry is on its way. */
 const patientWindowMs = 100;
 /** A task that ends within this time, or the one above, needs no word about its beginning. */
 const progressWindowMs = 25;
@@ -32,6 +32,7 @@ export class AttemptReports {
   #progress: readonly { readonly change: AttemptProgress; readonly due: number }[] = [];
   #results: AttemptResult[] = [];
   #flush: { readonly at: number; readonly cancel: () => void } | null = null;
+  #unanswered = 0;
   #stopped = false;
 
   constructor(options: AttemptReportsOptions) {
@@ -52,7 +53,7 @@ export class AttemptReports {
   finished(result: AttemptResult): void {
     this.#progress = this.#progress.filter(({ change }) => !isSame(change, result));
     this.#results.push(result);
-    this.#flushSoon(this.#results.length < this.#options.next() ? patientWindowMs : windowMs);
+    this.#flushResultsSoon();
   }
 
   /** Says at once what waits to be said. */
@@ -65,6 +66,11 @@ export class AttemptReports {
   stop(): void {
     this.#stopped = true;
     this.#flush?.cancel();
+  }
+
+  #flushResultsSoon(): void {
+    const mayWait = this.#unanswered > 0 || this.#results.length < this.#options.next();
+    if (this.#results.length > 0) this.#flushSoon(mayWait ? patientWindowMs : windowMs);
   }
 
   #progressMs(): number {
@@ -107,8 +113,10 @@ export class AttemptReports {
   }
 
   async #send(session: SessionId, results: readonly AttemptResult[]): Promise<void> {
+    this.#unanswered += 1;
     const answer = await this.#options.propose({ type: 'attempts-finished', session, results });
-    if (answer.ok) return;
+    this.#unanswered -= 1;
+    if (answer.ok) return this.#flushResultsSoon();
     this.#options.logger.warn('results could not be reported', {
       count: results.length,
       reason: answer.failure.message,

@@ -193,6 +193,9 @@ function requireLevel(peer: RunningPeer, what: string, level: number): void {
   if (failure !== null) throw new FailureError(failure);
 }
 
+/** Those of a job, from which on it matters what is written for each. */
+const manyTasks = 50;
+
 /** Stores what the job needs, and notes on disk that it does. Answers the manifest. */
 async function record(
   peer: RunningPeer,
@@ -215,6 +218,7 @@ async function record(
         resultsTo,
         sharedIn,
         listsResults: isLong(plan),
+        listsFew: plan.taskCount >= manyTasks && level >= longResultsLevel,
       }),
       peer.submissions.writeAsked(manifest, asked),
     ]);

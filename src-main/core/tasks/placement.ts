@@ -104,13 +104,15 @@ export function place(view: PlacementView, limit: number, assigner?: Assigner): 
 
 /**
  * The next tasks of a job may take far longer than the last, and stay where they are: so half of those that wait are kept back
- * (guided self-scheduling: Polychronopoulos and Kuck, 1987).
+ * for other machines (guided self-scheduling: Polychronopoulos and Kuck, 1987).
  */
 function perSlotOf({ perSlot, workers }: PlacementView, { id, spec, counts }: Job): number {
   const most = perSlot(id);
   if (most <= quickPerSlot) return most;
-  const slots = workers.reduce((sum, worker) => sum + (asksFor(spec, worker.node) ? worker.slots : 0), 0);
-  return Math.min(most, Math.max(quickPerSlot, Math.floor(counts.waiting / (2 * Math.max(1, slots)))));
+  const asked = workers.filter(({ node, slots }) => slots > 0 && asksFor(spec, node));
+  if (asked.length <= 1) return most;
+  const slots = asked.reduce((sum, worker) => sum + worker.slots, 0);
+  return Math.min(most, Math.max(2 * quickPerSlot, Math.floor(counts.waiting / (2 * slots))));
 }
 
 /** Jobs with tasks that could begin now, if they are this assigner's to give. */

@@ -12,8 +12,9 @@ import { leftIn } from './left-files.ts';
 import type { OutputFiles } from './output-files.ts';
 import { tailBytesMax, tailMessageBytesMax, tailService, type Tail, type TailText } from './tail-messages.ts';
 
-/** How long a tail waits for those of the next tasks, */
+/** How long a tail waits for those of the next tasks, and one without text, */
 const gatherMs = 500;
+const quietGatherMs = 2_000;
 /** and how many are then in memory together: of those with text, and of all. */
 const textsMax = 64;
 const batchMax = 512;
@@ -77,7 +78,7 @@ export class TailSender {
     const { job } = key;
     const batch: Batch = this.#gathering.get(job) ?? {
       ...{ job, submitter, ended: [], texts: 0 },
-      cancel: clock.setTimer(gatherMs, () => this.#dispatch(batch)),
+      cancel: clock.setTimer(folder === null ? quietGatherMs : gatherMs, () => this.#dispatch(batch)),
     };
     this.#gathering.set(job, batch);
     batch.ended.push({ key, folder });

@@ -50,7 +50,7 @@ export interface AttemptSurroundings {
   attend(program: RunningProcess, argv: readonly string[]): () => void;
   /** In milliseconds; null for none. */
   timeLimit(work: AttemptWork): number | null;
-  /** How many tasks of its job have succeeded so far. */
+  /** So many tasks of its job are known to have succeeded. */
   succeeded(): number;
   /** The feature level of the swarm. */
   level(): number;

@@ -29,6 +29,11 @@ const inherited = [
   'windir',
 ];
 
+/** Read once: each look at the environment is a search through all of it. */
+const basics = Object.fromEntries(
+  inherited.flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]])),
+);
+
 /** By which programs say how many threads they may have: those with OpenMP, as are most libraries for numbers, in Rust, Go and Julia. */
 const threadNumbers = ['OMP_NUM_THREADS', 'RAYON_NUM_THREADS', 'GOMAXPROCS', 'JULIA_NUM_THREADS'];
 
@@ -40,11 +45,7 @@ export function taskEnvironment(
   token: FencingToken,
   folder: Pick<AttemptFolder, 'progress'>,
 ): Readonly<Record<string, string>> {
-  const env: Record<string, string> = {};
-  for (const name of inherited) {
-    const value = process.env[name];
-    if (value !== undefined) env[name] = value;
-  }
+  const env: Record<string, string> = { ...basics };
   const { cores, memoryBytes } = work.spec;
   if (cores !== undefined) for (const name of threadNumbers) env[name] = String(cores);
   for (const [name, value] of Object.entries(work.spec.env)) env[name] = expandPlaceholders(value, item);

@@ -110,6 +110,8 @@ export class Executor {
   readonly #ended: EndedFolders;
   readonly #folders: WorkFolders;
   readonly #jobsWithProgram = new WeakSet<JobSpec>();
+  /** Tasks of each job that have ended well here: the log hears of them later. */
+  readonly #succeeded = new WeakMap<JobSpec, number>();
   #unsubscribe: (() => void)[] = [];
 
   constructor(options: ExecutorOptions) {
@@ -258,6 +260,8 @@ export class Executor {
     try {
       const { isQuiet = false, ...end } = await ending;
       [hasExited, wasQuiet] = [end.outcome.type === 'exited', isQuiet];
+      if (end.outcome.type === 'exited' && end.outcome.exitCode === 0)
+        this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
       if (this.#isLive(work.key)) this.#reportsOn(work).finished({ ...work.key, ...end });
     } catch (error) {
       logger.error('an attempt failed in a way that was not foreseen', { attempt: name, reason: String(error) });
@@ -350,7 +354,7 @@ export class Executor {
       },
       timeLimit: ({ key, spec }) =>
         timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job)),
-      succeeded: () => replica.state().tasks.job(work.key.job)?.counts.succeeded ?? 0,
+      succeeded: () => Math.max(replica.state().tasks.job(work.key.job)?.counts.succeeded ?? 0, this.#succeeded.get(work.spec) ?? 0),
       level: () => replica.state().levels.level,
       killGraceMs,
       store,

@@ -32,12 +32,22 @@ export function waitForNextTick(): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, tickMs);
 }
 
+/** Asked once: for that moment the process has no mask. */
+const usualMode = 0o777 & ~process.umask();
+
+/** Makes sure that the folder of a task is one still, and closed to others as it was. */
+export function takeBack(folder: string): void {
+  const found = lstatSync(systemPath(folder));
+  if (!found.isDirectory()) throw new Error(`${folder} is no folder any more`);
+  if ((found.mode & 0o7777) !== 0o700) chmodSync(systemPath(folder), 0o700);
+}
+
 /** Removes all but files that are as they were marked, and the folders above them. Answers their marks. */
 export function strip(root: string, marks: Marks): Marks {
   const kept = new Map<string, bigint>();
   const stripFolder = (folder: string, within: string): boolean => {
     // As new: the program may have forbidden to change it.
-    chmodSync(systemPath(folder), within === '' ? 0o700 : 0o777 & ~process.umask());
+    if (within !== '') chmodSync(systemPath(folder), usualMode);
     let isEmpty = true;
     for (const entry of readdirSync(systemPath(folder), { encoding: 'buffer', withFileTypes: true })) {
       const path = `${within}${nameFromBytes(entry.name)}`;
@@ -55,7 +65,7 @@ export function strip(root: string, marks: Marks): Marks {
     }
     return !isEmpty;
   };
-  if (!lstatSync(systemPath(root)).isDirectory()) throw new Error(`${root} is no folder any more`);
+  takeBack(root);
   stripFolder(root, '');
   return kept;
 }

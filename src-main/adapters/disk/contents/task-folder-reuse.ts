@@ -1,13 +1,13 @@
-import { chmodSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { mkdirSync, readdirSync, renameSync } from 'node:fs';
 import type { Passed, Passing } from '../../../ports/content-store.ts';
-import { strip } from './marks.ts';
+import { strip, takeBack } from './marks.ts';
 
 /** For a thread that may wait for the system. What fails is left to whoever removes the one folder and makes the other. */
 export function passOn({ from, to }: Passing): Passed {
   try {
     strip(from.work, new Map());
     if (readdirSync(from.root).length === 1) {
-      chmodSync(from.root, 0o700);
+      takeBack(from.root);
       renameSync(from.root, to.root);
       return 'root';
     }

@@ -26,7 +26,7 @@ const prototypes = {
   sigfillset: 'void *signals',
   pipe2: 'void *ends, int flags',
   close: 'int fd',
-  poll: 'void *fds, unsigned long count, int ms',
+  ioctl: 'int fd, unsigned long request, void *answer',
   waitpid: 'int pid, void *status, int options',
   prctl: 'int option, long a, long b, long c, long d',
   setpriority: 'int which, unsigned int who, int priority',
@@ -39,8 +39,7 @@ export const O_CLOEXEC = 0o2_000_000;
 export const POSIX_SPAWN_SETSIGDEF = 0x04;
 export const POSIX_SPAWN_SETSIGMASK = 0x08;
 export const POSIX_SPAWN_SETSID = 0x80;
-export const POLLIN = 0x01;
-export const POLLHUP = 0x10;
+export const FIONREAD = 0x54_1b;
 export const WNOHANG = 1;
 export const WNOTHREAD = 0x20_00_00_00;
 export const PR_SET_CHILD_SUBREAPER = 36;

@@ -172,10 +172,10 @@ export class HelperChild {
     });
   }
 
-  #watch(): ProgramOutput {
+  #watch(isGone = false): ProgramOutput {
     const order = this.#order;
     this.#report({ type: 'started', id: order.id, pid: this.tree.pid });
-    this.#output = new ProgramOutput(this.#child, order);
+    this.#output = new ProgramOutput(this.#child.outputs(isGone), order);
     if (this.#child.isOver()) return this.#output;
     const limits = { bytes: order.memoryBytes ?? Infinity, sharedBytes: order.part?.memoryBytes ?? Infinity };
     this.#memory = memoryWatch.watch(this.tree, limits, (tookBytes, isShared) =>
@@ -185,8 +185,9 @@ export class HelperChild {
   }
 
   async #finish(exit: HelperExit): Promise<void> {
-    const output = this.#output ?? this.#watch();
-    await this.#endStragglers();
+    const isGone = quick?.mayHaveOrphans() === false;
+    const output = this.#output ?? this.#watch(isGone);
+    if (!isGone) await this.#endStragglers();
     liveTrees.delete(this.tree);
     const { dropped, isSilent } = await output.end();
     this.#child.stdin?.destroy();
@@ -197,7 +198,7 @@ export class HelperChild {
 
   /** The program is over, so is its tree: what it left running would use the machine behind its owner's back. */
   async #endStragglers(): Promise<void> {
-    if (process.platform === 'win32' || quick?.mayHaveOrphans() === false) return;
+    if (process.platform === 'win32') return;
     signalTree(this.tree, 'SIGKILL', []);
     for (let sweep = 0; sweep < sweepsMax; sweep++) {
       const processes = await scan();

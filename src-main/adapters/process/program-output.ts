@@ -19,9 +19,9 @@ export class ProgramOutput {
   readonly #order: OutputOrder;
   readonly #closed: Promise<unknown>;
 
-  constructor(program: StartedProgram, { stdoutPath, stderrPath, outputBytesMax, isFollowed }: StartOrder) {
+  constructor(pipes: ReturnType<StartedProgram['outputs']>, { stdoutPath, stderrPath, outputBytesMax, isFollowed }: StartOrder) {
     this.#order = new OutputOrder(`${stdoutPath}.order`);
-    this.#streams = (program.outputs() ?? []).map((pipe, at) => ({
+    this.#streams = (pipes ?? []).map((pipe, at) => ({
       pipe,
       kept: new KeptOutput(at === 0 ? stdoutPath : stderrPath, outputBytesMax, isFollowed),
     }));

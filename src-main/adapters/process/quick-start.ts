@@ -3,14 +3,13 @@
  * Node forks, which copies what describes that memory first: three times the work of both. On macOS Node does it this way itself.
  * The call lasts until the program is there, so other threads make it, several side by side.
  */
-import { existsSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { getSystemErrorMessage, getSystemErrorName } from 'node:util';
 import * as c from './c-library.ts';
+import { ProgramPlaces } from './program-places.ts';
 import type { OwnExit, ProgramToStart, StartedProgram } from './started-program.ts';
 
-const usualPath = '/bin:/usr/bin';
 const anyChild = -1;
 /** As many as Node has threads for. */
 const startsAtOnce = 4;
@@ -27,16 +26,15 @@ export class QuickStart {
   readonly #c: c.CLibrary;
   /** The same for all: a session of their own, and no signal held up or ignored, as Node itself ignores some. */
   readonly #attributes = Buffer.alloc(c.structureBytes);
-  readonly #status = Buffer.alloc(4);
-  readonly #ends = Buffer.alloc(8);
-  /** Twice `struct pollfd`: a file, what is asked of it and the answer. */
-  readonly #polled = Buffer.alloc(16);
+  /** For the numbers that a call writes. */
+  readonly #answer = Buffer.alloc(8);
   /** What the calls need, one for each that may be under way. */
-  readonly #benches = Array.from({ length: startsAtOnce }, newBench);
-  readonly #waiting: ((bench: Bench) => void)[] = [];
+  readonly #free = Array.from({ length: startsAtOnce }, newMemory);
+  readonly #waiting: ((memory: Memory) => void)[] = [];
   readonly #running = new Map<number, (exit: OwnExit) => void>();
   /** For each call under way, the processes that have ended meanwhile: its own may be among them. */
   readonly #endedMeanwhile = new Set<Map<number, OwnExit>>();
+  readonly #places = new ProgramPlaces();
   #adopts = false;
 
   constructor(library: c.CLibrary) {
@@ -76,29 +74,29 @@ export class QuickStart {
 
   /** Rejects with what the system answers, with its `code`. */
   async start(program: ProgramToStart): Promise<StartedProgram> {
-    const bench = this.#benches.pop() ?? (await new Promise<Bench>((resolve) => this.#waiting.push(resolve)));
+    const memory = this.#free.pop() ?? (await new Promise<Memory>((resolve) => this.#waiting.push(resolve)));
     const ended = new Map<number, OwnExit>();
     const theirs: number[] = [];
     const ours: number[] = [];
     const pipe = (at: 0 | 1 | 2): number => {
-      if (this.#c.pipe2(this.#ends, c.O_CLOEXEC) !== 0) throw systemError(errors.EMFILE);
-      const [from, to] = [this.#ends.readInt32LE(0), this.#ends.readInt32LE(4)];
+      if (this.#c.pipe2(this.#answer, c.O_CLOEXEC) !== 0) throw systemError(errors.EMFILE);
+      const [from, to] = [this.#answer.readInt32LE(0), this.#answer.readInt32LE(4)];
       const [own, other] = at === 0 ? [to, from] : [from, to];
       ours.push(own);
       theirs.push(other);
-      this.#c.posix_spawn_file_actions_adddup2(bench.actions, other, at);
+      this.#c.posix_spawn_file_actions_adddup2(memory.actions, other, at);
       return own;
     };
     this.#endedMeanwhile.add(ended);
-    this.#c.posix_spawn_file_actions_init(bench.actions);
+    this.#c.posix_spawn_file_actions_init(memory.actions);
     try {
       const { cwd, stdin } = program;
-      this.#c.posix_spawn_file_actions_addchdir_np(bench.actions, cwd);
-      if (typeof stdin === 'number') this.#c.posix_spawn_file_actions_adddup2(bench.actions, stdin, 0);
-      else if (stdin === 'ignore') this.#c.posix_spawn_file_actions_addopen(bench.actions, 0, '/dev/null', 0, 0);
+      this.#c.posix_spawn_file_actions_addchdir_np(memory.actions, cwd);
+      if (typeof stdin === 'number') this.#c.posix_spawn_file_actions_adddup2(memory.actions, stdin, 0);
+      else if (stdin === 'ignore') this.#c.posix_spawn_file_actions_addopen(memory.actions, 0, '/dev/null', 0, 0);
       const input = stdin === 'pipe' ? pipe(0) : null;
       const [output, errorOutput] = [pipe(1), pipe(2)];
-      const pid = await this.#startAny(bench, program);
+      const pid = await this.#startAny(memory, program);
       ours.length = 0;
       const early = ended.get(pid);
       const exit =
@@ -110,56 +108,45 @@ export class QuickStart {
         exit,
         isOver: () => early !== undefined || this.#running.get(pid) !== own,
         stdin: input === null ? null : new Socket({ fd: input, readable: false, writable: true }),
-        outputs: () => this.#outputs(output, errorOutput),
+        outputs: (isGone) => this.#outputs(output, errorOutput, isGone),
       };
     } finally {
       for (const fd of [...theirs, ...ours]) this.#c.close(fd);
-      this.#c.posix_spawn_file_actions_destroy(bench.actions);
+      this.#c.posix_spawn_file_actions_destroy(memory.actions);
       this.#endedMeanwhile.delete(ended);
       const next = this.#waiting.shift();
-      if (next === undefined) this.#benches.push(bench);
-      else next(bench);
+      if (next === undefined) this.#free.push(memory);
+      else next(memory);
     }
   }
 
-  /** Looks for the program as `execvp` does, but where its own environment says. */
-  async #startAny(bench: Bench, { argv, cwd, env }: ProgramToStart): Promise<number> {
+  /** From the first of its places at which it may be executed. */
+  async #startAny(memory: Memory, program: ProgramToStart): Promise<number> {
+    const { argv, cwd, env } = program;
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     // C takes it for the end.
     if ([cwd, ...argv, ...variables].some((text) => text.includes('\0'))) throw systemError(errors.EINVAL);
     const start = (path: string, words: readonly string[]): Promise<number> =>
       new Promise((resolve, reject) => {
-        const values = [bench.pid, path, bench.actions, this.#attributes, [...words, null], [...variables, null]];
+        const values = [memory.pid, path, memory.actions, this.#attributes, [...words, null], [...variables, null]];
         this.#c.posix_spawn.async(...values, (error: Error | null, answer: number) =>
           error === null ? resolve(answer) : reject(error),
         );
       });
-    const [program = '', ...rest] = argv;
-    const folders = (env['PATH'] ?? usualPath).split(':');
-    const places = program.includes('/')
-      ? [program]
-      : folders.map((folder) => `${folder === '' ? '.' : folder}/${program}`);
     let refused = errors.ENOENT;
-    for (const place of places) {
-      if (program === '' || !existsSync(place.startsWith('/') ? place : `${cwd}/${place}`)) continue;
+    for (const place of this.#places.of(program)) {
       let error = await start(place, argv);
       // A script that does not say what it is for.
-      if (error === errors.ENOEXEC) error = await start('/bin/sh', ['/bin/sh', place, ...rest]);
-      if (error === 0) return bench.pid.readInt32LE();
+      if (error === errors.ENOEXEC) error = await start('/bin/sh', ['/bin/sh', place, ...argv.slice(1)]);
+      if (error === 0) return memory.pid.readInt32LE();
       if (error !== errors.EACCES && error !== errors.ENOENT && error !== errors.ENOTDIR) throw systemError(error);
       if (error === errors.EACCES) refused = error;
     }
     throw systemError(refused);
   }
 
-  #outputs(output: number, errorOutput: number): ReturnType<StartedProgram['outputs']> {
-    const polled = this.#polled;
-    for (const [at, fd] of [output, errorOutput].entries()) {
-      polled.writeInt32LE(fd, 8 * at);
-      polled.writeInt32LE(c.POLLIN, 8 * at + 4);
-    }
-    this.#c.poll(polled, 2, 0);
-    if (polled.readInt16LE(6) === c.POLLHUP && polled.readInt16LE(14) === c.POLLHUP) {
+  #outputs(output: number, errorOutput: number, isGone: boolean): ReturnType<StartedProgram['outputs']> {
+    if (isGone && this.#isEmpty(output) && this.#isEmpty(errorOutput)) {
       this.#c.close(output);
       this.#c.close(errorOutput);
       return null;
@@ -168,12 +155,16 @@ export class QuickStart {
     return [reading(output), reading(errorOutput)];
   }
 
+  #isEmpty(pipe: number): boolean {
+    return this.#c.ioctl(pipe, c.FIONREAD, this.#answer) === 0 && this.#answer.readInt32LE() === 0;
+  }
+
   /** One signal may stand for several. Answers whether any such child is left. */
   #takeEnded(child: number, options = 0): boolean {
     for (;;) {
-      const pid = this.#c.waitpid(child, this.#status, c.WNOHANG | options);
+      const pid = this.#c.waitpid(child, this.#answer, c.WNOHANG | options);
       if (pid <= 0) return pid === 0;
-      const exit = exitOf(this.#status.readInt32LE());
+      const exit = exitOf(this.#answer.readInt32LE());
       const end = this.#running.get(pid);
       this.#running.delete(pid);
       if (end !== undefined) end(exit);
@@ -182,12 +173,12 @@ export class QuickStart {
   }
 }
 
-interface Bench {
+interface Memory {
   readonly actions: Buffer;
   readonly pid: Buffer;
 }
 
-const newBench = (): Bench => ({ actions: Buffer.alloc(c.structureBytes), pid: Buffer.alloc(4) });
+const newMemory = (): Memory => ({ actions: Buffer.alloc(c.structureBytes), pid: Buffer.alloc(4) });
 
 function exitOf(status: number): OwnExit {
   const number = status & 0x7f;

@@ -19,8 +19,8 @@ export interface StartedProgram {
   readonly exit: Promise<OwnExit>;
   /** Its number may be that of another process by now. */
   isOver(): boolean;
-  /** Its standard output and error. To be asked for once, in the end if not before: null when nothing came, and nothing will. */
-  outputs(): readonly [Readable, Readable] | null;
+  /** Its standard output and error, to be asked for once. `isGone`: with all that it started. Null when it has printed nothing. */
+  outputs(isGone: boolean): readonly [Readable, Readable] | null;
 }
 
 /** Rejects with what the system answers, with its `code`. */

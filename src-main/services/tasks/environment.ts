@@ -49,8 +49,7 @@ export function taskEnvironment(
   const { cores, memoryBytes } = work.spec;
   if (cores !== undefined) for (const name of threadNumbers) env[name] = String(cores);
   for (const [name, value] of Object.entries(work.spec.env)) env[name] = expandPlaceholders(value, item);
-  return {
-    ...env,
+  return Object.assign(env, {
     SKEIN_TASK_ID: `${work.key.job}.${work.key.index}`,
     SKEIN_INDEX: String(item.index),
     SKEIN_ATTEMPT: String(work.key.attempt),
@@ -59,5 +58,5 @@ export function taskEnvironment(
     SKEIN_PROGRESS: folder.progress,
     ...(cores === undefined ? {} : { SKEIN_CORES: String(cores) }),
     ...(memoryBytes === undefined ? {} : { SKEIN_MEMORY: String(memoryBytes) }),
-  };
+  });
 }

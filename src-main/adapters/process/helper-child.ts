@@ -2,7 +2,7 @@ import { closeSync, openSync, statSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
 import { bindingFor } from './core-binding.ts';
 import type { Tree } from '../../ports/process-runner.ts';
-import { lowerPriority } from './low-priority.ts';
+import { lowerPriority, lowerSession } from './low-priority.ts';
 import { memoryWatch, type WatchedMemory } from './memory-watch.ts';
 import { membersOf, ProcessTable, signal, signalTree, treeVariable } from './process-tree.ts';
 import { ProgramOutput } from './program-output.ts';
@@ -16,8 +16,8 @@ const timeoutGraceMs = 2_000;
 /** Between two looks for stragglers, and how many looks before one is given up as beyond our rights. */
 const sweepPauseMs = 20;
 const sweepsMax = 100;
-/** To tell of a program, listen to it and watch it costs as much as to start it. Where one after the other ends in silence, that waits so long. */
-const unwatchedMs = 10;
+/** To tell of a program, listen to it and watch it costs as much as to start it. After one that ended in silence within this time, that waits as long. */
+const unwatchedMs = 40;
 
 type Report = (report: HelperReport) => void;
 type Scan = ReturnType<ProcessTable['look']>;
@@ -50,6 +50,7 @@ export class HelperChild {
   readonly #child: StartedProgram;
   readonly #order: StartOrder;
   readonly #report: Report;
+  readonly #sinceMs = performance.now();
   #output: ProgramOutput | null = null;
   #memory: WatchedMemory | null = null;
   #ending: HelperExit | null = null;
@@ -81,7 +82,7 @@ export class HelperChild {
       const stdin = input ?? (order.input.type === 'fed' ? 'pipe' : 'ignore');
       const program = { argv: binding.argv, cwd: order.cwd, env: order.env, stdin } as const;
       const child = await (quick?.start(program) ?? startByNode(program));
-      if (order.yields === true && !child.isOver()) lowerPriority(child, quick);
+      if (order.yields === true) lowerPriority(child, quick);
       const started = new HelperChild(child, { pid: child.pid, mark: order.env[treeVariable] ?? '' }, order, report);
       started.#follow(() => {
         endUse();
@@ -155,7 +156,7 @@ export class HelperChild {
   #follow(onEnd: () => void): void {
     // A program need not read its input to the end.
     this.#child.stdin?.on('error', () => undefined);
-    const mayWait = quick !== null && performance.now() - lastSilentEndMs < unwatchedMs;
+    const mayWait = quick !== null && this.#sinceMs - lastSilentEndMs < unwatchedMs;
     const unwatched = mayWait ? setTimeout(() => this.#watch(), unwatchedMs) : undefined;
     if (!mayWait) this.#watch();
     if (this.#order.timeoutMs !== null) {
@@ -177,6 +178,7 @@ export class HelperChild {
     this.#report({ type: 'started', id: order.id, pid: this.tree.pid });
     this.#output = new ProgramOutput(this.#child.outputs(isGone), order);
     if (this.#child.isOver()) return this.#output;
+    if (order.yields === true) lowerSession(this.#child);
     const limits = { bytes: order.memoryBytes ?? Infinity, sharedBytes: order.part?.memoryBytes ?? Infinity };
     this.#memory = memoryWatch.watch(this.tree, limits, (tookBytes, isShared) =>
       this.kill(0, { type: 'over-memory', tookBytes, isShared }),
@@ -191,7 +193,8 @@ export class HelperChild {
     liveTrees.delete(this.tree);
     const { dropped, isSilent } = await output.end();
     this.#child.stdin?.destroy();
-    lastSilentEndMs = isSilent ? performance.now() : -Infinity;
+    const nowMs = performance.now();
+    lastSilentEndMs = isSilent && nowMs - this.#sinceMs < unwatchedMs ? nowMs : -Infinity;
     const peakBytes = this.#memory?.peakBytes ?? 0;
     this.#report({ type: 'ended', id: this.#order.id, exit, dropped, isSilent, peakBytes });
   }

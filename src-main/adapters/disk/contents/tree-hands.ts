@@ -31,7 +31,7 @@ export class TreeHands {
   /** Rejects with an error as the system gives it: with `code` and `path`. */
   do<Type extends TreeOrder['type']>(order: TreeOrder & { readonly type: Type }): Promise<TreeAnswers[Type]> {
     const id = ++this.#last;
-    const thread = this.#leastAsked();
+    const thread = this.#leastAsked(order.type === 'pass-on' ? 1 : threadsMax);
     thread.asked += 1;
     return new Promise<TreeAnswers[TreeOrder['type']]>((resolve, reject) => {
       this.#asked.set(id, { thread, resolve, reject });
@@ -44,13 +44,14 @@ export class TreeHands {
     return this.do({ type: 'digest', bytes });
   }
 
-  #leastAsked(): Thread {
+  /** Starts another one only where there are fewer than `worth`. */
+  #leastAsked(worth: number): Thread {
     if (this.#idle !== null) clearTimeout(this.#idle);
     this.#idle = null;
     const free = this.#threads.find((thread) => thread.asked === 0);
     const thread =
       free ??
-      (this.#threads.length < threadsMax
+      (this.#threads.length < worth
         ? this.#start()
         : this.#threads.reduce((least, other) => (other.asked < least.asked ? other : least)));
     if (thread.asked === 0) thread.worker.ref();

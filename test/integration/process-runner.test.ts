@@ -391,6 +391,37 @@ describe.runIf(onLinux)('a process tree', () => {
 });
 
 describe('many programs', () => {
+  it('that follow brief silent ones lose no output, leave nothing behind and can be ended', async () => {
+    const afterSilence = async (script: string): Promise<RunningProcess> => {
+      for (let turn = 0; turn < 3; turn++) await run(['true']);
+      return start(['sh', '-c', script], { outputBytesMax: 1_000_000 });
+    };
+    expect(await (await afterSilence('echo brief >&2')).exit).toMatchObject({ exitCode: 0, isSilent: false });
+    expect(await readFile(join(dir, 'err'), 'utf8')).toBe('brief\n');
+    await (
+      await afterSilence('head -c 200000 /dev/zero')
+    ).exit;
+    expect((await stat(join(dir, 'out'))).size).toBe(200_000);
+    await (
+      await afterSilence('sleep 60 & echo $! >> pids')
+    ).exit;
+    expect(alive(await writtenPids(1))).toEqual([]);
+    const long = await afterSilence('exec sleep 60');
+    long.kill(0);
+    expect(await long.exit).toMatchObject({ type: 'killed' });
+  });
+
+  it.runIf(onLinux)('that are still being started when their owner stops do not stay', async () => {
+    await run(['true']);
+    const [mark] = (await run(['sh', '-c', 'echo $SKEIN_TREE']).then(() => readFile(join(dir, 'out'), 'utf8'))).split(
+      '.',
+    );
+    const starts = Array.from({ length: 20 }, () => runner.start(request(['sleep', '60'])));
+    await runner.stop();
+    await Promise.all(starts);
+    expect(liveProcesses().filter(({ marks }) => marks.some((each) => each.startsWith(`${mark}.`)))).toEqual([]);
+  });
+
   it('start one after the other and side by side', async () => {
     const count = 300;
     const from = performance.now();

@@ -47,6 +47,8 @@ let lastSilentEndMs = -Infinity;
 /** One program and everything that grows from it, from start to `ended`. */
 export class HelperChild {
   readonly tree: Tree;
+  /** Resolves after its last report. */
+  readonly over: Promise<void>;
   readonly #child: StartedProgram;
   readonly #order: StartOrder;
   readonly #report: Report;
@@ -65,14 +67,15 @@ export class HelperChild {
     this.#order = order;
     this.#report = report;
     liveTrees.add(tree);
+    this.over = this.#follow();
   }
 
   get outlivesLease(): boolean {
     return this.#order.outlivesLease === true;
   }
 
-  /** Starts the program; reports `started` or `refused`. `onEnd` follows the last report of a started one. */
-  static async start(order: StartOrder, report: Report, onEnd: () => void): Promise<HelperChild | null> {
+  /** Starts the program; reports `started` or `refused`. */
+  static async start(order: StartOrder, report: Report): Promise<HelperChild | null> {
     let input: number | null = null;
     let endUse = (): void => undefined;
     try {
@@ -84,10 +87,7 @@ export class HelperChild {
       const child = await (quick?.start(program) ?? startByNode(program));
       if (order.yields === true) lowerPriority(child, quick);
       const started = new HelperChild(child, { pid: child.pid, mark: order.env[treeVariable] ?? '' }, order, report);
-      started.#follow(() => {
-        endUse();
-        onEnd();
-      });
+      void started.over.finally(endUse);
       return started;
     } catch (error) {
       endUse();
@@ -153,7 +153,7 @@ export class HelperChild {
     if (!this.#exited) signalTree(this.tree, name, table.look(liveTrees));
   }
 
-  #follow(onEnd: () => void): void {
+  async #follow(): Promise<void> {
     // A program need not read its input to the end.
     this.#child.stdin?.on('error', () => undefined);
     const mayWait = quick !== null && this.#sinceMs - lastSilentEndMs < unwatchedMs;
@@ -162,17 +162,16 @@ export class HelperChild {
     if (this.#order.timeoutMs !== null) {
       this.#limit = new RunningLimit(this.#order.timeoutMs, () => this.kill(timeoutGraceMs, { type: 'timed-out' }));
     }
-    void this.#child.exit.then((own) => {
-      const exit = this.#ending ?? own;
-      this.#exited = true;
-      this.#limit?.count(false);
-      clearTimeout(unwatched);
-      clearTimeout(this.#killer);
-      this.#memory?.stop();
-      void this.#finish(exit).finally(onEnd);
-    });
+    const own = await this.#child.exit;
+    this.#exited = true;
+    this.#limit?.count(false);
+    clearTimeout(unwatched);
+    clearTimeout(this.#killer);
+    this.#memory?.stop();
+    await this.#finish(this.#ending ?? own);
   }
 
+  /** `isGone`: it has ended, with all that it started. */
   #watch(isGone = false): ProgramOutput {
     const order = this.#order;
     this.#report({ type: 'started', id: order.id, pid: this.tree.pid });

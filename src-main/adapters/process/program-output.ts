@@ -19,7 +19,10 @@ export class ProgramOutput {
   readonly #order: OutputOrder;
   readonly #closed: Promise<unknown>;
 
-  constructor(pipes: ReturnType<StartedProgram['outputs']>, { stdoutPath, stderrPath, outputBytesMax, isFollowed }: StartOrder) {
+  constructor(
+    pipes: ReturnType<StartedProgram['outputs']>,
+    { stdoutPath, stderrPath, outputBytesMax, isFollowed }: StartOrder,
+  ) {
     this.#order = new OutputOrder(`${stdoutPath}.order`);
     this.#streams = (pipes ?? []).map((pipe, at) => ({
       pipe,

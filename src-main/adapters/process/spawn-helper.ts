@@ -9,7 +9,13 @@ import { endTree, hasNoGroup } from './guarded-trees.ts';
 import { endMarked, endTreesNow } from './process-tree.ts';
 import { HelperChild } from './helper-child.ts';
 import { LeaseGuard } from './lease-guard.ts';
-import { lineReader, type GuardedTree, type HelperOrder, type HelperReport, type StartOrder } from './spawn-messages.ts';
+import {
+  lineReader,
+  type GuardedTree,
+  type HelperOrder,
+  type HelperReport,
+  type StartOrder,
+} from './spawn-messages.ts';
 
 const markPrefix = process.argv[2] ?? '';
 const children = new Map<number, HelperChild>();
@@ -19,10 +25,12 @@ let isEnding = false;
 let guarded: readonly GuardedTree[] = [];
 const lease = new LeaseGuard(({ graceMs }) => {
   const reason = 'the lease of this machine could not be renewed in time';
-  for (const id of [...children.keys(), ...starting.keys()])
-    tell(id, (child) => {
-      if (!child.outlivesLease) child.kill(graceMs, { type: 'killed', reason });
-    });
+  const end = (afterMs: number) => (child: HelperChild) => {
+    if (!child.outlivesLease) child.kill(afterMs, { type: 'killed', reason });
+  };
+  children.forEach(end(graceMs));
+  // Nobody knows how late these will begin.
+  for (const id of starting.keys()) tell(id, end(0));
   for (const tree of guarded) void endTree(tree, graceMs);
 });
 
@@ -41,13 +49,11 @@ function tell(id: number, what: (child: HelperChild) => void): void {
 }
 
 async function start(order: StartOrder): Promise<void> {
-  let isOver = false;
-  const child = await HelperChild.start(order, report, () => {
-    isOver = true;
-    children.delete(order.id);
-  });
+  const child = await HelperChild.start(order, report);
   starting.delete(order.id);
-  if (child !== null && !isOver) children.set(order.id, child);
+  if (child === null) return;
+  children.set(order.id, child);
+  void child.over.finally(() => children.delete(order.id));
 }
 
 function obey(order: HelperOrder): void {
@@ -80,6 +86,7 @@ function endAll(): void {
   endTreesNow([...own, ...guarded.filter((tree) => !hasNoGroup(tree))]);
   for (const { mark } of guarded) endMarked(mark);
   if (markPrefix !== '') endMarked(markPrefix);
+  // A program that is being started cannot be found yet.
   if (starting.size === 0) process.exit(0);
   void Promise.race(starting.values()).then(endAll);
 }

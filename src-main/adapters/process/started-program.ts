@@ -24,7 +24,12 @@ export interface StartedProgram {
 }
 
 /** Rejects with what the system answers, with its `code`. */
-export function startByNode({ argv: [program = '', ...rest], cwd, env, stdin }: ProgramToStart): Promise<StartedProgram> {
+export function startByNode({
+  argv: [program = '', ...rest],
+  cwd,
+  env,
+  stdin,
+}: ProgramToStart): Promise<StartedProgram> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, rest, {
       cwd,

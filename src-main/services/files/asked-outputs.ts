@@ -13,10 +13,13 @@ export function askedOutputs(
   outputs: readonly string[],
   item: TaskItem,
 ): { readonly asked: readonly StagedEntry[]; readonly strange: readonly StagedEntry[] } {
-  const tests = outputs.flatMap((output) => [
-    pathTest(plain(expandPattern(output, item))),
-    isIn(plain(expandPlaceholders(output, item))),
-  ]);
+  const tests = outputs.flatMap((output): readonly PathTest[] => {
+    let asPattern: PathTest | undefined;
+    return [
+      isIn(plain(expandPlaceholders(output, item))),
+      (path) => (asPattern ??= pathTest(plain(expandPattern(output, item))))(path),
+    ];
+  });
   const { true: asked = [], false: strange = [] } = Object.groupBy(entries, ({ path }) =>
     tests.some((test) => test(lossyName(path))) ? 'true' : 'false',
   );

@@ -354,7 +354,8 @@ export class Executor {
       },
       timeLimit: ({ key, spec }) =>
         timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job)),
-      succeeded: () => Math.max(replica.state().tasks.job(work.key.job)?.counts.succeeded ?? 0, this.#succeeded.get(work.spec) ?? 0),
+      succeeded: () =>
+        Math.max(replica.state().tasks.job(work.key.job)?.counts.succeeded ?? 0, this.#succeeded.get(work.spec) ?? 0),
       level: () => replica.state().levels.level,
       killGraceMs,
       store,

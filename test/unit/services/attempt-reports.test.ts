@@ -3,7 +3,7 @@ import { ok } from '../../../shared/domain/failure.ts';
 import { fencingToken, jobId, sessionId } from '../../../shared/domain/ids.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
 import { AttemptReports } from '../../../src-main/services/tasks/attempt-reports.ts';
-import { ManualClock, silentLogger } from './fakes.ts';
+import { ManualClock, settled, silentLogger } from './fakes.ts';
 
 const keyOf = (index: number) => ({ job: jobId(1), index, attempt: 1, token: fencingToken(index + 1) });
 const ended = (index: number) => ({
@@ -16,16 +16,18 @@ describe('what a machine reports of its tasks', () => {
   let clock: ManualClock;
   let next: number;
   let sent: Command[];
+  let answered: Promise<void>;
   let reports: AttemptReports;
   beforeEach(() => {
     clock = new ManualClock();
-    [next, sent] = [0, []];
+    [next, sent, answered] = [0, [], Promise.resolve()];
     reports = new AttemptReports({
       clock,
       logger: silentLogger,
       session: () => sessionId('me#aa.1'),
       propose: async (command) => {
         sent.push(command);
+        await answered;
         return ok(null);
       },
       live: () => true,
@@ -54,6 +56,23 @@ describe('what a machine reports of its tasks', () => {
     expect(entries()).toHaveLength(2);
     reports.finished(ended(4));
     reports.flush();
+    expect(entries()).toHaveLength(3);
+  });
+
+  it('is gathered while the log has not answered, but not for long', async () => {
+    const answer = Promise.withResolvers<void>();
+    answered = answer.promise;
+    for (const index of [0, 1, 2]) {
+      reports.finished(ended(index));
+      await clock.advance(10);
+    }
+    expect(entries()).toEqual([['attempts-finished', 1]]);
+    await clock.advance(100);
+    expect(entries().at(-1)).toEqual(['attempts-finished', 2]);
+    reports.finished(ended(3));
+    answer.resolve();
+    await settled();
+    await clock.advance(5);
     expect(entries()).toHaveLength(3);
   });
 

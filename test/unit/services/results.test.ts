@@ -210,6 +210,20 @@ describe('results', () => {
     expect(await results?.page(0)).toMatchObject({ files: [{ name: 'a', state: 'there' }], next: null });
   });
 
+  it('of a job with many tasks are listed by the record where they are few, also after a restart', async () => {
+    const many = await Promise.all(Array.from({ length: 9 }, (_, at) => file(`${at}.txt`, 'x')));
+    const id = await deliver([[await file('a', 'one')], many], { listsFew: true });
+    expect(await readdir(folder)).toHaveLength(10);
+    const job = replica.state().tasks.job(id);
+    if (job === null) throw new Error('the job is gone');
+    const submissions = new SubmissionRecords(join(root, 'submissions'));
+    expect(await submissions.read(job.manifest)).toMatchObject({ listsFew: true });
+    const lists = await Promise.all(['0#1', '1#1'].map((name) => submissions.listOf(job.manifest, name)));
+    expect(lists).toMatchObject([[{ path: 'a' }], expect.stringMatching(/^[0-9a-f]{64}$/)]);
+    const results = await JobResults.of({ self: replica.self, replica, store, delivery, submissions }, job);
+    expect((await results?.page(0))?.files).toHaveLength(10);
+  });
+
   it('that could not be placed come after a restart, though they were too many to try at once', async () => {
     const blocked = join(root, 'blocked');
     await writeFile(blocked, 'in the way');

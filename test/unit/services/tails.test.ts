@@ -65,6 +65,16 @@ describe('tails on their way', () => {
     await expect.poll(() => indices().slice(1)).toEqual([[2, 3]]);
   });
 
+  it('of many tasks that say nothing go together, and wait longer', async () => {
+    const { sender, clock, indices } = sending();
+    for (const index of upTo(200))
+      sender.send({ key: keyOf(index), submitter, taskCount: 200 } as AttemptWork, null, index < 190);
+    await clock.advance(1_999);
+    expect(indices()).toEqual([]);
+    await clock.advance(1);
+    await expect.poll(indices).toEqual([upTo(200)]);
+  });
+
   it('wait no longer when their machine is about to stop', async () => {
     const { sender, end, indices } = sending();
     await end(0, true);

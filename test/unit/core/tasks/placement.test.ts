@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { jobId, lockName, nodeId } from '../../../../shared/domain/ids.ts';
+import { jobId, lockName, nodeId, wallTime } from '../../../../shared/domain/ids.ts';
 import { fleetingTasksLevel, queueLevel, quickTasksLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob, explainTask } from '../../../../src-main/core/tasks/explain.ts';
@@ -162,18 +162,32 @@ describe('place', () => {
   it.each([
     ['still more where tasks take milliseconds', fleetingTasksLevel, 1_000, {}, 48],
     ['no more than half of those that wait', fleetingTasksLevel, 62, {}, 30],
+    ['more than half where nobody else may have the others', fleetingTasksLevel, 62, { on: machine('a') }, 24],
     ['as before of tasks that are to run once', fleetingTasksLevel, 1_000, { once: true }, 12],
     ['as before while a machine has an earlier version', fleetingTasksLevel - 1, 1_000, {}, 12],
   ] as const)('gives them %s', (_name, level, tasks, spec, given) => {
-    const log = swarm({ a: 2 });
+    const log = swarm({ a: 1, b: 1 });
     log.submit(tasks, spec);
     log.state.levels.raise(level, []);
     const pace = new Pace();
-    for (const key of log.assignAll()) log.finish('a', key);
-    pace.noteEnded(log.job(1), log.task(1, 1));
+    for (const key of log.assignAll()) log.finish(log.task(1, key.index)?.attempts[0]?.node ?? '', key);
+    pace.noteEnded(log.job(1), log.task(1, 0));
     const { assignments } = place(placementViewOf(log.state, { perSlot: (job) => pace.perSlot(job) }), 256);
     expect(assignments).toHaveLength(given);
     expect(log.do({ type: 'tasks-assigned', assignments })).toMatchObject({ count: given });
+  });
+
+  it('does not take the wait behind many short tasks for a sign that they have become longer', () => {
+    const log = swarm({ a: 1 });
+    log.submit(20);
+    for (const key of log.assignAll()) log.finish('a', key);
+    const [pace, task] = [new Pace(), log.task(1, 0)];
+    const perSlotAfter = (ms: number): number => {
+      const attempts = task?.attempts.map((attempt) => ({ ...attempt, endedAt: wallTime(attempt.assignedAt + ms) }));
+      pace.noteEnded(log.job(1), { ...task, attempts } as typeof task);
+      return pace.perSlot(jobId(1));
+    };
+    expect([500, 100, 500, 900, 500].map(perSlotAfter)).toEqual([6, 24, 24, 6, 6]);
   });
 
   it('keeps slots free for a long job as soon as one waits', () => {

@@ -6,7 +6,7 @@ import type { Assignment } from './commands.ts';
 import { waitingTasks } from './job-record.ts';
 import { awaitedEnd } from './following.ts';
 import type { Job, MutableJob, Task } from './job.ts';
-import { asksFor, hasRoom } from './job.ts';
+import { asksFor, hasRoom, liveCount } from './job.ts';
 import { isPreferred, lacksFor, lackWords, PreferredFirst } from './needs.ts';
 import { nowhere, Reckoning, type Reckoned, type RunningWork } from './reckoning.ts';
 import {
@@ -103,7 +103,7 @@ export function place(view: PlacementView, limit: number, assigner?: Assigner): 
 }
 
 /**
- * The next tasks of a job may take far longer than the last, and stay where they are: so half of those that wait are kept back
+ * The next tasks of a job may take far longer than the last, and stay where they are: so half of what is left of it is kept back
  * for other machines (guided self-scheduling: Polychronopoulos and Kuck, 1987).
  */
 function perSlotOf({ perSlot, workers }: PlacementView, { id, spec, counts }: Job): number {
@@ -112,7 +112,7 @@ function perSlotOf({ perSlot, workers }: PlacementView, { id, spec, counts }: Jo
   const asked = workers.filter(({ node, slots }) => slots > 0 && asksFor(spec, node));
   if (asked.length <= 1) return most;
   const slots = asked.reduce((sum, worker) => sum + worker.slots, 0);
-  return Math.min(most, Math.max(2 * quickPerSlot, Math.floor(counts.waiting / (2 * slots))));
+  return Math.min(most, Math.max(2 * quickPerSlot, Math.floor((counts.waiting + liveCount(counts)) / (2 * slots))));
 }
 
 /** Jobs with tasks that could begin now, if they are this assigner's to give. */

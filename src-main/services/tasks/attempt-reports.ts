@@ -31,6 +31,8 @@ export class AttemptReports {
   readonly #options: AttemptReportsOptions;
   #progress: readonly { readonly change: AttemptProgress; readonly due: number }[] = [];
   #results: AttemptResult[] = [];
+  /** When the first of these came. */
+  #resultsSince = 0;
   #flush: { readonly at: number; readonly cancel: () => void } | null = null;
   #unanswered = 0;
   #stopped = false;
@@ -50,17 +52,17 @@ export class AttemptReports {
     this.#flushSoon(afterMs);
   }
 
-  finished(result: AttemptResult): void {
+  /** `isLast`: no other is under way that it could wait for. */
+  finished(result: AttemptResult, isLast = false): void {
     this.#progress = this.#progress.filter(({ change }) => !isSame(change, result));
-    this.#results.push(result);
-    this.#flushResultsSoon();
+    if (this.#results.push(result) === 1) this.#resultsSince = this.#options.clock.now();
+    if (isLast && this.#unanswered === 0) this.flush();
+    else this.#flushResultsSoon();
   }
 
   /** Says at once what waits to be said. */
   flush(): void {
-    this.#flush?.cancel();
-    this.#flush = null;
-    this.#sendAll();
+    this.#sendDue(true);
   }
 
   stop(): void {
@@ -69,8 +71,14 @@ export class AttemptReports {
   }
 
   #flushResultsSoon(): void {
-    const mayWait = this.#unanswered > 0 || this.#results.length < this.#options.next();
-    if (this.#results.length > 0) this.#flushSoon(mayWait ? patientWindowMs : windowMs);
+    if (this.#results.length > 0) this.#flushSoon(Math.max(windowMs, this.#patienceMs()));
+  }
+
+  /** For how much longer results may wait for others. */
+  #patienceMs(): number {
+    const { clock, next } = this.#options;
+    const mayWait = this.#unanswered > 0 || this.#results.length < next();
+    return mayWait ? this.#resultsSince + patientWindowMs - clock.now() : 0;
   }
 
   #progressMs(): number {
@@ -83,11 +91,13 @@ export class AttemptReports {
     const at = clock.now() + afterMs;
     if (this.#stopped || (this.#flush !== null && this.#flush.at <= at)) return;
     this.#flush?.cancel();
-    const cancel = clock.setTimer(afterMs, () => this.flush());
+    const cancel = clock.setTimer(afterMs, () => this.#sendDue(false));
     this.#flush = { at, cancel };
   }
 
-  #sendAll(): void {
+  #sendDue(withAllResults: boolean): void {
+    this.#flush?.cancel();
+    this.#flush = null;
     const session = this.#options.session();
     if (session === null) {
       if (this.#results.length > 0) this.#flushSoon(resendMs);
@@ -106,6 +116,8 @@ export class AttemptReports {
         changes: changes.slice(offset, offset + tasksPerCommandMax),
       });
     }
+    // The next tasks may have come meanwhile.
+    if (!withAllResults && changes.length === 0 && this.#patienceMs() > 0) return this.#flushResultsSoon();
     const results = this.#results.splice(0);
     for (let offset = 0; offset < results.length; offset += tasksPerCommandMax) {
       void this.#send(session, results.slice(offset, offset + tasksPerCommandMax));

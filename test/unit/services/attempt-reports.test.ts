@@ -59,6 +59,20 @@ describe('what a machine reports of its tasks', () => {
     expect(entries()).toHaveLength(3);
   });
 
+  it('does not wait at all when it is the last one here', () => {
+    reports.finished(ended(0), true);
+    expect(entries()).toEqual([['attempts-finished', 1]]);
+  });
+
+  it('waits after all when the next tasks come just in time', async () => {
+    reports.finished(ended(0));
+    next = 3;
+    await clock.advance(99);
+    expect(entries()).toEqual([]);
+    await clock.advance(1);
+    expect(entries()).toEqual([['attempts-finished', 1]]);
+  });
+
   it('is gathered while the log has not answered, but not for long', async () => {
     const answer = Promise.withResolvers<void>();
     answered = answer.promise;

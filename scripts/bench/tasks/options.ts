@@ -4,6 +4,7 @@ export const taskRowNames = [
   'status',
   'run',
   'balanced',
+  'by-itself',
   'one-machine',
   'three-machines',
   'small-files',

@@ -13,6 +13,8 @@ export interface Row {
   readonly isCommand: boolean;
   /** $1 is the program, with the home of the first machine in its environment. */
   readonly skein: string;
+  /** In a swarm of one machine, which has the computer to itself as the rivals have. */
+  readonly isSingle?: true;
   /** The same for one machine. */
   readonly alone?: string;
   /** $1 is the configuration for ssh, $2 an empty folder on the other machine. */
@@ -49,8 +51,16 @@ export const rows: Readonly<Record<TaskRow, Row>> = {
     rivals: connection,
     aim: { most: 0.3 },
   },
+  'by-itself': {
+    label: `${taskCount} x true, one machine by itself`,
+    isCommand: false,
+    isSingle: true,
+    skein: onOne,
+    rivals: manyTimes,
+    aim: { most: 0.33, than: 'GNU Parallel' },
+  },
   'one-machine': {
-    label: `${taskCount} x true, one machine`,
+    label: `${taskCount} x true, one machine of three`,
     isCommand: false,
     skein: onOne,
     rivals: manyTimes,

@@ -44,28 +44,36 @@ export async function runTasks(options: TasksOptions): Promise<number> {
     if (options.rivals && missing.every(({ name }) => !(name in needs.ssh)))
       await attempt(results, 'the server for ssh', async () => void servers.push(await startSshd(folder, [])));
     await builtNode();
-    leave.swarmTakesOver();
     const shares = options.sharePercent === null ? null : new Shares(options.sharePercent);
-    const swarm = await foundSwarm((name) => shares?.inside(name) ?? []);
-    try {
-      for (const row of options.rows)
-        await attempt(results, row, () => measure(row, { options, folder, swarm, sshd: servers[0], missing, results }));
-    } finally {
-      leave.swarmIsGone();
-      await swarm.dispose();
-      shares?.remove();
+    for (const [isSingle, names] of Map.groupBy(options.rows, (row) => rows[row].isSingle === true)) {
+      leave.swarmTakesOver();
+      const swarm = await foundSwarm(
+        isSingle ? ['one'] : ['one', 'two', 'three'],
+        (name) => shares?.inside(name) ?? [],
+      );
+      const bench = { options, folder, swarm, sshd: servers[0], missing, results };
+      try {
+        for (const row of names) await attempt(results, row, () => measure(row, bench));
+      } finally {
+        leave.swarmIsGone();
+        await swarm.dispose();
+        shares?.remove();
+      }
     }
   });
   report(options, results, missing, performance.now() - from);
   return results.failed.length === 0 ? 0 : 1;
 }
 
-async function foundSwarm(insideOf: (name: string) => readonly string[]): Promise<LocalSwarm> {
+async function foundSwarm(
+  machines: readonly string[],
+  insideOf: (name: string) => readonly string[],
+): Promise<LocalSwarm> {
   const program = await builtNode();
   const flags = ['--log-level', 'warn', '--slots', String(slots)];
   const build = (name: string, home: string): NodeProcess =>
     new NodeProcess({ name, home, flags, program, inside: insideOf(name) });
-  return LocalSwarm.found({ name: 'tasks', machines: ['one', 'two', 'three'], build });
+  return LocalSwarm.found({ name: 'tasks', machines, build });
 }
 
 interface Bench {

@@ -16,7 +16,10 @@ const timeoutGraceMs = 2_000;
 /** Between two looks for stragglers, and how many looks before one is given up as beyond our rights. */
 const sweepPauseMs = 20;
 const sweepsMax = 100;
-/** To tell of a program, listen to it and watch it costs as much as to start it. After one that ended in silence within this time, that waits as long. */
+/**
+ * To tell of a program, listen to it and watch it costs as much as to start it. After one that ended in silence within this
+ * time, all that waits as long.
+ */
 const unwatchedMs = 40;
 
 type Report = (report: HelperReport) => void;

@@ -37,6 +37,8 @@ const lease = new LeaseGuard(({ graceMs }) => {
 /** Those of one turn go in one write, which wakes the node process once. */
 const reports: string[] = [];
 function report(message: HelperReport): void {
+  // The end of this process is the news: programs that it ends now have not failed.
+  if (isEnding) return;
   if (reports.length === 0) setImmediate(() => process.stdout.write(reports.splice(0).join('')));
   reports.push(`${JSON.stringify(message)}\n`);
 }

@@ -8,7 +8,7 @@ import type { Logger } from '../../ports/logger.ts';
 
 /** Reports that come within this time share one log entry, */
 const windowMs = 5;
-/** and within this time while the machine has its next tasks, up to as many reports as it has of those, or the last entry is on its way. */
+/** and within this time while the last entry is on its way, or the machine has more next tasks than reports. */
 const patientWindowMs = 100;
 /** A task that ends within this time, or the one above, needs no word about its beginning. */
 const progressWindowMs = 25;

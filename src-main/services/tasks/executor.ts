@@ -262,7 +262,8 @@ export class Executor {
       [hasExited, wasQuiet] = [end.outcome.type === 'exited', isQuiet];
       if (end.outcome.type === 'exited' && end.outcome.exitCode === 0)
         this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
-      if (this.#isLive(work.key)) this.#reportsOn(work).finished({ ...work.key, ...end }, this.#running.size === 1);
+      const isLast = hasExited && this.#running.size === 1;
+      if (this.#isLive(work.key)) this.#reportsOn(work).finished({ ...work.key, ...end }, isLast);
     } catch (error) {
       logger.error('an attempt failed in a way that was not foreseen', { attempt: name, reason: String(error) });
       const reason = 'An unforeseen error on the machine; its log has the details.';

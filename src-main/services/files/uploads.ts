@@ -38,8 +38,11 @@ export class Uploads {
     const folder = this.folderOf(upload);
     const file = join(folder, path);
     try {
-      if (offset === 0) await this.#makeRoom(upload);
-      await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+      // A later part may have been on its way when all was given up.
+      if (offset === 0) {
+        await this.#makeRoom(upload);
+        await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+      }
       const flags = offset === 0 ? 'w' : 'r+';
       // What comes while a write is under way goes into the next one together.
       await pipeline(bytes, createWriteStream(file, { flags, start: offset, highWaterMark: waitingBytesMax }));

@@ -81,3 +81,10 @@ it('go at once when a person gives them up, come or still coming, but not from u
   await kept.forget(upload);
   expect(await there()).toEqual([]);
 });
+
+it('leave no folder when a part was still on its way as they were given up', async () => {
+  await kept.forget(upload);
+  const late = { upload, path: 'trip/a.txt', offset: 3, modifiedMs: 1_000 };
+  await expect(uploads.write(late, Readable.from([Buffer.from('two')]))).rejects.toThrow();
+  expect(await readdir(join(root, 'coming'))).toEqual([]);
+});

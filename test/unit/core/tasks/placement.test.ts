@@ -183,8 +183,11 @@ describe('place', () => {
     for (const key of log.assignAll()) log.finish('a', key);
     const [pace, task] = [new Pace(), log.task(1, 0)];
     const perSlotAfter = (ms: number): number => {
-      const attempts = task?.attempts.map((attempt) => ({ ...attempt, endedAt: wallTime(attempt.assignedAt + ms) }));
-      pace.noteEnded(log.job(1), { ...task, attempts } as typeof task);
+      const attempts = (task?.attempts ?? []).map((attempt) => ({
+        ...attempt,
+        endedAt: wallTime(attempt.assignedAt + ms),
+      }));
+      pace.noteEnded(log.job(1), task && { ...task, attempts });
       return pace.perSlot(jobId(1));
     };
     expect([500, 100, 500, 900, 500].map(perSlotAfter)).toEqual([6, 24, 24, 6, 6]);

@@ -39,20 +39,20 @@ export class ProgramOutput {
   /** When the tree of the program is gone. Resolves once all is in the files. */
   async end(): Promise<{ readonly dropped: DroppedOutput; readonly isSilent: boolean }> {
     // What a reader holds up is still in the pipe.
-    for (let isOpen = this.#streams.length > 0; isOpen; isOpen = this.#streams.some(({ kept }) => kept.isHeld))
-      await this.#closedOrLate();
+    let mayBringMore = this.#streams.length > 0;
+    while (mayBringMore) mayBringMore = !(await this.#closesSoon()) && this.#streams.some(({ kept }) => kept.isHeld);
     for (const { pipe } of this.#streams) pipe.destroy();
     const [stdout = 0, stderr = 0] = this.#streams.map(({ kept }) => kept.close());
     this.#order.close();
     return { dropped: { stdout, stderr }, isSilent: this.#streams.every(({ kept }) => kept.writtenBytes === 0) };
   }
 
-  #closedOrLate(): Promise<void> {
+  #closesSoon(): Promise<boolean> {
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, pipeCloseMs);
+      const timer = setTimeout(resolve, pipeCloseMs, false);
       void this.#closed.then(() => {
         clearTimeout(timer);
-        resolve();
+        resolve(true);
       });
     });
   }

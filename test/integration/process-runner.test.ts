@@ -1,8 +1,10 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { valueOf } from '../../shared/domain/failure.ts';
 import { readOutput, readTail } from '../../src-main/adapters/disk/output-reader.ts';
@@ -411,15 +413,19 @@ describe('many programs', () => {
     expect(await long.exit).toMatchObject({ type: 'killed' });
   });
 
-  it.runIf(onLinux)('that are still being started when their owner stops do not stay', async () => {
-    await run(['true']);
-    const [mark] = (await run(['sh', '-c', 'echo $SKEIN_TREE']).then(() => readFile(join(dir, 'out'), 'utf8'))).split(
-      '.',
-    );
-    const starts = Array.from({ length: 20 }, () => runner.start(request(['sleep', '60'])));
-    await runner.stop();
-    await Promise.all(starts);
-    expect(liveProcesses().filter(({ marks }) => marks.some((each) => each.startsWith(`${mark}.`)))).toEqual([]);
+  it.runIf(onLinux)('that are still being started when their owner goes do not stay', async () => {
+    // The helper alone: a runner that lives on would end what that has missed.
+    const mark = `late-${String(process.pid)}.`;
+    const program = fileURLToPath(new URL('spawn-helper.ts', runnerUrl));
+    const helper = spawn(process.execPath, [program, mark]);
+    await once(helper.stdout, 'data');
+    const orders = Array.from({ length: 40 }, (_, id) => {
+      const asked = request(['/bin/sleep', '60'], { env: { SKEIN_TREE: `${mark}${String(id)}` } });
+      return `${JSON.stringify({ ...asked, type: 'start', id, input: { type: 'none' } })}\n`;
+    });
+    helper.stdin.end(orders.join(''));
+    expect(await once(helper, 'exit')).toEqual([0, null]);
+    expect(liveProcesses().filter(({ marks }) => marks.some((each) => each.startsWith(mark)))).toEqual([]);
   });
 
   it('start one after the other and side by side', async () => {

@@ -112,7 +112,7 @@ export class Book {
   #placements(at: WallTime, around: Surroundings): readonly Command[] {
     const view = viewOfBook(this.#copy, around, {
       roundRobinFrom: this.#roundRobinFrom,
-      perSlot: (job) => this.#pace.perSlot(job),
+      perSlot: (job, worker) => this.#pace.perSlot(job, worker),
       at,
     });
     const here = { ...view, workers: view.workers.filter(({ node }) => around.isHere(node)) };

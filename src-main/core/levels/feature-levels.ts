@@ -48,11 +48,12 @@
  * | 28    | one entry renews the sessions of many machines (`sessions-renewed`); the voters of a   |
  * |       | large calm swarm hear every fourth heartbeat                                           |
  * | 29    | still more tasks ahead, of those that take milliseconds                                |
+ * | 30    | a machine has as many of those ahead as it has lately ended                            |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.
  */
-export const supportedLevel = 29;
+export const supportedLevel = 30;
 
 /** From here on a job may have a priority. */
 export const priorityLevel = 2;
@@ -134,6 +135,9 @@ export const jointRenewalsLevel = 28;
 
 /** From here on a machine may have still more tasks ahead, of those that take milliseconds. */
 export const fleetingTasksLevel = 29;
+
+/** From here on it may have as many of them as it has lately ended. */
+export const swiftTasksLevel = 30;
 
 /** What a program of before the levels is taken for, and where a swarm of such programs begins. */
 export const lowestLevel = 1;

@@ -138,7 +138,7 @@ export class CoordinatorDuties {
     const view = placementViewOf(state, {
       loadOf: (node) => this.#loads.get(node) ?? null,
       roundRobinFrom: this.#roundRobinFrom,
-      perSlot: (job) => this.#pace.perSlot(job),
+      perSlot: (job, worker) => this.#pace.perSlot(job, worker),
       at,
     });
     const placed = place(view, tasksPerCommandMax);

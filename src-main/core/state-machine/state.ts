@@ -74,6 +74,6 @@ export function placementViewOf(
     loadOf,
     roundRobinFrom,
     at,
-    perSlot: (job) => Math.min(perSlot(job), tasksPerSlotMax(state.levels.level)),
+    perSlot: (job, worker) => Math.min(perSlot(job, worker), tasksPerSlotMax(state.levels.level)),
   };
 }

@@ -131,7 +131,7 @@ interface Situation {
 
 function verdicts(view: PlacementView, job: Job, task: Task | null): readonly MachineVerdict[] {
   const { tasks, workers, loadOf } = view;
-  const seats = seatsOf(workers, (session) => tasks.takenInSession(session), loadOf, 1);
+  const seats = seatsOf(workers, (session) => tasks.takenInSession(session), loadOf);
   const able = seats.filter(({ worker }) => whyNot(job, worker) === null);
   const avoided = new Set(task?.avoided);
   const failedOnAll = able.every(({ worker }) => avoided.has(worker.node));

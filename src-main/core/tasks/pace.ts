@@ -1,6 +1,6 @@
-import type { JobId } from '../../../shared/domain/ids.ts';
+import type { JobId, NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Job, Task } from './job.ts';
-import { briefPerSlot, fleetingPerSlot, quickPerSlot } from './seats.ts';
+import { briefPerSlot, fleetingPerSlot, quickPerSlot, type Worker } from './seats.ts';
 
 /** From its assignment to its end, with its files and its wait for a slot. */
 const briefMs = 1_000;
@@ -8,6 +8,8 @@ const briefMs = 1_000;
 const fleetingMs = 200;
 /** and there it takes four times as long. */
 const stillFleetingMs = (fleetingMs * fleetingPerSlot) / quickPerSlot;
+/** Less than that, or the wait behind all that a machine ends in this time would be taken for a longer task. */
+const latelyMs = 500;
 
 /** A quick task is over before its machine says that it runs. */
 function perSlotAfter({ spec }: Job, tookMs: number, wasSeenRunning: boolean, perSlot: number): number {
@@ -18,25 +20,41 @@ function perSlotAfter({ spec }: Job, tookMs: number, wasSeenRunning: boolean, pe
   return tookMs > mostMs || spec.once === true ? quickPerSlot : fleetingPerSlot;
 }
 
+/** Ends of tasks on one machine, of which the older ones count less. */
+interface Lately {
+  readonly ends: number;
+  readonly at: WallTime;
+}
+
+function withEnd(before: Lately | undefined, at: WallTime): Lately {
+  const kept = before === undefined ? 0 : before.ends * Math.max(0, 1 - Math.abs(at - before.at) / latelyMs);
+  return { ends: kept + 1, at };
+}
+
 /** How long the latest task of each unfinished job took, and how many may therefore be at a machine for each slot. */
 export class Pace {
-  readonly #perSlot = new Map<JobId, number>();
+  readonly #jobs = new Map<JobId, { readonly perSlot: number; readonly lately: Map<NodeId, Lately> }>();
 
   noteEnded(job: Job | null, task: Task | null): void {
-    const { endedAt = null, assignedAt = null, startedAt = null, outcome = null } = task?.attempts.at(-1) ?? {};
+    const attempt = task?.attempts.at(-1);
     // One that could not start says nothing of how long the others take.
-    if (job === null || endedAt === null || assignedAt === null || outcome?.type === 'broken') return;
-    const perSlot = perSlotAfter(job, endedAt - assignedAt, startedAt !== null, this.perSlot(job.id));
-    if (job.endedAt === null) this.#perSlot.set(job.id, perSlot);
-    else this.#perSlot.delete(job.id);
+    if (job === null || attempt === undefined || attempt.endedAt === null || attempt.outcome?.type === 'broken') return;
+    const { node, assignedAt, startedAt, endedAt } = attempt;
+    const { perSlot = 1, lately = new Map<NodeId, Lately>() } = this.#jobs.get(job.id) ?? {};
+    lately.set(node, withEnd(lately.get(node), endedAt));
+    if (job.endedAt !== null) this.#jobs.delete(job.id);
+    else
+      this.#jobs.set(job.id, { perSlot: perSlotAfter(job, endedAt - assignedAt, startedAt !== null, perSlot), lately });
   }
 
-  /** For a job of which nothing is known yet: one. */
-  perSlot(job: JobId): number {
-    return this.#perSlot.get(job) ?? 1;
+  /** For a job of which nothing is known yet: one. Of fleeting tasks a machine may have as many as it has lately ended. */
+  perSlot(job: JobId, { node, slots }: Pick<Worker, 'node' | 'slots'>): number {
+    const { perSlot = 1, lately } = this.#jobs.get(job) ?? {};
+    if (perSlot < fleetingPerSlot) return perSlot;
+    return Math.max(perSlot, Math.floor((lately?.get(node)?.ends ?? 0) / Math.max(1, slots)));
   }
 
   clear(): void {
-    this.#perSlot.clear();
+    this.#jobs.clear();
   }
 }

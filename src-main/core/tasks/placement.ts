@@ -6,7 +6,7 @@ import type { Assignment } from './commands.ts';
 import { waitingTasks } from './job-record.ts';
 import { awaitedEnd } from './following.ts';
 import type { Job, MutableJob, Task } from './job.ts';
-import { asksFor, hasRoom, liveCount } from './job.ts';
+import { asksFor, hasRoom } from './job.ts';
 import { isPreferred, lacksFor, lackWords, PreferredFirst } from './needs.ts';
 import { nowhere, Reckoning, type Reckoned, type RunningWork } from './reckoning.ts';
 import {
@@ -17,7 +17,6 @@ import {
   NearestFirst,
   offerFor,
   OwnMachine,
-  quickPerSlot,
   seatsOf,
 } from './seats.ts';
 import type { Chooser, Seat, Worker } from './seats.ts';
@@ -37,7 +36,7 @@ export interface PlacementView extends RunningWork {
   /** How busy a machine says it is, 0 to 1; null when nothing was heard. */
   loadOf(node: NodeId): number | null;
   /** How many tasks of a job a machine may have for each slot: where they end soon, the next ones wait there. */
-  perSlot(job: JobId): number;
+  perSlot(job: JobId, worker: Worker): number;
   /** Where the round of `round-robin` jobs goes on: what the last call answered as `roundRobinNext`; 0 at first. */
   readonly roundRobinFrom: number;
 }
@@ -73,7 +72,7 @@ interface Plan {
 export function place(view: PlacementView, limit: number, assigner?: Assigner): Placement {
   const waiting = waitingFor(view, assigner);
   if (waiting.length === 0) return { assignments: [], roundRobinNext: view.roundRobinFrom };
-  const perSlot = waiting.reduce((least, job) => Math.min(least, perSlotOf(view, job)), Number.POSITIVE_INFINITY);
+  const perSlot = (worker: Worker): number => perSlotOf(view, waiting, worker);
   const seats = seatsOf(view.workers, (session) => view.tasks.takenInSession(session), view.loadOf, perSlot);
   let slotsFree = seats.reduce((sum, seat) => sum + freeSlots(seat), 0);
   let roundRobinNext = view.roundRobinFrom;
@@ -102,17 +101,14 @@ export function place(view: PlacementView, limit: number, assigner?: Assigner): 
   return { assignments, roundRobinNext };
 }
 
-/**
- * The next tasks of a job may take far longer than the last, and stay where they are: so half of what is left of it is kept back
- * for other machines (guided self-scheduling: Polychronopoulos and Kuck, 1987).
- */
-function perSlotOf({ perSlot, workers }: PlacementView, { id, spec, counts }: Job): number {
-  const most = perSlot(id);
-  if (most <= quickPerSlot) return most;
-  const asked = workers.filter(({ node, slots }) => slots > 0 && asksFor(spec, node));
-  if (asked.length <= 1) return most;
-  const slots = asked.reduce((sum, worker) => sum + worker.slots, 0);
-  return Math.min(most, Math.max(2 * quickPerSlot, Math.floor((counts.waiting + liveCount(counts)) / (2 * slots))));
+/** The least that any of these jobs allows. */
+function perSlotOf(view: PlacementView, waiting: readonly Job[], worker: Worker): number {
+  let least = Number.POSITIVE_INFINITY;
+  for (const { id } of waiting) {
+    least = Math.min(least, view.perSlot(id, worker));
+    if (least === 1) break;
+  }
+  return least;
 }
 
 /** Jobs with tasks that could begin now, if they are this assigner's to give. */

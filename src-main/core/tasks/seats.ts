@@ -26,6 +26,7 @@ export interface Worker {
 export const briefPerSlot = 2;
 export const quickPerSlot = 6;
 export const fleetingPerSlot = 24;
+export const swiftPerSlot = 96;
 
 /** A machine while one placement fills it. */
 export interface Seat {
@@ -53,7 +54,7 @@ export function seatsOf(
   workers: readonly Worker[],
   takenIn: (session: SessionId) => Share,
   loadOf: (node: NodeId) => number | null,
-  perSlot: number,
+  perSlot: (worker: Worker) => number = () => 1,
 ): readonly Seat[] {
   return [...workers]
     .sort((left, right) => compareText(left.node, right.node))
@@ -61,7 +62,7 @@ export function seatsOf(
       const used = takenIn(worker.session);
       const ours = worker.slots === 0 ? 1 : used.slots / worker.slots;
       const foreignLoad = Math.max(0, (loadOf(worker.node) ?? 0) - ours);
-      const offer = times(offerOf(worker.slots, worker.facts), perSlot);
+      const offer = times(offerOf(worker.slots, worker.facts), perSlot(worker));
       return { worker, order, offer, lent: lentOf(offer, worker.limits), used, foreignLoad };
     });
 }

@@ -186,7 +186,7 @@ export class SharedBook {
     const { loadOf, takenBesides, factsOf, session } = this.#options;
     const { copy } = this;
     if (copy === null || !this.isHere || copy.state.tasks.waitingJobs().next().done === true) return null;
-    const perSlot: PlacementView['perSlot'] = (job) => this.#pace.perSlot(job);
+    const perSlot: PlacementView['perSlot'] = (job, worker) => this.#pace.perSlot(job, worker);
     return { session, tasks: ownTasks(viewOfBook(copy, { loadOf, takenBesides, factsOf }, { perSlot }), session) };
   }
 

@@ -1,4 +1,4 @@
-import type { SessionId } from '../../../shared/domain/ids.ts';
+import type { JobId, SessionId } from '../../../shared/domain/ids.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { tasksPerCommandMax } from '../../core/machine/limits.ts';
 import type { Command } from '../../core/state-machine/command.ts';
@@ -9,9 +9,11 @@ import type { Logger } from '../../ports/logger.ts';
 /** Reports that come within this time share one log entry, */
 const windowMs = 5;
 /** and within this time while the last entry is on its way, or the machine has more next tasks than reports. */
-const patientWindowMs = 100;
-/** A task that ends within this time, or the one above, needs no word about its beginning. */
+const patientWindowMs = 250;
+/** A task that ends within this time needs no word about its beginning, */
 const progressWindowMs = 25;
+/** nor within this one while others wait behind it. */
+const patientProgressMs = 100;
 /** Waits before a report that could not be placed is sent again; it is kept until its attempt is over in the log. */
 const resendMs = 1_000;
 
@@ -24,6 +26,8 @@ export interface AttemptReportsOptions {
   readonly live: (key: AttemptKey) => boolean;
   /** How many more tasks are here than have a slot: until these are used up nobody needs to hear of a report. */
   readonly next: () => number;
+  /** Whether tasks of a job wait for a machine: only then does a report bring further ones. */
+  readonly hasWaiting: (job: JobId) => boolean;
 }
 
 /** Gathers what the attempts of this machine report into few log entries. Progress is a courtesy, results are repeated. */
@@ -34,6 +38,8 @@ export class AttemptReports {
   /** When the first of these came. */
   #resultsSince = 0;
   #flush: { readonly at: number; readonly cancel: () => void } | null = null;
+  /** One of these is to go to another machine. */
+  #isPressing = false;
   #unanswered = 0;
   #stopped = false;
 
@@ -56,6 +62,7 @@ export class AttemptReports {
   finished(result: AttemptResult, isLast = false): void {
     this.#progress = this.#progress.filter(({ change }) => !isSame(change, result));
     if (this.#results.push(result) === 1) this.#resultsSince = this.#options.clock.now();
+    this.#isPressing ||= result.outcome.type === 'broken';
     if (isLast && this.#unanswered === 0) this.flush();
     else this.#flushResultsSoon();
   }
@@ -76,13 +83,15 @@ export class AttemptReports {
 
   /** For how much longer results may wait for others. */
   #patienceMs(): number {
-    const { clock, next } = this.#options;
-    const mayWait = this.#unanswered > 0 || this.#results.length < next();
+    const { clock, next, hasWaiting } = this.#options;
+    const latest = this.#results.at(-1);
+    const urging = latest !== undefined && !hasWaiting(latest.job) ? 0 : this.#results.length;
+    const mayWait = this.#unanswered > 0 || (!this.#isPressing && urging < next());
     return mayWait ? this.#resultsSince + patientWindowMs - clock.now() : 0;
   }
 
   #progressMs(): number {
-    return this.#options.next() > 0 ? patientWindowMs : progressWindowMs;
+    return this.#options.next() > 0 ? patientProgressMs : progressWindowMs;
   }
 
   /** An earlier wish moves the flush forward, never back. */
@@ -119,6 +128,7 @@ export class AttemptReports {
     // The next tasks may have come meanwhile.
     if (!withAllResults && changes.length === 0 && this.#patienceMs() > 0) return this.#flushResultsSoon();
     const results = this.#results.splice(0);
+    this.#isPressing = false;
     for (let offset = 0; offset < results.length; offset += tasksPerCommandMax) {
       void this.#send(session, results.slice(offset, offset + tasksPerCommandMax));
     }

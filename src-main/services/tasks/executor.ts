@@ -14,9 +14,7 @@ import type { JobSpec, StagedFile } from '../../../shared/domain/task.ts';
 import { isOfBook } from '../../core/book/book.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
-import { workersIn, type KnownState } from '../../core/state-machine/state.ts';
-import { attemptOwner, forTask, type LiveAttempt } from '../../core/tasks/job.ts';
-import { isFreeFor, whyNot } from '../../core/tasks/placement.ts';
+import { attemptOwner, type LiveAttempt } from '../../core/tasks/job.ts';
 import { lentOf, offerOf, shareOf } from '../../core/tasks/share.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
@@ -28,6 +26,7 @@ import { attemptFolder, folderName, type AttemptFolder } from '../files/attempt-
 import { EndedFolders, ownerIn } from '../files/ended-folders.ts';
 import { ownPrograms } from './own-programs.ts';
 import { AttemptReports } from './attempt-reports.ts';
+import { Backlog } from './backlog.ts';
 import { givenToTask } from './given-to-task.ts';
 import { Guests } from './guests.ts';
 import type { AttemptWork } from '../common/attempt-work.ts';
@@ -43,6 +42,7 @@ import { untilAnsweredMs, type Replica } from '../log/replica.ts';
 import type { Inputs } from './inputs.ts';
 import { JobSignatures } from './job-signature.ts';
 import type { Confinement } from './confinement.ts';
+import { roomElsewhere } from './room-elsewhere.ts';
 import { Room } from './room.ts';
 import type { SessionKeeper } from '../log/session-keeper.ts';
 import type { LostLocks } from '../locks/lost-locks.ts';
@@ -106,6 +106,7 @@ export class Executor {
   readonly #bookReports: AttemptReports;
   readonly #room: Room;
   readonly #guests: Guests;
+  readonly #backlog: Backlog;
   readonly #signatures: JobSignatures;
   readonly #ended: EndedFolders;
   readonly #folders: WorkFolders;
@@ -125,7 +126,15 @@ export class Executor {
     });
     this.#guests = new Guests({
       ...{ clock, room: this.#room, rest: options.rest },
-      mayGoElsewhere: ({ key }) => hasRoomElsewhere(replica.state(), key, options.self),
+      mayGoElsewhere: ({ key }) => this.#roomElsewhere()(key),
+    });
+    this.#backlog = new Backlog({
+      clock,
+      isLive: (key) => this.#isLive(key),
+      roomElsewhere: () => {
+        const hasRoom = this.#roomElsewhere();
+        return (key) => !this.#hasWaiting(key.job) && hasRoom(key);
+      },
     });
     this.#signatures = new JobSignatures(options.swarm, () => replica.state().tasks.jobs());
     this.#ended = new EndedFolders(
@@ -141,6 +150,7 @@ export class Executor {
         propose: (command) => replica.propose(command, { timeoutMs: untilAnsweredMs }),
         live: (key) => this.#isLive(key),
         next: () => Math.max(this.#room.waiting, this.#running.size - options.policy().slots),
+        hasWaiting: (job) => this.#hasWaiting(job),
       });
     this.#reports = reportsAs(() => keeper.session);
     this.#bookReports = reportsAs(() => bookSession);
@@ -191,6 +201,7 @@ export class Executor {
     this.#reports.stop();
     this.#bookReports.stop();
     this.#guests.stop();
+    this.#backlog.stop();
     await this.#folders.stop();
   }
 
@@ -277,7 +288,7 @@ export class Executor {
       this.#running.delete(name);
       if (this.#isLive(work.key)) this.#over.add(name);
     }
-    const moreFollow = this.#hasMoreOf(work.key.job);
+    const moreFollow = this.#room.waiting > 0 || this.#hasWaiting(work.key.job);
     tailSender.send(work, wasQuiet ? null : folder, moreFollow);
     if (!(await this.#folders.release(folder, hasExited, moreFollow))) return;
     await this.#ended
@@ -285,9 +296,9 @@ export class Executor {
       .catch((error: unknown) => logger.warn('folders of old attempts stay', { reason: String(error) }));
   }
 
-  /** Tasks wait for a slot here, or those of the job for a machine. */
-  #hasMoreOf(job: JobId): boolean {
-    return this.#room.waiting > 0 || (this.#options.replica.state().tasks.job(job)?.counts.waiting ?? 0) > 0;
+  /** Tasks of the job wait for a machine. */
+  #hasWaiting(job: JobId): boolean {
+    return (this.#options.replica.state().tasks.job(job)?.counts.waiting ?? 0) > 0;
   }
 
   /** Why this machine does not run the work of a submitter, by the policy and the membership as they are now. */
@@ -383,7 +394,14 @@ export class Executor {
         const endUse = lostLocks.use([name], session);
         return program(held).finally(endUse);
       },
-      whenRoom: (of, signal, program) => this.#room.use(shareOf(of.spec), !isOwn, signal, program),
+      whenRoom: (of, signal, program) => {
+        const endWait = this.#backlog.add(of, (reason) => stop.abort(reason));
+        const begin = (): ReturnType<typeof program> => {
+          endWait();
+          return program();
+        };
+        return this.#room.use(shareOf(of.spec), !isOwn, signal, begin).finally(endWait);
+      },
       deliver: (of, files, hold, signal) => courier.deliver(of, files, hold, signal),
       fedInput: (of, signal) => this.#options.inputs.of(of, signal),
       progressed,
@@ -412,6 +430,12 @@ export class Executor {
     if (!fetched.ok) throw new FailureError(fetched.failure);
   }
 
+  #roomElsewhere(): (key: AttemptKey) => boolean {
+    const { replica, connected, self } = this.#options;
+    const others = connected().filter((node) => node !== self);
+    return roomElsewhere(replica.state(), others);
+  }
+
   #sources(work: AttemptWork): readonly NodeId[] {
     const { self, connected, isAway } = this.#options;
     const others = connected().filter((node) => node !== work.submitter);
@@ -430,19 +454,6 @@ export class Executor {
     const task = this.#options.replica.state().tasks.task(key.job, key.index);
     return task !== null && task.attempts.at(-1)?.token === key.token && task.attempts.at(-1)?.endedAt === null;
   }
-}
-
-/** Whether another machine could begin the task at once. */
-function hasRoomElsewhere(state: KnownState, { job: id, index }: AttemptKey, self: NodeId): boolean {
-  const { tasks } = state;
-  const job = tasks.job(id);
-  if (job === null) return false;
-  return workersIn(state).some(
-    (worker) =>
-      worker.node !== self &&
-      whyNot(forTask(job, index), worker) === null &&
-      isFreeFor(job, worker, tasks.takenOn(worker.node)),
-  );
 }
 
 const nameOf = (key: AttemptKey): string => `${key.job}.${key.index}#${key.token}`;

@@ -20,7 +20,7 @@ interface Waiting {
 export class Room {
   readonly #offer: () => Offer;
   #used = noShare;
-  #waiting: Waiting[] = [];
+  readonly #waiting = new Set<Waiting>();
 
   constructor(offer: () => Offer) {
     this.#offer = offer;
@@ -32,7 +32,7 @@ export class Room {
 
   /** How many pieces of work wait for room. */
   get waiting(): number {
-    return this.#waiting.length;
+    return this.#waiting.size;
   }
 
   async use<Value>(takes: Share, isGuest: boolean, signal: AbortSignal, work: () => Promise<Value>): Promise<Value> {
@@ -63,7 +63,7 @@ export class Room {
         return;
       }
       const leave = (): void => {
-        this.#waiting = this.#waiting.filter((other) => other !== entry);
+        this.#waiting.delete(entry);
         reject(new FailureError(fail('cancelled', 'The work was given up before it began.').failure));
       };
       const entry: Waiting = {
@@ -75,14 +75,14 @@ export class Room {
         },
       };
       signal.addEventListener('abort', leave, { once: true });
-      this.#waiting.push(entry);
+      this.#waiting.add(entry);
       this.#admit();
     });
   }
 
   #admit(): void {
     let isLentOut = false;
-    for (const next of [...this.#waiting]) {
+    for (const next of this.#waiting) {
       if (next.isGuest && isLentOut) continue;
       const { all, lent } = this.#offer();
       const isAlone = this.#used.slots <= 0;
@@ -91,7 +91,7 @@ export class Room {
         isLentOut = true;
         continue;
       }
-      this.#waiting = this.#waiting.filter((other) => other !== next);
+      this.#waiting.delete(next);
       this.#used = plus(this.#used, next.takes);
       next.start();
     }

@@ -15,12 +15,13 @@ const ended = (index: number) => ({
 describe('what a machine reports of its tasks', () => {
   let clock: ManualClock;
   let next: number;
+  let hasWaiting: boolean;
   let sent: Command[];
   let answered: Promise<void>;
   let reports: AttemptReports;
   beforeEach(() => {
     clock = new ManualClock();
-    [next, sent, answered] = [0, [], Promise.resolve()];
+    [next, hasWaiting, sent, answered] = [0, true, [], Promise.resolve()];
     reports = new AttemptReports({
       clock,
       logger: silentLogger,
@@ -32,6 +33,7 @@ describe('what a machine reports of its tasks', () => {
       },
       live: () => true,
       next: () => next,
+      hasWaiting: () => hasWaiting,
     });
   });
   const entries = () =>
@@ -52,11 +54,31 @@ describe('what a machine reports of its tasks', () => {
     await clock.advance(5);
     expect(entries()).toEqual([['attempts-finished', 3]]);
     reports.finished(ended(3));
-    await clock.advance(100);
+    await clock.advance(250);
     expect(entries()).toHaveLength(2);
     reports.finished(ended(4));
     reports.flush();
     expect(entries()).toHaveLength(3);
+  });
+
+  it('is gathered until none waits here, where the job has no further tasks to give', async () => {
+    [next, hasWaiting] = [1, false];
+    for (const index of [0, 1, 2]) reports.finished(ended(index));
+    await clock.advance(50);
+    expect(entries()).toEqual([]);
+    next = 0;
+    reports.finished(ended(3));
+    await clock.advance(5);
+    expect(entries()).toEqual([['attempts-finished', 4]]);
+  });
+
+  it('does not wait for others when a task is to go elsewhere', async () => {
+    next = 9;
+    reports.finished({ ...ended(0), outcome: { type: 'broken', reason: 'given back', retryable: true } });
+    await clock.advance(5);
+    reports.finished(ended(1));
+    await clock.advance(50);
+    expect(entries()).toEqual([['attempts-finished', 1]]);
   });
 
   it('does not wait at all when it is the last one here', () => {
@@ -67,7 +89,7 @@ describe('what a machine reports of its tasks', () => {
   it('waits after all when the next tasks come just in time', async () => {
     reports.finished(ended(0));
     next = 3;
-    await clock.advance(99);
+    await clock.advance(249);
     expect(entries()).toEqual([]);
     await clock.advance(1);
     expect(entries()).toEqual([['attempts-finished', 1]]);
@@ -81,7 +103,7 @@ describe('what a machine reports of its tasks', () => {
       await clock.advance(10);
     }
     expect(entries()).toEqual([['attempts-finished', 1]]);
-    await clock.advance(100);
+    await clock.advance(250);
     expect(entries().at(-1)).toEqual(['attempts-finished', 2]);
     reports.finished(ended(3));
     answer.resolve();

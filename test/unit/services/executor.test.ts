@@ -147,7 +147,7 @@ describe('the executor', () => {
       rest: () => rest,
       lookAtRest: async () => rest,
       roleOf: (node) => roles.get(node) ?? null,
-      connected: () => [],
+      connected: () => [nodeId('other')],
     });
     executor.start();
     keeper.start();

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, lockName, nodeId, wallTime } from '../../../../shared/domain/ids.ts';
-import { fleetingTasksLevel, queueLevel, quickTasksLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import {
+  fleetingTasksLevel,
+  queueLevel,
+  quickTasksLevel,
+  swiftTasksLevel,
+} from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob, explainTask } from '../../../../src-main/core/tasks/explain.ts';
 import { Pace } from '../../../../src-main/core/tasks/pace.ts';
@@ -152,7 +157,7 @@ describe('place', () => {
     log.submit(20);
     log.state.levels.raise(quickTasksLevel, []);
     const pace = new Pace();
-    const view = () => placementViewOf(log.state, { perSlot: (job) => pace.perSlot(job) });
+    const view = () => placementViewOf(log.state, { perSlot: (job, worker) => pace.perSlot(job, worker) });
     expect(place(view(), 20).assignments).toHaveLength(2);
     for (const key of log.assignAll()) log.finish('a', key);
     pace.noteEnded(log.job(1), log.task(1, 1));
@@ -161,8 +166,6 @@ describe('place', () => {
 
   it.each([
     ['still more where tasks take milliseconds', fleetingTasksLevel, 1_000, {}, 48],
-    ['no more than half of those that wait', fleetingTasksLevel, 62, {}, 30],
-    ['more than half where nobody else may have the others', fleetingTasksLevel, 62, { on: machine('a') }, 24],
     ['as before of tasks that are to run once', fleetingTasksLevel, 1_000, { once: true }, 12],
     ['as before while a machine has an earlier version', fleetingTasksLevel - 1, 1_000, {}, 12],
   ] as const)('gives them %s', (_name, level, tasks, spec, given) => {
@@ -172,9 +175,33 @@ describe('place', () => {
     const pace = new Pace();
     for (const key of log.assignAll()) log.finish(log.task(1, key.index)?.attempts[0]?.node ?? '', key);
     pace.noteEnded(log.job(1), log.task(1, 0));
-    const { assignments } = place(placementViewOf(log.state, { perSlot: (job) => pace.perSlot(job) }), 256);
+    const { assignments } = place(
+      placementViewOf(log.state, { perSlot: (job, worker) => pace.perSlot(job, worker) }),
+      256,
+    );
     expect(assignments).toHaveLength(given);
     expect(log.do({ type: 'tasks-assigned', assignments })).toMatchObject({ count: given });
+  });
+
+  it.each([
+    ['as many as each has lately ended', swiftTasksLevel, 60, 0, 60],
+    ['no more than the log takes', swiftTasksLevel, 500, 0, 96],
+    ['no more for ends of long ago', swiftTasksLevel, 500, 500, 24],
+    ['no more while a machine has an earlier version', swiftTasksLevel - 1, 60, 0, 24],
+  ] as const)('gives them, of tasks of milliseconds, %s', (_name, level, ends, apartMs, given) => {
+    const log = swarm({ a: 1, b: 1 });
+    log.submit(1_000);
+    log.state.levels.raise(level, []);
+    for (const key of log.assignAll()) log.finish(log.task(1, key.index)?.attempts[0]?.node ?? '', key);
+    const [pace, task] = [new Pace(), log.task(1, 0)];
+    for (let end = 0; end < ends; end++) {
+      const at = wallTime(end * apartMs);
+      pace.noteEnded(log.job(1), { ...task, attempts: [{ ...task.attempts[0]!, assignedAt: at, endedAt: at }] });
+    }
+    const view = placementViewOf(log.state, { perSlot: (job, worker) => pace.perSlot(job, worker) });
+    const { assignments } = place(view, 256);
+    expect(['a', 'b'].map((name) => assignments.filter(({ node }) => node === name).length)).toEqual([given, 24]);
+    expect(log.do({ type: 'tasks-assigned', assignments })).toMatchObject({ count: given + 24 });
   });
 
   it('does not take the wait behind many short tasks for a sign that they have become longer', () => {
@@ -188,7 +215,7 @@ describe('place', () => {
         endedAt: wallTime(attempt.assignedAt + ms),
       }));
       pace.noteEnded(log.job(1), task && { ...task, attempts });
-      return pace.perSlot(jobId(1));
+      return pace.perSlot(jobId(1), { node: nodeId('a'), slots: 1 });
     };
     expect([500, 100, 500, 900, 500].map(perSlotAfter)).toEqual([6, 24, 24, 6, 6]);
   });

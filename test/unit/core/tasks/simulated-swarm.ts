@@ -67,7 +67,7 @@ export class SimulatedSwarm {
   #place(): void {
     const view = placementViewOf(this.log.state, {
       roundRobinFrom: this.#roundRobinFrom,
-      perSlot: (job) => this.#pace.perSlot(job),
+      perSlot: (job, worker) => this.#pace.perSlot(job, worker),
       at: wallTime(this.#now),
     });
     const { assignments, roundRobinNext } = place(view, tasksPerCommandMax);

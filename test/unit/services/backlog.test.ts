@@ -1,0 +1,80 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { fencingToken, jobId, nodeId } from '../../../shared/domain/ids.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
+import { Backlog } from '../../../src-main/services/tasks/backlog.ts';
+import { roomElsewhere } from '../../../src-main/services/tasks/room-elsewhere.ts';
+import { Log } from '../core/state-machine/harness.ts';
+import { ManualClock, plainJob } from './fakes.ts';
+
+const keyOf = (index: number, attempt = 1) => ({ job: jobId(1), index, attempt, token: fencingToken(1) });
+
+describe('tasks that wait for a slot', () => {
+  let clock: ManualClock;
+  let backlog: Backlog;
+  let free: number;
+  let isLive: boolean;
+  let given: number[];
+  beforeEach(() => {
+    [clock, free, isLive, given] = [new ManualClock(), 2, true, []];
+    backlog = new Backlog({
+      clock,
+      isLive: () => isLive,
+      roomElsewhere: () => {
+        let left = free;
+        return () => left-- > 0;
+      },
+    });
+  });
+
+  function wait(index: number, attempt = 1, change: Partial<JobSpec> = {}): () => void {
+    const work = { key: keyOf(index, attempt), spec: { ...plainJob, ...change } } as AttemptWork;
+    const end = backlog.add(work, () => {
+      given.push(index);
+      end();
+    });
+    return end;
+  }
+
+  it('are given back from the end of the line, as many as others have room for, and more when the log knows', async () => {
+    for (const index of [0, 1, 2, 3, 4]) wait(index);
+    await clock.advance(1_999);
+    expect(given).toEqual([]);
+    await clock.advance(5_000);
+    expect(given).toEqual([4, 3]);
+    isLive = false;
+    await clock.advance(275);
+    expect(given).toEqual([4, 3, 2, 1, 0]);
+  });
+
+  it('stay while the line moves, and while nobody is free', async () => {
+    for (let index = 0; index < 5; index++) {
+      const begin = wait(index);
+      await clock.advance(1_500);
+      begin();
+    }
+    free = 0;
+    wait(5);
+    await clock.advance(60_000);
+    expect(given).toEqual([]);
+    free = 1;
+    await clock.advance(250);
+    expect(given).toEqual([5]);
+  });
+
+  it('stay where another attempt could make them fail', async () => {
+    wait(0, 1, { once: true });
+    wait(1, 4);
+    wait(2, 3);
+    await clock.advance(60_000);
+    expect(given).toEqual([2]);
+  });
+});
+
+it('room elsewhere is that of machines that are there and may run the job, each place once', () => {
+  const log = new Log();
+  for (const name of ['free', 'absent', 'kept-off']) log.open(name, 2);
+  log.submit(3, { notOn: [nodeId('kept-off')] });
+  const hasRoom = roomElsewhere(log.state, [nodeId('free'), nodeId('kept-off')]);
+  expect([0, 1, 2].map((index) => hasRoom(keyOf(index)))).toEqual([true, true, false]);
+});

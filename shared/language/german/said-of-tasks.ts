@@ -187,6 +187,8 @@ export const saidOfTasks: Words = {
   'this machine is stopping': 'Skein wird auf diesem Rechner beendet',
   'this machine was out of touch with the swarm for too long':
     'dieser Rechner hatte zu lange keinen Kontakt zum Schwarm',
+  'it waited behind tasks that take long, while another machine was free':
+    'er wartete hinter Aufgaben, die lange dauern, während ein anderer Rechner frei war',
   'this machine was out of touch with the swarm': 'dieser Rechner hatte keinen Kontakt zum Schwarm',
   'An unforeseen error on the machine; its log has the details.':
     'Ein unerwarteter Fehler auf dem Rechner; Einzelheiten stehen in seinem Protokoll.',

@@ -29,7 +29,12 @@ import { ContentExchange } from '../../../src-main/services/files/content-exchan
 import { Courier } from '../../../src-main/services/files/courier.ts';
 import { Executor } from '../../../src-main/services/tasks/executor.ts';
 import { signJob, type Submission } from '../../../src-main/services/tasks/job-signature.ts';
-import { lackingLevel, ownDelaysLevel, supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import {
+  lackingLevel,
+  ownDelaysLevel,
+  queueLevel,
+  supportedLevel,
+} from '../../../src-main/core/levels/feature-levels.ts';
 import { LostLocks } from '../../../src-main/services/locks/lost-locks.ts';
 import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
@@ -181,6 +186,15 @@ describe('the executor', () => {
       if (task === null) throw new Error('the task is gone');
       return task;
     };
+  }
+
+  /** Another machine has two slots; only `other` is connected. */
+  function offerSlots(name: string) {
+    const capacity = { slots: 2, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
+    const worker = { session: sessionId(`${name}#1.1`), node: nodeId(name) };
+    const program = { version: '1.0.0', supports: supportedLevel };
+    replica.apply({ type: 'session-opened', ...worker, name, ttlMs, capacity, program });
+    return worker;
   }
 
   /** Lets disk and timers go on until `ready` holds. */
@@ -413,14 +427,36 @@ describe('the executor', () => {
 
     await clock.advance(600_000);
     expect(guest().attempts[0]?.endedAt).toBeNull();
-    const capacity = { slots: 2, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
-    const node = nodeId('other');
-    replica.apply({ type: 'session-opened', session: sessionId('other#1.1'), node, name: 'other', ttlMs, capacity });
+    offerSlots('unreachable');
+    await clock.advance(600_000);
+    expect(guest().attempts[0]?.endedAt).toBeNull();
+    offerSlots('other');
     await until('it may go there', () => guest().attempts[0]?.endedAt !== null);
     expect(guest().attempts[0]?.outcome).toMatchObject({
       reason: 'The attempt was stopped: the machine does not work for others now (somebody is at it)',
       retryable: true,
     });
+  });
+
+  it('gives a task that waits for a slot back only when none of its job waits for a machine', async () => {
+    replica.apply({ type: 'level-raised', level: queueLevel });
+    const items = [0, 1, 2, 3].map((index) => ({ index, line: 'a line', inputs: [] }));
+    const list = JSON.stringify({ version: 1, submission: 's', shared: [], items });
+    const { hash: manifest } = valueOf(await store.putBytes(Buffer.from(list)));
+    const spec = { ...plainJob, outputs: [] };
+    const accepted = replica.apply({ type: 'job-submitted', submitter: replica.self, spec, taskCount: 4, manifest });
+    if (accepted.type !== 'job-accepted') throw new Error('the job was not accepted');
+    const { job } = accepted;
+    const give = (index: number, to = { node: replica.self, session }) =>
+      replica.apply({ type: 'tasks-assigned', assignments: [{ job, index, attempt: 1, ...to, reason: 'test' }] });
+    const states = () => items.map(({ index }) => replica.state().tasks.task(job, index)?.state);
+    const other = offerSlots('other');
+    for (const index of [0, 1, 2]) give(index);
+    await until('both slots are taken', () => programs.started.length === 2);
+    await clock.advance(10_000);
+    expect(states()).toEqual(['running', 'running', 'assigned', 'waiting']);
+    give(3, other);
+    await until('it is given back', () => states()[2] === 'waiting');
   });
 
   it('lets programs of others go on when the owner has gone', async () => {

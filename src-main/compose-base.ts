@@ -184,6 +184,7 @@ function buildBase(machine: Machine, opened: Opened): Base {
   const diskTiming = new DiskTiming();
   const driver: Driver = createDriver({
     node,
+    view: node,
     journal: timedJournal(journal, systemClock, diskTiming),
     transport: network.transport,
     clock: systemClock,

@@ -1,16 +1,19 @@
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Instant } from '../core/machine/time.ts';
-import type { NodeEvent, NodeFact, NodeInput, NodeMessage, NodeTimer } from '../core/node/messages.ts';
+import type { NodeEvent, NodeFact, NodeInput, NodeTimer } from '../core/node/messages.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { FrameTransport } from '../ports/transport.ts';
 import { decodeFrame, encodeFrames } from '../wire/frame.ts';
+import type { WireMessage } from '../wire/relayed.ts';
 import { frameBytesMax } from '../core/machine/limits.ts';
 import { ClockWatch, clockTickMs } from './clock-watch.ts';
 import { PatientTimers } from './patient-timers.ts';
 import { Outbox, outboxWaitingMax, type NodeEffect } from './outbox.ts';
+import { Relay } from './relay/relay.ts';
+import type { RelayView } from './relay/surroundings.ts';
 
 /** The stepped machine that a driver drives. */
 export interface DrivenNode {
@@ -20,6 +23,8 @@ export interface DrivenNode {
 
 export interface DriverOptions {
   readonly node: DrivenNode;
+  /** Of that node. */
+  readonly view: RelayView;
   readonly journal: Journal;
   readonly transport: FrameTransport;
   readonly clock: Clock;
@@ -43,6 +48,7 @@ const patientTimers: ReadonlySet<NodeTimer> = new Set(['retry', 'sessions', 'pla
 export class Driver {
   readonly #options: DriverOptions;
   readonly #outbox: Outbox;
+  readonly #relay: Relay;
   readonly #watch: ClockWatch;
   readonly #patient: PatientTimers;
   readonly #timers = new Map<NodeTimer, () => void>();
@@ -58,12 +64,17 @@ export class Driver {
     this.#options = options;
     this.#watch = new ClockWatch(options.clock);
     this.#patient = new PatientTimers(options.clock);
+    const { view, clock, transport } = options;
+    this.#relay = new Relay(
+      { self: transport.self, view, clock, send: (to, messages) => this.#send(to, messages) },
+      (from, message) => this.#inputs.push({ type: 'received', from, message }),
+    );
     this.#outbox = new Outbox({
-      self: options.transport.self,
+      self: transport.self,
       journal: options.journal,
       durableFacts: () => options.node.durableFacts(),
-      sendAll: (to, messages) => this.#send(to, messages),
-      sendToSelf: (message) => this.#inputs.push({ type: 'received', from: options.transport.self, message }),
+      sendAll: (to, messages) => this.#relay.send(to, messages),
+      sendToSelf: (message) => this.#inputs.push({ type: 'received', from: transport.self, message }),
       emit: options.onEvent,
       setTimer: (timer, afterMs) => this.#setTimer(timer, afterMs),
       cancelTimer: (timer) => this.#cancelTimer(timer),
@@ -93,6 +104,7 @@ export class Driver {
     this.#halted = true;
     this.#inputs = [];
     this.#cancelTick?.();
+    this.#relay.stop();
     for (const cancel of this.#timers.values()) cancel();
     this.#timers.clear();
   }
@@ -120,6 +132,7 @@ export class Driver {
         this.#stepAll();
         this.#outbox.flush();
         this.#outbox.drain();
+        this.#relay.flush();
       } while (this.#inputs.length > 0 && !this.#halted);
     } catch (cause) {
       this.#failBecause(cause);
@@ -149,7 +162,7 @@ export class Driver {
     }
     const { messages, passedOver } = frame.value;
     if (passedOver > 0) this.#notePassedOver(from, passedOver);
-    for (const message of messages) this.#inputs.push({ type: 'received', from, message });
+    for (const message of messages) this.#relay.receive(from, message);
     this.#run();
   }
 
@@ -168,7 +181,7 @@ export class Driver {
       this.#options.logger.warn('a frame could not be read', { from, count: count + 1, ...failure });
   }
 
-  #send(to: NodeId, messages: readonly NodeMessage[]): void {
+  #send(to: NodeId, messages: readonly WireMessage[]): void {
     if (this.#halted) return;
     for (const frame of encodeFrames(messages)) {
       if (frame.length <= frameBytesMax) this.#options.transport.send(to, frame);

@@ -12,11 +12,11 @@ import {
   snapshotChunkCharsMax,
   votesAheadMax,
 } from '../core/machine/limits.ts';
-import type { NodeMessage } from '../core/node/messages.ts';
 import { bool, hex, text, uint53, word, type Infer, type Same } from './codec.ts';
 import { loggedRequest, request } from './commands.ts';
 import { list, message, nullable, openMessage, optional, rememberedList, required, union } from './composite.ts';
 import { name, node, reason, slot } from './fields.ts';
+import { relayedMachinesMax, relayedMessagesMax, type WireMessage } from './relayed.ts';
 import { wideText } from './wide-text.ts';
 
 const messageCharsMax = 2_000;
@@ -81,6 +81,41 @@ export const entry = union('Entry', 'type', {
 const vote = message('Vote', { slot: required(1, slot), ballot: required(2, ballot), entry: required(3, entry) });
 const attempt = { attempt: required(1, uint53()) };
 
+const passable = {
+  heartbeat: [
+    15,
+    openMessage('Heartbeat', {
+      ballot: required(1, ballot),
+      committed: required(2, slot),
+      beat: required(3, uint53()),
+      level: required(4, uint53(levelMax)),
+      pauseMs: optional(5, uint53(pauseMsMax)),
+    }),
+  ],
+  'heartbeat-ack': [
+    16,
+    openMessage('HeartbeatAck', {
+      ballot: required(1, ballot),
+      beat: required(2, uint53()),
+      committed: required(3, slot),
+      incarnation: required(4, name),
+      seated: required(5, bool),
+    }),
+  ],
+  'learn-reply': [
+    18,
+    message('LearnReply', {
+      firstSlot: required(1, slot),
+      entries: rememberedList(2, entry, entriesPerMessageMax),
+      committed: required(3, slot),
+    }),
+  ],
+  propose: [30, message('Propose', { requests: list(1, request, outstandingRequestsMax) })],
+} as const;
+
+const passed = list(2, union('Passable', 'type', passable), relayedMessagesMax);
+const parcel = message('Parcel', { from: required(1, node), messages: passed });
+
 export const nodeMessage = union('NodeMessage', 'type', {
   'pre-vote': [1, openMessage('PreVote', attempt)],
   'pre-vote-answer': [2, openMessage('PreVoteAnswer', { ...attempt, coordinatorAlive: required(2, bool) })],
@@ -120,35 +155,10 @@ export const nodeMessage = union('NodeMessage', 'type', {
     14,
     message('Accepted', { ballot: required(1, ballot), firstSlot: required(2, slot), lastSlot: required(3, slot) }),
   ],
-  heartbeat: [
-    15,
-    openMessage('Heartbeat', {
-      ballot: required(1, ballot),
-      committed: required(2, slot),
-      beat: required(3, uint53()),
-      level: required(4, uint53(levelMax)),
-      pauseMs: optional(5, uint53(pauseMsMax)),
-    }),
-  ],
-  'heartbeat-ack': [
-    16,
-    openMessage('HeartbeatAck', {
-      ballot: required(1, ballot),
-      beat: required(2, uint53()),
-      committed: required(3, slot),
-      incarnation: required(4, name),
-      seated: required(5, bool),
-    }),
-  ],
+  heartbeat: passable.heartbeat,
+  'heartbeat-ack': passable['heartbeat-ack'],
   'learn-request': [17, openMessage('LearnRequest', { fromSlot: required(1, slot) })],
-  'learn-reply': [
-    18,
-    message('LearnReply', {
-      firstSlot: required(1, slot),
-      entries: rememberedList(2, entry, entriesPerMessageMax),
-      committed: required(3, slot),
-    }),
-  ],
+  'learn-reply': passable['learn-reply'],
   'snapshot-part': [
     19,
     message('SnapshotPart', {
@@ -173,7 +183,7 @@ export const nodeMessage = union('NodeMessage', 'type', {
     }),
   ],
   departing: [21, openMessage('Departing', { departure: nullable(1, word('leave', 'shutdown', 'suspend')) })],
-  propose: [30, message('Propose', { requests: list(1, request, outstandingRequestsMax) })],
+  propose: passable.propose,
   'propose-refused': [
     31,
     openMessage('ProposeRefused', {
@@ -187,6 +197,8 @@ export const nodeMessage = union('NodeMessage', 'type', {
   checkpoint: [50, openMessage('CheckpointReport', { checkpoint: required(1, checkpoint) })],
   divergence: [51, openMessage('Divergence', { checkpoint: required(1, checkpoint), settled: required(2, bool) })],
   'take-over': [42, message('TakeOver', { ballot: required(1, ballot), reason: required(2, reason) })],
+  'pass-on': [60, message('PassOn', { to: list(1, node, relayedMachinesMax), messages: passed })],
+  'passed-on': [61, message('PassedOn', { parcels: list(1, parcel, relayedMachinesMax) })],
 });
 
-true satisfies Same<Infer<typeof nodeMessage>, NodeMessage>;
+true satisfies Same<Infer<typeof nodeMessage>, WireMessage>;

@@ -159,6 +159,7 @@ export class SimNode {
         },
         durableFacts: () => machine.durableFacts(),
       },
+      view: machine,
       journal: this.disk.open(),
       transport: isOlder ? heardBy(heardByOlder, transport) : transport,
       clock,

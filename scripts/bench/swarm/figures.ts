@@ -6,6 +6,7 @@ const columns: readonly (readonly [string, (figures: SizeFigures) => string])[] 
   ['idle: voters', ({ idle }) => String(idle.voters)],
   ['coordinator', ({ idle }) => `${idle.coordinatorPercent} %`],
   ['others', ({ idle }) => `${idle.othersPercent} %`],
+  ['busiest of them', ({ idle }) => `${idle.busiestOtherPercent} %`],
   ['memory', ({ idle }) => `${idle.memoryMegabytes} MB`],
   ['tasks', ({ tasks }) => `${tasks.perSecond}/s`],
   ['processor per task', ({ tasks }) => `${tasks.processorMs} ms`],

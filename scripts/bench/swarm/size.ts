@@ -29,6 +29,7 @@ export interface SizeFigures {
     readonly voters: number;
     readonly coordinatorPercent: number;
     readonly othersPercent: number;
+    readonly busiestOtherPercent: number;
     readonly memoryMegabytes: number;
   };
   /** `processorMs`: of all node processes and of the programs that they started. */
@@ -98,6 +99,7 @@ async function idleOf(swarm: LocalSwarm, { idleAfterMs, idleMs }: SizesOptions):
     voters: view.quorum.voters.length,
     coordinatorPercent: round(percents[swarm.nodes.indexOf(coordinator)] ?? 0, 2),
     othersPercent: others.length === 0 ? 0 : round(quantile(others, 0.5), 2),
+    busiestOtherPercent: round(Math.max(0, ...others), 2),
     memoryMegabytes: Math.round(Math.max(...after.map((now) => now?.rssBytes ?? 0)) / 1e6),
   };
 }

@@ -49,11 +49,13 @@
  * |       | large calm swarm hear every fourth heartbeat                                           |
  * | 29    | still more tasks ahead, of those that take milliseconds                                |
  * | 30    | a machine has as many of those ahead as it has lately ended                            |
+ * | 31    | voters pass signs of life on to a calm crowd, and its answers back; nothing in the log |
+ * |       | changes                                                                                |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.
  */
-export const supportedLevel = 30;
+export const supportedLevel = 31;
 
 /** From here on a job may have a priority. */
 export const priorityLevel = 2;
@@ -138,6 +140,9 @@ export const fleetingTasksLevel = 29;
 
 /** From here on it may have as many of them as it has lately ended. */
 export const swiftTasksLevel = 30;
+
+/** From here on voters pass on what a coordinator and its crowd tell each other. Nothing in the log changes. */
+export const relayLevel = 31;
 
 /** What a program of before the levels is taken for, and where a swarm of such programs begins. */
 export const lowestLevel = 1;

@@ -154,6 +154,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   get connected(): ReadonlySet<NodeId> {
     return this.#connected;
   }
+  /** As coordinator: the voters that pass its signs of life on to the crowd. */
+  get relays(): readonly NodeId[] {
+    return this.#audience.relays;
+  }
   /** What this machine had when it last compared with others; null before. */
   get checkpoint(): Checkpoint | null {
     return this.#comparing.latest;

@@ -22,6 +22,7 @@ function start(answer: (input: NodeInput) => readonly NodeEffect[] = () => []) {
       },
       durableFacts: () => [],
     },
+    view: { relays: [], config: null, coordinator: null, connected: new Set() },
     journal,
     transport,
     clock,

@@ -1,0 +1,70 @@
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { NodeMessage } from '../../core/node/messages.ts';
+import type { Parcel, WireMessage } from '../../wire/relayed.ts';
+import { Answering } from './answering.ts';
+import { HandingOut } from './handing-out.ts';
+import { PassingOn } from './passing-on.ts';
+import { isOfAnswer, isOfBeat, votes, type Surroundings } from './surroundings.ts';
+
+/**
+ * Between a node and its connections. A packet costs an idle machine more than what is in it, so the coordinator of a calm crowd
+ * speaks with the other voters only, and each of those with a share of the crowd, as ZooKeeper's followers serve its observers. The
+ * node knows nothing of that: to it such messages are a moment late, or come twice.
+ */
+export class Relay {
+  readonly #around: Surroundings;
+  readonly #hear: (from: NodeId, message: NodeMessage) => void;
+  readonly #handingOut: HandingOut;
+  readonly #passingOn: PassingOn;
+  readonly #answering: Answering;
+
+  /** `hear` gets what is for the node. */
+  constructor(around: Surroundings, hear: (from: NodeId, message: NodeMessage) => void) {
+    this.#around = around;
+    this.#hear = hear;
+    this.#handingOut = new HandingOut(around);
+    this.#passingOn = new PassingOn(around);
+    this.#answering = new Answering(around);
+  }
+
+  /** All that the node has for one machine just now. Some of it leaves only with `flush`. */
+  send(to: NodeId, messages: readonly NodeMessage[]): void {
+    if (!this.#handingOut.takes(to, messages) && !this.#answering.takes(to, messages)) this.#around.send(to, messages);
+  }
+
+  flush(): void {
+    this.#handingOut.flush();
+  }
+
+  receive(from: NodeId, message: WireMessage): void {
+    switch (message.type) {
+      case 'pass-on':
+        this.#passingOn.receive(from, message);
+        break;
+      case 'passed-on':
+        for (const parcel of message.parcels) this.#open(from, parcel);
+        break;
+      default:
+        if (message.type === 'heartbeat-ack') this.#handingOut.settle(from);
+        this.#answering.heardDirectly(from, message);
+        this.#hear(from, message);
+    }
+  }
+
+  stop(): void {
+    this.#handingOut.stop();
+    this.#passingOn.stop();
+  }
+
+  /** Only a voter is believed that another has said something, and only between the crowd and a machine that it can reach. */
+  #open(voter: NodeId, { from, messages }: Parcel): void {
+    const { self, view } = this.#around;
+    if (!votes(view, voter) || !view.connected.has(from)) return;
+    if (!votes(view, self) && from === view.coordinator?.node && messages.every(isOfBeat))
+      this.#answering.heardThrough(voter, from);
+    else if (self === view.coordinator?.node && !votes(view, from) && messages.every(isOfAnswer))
+      this.#handingOut.settle(from);
+    else return;
+    for (const message of messages) this.#hear(from, message);
+  }
+}

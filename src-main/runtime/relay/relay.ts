@@ -54,6 +54,7 @@ export class Relay {
   stop(): void {
     this.#handingOut.stop();
     this.#passingOn.stop();
+    this.#answering.stop();
   }
 
   /** Only a voter is believed that another has said something, and only between the crowd and a machine that it can reach. */

@@ -55,7 +55,7 @@ class Machine {
       logger: silent,
       onEvent: (event) => {
         this.events.push(event);
-        if (event.type === 'applied' || event.type === 'request-answered') clock.setTimer(0, () => this.#keep());
+        if (event.type === 'applied' || event.type === 'request-answered') clock.setTimer(0, () => this.#hear());
       },
       onFailed: (failure) => {
         throw new Error(failure.message);
@@ -84,7 +84,13 @@ class Machine {
     this.#driver.input({ type: 'requested', requests: [request] });
   }
 
-  #keep(afterMs = 2_500): void {
+  /** In a real program any other input may come first, and make the node give the answer that it owes. */
+  #hear(): void {
+    if (this.#renewal % 2 === 0) this.#driver.input({ type: 'load-heard', node: this.#id, load: 0 });
+    this.#keep(2_500);
+  }
+
+  #keep(afterMs: number): void {
     const now = this.#clock.now();
     this.oldestLeaseMs = Math.max(this.oldestLeaseMs, now - this.#trustedFrom);
     const session = this.node.state.sessions.ofNode(this.#id);

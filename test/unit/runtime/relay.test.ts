@@ -34,7 +34,7 @@ const has = ({ messages }: Packet, type: string): boolean => messages.some((mess
 const isBetween = ({ from, to }: Packet, ...pair: NodeId[]): boolean => pair.includes(from) && pair.includes(to);
 
 describe('a calm crowd', () => {
-  it('costs the coordinator as many packets whether it is of 7 machines or of 45, and each other voter its share', () => {
+  it('costs the coordinator as many packets whether it is of 8 machines or of 45, and each other voter its share', () => {
     const [small, large] = [new DrivenSwarm(13), new DrivenSwarm(50)];
     const [few, many] = [packetsPerRound(small), packetsPerRound(large)];
     expect(many(large.coordinator)).toBe(few(small.coordinator));

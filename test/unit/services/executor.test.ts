@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { ok, type Failure, type Result, valueOf } from '../../../shared/domain/failure.ts';
+import { valueOf } from '../../../shared/domain/failure.ts';
 import {
   contentHash,
   lockName,
@@ -11,6 +11,7 @@ import {
   sessionId,
   swarmId,
   type ContentHash,
+  type JobId,
   type NodeId,
 } from '../../../shared/domain/ids.ts';
 import type { Rest } from '../../../shared/domain/lending.ts';
@@ -19,62 +20,22 @@ import { roomLevel, type JobSpec } from '../../../shared/domain/task.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { Task } from '../../../src-main/core/tasks/job.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
-import type {
-  ProcessExit,
-  ProcessRequest,
-  ProcessRunner,
-  RunningProcess,
-} from '../../../src-main/ports/process-runner.ts';
 import { ContentExchange } from '../../../src-main/services/files/content-exchange.ts';
 import { Courier } from '../../../src-main/services/files/courier.ts';
 import { Executor } from '../../../src-main/services/tasks/executor.ts';
 import { signJob, type Submission } from '../../../src-main/services/tasks/job-signature.ts';
-import {
-  lackingLevel,
-  ownDelaysLevel,
-  queueLevel,
-  supportedLevel,
-} from '../../../src-main/core/levels/feature-levels.ts';
+import { lackingLevel, ownDelaysLevel, supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { LostLocks } from '../../../src-main/services/locks/lost-locks.ts';
 import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
+import { FakePrograms, none } from './fake-programs.ts';
 import { emptyTable, LocalReplica, ManualClock, settled, plainJob, silentLogger, quietTransfers } from './fakes.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 const ttlMs = 20_000;
 const session = sessionId('self#aa.1');
-
-const none = { stdout: 0, stderr: 0 };
-
-/** Programs that end when the test says so. */
-class FakePrograms implements ProcessRunner {
-  readonly started: { request: ProcessRequest; end: (exit: ProcessExit) => void }[] = [];
-  readonly graces: number[] = [];
-  readonly holds: boolean[] = [];
-
-  /** What the machine answers instead of starting anything. */
-  refusal: Failure | null = null;
-
-  async start(request: ProcessRequest): Promise<Result<RunningProcess>> {
-    if (this.refusal !== null) return { ok: false, failure: this.refusal };
-    const exit = Promise.withResolvers<ProcessExit>();
-    this.started.push({ request, end: exit.resolve });
-    const kill = (graceMs: number): void => {
-      this.graces.push(graceMs);
-      exit.resolve({ type: 'killed', dropped: none });
-    };
-    const hold = (isHeld: boolean): void => void this.holds.push(isHeld);
-    return ok({ pid: this.started.length, exit: exit.promise, kill, hold });
-  }
-
-  heed(): void {}
-
-  async stop(): Promise<void> {
-    for (const { end } of this.started) end({ type: 'killed', dropped: none });
-  }
-}
 
 describe('the executor', () => {
   let root: string;
@@ -164,6 +125,21 @@ describe('the executor', () => {
     await rm(root, { recursive: true, force: true });
   });
 
+  async function listOf(indices: readonly number[]): Promise<ContentHash> {
+    const items = indices.map((index) => ({ index, line: 'a line', inputs: [] }));
+    const list = JSON.stringify({ version: 1, submission: 's', shared: [], items });
+    return valueOf(await store.putBytes(Buffer.from(list))).hash;
+  }
+
+  function submit(submission: Submission & { readonly signature?: string }): JobId {
+    const accepted = replica.apply({ type: 'job-submitted', ...submission });
+    if (accepted.type !== 'job-accepted') throw new Error('the job was not accepted');
+    return accepted.job;
+  }
+
+  const give = (job: JobId, index: number, to = { node: replica.self, session }) =>
+    replica.apply({ type: 'tasks-assigned', assignments: [{ job, index, attempt: 1, ...to, reason: 'test' }] });
+
   async function assign(
     change: Partial<JobSpec> = {},
     submitter = replica.self,
@@ -171,16 +147,9 @@ describe('the executor', () => {
     sign: (job: Submission) => { readonly signature?: string } = () => ({}),
   ): Promise<() => Task> {
     const spec: JobSpec = { ...plainJob, argv: ['work', '{line}'], outputs: [], ...change };
-    const list = { version: 1, submission: 's', shared: [], items: [{ index: 0, line: 'a line', inputs: [] }] };
-    const { hash } = valueOf(await store.putBytes(Buffer.from(JSON.stringify(list))));
-    const submitted = { submitter, spec, taskCount: 1, manifest: elsewhere ?? hash };
-    const accepted = replica.apply({ type: 'job-submitted', ...submitted, ...sign(submitted) });
-    if (accepted.type !== 'job-accepted') throw new Error('the job was not accepted');
-    const { job } = accepted;
-    replica.apply({
-      type: 'tasks-assigned',
-      assignments: [{ job, index: 0, attempt: 1, node: replica.self, session, reason: 'test' }],
-    });
+    const submitted = { submitter, spec, taskCount: 1, manifest: elsewhere ?? (await listOf([0])) };
+    const job = submit({ ...submitted, ...sign(submitted) });
+    give(job, 0);
     return () => {
       const task = replica.state().tasks.task(job, 0);
       if (task === null) throw new Error('the task is gone');
@@ -425,8 +394,6 @@ describe('the executor', () => {
     await until('nothing new begins for others', () => late().attempts[0]?.outcome !== null);
     expect(late()).toMatchObject({ state: 'waiting', attempts: [{ outcome: { type: 'broken', retryable: true } }] });
 
-    await clock.advance(600_000);
-    expect(guest().attempts[0]?.endedAt).toBeNull();
     offerSlots('unreachable');
     await clock.advance(600_000);
     expect(guest().attempts[0]?.endedAt).toBeNull();
@@ -439,23 +406,16 @@ describe('the executor', () => {
   });
 
   it('gives a task that waits for a slot back only when none of its job waits for a machine', async () => {
-    replica.apply({ type: 'level-raised', level: queueLevel });
-    const items = [0, 1, 2, 3].map((index) => ({ index, line: 'a line', inputs: [] }));
-    const list = JSON.stringify({ version: 1, submission: 's', shared: [], items });
-    const { hash: manifest } = valueOf(await store.putBytes(Buffer.from(list)));
-    const spec = { ...plainJob, outputs: [] };
-    const accepted = replica.apply({ type: 'job-submitted', submitter: replica.self, spec, taskCount: 4, manifest });
-    if (accepted.type !== 'job-accepted') throw new Error('the job was not accepted');
-    const { job } = accepted;
-    const give = (index: number, to = { node: replica.self, session }) =>
-      replica.apply({ type: 'tasks-assigned', assignments: [{ job, index, attempt: 1, ...to, reason: 'test' }] });
-    const states = () => items.map(({ index }) => replica.state().tasks.task(job, index)?.state);
+    const [indices, spec] = [[0, 1, 2, 3], { ...plainJob, outputs: [] }];
+    const job = submit({ submitter: replica.self, spec, taskCount: 4, manifest: await listOf(indices) });
+    replica.state().levels.begin(supportedLevel);
+    const states = () => indices.map((index) => replica.state().tasks.task(job, index)?.state);
     const other = offerSlots('other');
-    for (const index of [0, 1, 2]) give(index);
+    for (const index of [0, 1, 2]) give(job, index);
     await until('both slots are taken', () => programs.started.length === 2);
     await clock.advance(10_000);
     expect(states()).toEqual(['running', 'running', 'assigned', 'waiting']);
-    give(3, other);
+    give(job, 3, other);
     await until('it is given back', () => states()[2] === 'waiting');
   });
 

@@ -80,6 +80,8 @@ export class SimClient {
   #session: SessionId;
   #open = false;
   #renewal = 0;
+  /** When the latest renewal was asked for, while it is unanswered. */
+  #renewingSince: number | null = null;
   #owner = 0;
   #readKeys = 0;
   #attempts = new Map<string, AttemptKey>();
@@ -177,6 +179,11 @@ export class SimClient {
         if (result.ok) world.readKey(this.#clientName, key, value, machine.committed, start);
       });
     }
+  }
+
+  /** A renewal is under way that is not late yet: in a calm crowd one nearly always is. */
+  get isRenewing(): boolean {
+    return this.#renewingSince !== null && this.#options.clock.now() - this.#renewingSince < sessionTtlMs / 4;
   }
 
   stopRenewing(): void {
@@ -296,7 +303,9 @@ export class SimClient {
     if (!this.#open || !this.#renews || this.#oversleeps) return;
     this.#renewal += 1;
     const session = this.#session;
+    const since = (this.#renewingSince = this.#options.clock.now());
     this.#ask({ type: 'session-renewed', session, renewal: this.#renewal }, (result) => {
+      if (this.#renewingSince === since) this.#renewingSince = null;
       // It may have ended before its opening was heard of.
       const isOver = !result.ok && this.#options.machine.state.sessions.get(session) === null;
       if (isOver && this.#open && session === this.#session) this.#reopen();

@@ -80,7 +80,9 @@ export class SimNode {
   }
 
   get pendingCount(): number {
-    return (this.#process?.requests.pendingCount ?? 0) + (this.#process?.reads.pendingCount ?? 0);
+    if (this.#process === null) return 0;
+    const { requests, reads, client } = this.#process;
+    return requests.pendingCount + reads.pendingCount - (client.isRenewing ? 1 : 0);
   }
 
   get up(): boolean {

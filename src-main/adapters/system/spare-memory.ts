@@ -28,8 +28,6 @@ interface Keepers {
 const worthBytes = { library: 4 * megabyte, engine: 20 * megabyte };
 /** The same for the engine where work has just ended: most of that is garbage. What an idle program takes anew, it needs. */
 const worthAfterWorkBytes = 12 * megabyte;
-/** That is enough, too, from here on: an idle program is to stay below 150 MB. */
-const nearLimitBytes = 145_000_000;
 /** When the engine of an idle program collects by itself, it takes more for a while. To follow it would make the next time come sooner. */
 const lastingLooks = 4;
 
@@ -93,8 +91,7 @@ export function giveBackMemoryWhenCalm(
   const look = async (): Promise<void> => {
     const hasWorked = worked;
     worked = busy() > calmShare;
-    const worth = held() >= nearLimitBytes ? worthAfterWorkBytes : worthBytes.engine;
-    largeLooks = held() >= before.engine + worth ? largeLooks + 1 : 0;
+    largeLooks = held() >= before.engine + worthBytes.engine ? largeLooks + 1 : 0;
     const isWhole = hasWorked ? held() >= before.engine + worthAfterWorkBytes : largeLooks >= lastingLooks;
     if (worked || (!isWhole && held() < before.library + worthBytes.library)) return;
     if (isWhole) {

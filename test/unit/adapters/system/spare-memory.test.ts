@@ -26,7 +26,7 @@ it('memory goes back once there is some and nothing to do', async () => {
   expect(await given()).toEqual([0, 0]);
   share = 0.01;
   expect(await given()).toEqual([1, 1]);
-  held += 10 * megabyte;
+  held += 15 * megabyte;
   expect(await given()).toEqual([1, 2]);
   share = 0.5;
   held += 15 * megabyte;
@@ -37,8 +37,8 @@ it('memory goes back once there is some and nothing to do', async () => {
 });
 
 it('an idle engine is left alone with what it takes for a minute, but not with what it keeps', async () => {
-  let [held, needed] = [110 * megabyte, 110];
-  const engine = vi.fn(async () => void (held = needed * megabyte));
+  let held = 130 * megabyte;
+  const engine = vi.fn(async () => void (held = 130 * megabyte));
   giveBackMemoryWhenCalm(
     { library: null, engine },
     () => 0,
@@ -49,15 +49,12 @@ it('an idle engine is left alone with what it takes for a minute, but not with w
     await vi.advanceTimersByTimeAsync(ms);
     return engine.mock.calls.length;
   };
-  expect(await collectionsAfter(110, 30_000)).toBe(1);
-  expect(await collectionsAfter(130, 60_000)).toBe(1);
-  expect(await collectionsAfter(127, 600_000)).toBe(1);
-  expect(await collectionsAfter(130, 60_000)).toBe(1);
-  needed = 128;
-  expect(await collectionsAfter(130, 60_000)).toBe(2);
-  // Near the limit less is worth it, but not every little.
-  expect(await collectionsAfter(139, 600_000)).toBe(2);
-  expect(await collectionsAfter(140, 120_000)).toBe(3);
+  expect(await collectionsAfter(130, 30_000)).toBe(1);
+  expect(await collectionsAfter(150, 60_000)).toBe(1);
+  expect(await collectionsAfter(147, 600_000)).toBe(1);
+  expect(await collectionsAfter(150, 60_000)).toBe(1);
+  expect(await collectionsAfter(150, 60_000)).toBe(2);
+  expect(await collectionsAfter(130, 600_000)).toBe(2);
 });
 
 it('the engine gives back what it kept', async () => {

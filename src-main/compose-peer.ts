@@ -213,12 +213,12 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
       wakeWatch,
       outages,
       tailSender,
-      delivery,
       transfers,
       progress,
       exchange.holders,
     ])
       part.stop();
+    await delivery.stop();
     await recovery.stop();
     await books.stop();
     await mail.store.close();

@@ -93,7 +93,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  delivery.stop();
+  await delivery.stop();
   await removeTree(root);
 });
 

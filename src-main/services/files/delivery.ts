@@ -32,6 +32,8 @@ const firstRetryMs = 1_000;
 const longestRetryMs = 60_000;
 /** Between looks whether results that lie on other machines have come. */
 const elsewhereMs = 1_000;
+/** How long an end waits for results that are being written. What is cut off is placed again after the next start. */
+const lastPlacementsMs = 3_000;
 const elsewhere = 'Some tasks ended while this machine was away: their results are still on other machines.';
 
 export interface DeliveryOptions {
@@ -104,6 +106,7 @@ export class Delivery {
   readonly #placer: ResultPlacer;
   readonly #inHandMax: number;
   readonly #stopping = new AbortController();
+  readonly #underWay = new Set<Promise<void>>();
   #unsubscribe: (() => void) | null = null;
 
   constructor(options: DeliveryOptions) {
@@ -117,9 +120,13 @@ export class Delivery {
     this.#scan();
   }
 
-  stop(): void {
+  /** No more results begin to be placed; those that have begun are finished and noted, unless they take long. */
+  async stop(): Promise<void> {
     this.#stopping.abort();
     this.#unsubscribe?.();
+    const patience = new AbortController();
+    await Promise.race([Promise.all(this.#underWay), pause(this.#options.clock, lastPlacementsMs, patience.signal)]);
+    patience.abort();
   }
 
   /** Null for jobs without outputs, and for those of other machines. */
@@ -219,13 +226,17 @@ export class Delivery {
 
   #begin(task: Task): void {
     if (!isBrought(task)) return;
-    void this.#deliver(task.job, attemptName(task.index, task.attemptCount), task).catch((error: unknown) => {
-      this.#options.logger.error('a delivery failed in a way that was not foreseen', {
-        job: task.job,
-        index: task.index,
-        reason: String(error),
-      });
-    });
+    const delivering = this.#deliver(task.job, attemptName(task.index, task.attemptCount), task).catch(
+      (error: unknown) => {
+        this.#options.logger.error('a delivery failed in a way that was not foreseen', {
+          job: task.job,
+          index: task.index,
+          reason: String(error),
+        });
+      },
+    );
+    this.#underWay.add(delivering);
+    void delivering.then(() => this.#underWay.delete(delivering));
   }
 
   async #deliver(jobId: JobId, name: string, task: Task): Promise<void> {
@@ -263,7 +274,10 @@ export class Delivery {
       try {
         const list = await this.#arrived(delivery, task);
         if (list === null) continue;
-        const contents = await this.#gate.run(() => this.#place(delivery, { ...task, list }));
+        const contents = await this.#gate.run(async () =>
+          this.#stopping.signal.aborted ? null : this.#place(delivery, { ...task, list }),
+        );
+        if (contents === null) return;
         await records.noteDelivered(manifest, task.name);
         store.placed(contents);
         await letGoSoon(store, contents);

@@ -43,7 +43,7 @@ describe('a large content', () => {
     if (file === undefined) throw new Error('it was staged');
     staged = file;
   });
-  afterEach(() => rm(root, { recursive: true, force: true }));
+  afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
 
   async function machine(self: NodeId): Promise<{ store: ContentStore; exchange: ContentExchange }> {
     const store = valueOf(await openContentStore(join(root, self)));

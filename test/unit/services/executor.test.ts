@@ -122,7 +122,7 @@ describe('the executor', () => {
 
   afterEach(async () => {
     await executor.stop();
-    await rm(root, { recursive: true, force: true });
+    await rm(root, { recursive: true, force: true, maxRetries: 5 });
   });
 
   async function listOf(indices: readonly number[]): Promise<ContentHash> {

@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   leaving.abort();
-  await rm(root, { recursive: true, force: true });
+  await rm(root, { recursive: true, force: true, maxRetries: 5 });
 });
 
 const inputsOf = (self: typeof worker, clock = systemClock): Inputs =>

@@ -25,7 +25,7 @@ beforeEach(async () => {
   came = [];
 });
 
-afterEach(() => rm(root, { recursive: true, force: true }));
+afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
 
 const machine = (isHome: () => boolean, offer: (index: number) => Promise<void> = async () => undefined) =>
   new KeptResults({

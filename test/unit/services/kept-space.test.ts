@@ -48,7 +48,7 @@ describe('the contents on a disk', () => {
 
   afterEach(async () => {
     kept.stop();
-    await rm(root, { recursive: true, force: true });
+    await rm(root, { recursive: true, force: true, maxRetries: 5 });
   });
 
   const put = async (letter: string): Promise<ContentHash> =>

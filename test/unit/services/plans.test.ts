@@ -56,7 +56,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await plans.stop();
-  await rm(home, { recursive: true, force: true });
+  await rm(home, { recursive: true, force: true, maxRetries: 5 });
 });
 
 const add = (more: Partial<Parameters<Plans['add']>[0]> = {}): Promise<Plan> =>

@@ -97,7 +97,7 @@ export class Household {
 
   async end(): Promise<void> {
     for (const { recovery } of this.#machines.values()) await recovery.stop();
-    await rm(this.#folder, { recursive: true, force: true });
+    await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
   }
 
   async #start(name: string): Promise<void> {

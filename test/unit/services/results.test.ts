@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,7 +51,7 @@ describe('results', () => {
     delivery.start();
   });
 
-  const deliveryOf = (): Delivery =>
+  const deliveryOf = (inHandMax = 4): Delivery =>
     new Delivery({
       manifests: new Manifests(store),
       self: replica.self,
@@ -61,12 +62,18 @@ describe('results', () => {
       logger: silentLogger,
       changed: () => undefined,
       keptBesides: nothingKept,
-      inHandMax: 4,
+      inHandMax,
       forgotten: async () => undefined,
     });
 
+  function restart(inHandMax?: number): void {
+    records = new SubmissionRecords(join(root, 'submissions'));
+    delivery = deliveryOf(inHandMax);
+    delivery.start();
+  }
+
   afterEach(async () => {
-    delivery.stop();
+    await delivery.stop();
     await rm(root, { recursive: true, force: true });
   });
 
@@ -235,15 +242,35 @@ describe('results', () => {
     );
     expect(delivery.stateOf(job)).toMatchObject({ delivered: 0, pending: 12 });
     expect(delivery.stateOf(job)?.error).toContain('something else than a folder is there');
-    delivery.stop();
+    await delivery.stop();
     await rm(blocked);
-    records = new SubmissionRecords(join(root, 'submissions'));
-    delivery = deliveryOf();
-    delivery.start();
-    await until(() => delivery.stateOf(job)?.delivered === 12);
-    // What was stopped may still be at its last try.
-    await expect.poll(() => readdir(blocked)).toHaveLength(12);
-    expect(delivery.stateOf(job)).toMatchObject({ pending: 0, error: '' });
+    restart();
+    await until(() => delivery.stateOf(job)?.pending === 0 && delivery.stateOf(job)?.delivered === 12);
+    expect(await readdir(blocked)).toHaveLength(12);
+    expect(delivery.stateOf(job)?.error).toBe('');
+  });
+
+  it('are whole and on record when the machine stops, and those that waited for their turn come after its start', async () => {
+    const blocked = join(root, 'blocked');
+    await writeFile(blocked, 'in the way');
+    const entries = await Promise.all(Array.from({ length: 40 }, (_, at) => file(`${at}.txt`, 'x')));
+    const job = await deliver(
+      entries.map((entry) => [entry]),
+      { folder: blocked, delivered: 0 },
+    );
+    await delivery.stop();
+    await rm(blocked);
+    restart(entries.length);
+    await until(() => existsSync(blocked));
+    await delivery.stop();
+    const placed = await readdir(blocked);
+    expect(placed.filter((name) => !/^\d+\.txt$/.test(name))).toEqual([]);
+    expect(placed).toHaveLength(delivery.stateOf(job)?.delivered ?? -1);
+    expect(placed.length).toBeLessThan(entries.length);
+
+    restart(entries.length);
+    await until(() => delivery.stateOf(job)?.delivered === entries.length);
+    expect(await readdir(blocked)).toHaveLength(entries.length);
   });
 
   it('of tasks that would meet lie in folders that say what each was about', async () => {

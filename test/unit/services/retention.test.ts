@@ -44,7 +44,7 @@ describe('on a full disk', () => {
     clock = new ManualClock();
   });
 
-  afterEach(() => rm(root, { recursive: true, force: true }));
+  afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
 
   const retention = (): Retention =>
     new Retention({

@@ -68,7 +68,7 @@ describe('files between submitter and worker', () => {
     level = supportedLevel;
   });
 
-  afterEach(() => rm(root, { recursive: true, force: true }));
+  afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
 
   /** A job of this machine with one attempt on the worker. */
   function runJob(manifest = contentHash('0'.repeat(64)), spec = plainJob): AttemptWork {
@@ -246,14 +246,14 @@ describe('files between submitter and worker', () => {
     await placed(delivery, work.key);
     expect(await readFile(join(folder, 'deep', 'one.txt'), 'utf8')).toBe('one');
     expect(delivery.stateOf(work.key.job)?.remarks).toEqual(['one is no file']);
-    delivery.stop();
+    await delivery.stop();
     await rm(folder, { recursive: true });
     await records.write(work.manifest, { folder, perTask: false });
     const again = deliveryOf();
     again.start();
     await placed(again, work.key);
     expect(await readFile(join(folder, 'two.txt'), 'utf8')).toBe('two');
-    again.stop();
+    await again.stop();
   });
 
   it('may all have the same to say: it is on record once, and never more than people are shown', async () => {

@@ -21,6 +21,6 @@ it('the file that every task reads travels with the others, and lies outside the
     expect(await readFile(String(input), 'utf8')).toBe('hello');
     expect(await readdir(folder.work)).toEqual([]);
   } finally {
-    await rm(root, { recursive: true, force: true });
+    await rm(root, { recursive: true, force: true, maxRetries: 5 });
   }
 });

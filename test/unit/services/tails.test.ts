@@ -18,7 +18,7 @@ let root: string;
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'skein-tails-'));
 });
-afterEach(() => rm(root, { recursive: true, force: true }));
+afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
 
 const keyOf = (index: number, attempt = 1) => ({ job: jobId(7), index, attempt, token: 9 }) as AttemptKey;
 const textOf = (text: string) => ({ totalBytes: text.length, base64: Buffer.from(text).toString('base64') });

@@ -65,7 +65,7 @@ describe('a submission', () => {
     tasks = createTasksService(holderOf(peer), new Changes(clock), folders, clock);
   });
 
-  afterEach(() => rm(root, { recursive: true, force: true }));
+  afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
 
   const submit = () =>
     tasks.submit(

@@ -64,9 +64,9 @@ export class Driver {
     this.#options = options;
     this.#watch = new ClockWatch(options.clock);
     this.#patient = new PatientTimers(options.clock);
-    const { view, clock, transport } = options;
+    const { view, clock, transport, logger } = options;
     this.#relay = new Relay(
-      { self: transport.self, view, clock, send: (to, messages) => this.#send(to, messages) },
+      { self: transport.self, view, clock, logger, send: (to, messages) => this.#send(to, messages) },
       (from, message) => this.#inputs.push({ type: 'received', from, message }),
     );
     this.#outbox = new Outbox({

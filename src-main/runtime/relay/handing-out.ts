@@ -6,6 +6,9 @@ import { isOfBeat, votes, type Surroundings } from './surroundings.ts';
 /** Whoever has not answered by then is told directly: before it misses the coordinator, which it does after 700 ms at the earliest. */
 export const answeredWithinMs = 400;
 
+/** The log says at most this often how many had to be told directly. */
+const reportEveryMs = 600_000;
+
 /** Machines that get the same. */
 interface Alike {
   readonly messages: readonly Passable[];
@@ -18,6 +21,7 @@ export class HandingOut {
   readonly #taken = new Map<string, Alike>();
   readonly #unanswered = new Map<NodeId, readonly Passable[]>();
   #cancelWait: (() => void) | null = null;
+  #reported = { at: -Infinity, toldSince: 0 };
 
   constructor(around: Surroundings) {
     this.#around = around;
@@ -72,8 +76,19 @@ export class HandingOut {
   #tellUnanswered(): void {
     const { self, view, send } = this.#around;
     this.#cancelWait = null;
-    if (view.coordinator?.node === self) for (const [machine, messages] of this.#unanswered) send(machine, messages);
+    if (view.coordinator?.node === self) {
+      for (const [machine, messages] of this.#unanswered) send(machine, messages);
+      this.#report([...this.#unanswered.keys()]);
+    }
     this.#unanswered.clear();
+  }
+
+  #report(machines: readonly NodeId[]): void {
+    const { clock, logger } = this.#around;
+    const times = (this.#reported.toldSince += machines.length);
+    if (clock.now() - this.#reported.at < reportEveryMs) return;
+    this.#reported = { at: clock.now(), toldSince: 0 };
+    logger.info('no answer through a voter: told directly', { machines, times });
   }
 }
 

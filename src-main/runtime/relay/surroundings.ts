@@ -2,6 +2,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { NodeMessage } from '../../core/node/messages.ts';
 import { voterIn, type VoterConfig } from '../../core/paxos/voters.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
 import type { Passable, WireMessage } from '../../wire/relayed.ts';
 
 /** What the node believes of the others just now. */
@@ -16,7 +17,8 @@ export interface RelayView {
 export interface Surroundings {
   readonly self: NodeId;
   readonly view: RelayView;
-  readonly clock: Pick<Clock, 'setTimer'>;
+  readonly clock: Pick<Clock, 'now' | 'setTimer'>;
+  readonly logger: Pick<Logger, 'info'>;
   /** Over the own connection with that machine. */
   readonly send: (to: NodeId, messages: readonly WireMessage[]) => void;
 }

@@ -25,6 +25,7 @@ const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: 
 class Machine {
   readonly transport = new FakeTransport();
   readonly events: NodeEvent[] = [];
+  readonly logged: object[] = [];
   /** The greatest age of its lease, until the test sets it back. */
   oldestLeaseMs = 0;
   readonly #id: NodeId;
@@ -52,7 +53,7 @@ class Machine {
       journal,
       transport: this.transport,
       clock,
-      logger: silent,
+      logger: { ...silent, info: (message, fields) => this.logged.push({ message, ...fields }) },
       onEvent: (event) => {
         this.events.push(event);
         if (event.type === 'applied' || event.type === 'request-answered') clock.setTimer(0, () => this.#hear());
@@ -137,6 +138,7 @@ export class DrivenSwarm {
     for (const machine of this.#machines.values()) {
       machine.oldestLeaseMs = 0;
       machine.events.length = 0;
+      machine.logged.length = 0;
     }
   }
 

@@ -42,6 +42,7 @@ describe('a calm crowd', () => {
     expect(large.crowd.map(many)).toEqual(large.crowd.map(() => 2));
     expectUndisturbed(large);
     expect(large.at(large.coordinator).node.progress.size).toBe(49);
+    expect(large.at(large.coordinator).logged).toEqual([]);
   });
 
   it('is told directly as long as there may be programs that pass nothing on', () => {
@@ -76,6 +77,17 @@ describe('a calm crowd', () => {
     swarm.pass(10 * roundMs);
     expect(lost).toBeGreaterThanOrEqual(10);
     expectUndisturbed(swarm, swarm.crowd);
+  });
+
+  it('is named in the log where a voter does not reach it: at once, and then every ten minutes', () => {
+    const swarm = new DrivenSwarm(13);
+    swarm.passes = (packet) => !isBetween(packet, relay, member);
+    swarm.pass(145 * roundMs);
+    const message = 'no answer through a voter: told directly';
+    expect(swarm.at(swarm.coordinator).logged).toEqual([
+      { message, machines: [member], times: 1 },
+      { message, machines: [member], times: 143 },
+    ]);
   });
 
   it('does not wait for one of it that sleeps, nor is the rest told twice', () => {

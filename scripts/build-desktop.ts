@@ -89,10 +89,24 @@ const withoutUnused: Plugin = {
   load: (id) => (id === '\0unused' ? 'export default {};' : null),
 };
 
+/** To import one of these reads all that it exports, and so loads what it has kept for later: `fetch`, and the root certificates. */
+const loadingMuch = /^node:(http|tls)$/;
+const required = '\0required:';
+
+const requiredNotImported: Plugin = {
+  name: 'required-not-imported',
+  enforce: 'pre',
+  resolveId: (name, importer = '') =>
+    loadingMuch.test(name) && !importer.startsWith(required) ? `${required}${name}` : null,
+  load: (id) => (id.startsWith(required) ? `module.exports = require('${id.slice(required.length)}');` : null),
+};
+
+const webClasses = join(root, 'src-main/hosts/node/web-classes.ts');
+
 function configOf(program: Program, into: string): InlineConfig {
   const [folder = '', file = ''] = program.file.split('/');
   return {
-    plugins: program.name === 'cli' ? [withoutUnused] : [],
+    plugins: program.name === 'cli' ? [withoutUnused] : program.name === 'node' ? [requiredNotImported] : [],
     configFile: false,
     root,
     logLevel: 'warn',
@@ -111,6 +125,10 @@ function configOf(program: Program, into: string): InlineConfig {
       rolldownOptions: {
         input: join(root, program.entry),
         external: ['electron'],
+        transform: {
+          inject:
+            program.name === 'node' ? { FormData: [webClasses, 'FormData'], Response: [webClasses, 'Response'] } : {},
+        },
         output: {
           format: program.format,
           entryFileNames: file,

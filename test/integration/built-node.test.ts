@@ -1,0 +1,57 @@
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { request } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import { buildNodeProgram } from '../../scripts/build-desktop.ts';
+import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
+import { NodeProcess } from '../../scripts/swarm/node-process.ts';
+import { controlPath } from '../../src-main/hosts/cli/control-path.ts';
+
+async function post(node: NodeProcess, procedure: string, body: Response): Promise<unknown> {
+  const asking = request({
+    socketPath: await controlPath(node.home),
+    method: 'POST',
+    path: `/api/v1/${procedure}`,
+    headers: Object.fromEntries(body.headers),
+  });
+  asking.end(await body.bytes());
+  const [answer] = await once(asking, 'response');
+  return json(answer);
+}
+
+it('the built node loads fetch only once somebody sends it a form', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'skein-built-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const program = await buildNodeProgram(folder);
+  const witness = join(folder, 'witness.cjs');
+  await writeFile(
+    witness,
+    `if (process.argv.includes('--home') && require('node:worker_threads').isMainThread)
+      process.on('exit', () => require('node:fs').writeFileSync(process.env.LOADED, process.moduleLoadList.join()));`,
+  );
+  const swarm = await LocalSwarm.found({
+    name: 'workshop',
+    machines: ['ada', 'ben'],
+    build: (name, home) =>
+      new NodeProcess({
+        ...{ name, home, program },
+        environment: { NODE_OPTIONS: `--require ${JSON.stringify(witness)}`, LOADED: join(folder, name) },
+      }),
+  });
+  onTestFinished(() => swarm.dispose());
+  const [ada, ben] = swarm.nodes as [NodeProcess, NodeProcess];
+
+  expect(await post(ada, 'kv/put', Response.json({ key: 'shelf', value: 'oak' }))).toMatchObject({ version: 1 });
+  expect((await ada.api.kv.get({ key: 'shelf' })).entry?.value).toBe('oak');
+  const form = new FormData();
+  form.set('key', 'shelf');
+  expect(await post(ben, 'kv/get', new Response(form))).toMatchObject({ entry: { value: 'oak' } });
+
+  await Promise.all([ada.stop(), ben.stop()]);
+  const hasFetch = async (name: string): Promise<boolean> =>
+    (await readFile(join(folder, name), 'utf8')).includes('undici');
+  expect([await hasFetch('ada'), await hasFetch('ben')]).toEqual([false, true]);
+});

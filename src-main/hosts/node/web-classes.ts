@@ -1,6 +1,6 @@
 /**
  * In the built node these take the place of Node's classes of the same names. Libraries ask of every call whether it is a form or
- * a response, and to name either class loads all of `fetch`: 13 MB that a node needs only when it really meets one.
+ * a response, and to name either class loads all of `fetch`: megabytes that a node needs only when it really meets one.
  */
 function whenUsed<Name extends 'FormData' | 'Response'>(name: Name): (typeof globalThis)[Name] {
   const isOne = (value: { readonly [Symbol.toStringTag]?: unknown } | null | undefined): boolean =>

@@ -9,7 +9,7 @@ function whenUsed<Name extends 'FormData' | 'Response'>(name: Name): (typeof glo
   return new Proxy(function () {}.bind(null), {
     construct: (_, given) => Reflect.construct(globalThis[name], given) as object,
     get: (_, key) => (key === Symbol.hasInstance ? isOne : (Reflect.get(globalThis[name], key) as unknown)),
-  }) as (typeof globalThis)[Name];
+  }) as unknown as (typeof globalThis)[Name];
 }
 
 export const FormData = whenUsed('FormData');

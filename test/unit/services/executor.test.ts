@@ -414,9 +414,10 @@ describe('the executor', () => {
     for (const index of [0, 1, 2]) give(job, index);
     await until('both slots are taken', () => programs.started.length === 2);
     await clock.advance(10_000);
-    expect(states()).toEqual(['running', 'running', 'assigned', 'waiting']);
+    // Which of the three gets no slot is decided by the disk, on which they are prepared side by side.
+    expect(states().toSorted()).toEqual(['assigned', 'running', 'running', 'waiting']);
     give(job, 3, other);
-    await until('it is given back', () => states()[2] === 'waiting');
+    await until('it is given back', () => states().slice(0, 3).includes('waiting'));
   });
 
   it('lets programs of others go on when the owner has gone', async () => {

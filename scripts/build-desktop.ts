@@ -101,7 +101,7 @@ const requiredNotImported: Plugin = {
   load: (id) => (id.startsWith(required) ? `module.exports = require('${id.slice(required.length)}');` : null),
 };
 
-const webClasses = join(root, 'src-main/hosts/node/web-classes.ts');
+const onDemand = join(root, 'src-main/hosts/node/fetch-on-demand.ts');
 
 function configOf(program: Program, into: string): InlineConfig {
   const [folder = '', file = ''] = program.file.split('/');
@@ -126,8 +126,7 @@ function configOf(program: Program, into: string): InlineConfig {
         input: join(root, program.entry),
         external: ['electron'],
         transform: {
-          inject:
-            program.name === 'node' ? { FormData: [webClasses, 'FormData'], Response: [webClasses, 'Response'] } : {},
+          inject: program.name === 'node' ? { FormData: [onDemand, 'FormData'], Response: [onDemand, 'Response'] } : {},
         },
         output: {
           format: program.format,

@@ -125,8 +125,10 @@ export class Delivery {
     this.#stopping.abort();
     this.#unsubscribe?.();
     const patience = new AbortController();
-    await Promise.race([Promise.all(this.#underWay), pause(this.#options.clock, lastPlacementsMs, patience.signal)]);
-    patience.abort();
+    const { clock, logger } = this.#options;
+    void Promise.all(this.#underWay).then(() => patience.abort());
+    if (await pause(clock, lastPlacementsMs, patience.signal))
+      logger.warn('stopped while results were being placed', { waitedMs: lastPlacementsMs });
   }
 
   /** Null for jobs without outputs, and for those of other machines. */

@@ -417,7 +417,11 @@ describe('many programs', () => {
     // The helper alone: a runner that lives on would end what that has missed.
     const mark = `late-${String(process.pid)}.`;
     const program = fileURLToPath(new URL('spawn-helper.ts', runnerUrl));
-    const helper = spawn(process.execPath, [program, mark]);
+    // Its only thread is taken when the orders come, so that none has begun before it looks for what to end.
+    const takeThread = `process.stdin.once('data', () => process.getBuiltinModule('crypto').pbkdf2('', '', 2e6, 32, 'sha256', () => {}))`;
+    const helper = spawn(process.execPath, ['--import', `data:text/javascript,${takeThread}`, program, mark], {
+      env: { ...process.env, UV_THREADPOOL_SIZE: '1' },
+    });
     await once(helper.stdout, 'data');
     const orders = Array.from({ length: 40 }, (_, id) => {
       const asked = request(['/bin/sleep', '60'], { env: { SKEIN_TREE: `${mark}${String(id)}` } });

@@ -3,7 +3,7 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { valueOf } from '../../../shared/domain/failure.ts';
 import { nameFromBytes } from '../../../shared/domain/file-names.ts';
 import { nodeId, sessionId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
@@ -12,7 +12,7 @@ import { openContentStore } from '../../../src-main/adapters/disk/file-content-s
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { takeIn } from '../../../src-main/services/files/courier.ts';
-import { Delivery } from '../../../src-main/services/files/delivery.ts';
+import { Delivery, type DeliveryOptions } from '../../../src-main/services/files/delivery.ts';
 import { Turns } from '../../../src-main/services/common/concurrency.ts';
 import { ResultFolder } from '../../../src-main/services/files/result-folder.ts';
 import { manifestDocument } from '../../../src-main/services/files/manifest.ts';
@@ -23,7 +23,7 @@ import { SharedResults } from '../../../src-main/services/files/shared-results.t
 import { entriesDocument, stagedFile } from '../../../src-main/services/files/staged-entries.ts';
 import { SubmissionRecords, type SubmissionRecord } from '../../../src-main/services/files/submission-records.ts';
 import { StreamSwitch } from './paired-streams.ts';
-import { LocalReplica, plainJob, settled, silentLogger, nothingKept } from './fakes.ts';
+import { LocalReplica, ManualClock, plainJob, settled, silentLogger, nothingKept } from './fakes.ts';
 
 const session = sessionId('self#aa.1');
 const good: AttemptOutcome = { type: 'exited', exitCode: 0 };
@@ -51,7 +51,7 @@ describe('results', () => {
     delivery.start();
   });
 
-  const deliveryOf = (inHandMax = 4): Delivery =>
+  const deliveryOf = (other: Partial<DeliveryOptions> = {}): Delivery =>
     new Delivery({
       manifests: new Manifests(store),
       self: replica.self,
@@ -62,13 +62,14 @@ describe('results', () => {
       logger: silentLogger,
       changed: () => undefined,
       keptBesides: nothingKept,
-      inHandMax,
+      inHandMax: 4,
       forgotten: async () => undefined,
+      ...other,
     });
 
-  function restart(inHandMax?: number): void {
+  function restart(other?: Partial<DeliveryOptions>): void {
     records = new SubmissionRecords(join(root, 'submissions'));
-    delivery = deliveryOf(inHandMax);
+    delivery = deliveryOf(other);
     delivery.start();
   }
 
@@ -260,7 +261,7 @@ describe('results', () => {
     );
     await delivery.stop();
     await rm(blocked);
-    restart(entries.length);
+    restart({ inHandMax: entries.length });
     await until(() => existsSync(blocked));
     await delivery.stop();
     const placed = await readdir(blocked);
@@ -268,9 +269,29 @@ describe('results', () => {
     expect(placed).toHaveLength(delivery.stateOf(job)?.delivered ?? -1);
     expect(placed.length).toBeLessThan(entries.length);
 
-    restart(entries.length);
+    restart({ inHandMax: entries.length });
     await until(() => delivery.stateOf(job)?.delivered === entries.length);
     expect(await readdir(blocked)).toHaveLength(entries.length);
+  });
+
+  it('hold up a stop for three seconds where the disk hangs, and come after the next start', async () => {
+    const [clock, warn] = [new ManualClock(), vi.fn()];
+    await delivery.stop();
+    restart({ clock, logger: { ...silentLogger, warn } });
+    const noting = vi.spyOn(records, 'noteDelivered').mockReturnValue(new Promise(() => undefined));
+    const job = await deliver([[await file('a.txt', 'x')]], { delivered: 0 });
+    await until(() => noting.mock.calls.length > 0);
+    const stopped = vi.fn();
+    void delivery.stop().then(stopped);
+    await clock.advance(2_999);
+    expect(stopped).not.toHaveBeenCalled();
+    await clock.advance(1);
+    expect(stopped).toHaveBeenCalled();
+    expect(warn.mock.calls).toEqual([['stopped while results were being placed', { waitedMs: 3_000 }]]);
+
+    restart();
+    await until(() => delivery.stateOf(job)?.delivered === 1);
+    expect(await readdir(folder)).toEqual(['a.txt']);
   });
 
   it('of tasks that would meet lie in folders that say what each was about', async () => {

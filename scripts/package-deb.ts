@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { systemdUnit } from '../src-main/hosts/cli/login-service.ts';
-import { engineFlag } from '../src-main/hosts/engine-flag.ts';
+import { engineFlag } from '../src-main/hosts/started-with.ts';
 import { archiveSeconds, type ArchiveFile } from './package-archives.ts';
 
 const assets = fileURLToPath(new URL('../assets/', import.meta.url));

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createInterface } from 'node:readline';
 import { hasDesktop, openInBrowser } from '../src-main/hosts/cli/open-browser.ts';
-import { engineFlag } from '../src-main/hosts/engine-flag.ts';
+import { engineFlag, libraryVariables } from '../src-main/hosts/started-with.ts';
 import { writeOpeningPage } from '../src-main/hosts/opening-page.ts';
 import { buildDesktop } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
@@ -47,6 +47,7 @@ async function startInBrowser(args: readonly string[]): Promise<number> {
   const child = spawn(process.execPath, [engineFlag, program, '--json', '--ui', ui, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
     cwd: root,
+    env: { ...libraryVariables, ...process.env },
   });
   createInterface({ input: child.stdout }).on('line', (line) => {
     const address = addressIn(line);

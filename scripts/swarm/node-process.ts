@@ -9,7 +9,7 @@ import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
 import { callLinePath } from '../../shared/contract/call-frames.ts';
 import { CallLink } from '../../src-main/hosts/cli/call-link.ts';
-import { engineFlag } from '../../src-main/hosts/engine-flag.ts';
+import { engineFlag, libraryVariables } from '../../src-main/hosts/started-with.ts';
 import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
 
 /** The node as it stands in the source; a built one may be given instead. */
@@ -110,7 +110,7 @@ export class NodeProcess {
     ];
     const child = spawn(command, args, {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...this.#environment },
+      env: { ...libraryVariables, ...process.env, ...this.#environment },
     });
     this.#child = child;
     this.#client = null;

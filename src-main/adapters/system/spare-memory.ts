@@ -6,17 +6,9 @@ const lookMs = 30_000;
 const calmShare = 0.1;
 const megabyte = 1_024 * 1_024;
 
-/** The C library of Linux, which keeps memory that the program has freed. */
-interface Library {
-  /** Gives back what is free, but for the end of each thread's own stock. */
-  trim(): void;
-  /** While it is, that end goes back too, as soon as its thread frees anything. Work would pay for every page anew. */
-  beSparing(isSparing: boolean): void;
-}
-
 interface Keepers {
-  /** Null where nobody can tell it anything. */
-  readonly library: Library | null;
+  /** Has the C library of Linux give back what the program has freed. Null where nobody can tell it so. */
+  readonly library: (() => void) | null;
   /** Has the engine give back the pages of its heap, which it keeps until it is told that memory is short. */
   readonly engine: () => Promise<void>;
 }
@@ -36,24 +28,13 @@ interface Native {
   load(path: null): { func(prototype: string): (...numbers: number[]) => number };
 }
 
-/** See mallopt(3). Once one of the two is set the library adjusts neither, so both are: to the most that it would come to. */
-const trimThreshold = { option: -1, sparingBytes: 128 * 1_024, bytes: 64 * megabyte };
-const mapThreshold = { option: -3, bytes: 32 * megabyte };
-
 /** Null where it does not work: on other systems, with other C libraries, and where npm left out the library that calls it. */
-function libraryOfLinux(): Library | null {
+function libraryOfLinux(): Keepers['library'] {
   if (process.platform !== 'linux') return null;
   try {
     const native = (createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`) as Native).load(null);
     const trim = native.func('int malloc_trim(size_t kept)');
-    const set = native.func('int mallopt(int option, int value)');
-    return {
-      trim: () => void trim(0),
-      beSparing(isSparing) {
-        set(mapThreshold.option, mapThreshold.bytes);
-        set(trimThreshold.option, isSparing ? trimThreshold.sparingBytes : trimThreshold.bytes);
-      },
-    };
+    return () => void trim(0);
   } catch {
     return null;
   }
@@ -94,13 +75,8 @@ export function giveBackMemoryWhenCalm(
     largeLooks = held() >= before.engine + worthBytes.engine ? largeLooks + 1 : 0;
     const isWhole = hasWorked ? held() >= before.engine + worthAfterWorkBytes : largeLooks >= lastingLooks;
     if (worked || (!isWhole && held() < before.library + worthBytes.library)) return;
-    if (isWhole) {
-      // The engine's threads take part in a collection, and so free something.
-      library?.beSparing(true);
-      await engine();
-      library?.beSparing(false);
-    }
-    library?.trim();
+    if (isWhole) await engine();
+    library?.();
     before.library = held();
     if (isWhole) [before.engine, largeLooks] = [held(), 0];
   };

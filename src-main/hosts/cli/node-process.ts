@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { open, readFile, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { engineFlag } from '../engine-flag.ts';
 import { homeFiles } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
+import { engineFlag, libraryVariables } from '../started-with.ts';
 import type { CliContext } from './cli-context.ts';
 import { askControl } from './control.ts';
 import { ownPackage } from './own-package.ts';
@@ -41,7 +41,7 @@ export function runNode(context: CliContext, args: readonly string[]): Promise<n
   const json = context.format === 'json' ? ['--json'] : [];
   const child = spawn(process.execPath, [...nodeArguments(), ...args, ...json], {
     stdio: 'inherit',
-    env: context.world.env,
+    env: { ...libraryVariables, ...context.world.env },
   });
   // A terminal sends Ctrl+C to both; we wait for the node to end in its own time. Other signals are passed on.
   const unhook = context.world.onInterrupt(() => {
@@ -80,7 +80,7 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
     detached: true,
     windowsHide: true,
     stdio: ['ignore', log.fd, log.fd],
-    env: context.world.env,
+    env: { ...libraryVariables, ...context.world.env },
   });
   const ended = new Promise<string>((resolve) => {
     child.once('error', (error) => resolve(error.message));

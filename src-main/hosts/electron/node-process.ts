@@ -1,5 +1,5 @@
 import { MessageChannelMain, utilityProcess, type MessagePortMain, type UtilityProcess } from 'electron';
-import { engineFlag } from '../engine-flag.ts';
+import { engineFlag } from '../started-with.ts';
 import type { OwnerSigns } from './power.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 

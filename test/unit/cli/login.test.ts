@@ -35,6 +35,7 @@ it.skipIf(process.platform !== 'linux')(
     const text = await readFile(unit, 'utf8');
     expect(text).toContain(`"--home" "${cli.home}"\n`);
     expect(text).toContain(`Environment="PATH=${folder}:/50%% \\"more\\""\n`);
+    expect(text).toContain('Environment="MALLOC_ARENA_MAX=1"\n');
     expect(await service('off')).toMatchObject({ code: 0, out: '' });
     expect(await service('status')).toMatchObject({ code: 0, out: 'off\n' });
   },

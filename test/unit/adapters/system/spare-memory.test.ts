@@ -9,13 +9,9 @@ const megabyte = 1_024 * 1_024;
 it('memory goes back once there is some and nothing to do', async () => {
   let [held, share] = [200 * megabyte, 0.5];
   const library = vi.fn(() => void (held = Math.min(held, 150 * megabyte)));
-  const sparing = { now: false, whileCollecting: [] as boolean[] };
-  const engine = vi.fn(async () => {
-    sparing.whileCollecting.push(sparing.now);
-    held = 160 * megabyte;
-  });
+  const engine = vi.fn(async () => void (held = 160 * megabyte));
   giveBackMemoryWhenCalm(
-    { library: { trim: library, beSparing: (isSparing) => void (sparing.now = isSparing) }, engine },
+    { library, engine },
     () => share,
     () => held,
   );
@@ -33,7 +29,6 @@ it('memory goes back once there is some and nothing to do', async () => {
   expect(await given()).toEqual([1, 2]);
   share = 0.01;
   expect(await given()).toEqual([2, 3]);
-  expect(sparing).toEqual({ now: false, whileCollecting: [true, true] });
 });
 
 it('an idle engine is left alone with what it takes for a minute, but not with what it keeps', async () => {

@@ -120,6 +120,20 @@ it('a message of any size and bytes outlives the machine that put it, and leaves
   await cleo.start();
 }, 120_000);
 
+it('a large message leaves the disks though it was in the queue for a moment, or never for its key', async () => {
+  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  const put = (key: string) => ben.api.queues.put({ queue: 'stills', messages: [{ body: key.repeat(20_000), key }] });
+  const kept = async () =>
+    (await Promise.all(swarm.nodes.map(({ home }) => readdir(join(home, 'copies')).catch(() => [])))).flat();
+  const before = new Set(await kept());
+  const keptSince = async () => (await kept()).filter((copy) => !before.has(copy));
+  await put('a');
+  expect(await keptSince()).toHaveLength(2);
+  expect(await put('a')).toMatchObject({ count: 0 });
+  expect(await ada.api.queues.purge({ queue: 'stills' })).toMatchObject({ count: 1 });
+  await until('the copies to be let go', waitMs, async () => ((await keptSince()).length === 0 ? true : null));
+}, 90_000);
+
 interface Told {
   readonly task: number;
   readonly files: readonly string[];

@@ -28,6 +28,8 @@ const takenAtOnce = 4;
 const unloggedMsMax = 24 * 3_600_000;
 /** Between looks at what the log still needs. */
 const lookMs = 1_000;
+/** After a look at which no majority answered. */
+const lookAgainMs = 10_000;
 
 export interface CopyKeepersOptions {
   readonly self: NodeId;
@@ -59,6 +61,7 @@ export class CopyKeepers {
   readonly #kept = new Map<string, Kept>();
   readonly #gate = new Gate(takenAtOnce);
   #unsubscribe: (() => void) | null = null;
+  #isStopped = false;
   #look: { readonly at: number; readonly cancel: () => void } | null = null;
 
   private constructor(options: CopyKeepersOptions) {
@@ -74,12 +77,14 @@ export class CopyKeepers {
 
   start(): void {
     this.#unsubscribe = this.#options.replica.onEvent((event) => {
+      this.#notePut(event);
       if (changesQueues(event)) this.#lookIn(lookMs);
     });
     this.#lookIn(lookMs);
   }
 
   stop(): void {
+    this.#isStopped = true;
     this.#unsubscribe?.();
     this.#look?.cancel();
   }
@@ -161,11 +166,22 @@ export class CopyKeepers {
     this.#kept.set(copy.ticket, { copy, since: this.#options.clock.now(), wasLogged: false });
   }
 
+  /** A message may be done before the next look, or be left out for its key. */
+  #notePut(event: NodeEvent): void {
+    if (this.#kept.size === 0 || event.type !== 'applied' || event.result.type !== 'messages-changed') return;
+    const command = event.request?.command;
+    if (command?.type !== 'messages-put') return;
+    for (const { large } of command.messages) {
+      const kept = large === undefined ? undefined : this.#kept.get(large.ticket);
+      if (kept !== undefined) kept.wasLogged = true;
+    }
+  }
+
   /** The sooner of two looks counts. */
   #lookIn(ms: number): void {
     const { clock, logger } = this.#options;
     const at = clock.now() + ms;
-    if (this.#kept.size === 0 || (this.#look !== null && this.#look.at <= at)) return;
+    if (this.#isStopped || this.#kept.size === 0 || (this.#look !== null && this.#look.at <= at)) return;
     this.#look?.cancel();
     const cancel = clock.setTimer(ms, () => {
       this.#look = null;
@@ -179,7 +195,7 @@ export class CopyKeepers {
   async #letGo(): Promise<void> {
     const { replica, clock, copies, store } = this.#options;
     // What this machine knows of the log may be older than what it has promised.
-    if (!(await replica.readIndex()).ok) return;
+    if (!(await replica.readIndex()).ok) return this.#lookIn(lookAgainMs);
     const logged = replica.state().queues.tickets();
     const missing = [...this.#kept.values()].filter(({ copy }) => !logged.has(copy.ticket));
     for (const { copy } of missing.filter((kept) => kept.wasLogged || clock.now() - kept.since > unloggedMsMax)) {

@@ -293,6 +293,12 @@ export const saidOfTasks: Words = {
   'Taken as a title above the table, not as a row: {1}.': 'Als Überschrift der Tabelle genommen, nicht als Zeile: {1}.',
   'Line {1} lacks cells: it is a task all the same, with empty ones.':
     'In Zeile {1} fehlen Zellen: Sie wird trotzdem eine Aufgabe, mit leeren Werten.',
+  'Line {1} has text where all others have numbers: it is a task all the same.':
+    'In Zeile {1} steht Text, wo alle anderen Zahlen haben: Sie wird trotzdem eine Aufgabe.',
+  'Line {1} looks like the sum of the others: it is a task all the same.':
+    'Zeile {1} sieht aus wie die Summe der anderen: Sie wird trotzdem eine Aufgabe.',
+  'Line {1} has spaces before or after a value: its task gets them, too.':
+    'In Zeile {1} stehen Leerzeichen vor oder hinter einem Wert: Ihre Aufgabe bekommt sie mit.',
   'A quote is opened and never closed.': 'Ein Anführungszeichen wird geöffnet und nie geschlossen.',
   'Line {1}: a quote stands where none may be.': 'Zeile {1}: Ein Anführungszeichen steht, wo keins stehen darf.',
   'Put quotes around the whole cell, right beside the separators, and double those inside: "5"" disk".':

@@ -2,6 +2,7 @@ import { CsvError, parse } from 'csv-parse/sync';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
 import { isRecord } from '../common/stream-messages.ts';
+import { remarksOnRows, type Row } from './odd-rows.ts';
 
 /** A table as text: what stands in each cell, and how the columns are called. */
 export interface Table {
@@ -9,11 +10,6 @@ export interface Table {
   readonly rows: readonly (readonly string[])[];
   /** What was taken for something else than a row, in sentences. */
   readonly remarks: readonly string[];
-}
-
-interface Row {
-  readonly line: number;
-  readonly cells: readonly string[];
 }
 
 /** Separators that spreadsheets and databases write. */
@@ -78,9 +74,7 @@ function csvTable(text: string): Table {
   const remarks: string[] = [];
   if (above.length > 0)
     remarks.push(`Taken as a title above the table, not as a row: ${above.slice(0, 3).join(', ')}.`);
-  // It may be a note below the table.
-  const short = others.find(({ cells }) => cells.length < filledWidth(columns));
-  if (short !== undefined) remarks.push(`Line ${short.line} lacks cells: it is a task all the same, with empty ones.`);
+  remarks.push(...remarksOnRows(others, filledWidth(columns)));
   return { columns, rows: others.map(({ cells }) => columns.map((_, at) => cells[at] ?? '')), remarks };
 }
 

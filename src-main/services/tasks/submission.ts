@@ -19,6 +19,7 @@ import { storeEntries, type StoringOptions } from '../files/storing.ts';
 import { checkedLock } from '../locks/lock-names.ts';
 import type { Manifests } from '../files/manifests.ts';
 import type { ClaimedMessages } from './claimed-messages.ts';
+import { hasSpacesAround, spacesRemark } from './odd-rows.ts';
 import { readTable, type Table } from './rows.ts';
 import { demandsOf } from './demands.ts';
 import { inputFile } from './standard-input.ts';
@@ -242,8 +243,13 @@ async function planItems(
 }
 
 function remarksOn(each: CheckedSubmission['each']): readonly string[] {
-  const at = each.type !== 'lines' ? -1 : each.lines.findIndex((line) => line.trim() === '');
-  return at < 0 ? [] : [`Line ${at + 1} is empty, and has a task like the others.`];
+  if (each.type !== 'lines') return [];
+  const empty = each.lines.findIndex((line) => line.trim() === '');
+  const spaced = each.lines.findIndex(hasSpacesAround);
+  return [
+    ...(empty < 0 ? [] : [`Line ${empty + 1} is empty, and has a task like the others.`]),
+    ...(spaced < 0 ? [] : [spacesRemark(spaced + 1)]),
+  ];
 }
 
 function itemsOf(

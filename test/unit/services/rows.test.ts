@@ -59,6 +59,24 @@ describe('a table', () => {
   });
 
   it.each([
+    ['name,weight\n,kg\nAnna,61\nBob,80.5\n', 'Line 2 has text where all others have numbers', 3],
+    ['name,weight\nAnna,61\nBob,80\nTotal,141\n', 'Line 4 looks like the sum of the others', 3],
+    ['Nr;Name;Betrag\n1;Anna;1,50\n\n;Summe:;1,50\n', 'Line 4 looks like the sum of the others', 2],
+    ['name,city\nAnna,Bonn\nBob ,Bern\n', 'Line 3 has spaces before or after a value', 2],
+  ])('keeps a row that may not be meant as it is, and says so: %j', (text, remark, count) => {
+    const { rows, remarks } = readTable(text);
+    expect([rows.length, remarks]).toEqual([count, [expect.stringContaining(remark)]]);
+  });
+
+  it.each([
+    'name, weight\nAnna, 61\nBob, 80\nCleo, 55\n',
+    'firm,rank\nTotal,1\nShell,2\n',
+    'name,weight\nAnna,\nBob,80\nCleo,55\n',
+  ])('says nothing of ordinary rows: %j', (text) => {
+    expect(readTable(text).remarks).toEqual([]);
+  });
+
+  it.each([
     '```csv\nname,city\nAnna,Bonn\n```\n',
     '```\r\nname;city\r\nAnna;Bonn\r\n```',
     '```json\n{"name": "Anna", "city": "Bonn"}\n```\n\n',

@@ -141,6 +141,11 @@ describe('a submission', () => {
     expect(await refusal({ argv: ['echo'], each })).toContain('bad-input: The command uses no column');
   });
 
+  it('tells of spaces around a line', async () => {
+    const { remarks } = await plan({ each: { type: 'lines', lines: ['two words', 'host '] } });
+    expect(remarks).toEqual(['Line 2 has spaces before or after a value: its task gets them, too.']);
+  });
+
   it('tells of empty lines', async () => {
     const each: CheckedSubmission['each'] = { type: 'lines', lines: ['a', '', 'b'] };
     expect((await plan({ each })).remarks).toEqual(['Line 2 is empty, and has a task like the others.']);

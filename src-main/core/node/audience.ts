@@ -5,7 +5,7 @@ import { voterIn, type VoterConfig } from '../paxos/voters.ts';
 
 /** Heartbeats from one sign of life to the next where nobody waits for anything. */
 const beatsWhenCalm = 2;
-/** The same where the coordinator has a crowd to pay for as well. */
+/** The same where the coordinator has a crowd to pay for as well. With five, a silent one is replaced too late. */
 const beatsWhenCalmAndLarge = 4;
 /** The same for the crowd, whatever happens. */
 const beatsOfCrowd = 14;
@@ -41,7 +41,11 @@ export class Audience {
   }
 
   get crowd(): ReadonlySet<NodeId> {
-    return new Set([...this.#options.connected].filter((node) => this.isInCrowd(node)));
+    const voters = this.#options.config()?.voters;
+    if (voters === undefined || !this.#severalVote || !this.isLarge) return nobody;
+    const crowd = new Set(this.#options.connected);
+    for (const { node } of voters) crowd.delete(node);
+    return crowd;
   }
 
   isInCrowd(node: NodeId): boolean {

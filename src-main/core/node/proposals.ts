@@ -21,6 +21,8 @@ export class Proposals {
    */
   readonly #underWay = new Map<string, Map<number, number>>();
   #bytesInFlight = 0;
+  /** How long the first `count` of this list can wait, until an entry is applied. Each input asks, and a crowd makes many of both. */
+  #judged: { readonly list: readonly Request[]; count: number; least: Patience } | null = null;
   /** The voters to change to once nothing is in flight; requests wait behind it. */
   wantedVoters: readonly Voter[] | null = null;
   /** The disk is full: whatever begins something new is refused. */
@@ -57,6 +59,7 @@ export class Proposals {
 
   /** Seen applied. */
   settle({ client, sequence }: Request): void {
+    this.#judged = null;
     const ofClient = this.#underWay.get(client);
     if (ofClient === undefined) return;
     this.#bytesInFlight -= ofClient.get(sequence) ?? 0;
@@ -89,13 +92,16 @@ export class Proposals {
 
   /** How long all that waits here can wait: as long as the least patient of it. */
   patience(of: (request: Request) => Patience): Patience {
-    let least: Patience = this.#pending.length === 0 ? 'none' : 'beat';
-    for (const request of this.#pending) {
-      const one = of(request);
-      if (one === 'none') return one;
-      if (one === 'moment') least = one;
+    const list = this.#pending;
+    if (list.length === 0) return 'none';
+    if (this.#judged?.list !== list) this.#judged = { list, count: 0, least: 'beat' };
+    const judged = this.#judged;
+    for (; judged.least !== 'none' && judged.count < list.length; judged.count++) {
+      const request = list[judged.count];
+      const one = request === undefined ? 'beat' : of(request);
+      if (one !== 'beat') judged.least = one;
     }
-    return least;
+    return judged.least;
   }
 
   /** Up to `room` requests to propose now, in the order taken on, and no more bytes than may be in flight. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { kvKey, nodeId, sessionId } from '../../../../shared/domain/ids.ts';
 import { bytesInFlightMax } from '../../../../src-main/core/machine/limits.ts';
+import type { Patience } from '../../../../src-main/core/node/group-commit.ts';
 import { Proposals } from '../../../../src-main/core/node/proposals.ts';
 import type { Request } from '../../../../src-main/core/state-machine/command.ts';
 
@@ -21,6 +22,27 @@ describe('what a coordinator has taken on', () => {
     proposals.settle(request(1));
     expect(proposals.admit([request(1)], true)).toBeNull();
     expect(proposals.take(10)).toEqual([request(1)]);
+  });
+
+  it('is asked once how long it can wait, and anew when an entry has been applied or some of it proposed', () => {
+    const proposals = new Proposals(nodeId('node-a'));
+    const answers = new Map<number, Patience>([[3, 'moment']]);
+    const asked: number[] = [];
+    const patience = () =>
+      proposals.patience(({ sequence }) => {
+        asked.push(sequence);
+        return answers.get(sequence) ?? 'beat';
+      });
+    const growing = [1, 2, 3, 4].map((sequence) => proposals.admit([request(sequence)], true) ?? patience());
+    expect(growing).toEqual(['beat', 'beat', 'moment', 'moment']);
+    expect(asked).toEqual([1, 2, 3, 4]);
+    answers.set(2, 'none');
+    proposals.settle(request(9));
+    expect(patience()).toBe('none');
+    proposals.take(3);
+    expect(patience()).toBe('beat');
+    proposals.take(1);
+    expect(patience()).toBe('none');
   });
 
   it('is forgotten with the term: whoever asks then is taken on anew', () => {

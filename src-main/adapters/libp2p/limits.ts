@@ -56,5 +56,8 @@ export const livenessTimeoutMs = 5_000;
 export const movedTimeoutMs = 1_500;
 /** Between questions to one that gives no signs of life but answers: a machine of an earlier version. */
 export const askAgainMs = 5_000;
-/** The same for spare connections with a machine that is heard: two machines that dial each other at once have one. */
-export const askSpareAgainMs = 30_000;
+/**
+ * The same for spare connections with a machine that is heard: two machines that dial each other at once have one, so among many
+ * each has several. The library ends one after two silent minutes.
+ */
+export const askSpareAgainMs = { few: 30_000, many: 90_000 };

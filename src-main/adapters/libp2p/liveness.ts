@@ -38,7 +38,9 @@ interface Looks {
   readonly watch: typeof watchInterfaces;
   readonly timeoutMs: number;
   readonly againMs: number;
-  readonly spareAgainMs: number;
+  readonly spareAgainMs: () => number;
+  /** How long after a look at the connections the next one is left out, unless this machine has moved. */
+  readonly restMs: () => number;
   /** Whether the peer of this id has lately sent anything: then it need not be asked. */
   readonly hasHeard: (peer: string) => boolean;
   /** Whether this is the connection on which its peer is heard. */
@@ -68,7 +70,8 @@ export function endDeadConnections(
     watch = watchInterfaces,
     timeoutMs = livenessTimeoutMs,
     againMs = askAgainMs,
-    spareAgainMs = askSpareAgainMs,
+    spareAgainMs = () => askSpareAgainMs.few,
+    restMs = () => 0,
     hasHeard = () => false,
     isHeardOn = () => false,
   }: Partial<Looks> = {},
@@ -83,8 +86,8 @@ export function endDeadConnections(
     { isHeard, newest, hasMoved }: Among,
   ): Promise<void> => {
     const answer = answers.get(connection);
-    const restMs = isHeard && answer?.newest === newest ? spareAgainMs : againMs;
-    const answered = answer !== undefined && performance.now() - answer.at < restMs;
+    const trustedMs = isHeard && answer?.newest === newest ? spareAgainMs() : againMs;
+    const answered = answer !== undefined && performance.now() - answer.at < trustedMs;
     // A slow answer is waited for once, not once for every look.
     if (connection.status !== 'open' || asked.has(connection)) return;
     if (!hasMoved && (answered || (isHeard && isHeardOn(connection)))) return;
@@ -106,8 +109,11 @@ export function endDeadConnections(
       asked.delete(connection);
     }
   };
+  let lookedAt = Number.NEGATIVE_INFINITY;
   const stopWatching = watch((interfaces) => {
     const hasMoved = lostAddress(interfaces);
+    if (!hasMoved && performance.now() - lookedAt < restMs()) return;
+    lookedAt = performance.now();
     const ofPeers = Map.groupBy(node.getConnections(), ({ remotePeer }) => remotePeer.toString());
     for (const [peer, connections] of ofPeers) {
       const isHeard = hasHeard(peer);

@@ -23,7 +23,7 @@ import type { NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } fro
 import { carriesFrames, Libp2pFrames } from './frame-transport.ts';
 import { Libp2pGossip } from './gossip.ts';
 import { Libp2pHashTable } from './kademlia.ts';
-import { pingTimeoutMs } from './limits.ts';
+import { askSpareAgainMs, pingTimeoutMs } from './limits.ts';
 import { MemberLines } from './member-lines.ts';
 import { endDeadConnections, ping } from './liveness.ts';
 import { MdnsDiscovery, memberService } from './mdns.ts';
@@ -240,8 +240,12 @@ class Libp2pNetwork implements SkeinNetwork {
       for (const address of detail.listenAddrs) this.#book.add(id, address.toString());
     });
     const timer = setInterval(() => void this.#saveBook(), saveAddressesEveryMs);
+    const { signs } = this.transport;
     const stopLiveness = endDeadConnections(node, logger, {
-      hasHeard: (peer) => !this.transport.signs.isMissed(nodeId(peer)),
+      // Where signs of life are seldom there are many connections to look at, and seldom news of them.
+      restMs: () => signs.everyMs / 3,
+      spareAgainMs: () => (signs.isAmongMany ? askSpareAgainMs.many : askSpareAgainMs.few),
+      hasHeard: (peer) => !signs.isMissed(nodeId(peer)),
       isHeardOn: carriesFrames,
     });
     this.#stops = [

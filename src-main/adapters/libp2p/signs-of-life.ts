@@ -43,6 +43,10 @@ export class SignsOfLife {
     return signOfLifeMs(this.#options.others());
   }
 
+  get isAmongMany(): boolean {
+    return this.#options.others() > fewMax;
+  }
+
   heard(peer: NodeId): void {
     this.#heardAt.set(peer, this.#options.now());
   }
@@ -69,9 +73,9 @@ export class SignsOfLife {
   }
 
   #isVouched(peer: NodeId): boolean {
-    const { self, others, isInExchange } = this.#options;
+    const { self, isInExchange } = this.#options;
     const oldestMs = Math.max(this.#sinceMs(this.#vouchedAt, self), this.#sinceMs(this.#vouchedAt, peer));
-    return others() > fewMax && oldestMs <= vouchedMs && !isInExchange(peer);
+    return this.isAmongMany && oldestMs <= vouchedMs && !isInExchange(peer);
   }
 
   #sinceMs(times: ReadonlyMap<NodeId, number>, node: NodeId): number {

@@ -21,7 +21,7 @@ describe('connections whose other end may be gone', () => {
   const answers: Ask = () => Promise.resolve({ abort: () => undefined });
 
   /** `others`: connections with the same machine besides. */
-  async function watched(ask: Ask, hasHeard = () => false, others = 0, heardOn = -1) {
+  async function watched(ask: Ask, hasHeard = () => false, others = 0, heardOn = -1, restMs = 0) {
     const remotePeer = peerIdFromPrivateKey(await generateKeyPair('Ed25519'));
     const ended: Error[] = [];
     const pinged = vi.fn(ask);
@@ -29,9 +29,13 @@ describe('connections whose other end may be gone', () => {
     const connectionOf = (newStream: Ask): Connection => ({ ...common, newStream }) as unknown as Connection;
     const connections = [pinged, ...Array.from({ length: others }, () => answers)].map(connectionOf);
     const connect = (): void => void connections.push(connectionOf(answers));
-    const options = { watch: looksEvery(100), timeoutMs: 250, againMs: 0, spareAgainMs: 1_000, hasHeard };
+    const options = { watch: looksEvery(100), timeoutMs: 250, againMs: 0, spareAgainMs: () => 1_000, hasHeard };
     const isHeardOn = (connection: object): boolean => connection === connections[heardOn];
-    const stop = endDeadConnections({ getConnections: () => connections }, silent, { ...options, isHeardOn });
+    const stop = endDeadConnections({ getConnections: () => connections }, silent, {
+      ...options,
+      isHeardOn,
+      restMs: () => restMs,
+    });
     return { ended, pinged, connect, stop };
   }
 
@@ -105,6 +109,15 @@ describe('connections whose other end may be gone', () => {
     expect(pinged).toHaveBeenCalledTimes(2);
     await vi.advanceTimersByTimeAsync(1_000);
     expect(pinged).toHaveBeenCalledTimes(3);
+    stop();
+  });
+
+  it('are passed over by the looks that come while they rest', async () => {
+    const { pinged, stop } = await watched(answers, () => false, 0, -1, 250);
+    await vi.advanceTimersByTimeAsync(350);
+    expect(pinged).toHaveBeenCalledTimes(1);
+    await vi.advanceTimersByTimeAsync(100);
+    expect(pinged).toHaveBeenCalledTimes(2);
     stop();
   });
 

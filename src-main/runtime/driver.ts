@@ -181,10 +181,10 @@ export class Driver {
       this.#options.logger.warn('a frame could not be read', { from, count: count + 1, ...failure });
   }
 
-  #send(to: NodeId, messages: readonly WireMessage[]): void {
+  #send(to: readonly NodeId[], messages: readonly WireMessage[]): void {
     if (this.#halted) return;
     for (const frame of encodeFrames(messages)) {
-      if (frame.length <= frameBytesMax) this.#options.transport.send(to, frame);
+      if (frame.length <= frameBytesMax) for (const peer of to) this.#options.transport.send(peer, frame);
       else
         this.#options.logger.error('a frame is too large to send', {
           to,

@@ -43,7 +43,7 @@ export class Answering {
     way.waits = false;
     if (message.type !== 'heartbeat') return;
     this.#leave();
-    if (message.beat === beatIn(way.answer)) this.#around.send(from, way.answer);
+    if (message.beat === beatIn(way.answer)) this.#around.send([from], way.answer);
   }
 
   /** Whether these go to a voter. */
@@ -72,7 +72,7 @@ export class Answering {
 
   #pass({ voter, coordinator, answer }: Way): void {
     this.stop();
-    this.#around.send(voter, [{ type: 'pass-on', to: [coordinator], messages: answer }]);
+    this.#around.send([voter], [{ type: 'pass-on', to: [coordinator], messages: answer }]);
   }
 }
 

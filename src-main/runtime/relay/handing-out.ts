@@ -64,20 +64,17 @@ export class HandingOut {
     const { view, send } = this.#around;
     // A voter that passes on to one machine saves nothing.
     const relays = view.relays.slice(0, Math.floor(machines.length / 2));
-    if (relays.length === 0 || machines.length > relayedMachinesMax) {
-      for (const machine of machines) send(machine, messages);
-      return;
-    }
+    if (relays.length === 0 || machines.length > relayedMachinesMax) return send(machines, messages);
     for (const machine of machines) this.#unanswered.set(machine, messages);
     for (const [place, relay] of relays.entries())
-      send(relay, [{ type: 'pass-on', to: machines.filter((_, at) => at % relays.length === place), messages }]);
+      send([relay], [{ type: 'pass-on', to: machines.filter((_, at) => at % relays.length === place), messages }]);
   }
 
   #tellUnanswered(): void {
     const { self, view, send } = this.#around;
     this.#cancelWait = null;
     if (view.coordinator?.node === self) {
-      for (const [machine, messages] of this.#unanswered) send(machine, messages);
+      for (const [machine, messages] of this.#unanswered) send([machine], messages);
       this.#report([...this.#unanswered.keys()]);
     }
     this.#unanswered.clear();

@@ -21,10 +21,9 @@ export class PassingOn {
     const { view, clock, send } = this.#around;
     if (from === view.coordinator?.node && messages.every(isOfBeat)) {
       if (this.#cancelWait === null) this.#awaited.clear();
-      for (const machine of to.filter((machine) => view.connected.has(machine))) {
-        this.#awaited.add(machine);
-        send(machine, [{ type: 'passed-on', parcels: [{ from, messages }] }]);
-      }
+      const reached = to.filter((machine) => view.connected.has(machine));
+      for (const machine of reached) this.#awaited.add(machine);
+      send(reached, [{ type: 'passed-on', parcels: [{ from, messages }] }]);
       this.#cancelWait ??= clock.setTimer(gatherMs, () => this.#giveBack());
     } else if (to[0] === view.coordinator?.node && messages.every(isOfAnswer) && this.#awaited.delete(from)) {
       this.#gathered.push({ from, messages });
@@ -43,6 +42,7 @@ export class PassingOn {
     const parcels = this.#gathered;
     this.#gathered = [];
     this.stop();
-    if (parcels.length > 0 && view.coordinator !== null) send(view.coordinator.node, [{ type: 'passed-on', parcels }]);
+    if (parcels.length > 0 && view.coordinator !== null)
+      send([view.coordinator.node], [{ type: 'passed-on', parcels }]);
   }
 }

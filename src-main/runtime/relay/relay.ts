@@ -29,7 +29,8 @@ export class Relay {
 
   /** All that the node has for one machine just now. Some of it leaves only with `flush`. */
   send(to: NodeId, messages: readonly NodeMessage[]): void {
-    if (!this.#handingOut.takes(to, messages) && !this.#answering.takes(to, messages)) this.#around.send(to, messages);
+    if (!this.#handingOut.takes(to, messages) && !this.#answering.takes(to, messages))
+      this.#around.send([to], messages);
   }
 
   flush(): void {

@@ -19,8 +19,8 @@ export interface Surroundings {
   readonly view: RelayView;
   readonly clock: Pick<Clock, 'now' | 'setTimer'>;
   readonly logger: Pick<Logger, 'info'>;
-  /** Over the own connection with that machine. */
-  readonly send: (to: NodeId, messages: readonly WireMessage[]) => void;
+  /** The same to each of these machines, over the own connection with it. */
+  readonly send: (to: readonly NodeId[], messages: readonly WireMessage[]) => void;
 }
 
 export const votes = ({ config }: RelayView, node: NodeId): boolean =>

@@ -3,6 +3,7 @@ import type { Connection } from '@libp2p/interface';
 import type { Logger } from '../../ports/logger.ts';
 import { watchInterfaces, type Interfaces } from './interface-watch.ts';
 import { askAgainMs, askSpareAgainMs, livenessTimeoutMs, movedTimeoutMs } from './limits.ts';
+import type { SignsOfLife } from './signs-of-life.ts';
 
 /** The part of the node that is needed here. */
 export interface Connected {
@@ -46,6 +47,12 @@ interface Looks {
   /** Whether this is the connection on which its peer is heard. */
   readonly isHeardOn: (connection: Pick<Connection, 'streams'>) => boolean;
 }
+
+/** Where signs of life are seldom there are many connections to look at, and seldom news of them. */
+export const paceOf = (signs: SignsOfLife): Pick<Looks, 'restMs' | 'spareAgainMs'> => ({
+  restMs: () => signs.everyMs / 3,
+  spareAgainMs: () => (signs.isAmongMany ? askSpareAgainMs.many : askSpareAgainMs.few),
+});
 
 /** What else there is with the same machine. */
 interface Among {

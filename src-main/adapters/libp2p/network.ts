@@ -23,9 +23,9 @@ import type { NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } fro
 import { carriesFrames, Libp2pFrames } from './frame-transport.ts';
 import { Libp2pGossip } from './gossip.ts';
 import { Libp2pHashTable } from './kademlia.ts';
-import { askSpareAgainMs, pingTimeoutMs } from './limits.ts';
+import { pingTimeoutMs } from './limits.ts';
 import { MemberLines } from './member-lines.ts';
-import { endDeadConnections, ping } from './liveness.ts';
+import { endDeadConnections, paceOf, ping } from './liveness.ts';
 import { MdnsDiscovery, memberService } from './mdns.ts';
 import { MembershipSync } from './membership-sync.ts';
 import { NetworkCable } from './network-cable.ts';
@@ -242,9 +242,7 @@ class Libp2pNetwork implements SkeinNetwork {
     const timer = setInterval(() => void this.#saveBook(), saveAddressesEveryMs);
     const { signs } = this.transport;
     const stopLiveness = endDeadConnections(node, logger, {
-      // Where signs of life are seldom there are many connections to look at, and seldom news of them.
-      restMs: () => signs.everyMs / 3,
-      spareAgainMs: () => (signs.isAmongMany ? askSpareAgainMs.many : askSpareAgainMs.few),
+      ...paceOf(signs),
       hasHeard: (peer) => !signs.isMissed(nodeId(peer)),
       isHeardOn: carriesFrames,
     });

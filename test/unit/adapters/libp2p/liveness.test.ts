@@ -2,7 +2,10 @@ import { generateKeyPair } from '@libp2p/crypto/keys';
 import type { Connection } from '@libp2p/interface';
 import { peerIdFromPrivateKey } from '@libp2p/peer-id';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { endDeadConnections } from '../../../../src-main/adapters/libp2p/liveness.ts';
+import { nodeId } from '../../../../shared/domain/ids.ts';
+import { watchInterfaces, type Interfaces } from '../../../../src-main/adapters/libp2p/interface-watch.ts';
+import { endDeadConnections, paceOf } from '../../../../src-main/adapters/libp2p/liveness.ts';
+import { SignsOfLife } from '../../../../src-main/adapters/libp2p/signs-of-life.ts';
 import type { Logger } from '../../../../src-main/ports/logger.ts';
 import { looksEvery } from './looks.ts';
 
@@ -118,6 +121,50 @@ describe('connections whose other end may be gone', () => {
     expect(pinged).toHaveBeenCalledTimes(1);
     await vi.advanceTimersByTimeAsync(100);
     expect(pinged).toHaveBeenCalledTimes(2);
+    stop();
+  });
+
+  /** A machine that is heard, with a spare connection, in a swarm of this size. */
+  function among(machines: number, watch: typeof watchInterfaces) {
+    const others = (): number => machines - 1;
+    const signs = new SignsOfLife({ self: nodeId('self'), others, isInExchange: () => false, now: () => 0 });
+    const pinged = vi.fn(answers);
+    const [spare, heardOn] = [pinged, answers].map((newStream) => ({ remotePeer: 'peer', status: 'open', newStream }));
+    const getConnections = vi.fn(() => [spare, heardOn] as unknown as Connection[]);
+    const isHeardOn = (connection: object): boolean => connection === heardOn;
+    const looks = { ...paceOf(signs), watch, hasHeard: () => true, isHeardOn };
+    return { pinged, getConnections, stop: endDeadConnections({ getConnections }, silent, looks) };
+  }
+
+  it.each([
+    { machines: 11, lookMs: 2_000, askMs: 30_000 },
+    { machines: 12, lookMs: 2_000, askMs: 90_000 },
+    { machines: 21, lookMs: 2_000, askMs: 90_000 },
+    { machines: 22, lookMs: 4_000, askMs: 92_000 },
+  ])(
+    'are looked at every $lookMs ms among $machines machines, and a spare one is asked after $askMs ms',
+    async ({ machines, lookMs, askMs }) => {
+      const { pinged, getConnections, stop } = among(machines, watchInterfaces);
+      await vi.advanceTimersByTimeAsync(askMs);
+      expect(getConnections).toHaveBeenCalledTimes(askMs / lookMs);
+      expect(pinged).toHaveBeenCalledTimes(1);
+      await vi.advanceTimersByTimeAsync(2_000);
+      expect(pinged).toHaveBeenCalledTimes(2);
+      stop();
+    },
+  );
+
+  it('are asked at once when this machine has lost an address, though they rest', async () => {
+    let look: (interfaces: Interfaces) => void = () => undefined;
+    const { pinged, stop } = among(50, (watcher) => ((look = watcher), () => undefined));
+    const wireless = { wlan0: [{ address: '192.0.2.7' }] } as unknown as Interfaces;
+    const askedAfter = async (interfaces: Interfaces): Promise<number> => {
+      look(interfaces);
+      await vi.advanceTimersByTimeAsync(10);
+      return pinged.mock.calls.length;
+    };
+    const first = await askedAfter(wireless);
+    expect([await askedAfter(wireless), await askedAfter({})]).toEqual([first, first + 1]);
     stop();
   });
 

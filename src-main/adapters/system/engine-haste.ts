@@ -16,14 +16,17 @@ const hasty = ['--invocation-count-for-maglev=100', '--invocation-count-for-turb
 /** Tasks run through much code, and through each part of it seldom: to compile all that very well costs them a tenth of their time. */
 const measured = ['--invocation-count-for-maglev=100', '--invocation-count-for-turbofan=5000', '--turbofan'];
 
-/** The part of the time since the last call in which the event loop worked. */
+/**
+ * The part of the time since the last call in which the event loop worked. By processor time: on a computer that is busy with
+ * something else an idle loop waits for its turn, which Node's own measure counts as work.
+ */
 export function loopMeter(): () => number {
-  let before = performance.eventLoopUtilization();
+  let before = { at: performance.now(), used: process.threadCpuUsage() };
   return () => {
-    const now = performance.eventLoopUtilization();
-    const { utilization } = performance.eventLoopUtilization(now, before);
-    before = now;
-    return utilization;
+    const { user, system } = process.threadCpuUsage(before.used);
+    const passedMs = performance.now() - before.at;
+    before = { at: performance.now(), used: process.threadCpuUsage() };
+    return (user + system) / 1_000 / passedMs;
   };
 }
 

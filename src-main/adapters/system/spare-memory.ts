@@ -22,6 +22,8 @@ const worthBytes = { library: 4 * megabyte, engine: 20 * megabyte };
 const worthAfterWorkBytes = 12 * megabyte;
 /** When the engine of an idle program collects by itself, it takes more for a while. To follow it would make the next time come sooner. */
 const lastingLooks = 4;
+/** What is freed shows in no figure, and the engine frees buffers some time after it has collected: the library is told this often anyway. */
+const looksUntilTold = 4;
 
 /** What the library that calls functions of C offers of itself. */
 interface Native {
@@ -69,16 +71,19 @@ export function giveBackMemoryWhenCalm(
   const before = { library: 0, engine: 0 };
   let worked = true;
   let largeLooks = 0;
+  let untoldLooks = 0;
   const look = async (): Promise<void> => {
     const hasWorked = worked;
     worked = busy() > calmShare;
     largeLooks = held() >= before.engine + worthBytes.engine ? largeLooks + 1 : 0;
     const isWhole = hasWorked ? held() >= before.engine + worthAfterWorkBytes : largeLooks >= lastingLooks;
-    if (worked || (!isWhole && held() < before.library + worthBytes.library)) return;
+    const isDue = ++untoldLooks >= looksUntilTold || held() >= before.library + worthBytes.library;
+    if (worked || (!isWhole && !isDue)) return;
     if (isWhole) await engine();
     library?.();
-    before.library = held();
-    if (isWhole) [before.engine, largeLooks] = [held(), 0];
+    [before.library, untoldLooks] = [held(), 0];
+    before.engine = isWhole ? held() : Math.min(before.engine, held());
+    if (isWhole) largeLooks = 0;
   };
   setInterval(() => void look(), lookMs).unref();
 }

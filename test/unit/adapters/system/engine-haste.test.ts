@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { hurryEngineWhenBusy } from '../../../../src-main/adapters/system/engine-haste.ts';
+import { hurryEngineWhenBusy, loopMeter } from '../../../../src-main/adapters/system/engine-haste.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -30,6 +30,17 @@ it('the engine hurries while there is work, and is told so once', () => {
   share = 0.01;
   vi.advanceTimersByTime(10_000);
   expect(flags).toEqual(patient);
+});
+
+it('a loop that is held up is not at work, one that computes is', () => {
+  vi.useRealTimers();
+  const began = performance.now();
+  const busy = loopMeter();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+  expect(busy()).toBeLessThan(0.1);
+  const from = process.threadCpuUsage();
+  while (process.threadCpuUsage(from).user < 50_000);
+  expect(busy()).toBeGreaterThan(50 / (performance.now() - began));
 });
 
 it('the real engine compiles a function well while it is idle, and the same one very well once there is work', () => {

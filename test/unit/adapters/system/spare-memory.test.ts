@@ -16,7 +16,7 @@ it('memory goes back once there is some and nothing to do', async () => {
     () => held,
   );
   const given = async (): Promise<readonly number[]> => {
-    await vi.advanceTimersByTimeAsync(120_000);
+    await vi.advanceTimersByTimeAsync(30_000);
     return [engine, library].map(({ mock }) => mock.calls.length);
   };
   expect(await given()).toEqual([0, 0]);
@@ -29,6 +29,24 @@ it('memory goes back once there is some and nothing to do', async () => {
   expect(await given()).toEqual([1, 2]);
   share = 0.01;
   expect(await given()).toEqual([2, 3]);
+});
+
+it('what the engine frees only after it has collected goes back, too, and does not count as needed', async () => {
+  let [held, freed] = [146 * megabyte, 0];
+  const library = (): void => void ([held, freed] = [held - freed, 0]);
+  const engine = vi.fn(async () => undefined);
+  giveBackMemoryWhenCalm(
+    { library, engine },
+    () => 0,
+    () => held,
+  );
+  await vi.advanceTimersByTimeAsync(30_000);
+  freed = 20 * megabyte;
+  await vi.advanceTimersByTimeAsync(120_000);
+  expect([held / megabyte, engine.mock.calls.length]).toEqual([126, 1]);
+  held = 147 * megabyte;
+  await vi.advanceTimersByTimeAsync(120_000);
+  expect(engine).toHaveBeenCalledTimes(2);
 });
 
 it('an idle engine is left alone with what it takes for a minute, but not with what it keeps', async () => {

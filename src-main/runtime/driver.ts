@@ -67,7 +67,7 @@ export class Driver {
     const { view, clock, transport, logger } = options;
     this.#relay = new Relay(
       { self: transport.self, view, clock, logger, send: (to, messages) => this.#send(to, messages) },
-      (from, message) => this.#inputs.push({ type: 'received', from, message }),
+      (input) => this.#inputs.push(input),
     );
     this.#outbox = new Outbox({
       self: transport.self,

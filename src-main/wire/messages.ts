@@ -15,7 +15,7 @@ import {
 import { bool, hex, text, uint53, word, type Infer, type Same } from './codec.ts';
 import { loggedRequest, request } from './commands.ts';
 import { list, message, nullable, openMessage, optional, rememberedList, required, union } from './composite.ts';
-import { name, node, reason, slot } from './fields.ts';
+import { client, name, node, reason, session, slot } from './fields.ts';
 import { relayedMachinesMax, relayedMessagesMax, type WireMessage } from './relayed.ts';
 import { wideText } from './wide-text.ts';
 
@@ -115,6 +115,13 @@ const passable = {
 
 const passed = list(2, union('Passable', 'type', passable), relayedMessagesMax);
 const parcel = message('Parcel', { from: required(1, node), messages: passed });
+const tallyLine = message('TallyLine', {
+  client: required(1, client),
+  sequence: required(2, uint53()),
+  answeredBelow: required(3, uint53()),
+  renewal: required(4, uint53()),
+  session: optional(5, session),
+});
 
 export const nodeMessage = union('NodeMessage', 'type', {
   'pre-vote': [1, openMessage('PreVote', attempt)],
@@ -199,6 +206,15 @@ export const nodeMessage = union('NodeMessage', 'type', {
   'take-over': [42, message('TakeOver', { ballot: required(1, ballot), reason: required(2, reason) })],
   'pass-on': [60, message('PassOn', { to: list(1, node, relayedMachinesMax), messages: passed })],
   'passed-on': [61, message('PassedOn', { parcels: list(1, parcel, relayedMachinesMax) })],
+  tally: [
+    62,
+    message('Tally', {
+      ballot: required(1, ballot),
+      beat: required(2, uint53()),
+      committed: required(3, slot),
+      lines: list(4, tallyLine, relayedMachinesMax),
+    }),
+  ],
 });
 
 true satisfies Same<Infer<typeof nodeMessage>, WireMessage>;

@@ -52,6 +52,7 @@ function messageIsNewer(message: WireMessage): boolean {
       return message.requests.some(({ command }) => isNewer(command));
     case 'pass-on':
     case 'passed-on':
+    case 'tally':
       return true;
     default:
       return false;

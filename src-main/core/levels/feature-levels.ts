@@ -51,11 +51,12 @@
  * | 30    | a machine has as many of those ahead as it has lately ended                            |
  * | 31    | voters pass signs of life on to a calm crowd, and its answers back; nothing in the log |
  * |       | changes                                                                                |
+ * | 32    | those answers come as a tally; nothing in the log changes                              |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.
  */
-export const supportedLevel = 31;
+export const supportedLevel = 32;
 
 /** From here on a job may have a priority. */
 export const priorityLevel = 2;
@@ -143,6 +144,9 @@ export const swiftTasksLevel = 30;
 
 /** From here on voters pass on what a coordinator and its crowd tell each other. Nothing in the log changes. */
 export const relayLevel = 31;
+
+/** From here on every coordinator reads a tally of the answers. Nothing in the log changes. */
+export const tallyLevel = 32;
 
 /** What a program of before the levels is taken for, and where a swarm of such programs begins. */
 export const lowestLevel = 1;

@@ -201,6 +201,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'received':
         this.#onReceived(now, input.from, input.message);
         break;
+      case 'crowd-answered':
+        for (const { from, messages } of input.answers)
+          if (this.#members.has(from)) for (const message of messages) this.#onReceived(now, from, message);
+        break;
       case 'timer':
         this.#onTimer(now, input.timer);
         break;

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { NodeMessage } from '../../core/node/messages.ts';
-import { relayedMachinesMax, relayedMessagesMax, type Passable } from '../../wire/relayed.ts';
+import { relayedMachinesMax, relayedMessagesMax, type Passable, type WireMessage } from '../../wire/relayed.ts';
 import { isOfBeat, votes, type Surroundings } from './surroundings.ts';
 
 /** Whoever has not answered by then is told directly: before it misses the coordinator, which it does after 700 ms at the earliest. */
@@ -18,7 +18,11 @@ interface Alike {
 /** The coordinator's part: it shares the crowd out among the voters, and tells directly whom they do not reach. */
 export class HandingOut {
   readonly #around: Surroundings;
-  readonly #taken = new Map<string, Alike>();
+  /** As they are until the next `flush`: each machine of the crowd would ask anew. */
+  #relays: readonly NodeId[] | null = null;
+  #taken: Alike[] = [];
+  /** In one frame with its share, a voter knows that its own answer may wait for theirs. */
+  #forVoters = new Map<NodeId, readonly WireMessage[]>();
   readonly #unanswered = new Map<NodeId, readonly Passable[]>();
   #cancelWait: (() => void) | null = null;
   #reported = { at: -Infinity, toldSince: 0 };
@@ -33,19 +37,25 @@ export class HandingOut {
     if (messages.at(-1)?.type !== 'heartbeat') return false;
     // An earlier sign of life must not follow this one.
     this.settle(to);
+    if ((this.#relays ??= view.relays).length === 0) return false;
+    if (votes(view, to)) {
+      this.#forVoters.set(to, messages);
+      return true;
+    }
     if (messages.length > relayedMessagesMax || !messages.every(isOfBeat)) return false;
-    if (votes(view, to) || view.relays.length === 0) return false;
-    const key = messages.map(keyOf).join();
-    const alike = this.#taken.get(key) ?? { messages, machines: [] };
-    this.#taken.set(key, alike);
-    alike.machines.push(to);
+    const alike = this.#taken.find((other) => areAlike(other.messages, messages));
+    if (alike === undefined) this.#taken.push({ messages, machines: [to] });
+    else alike.machines.push(to);
     return true;
   }
 
   flush(): void {
-    if (this.#taken.size === 0) return;
-    for (const alike of this.#taken.values()) this.#handOut(alike);
-    this.#taken.clear();
+    const relays = this.#relays;
+    this.#relays = null;
+    if (relays === null || relays.length === 0) return;
+    for (const alike of this.#taken) this.#handOut(alike, relays);
+    for (const [voter, messages] of this.#forVoters) this.#around.send([voter], messages);
+    [this.#taken, this.#forVoters] = [[], new Map()];
     if (this.#unanswered.size > 0)
       this.#cancelWait ??= this.#around.clock.setTimer(answeredWithinMs, () => this.#tellUnanswered());
   }
@@ -60,14 +70,15 @@ export class HandingOut {
     this.#cancelWait = null;
   }
 
-  #handOut({ messages, machines }: Alike): void {
-    const { view, send } = this.#around;
+  #handOut({ messages, machines }: Alike, voters: readonly NodeId[]): void {
     // A voter that passes on to one machine saves nothing.
-    const relays = view.relays.slice(0, Math.floor(machines.length / 2));
-    if (relays.length === 0 || machines.length > relayedMachinesMax) return send(machines, messages);
+    const relays = voters.slice(0, Math.floor(machines.length / 2));
+    if (relays.length === 0 || machines.length > relayedMachinesMax) return this.#around.send(machines, messages);
     for (const machine of machines) this.#unanswered.set(machine, messages);
-    for (const [place, relay] of relays.entries())
-      send([relay], [{ type: 'pass-on', to: machines.filter((_, at) => at % relays.length === place), messages }]);
+    for (const [place, relay] of relays.entries()) {
+      const to = machines.filter((_, at) => at % relays.length === place);
+      this.#forVoters.set(relay, [...(this.#forVoters.get(relay) ?? []), { type: 'pass-on', to, messages }]);
+    }
   }
 
   #tellUnanswered(): void {
@@ -89,6 +100,17 @@ export class HandingOut {
   }
 }
 
-/** The same for messages that say the same. Chosen entries are known by their slots. */
-const keyOf = (message: Passable): string =>
-  JSON.stringify(message.type === 'learn-reply' ? { ...message, entries: message.entries.length } : message);
+const areAlike = (left: readonly Passable[], right: readonly Passable[]): boolean =>
+  left.length === right.length && left.every((message, at) => isAlike(message, right[at]));
+
+/** Chosen entries are known by their slots. */
+function isAlike(left: Passable, right: Passable | undefined): boolean {
+  if (left.type === 'learn-reply' && right?.type === 'learn-reply')
+    return (
+      left.firstSlot === right.firstSlot &&
+      left.entries.length === right.entries.length &&
+      left.committed === right.committed
+    );
+  if (left.type !== 'heartbeat' || right?.type !== 'heartbeat') return false;
+  return (Object.keys(left) as (keyof typeof left)[]).every((field) => left[field] === right[field]);
+}

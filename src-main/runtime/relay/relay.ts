@@ -1,10 +1,11 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { NodeMessage } from '../../core/node/messages.ts';
+import type { CrowdAnswer, NodeInput, NodeMessage } from '../../core/node/messages.ts';
 import type { Parcel, WireMessage } from '../../wire/relayed.ts';
 import { Answering } from './answering.ts';
 import { HandingOut } from './handing-out.ts';
 import { PassingOn } from './passing-on.ts';
 import { isOfAnswer, isOfBeat, votes, type Surroundings } from './surroundings.ts';
+import { parcelsOf } from './tally.ts';
 
 /**
  * Between a node and its connections. A packet costs an idle machine more than what is in it, so the coordinator of a calm crowd
@@ -13,13 +14,13 @@ import { isOfAnswer, isOfBeat, votes, type Surroundings } from './surroundings.t
  */
 export class Relay {
   readonly #around: Surroundings;
-  readonly #hear: (from: NodeId, message: NodeMessage) => void;
+  readonly #hear: (input: NodeInput) => void;
   readonly #handingOut: HandingOut;
   readonly #passingOn: PassingOn;
   readonly #answering: Answering;
 
   /** `hear` gets what is for the node. */
-  constructor(around: Surroundings, hear: (from: NodeId, message: NodeMessage) => void) {
+  constructor(around: Surroundings, hear: (input: NodeInput) => void) {
     this.#around = around;
     this.#hear = hear;
     this.#handingOut = new HandingOut(around);
@@ -29,8 +30,11 @@ export class Relay {
 
   /** All that the node has for one machine just now. Some of it leaves only with `flush`. */
   send(to: NodeId, messages: readonly NodeMessage[]): void {
-    if (!this.#handingOut.takes(to, messages) && !this.#answering.takes(to, messages))
-      this.#around.send([to], messages);
+    const isTaken =
+      this.#handingOut.takes(to, messages) ||
+      this.#passingOn.takes(to, messages) ||
+      this.#answering.takes(to, messages);
+    if (!isTaken) this.#around.send([to], messages);
   }
 
   flush(): void {
@@ -43,12 +47,15 @@ export class Relay {
         this.#passingOn.receive(from, message);
         break;
       case 'passed-on':
-        for (const parcel of message.parcels) this.#open(from, parcel);
+        this.#open(from, message.parcels);
+        break;
+      case 'tally':
+        this.#open(from, parcelsOf(message));
         break;
       default:
         if (message.type === 'heartbeat-ack') this.#handingOut.settle(from);
         this.#answering.heardDirectly(from, message);
-        this.#hear(from, message);
+        this.#hear({ type: 'received', from, message });
     }
   }
 
@@ -59,14 +66,26 @@ export class Relay {
   }
 
   /** Only a voter is believed that another has said something, and only between the crowd and a machine that it can reach. */
-  #open(voter: NodeId, { from, messages }: Parcel): void {
+  #open(voter: NodeId, parcels: readonly Parcel[]): void {
     const { self, view } = this.#around;
-    if (!votes(view, voter) || !view.connected.has(from)) return;
-    if (!votes(view, self) && from === view.coordinator?.node && messages.every(isOfBeat))
-      this.#answering.heardThrough(voter, from);
-    else if (self === view.coordinator?.node && !votes(view, from) && messages.every(isOfAnswer))
-      this.#handingOut.settle(from);
-    else return;
-    for (const message of messages) this.#hear(from, message);
+    if (!votes(view, voter)) return;
+    const reachable = parcels.filter(({ from }) => view.connected.has(from));
+    if (self === view.coordinator?.node) this.#openAnswers(reachable);
+    else if (!votes(view, self)) for (const parcel of reachable) this.#openBeat(voter, parcel);
+  }
+
+  #openAnswers(parcels: readonly Parcel[]): void {
+    const answers = parcels.filter(
+      (parcel): parcel is Parcel & { messages: readonly CrowdAnswer[] } =>
+        !votes(this.#around.view, parcel.from) && parcel.messages.every(isOfAnswer),
+    );
+    for (const { from } of answers) this.#handingOut.settle(from);
+    this.#hear({ type: 'crowd-answered', answers });
+  }
+
+  #openBeat(voter: NodeId, { from, messages }: Parcel): void {
+    if (from !== this.#around.view.coordinator?.node || !messages.every(isOfBeat)) return;
+    this.#answering.heardThrough(voter, from);
+    for (const message of messages) this.#hear({ type: 'received', from, message });
   }
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { NodeMessage } from '../../core/node/messages.ts';
+import type { CrowdAnswer, NodeMessage } from '../../core/node/messages.ts';
 import { voterIn, type VoterConfig } from '../../core/paxos/voters.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -31,7 +31,7 @@ export const isOfBeat = (message: NodeMessage): message is Passable =>
   message.type === 'heartbeat' || message.type === 'learn-reply';
 
 /** What such a machine answers while nobody there waits for anything. None of it counts towards a quorum. */
-export const isOfAnswer = (message: NodeMessage): message is Passable =>
+export const isOfAnswer = (message: NodeMessage): message is CrowdAnswer =>
   message.type === 'propose'
     ? message.requests.length === 1 && message.requests[0]?.command.type === 'session-renewed'
     : message.type === 'heartbeat-ack' && !message.seated;

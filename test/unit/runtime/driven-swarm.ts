@@ -85,6 +85,10 @@ class Machine {
     this.#driver.input({ type: 'requested', requests: [request] });
   }
 
+  read(): void {
+    this.#driver.input({ type: 'read-requested', ids: [++this.#sequence] });
+  }
+
   /** In a real program any other input may come first, and make the node give the answer that it owes. */
   #hear(): void {
     if (this.#renewal % 2 === 0) this.#driver.input({ type: 'load-heard', node: this.#id, load: 0 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { nodeId, sessionId, type NodeId } from '../../../shared/domain/ids.ts';
-import { relayLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import type { Passable } from '../../../src-main/wire/relayed.ts';
+import { nodeId, sessionId, slot, type NodeId } from '../../../shared/domain/ids.ts';
+import { relayLevel, tallyLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import type { Passable, RelayMessage } from '../../../src-main/wire/relayed.ts';
 import { put } from '../core/node/cluster.ts';
 import { DrivenSwarm, type Packet } from './driven-swarm.ts';
 
@@ -54,6 +54,43 @@ describe('a calm crowd', () => {
     expectUndisturbed(swarm);
   });
 
+  /** The kinds of messages in each packet that one voter sends the coordinator in a round. */
+  function saidByRelay(swarm: DrivenSwarm): string[] {
+    const said: string[] = [];
+    swarm.passes = (packet) => {
+      if (packet.from === relay && packet.to === swarm.coordinator)
+        said.push(packet.messages.map(({ type }) => type).join(' '));
+      return true;
+    };
+    swarm.pass(roundMs);
+    expectUndisturbed(swarm);
+    return said;
+  }
+
+  it('answers in a tally, in one packet with its voter', () => {
+    expect(saidByRelay(new DrivenSwarm(13))).toContain('heartbeat-ack tally');
+  });
+
+  it('answers in parcels as long as a coordinator may read no tally', () => {
+    expect(saidByRelay(new DrivenSwarm(13, tallyLevel - 1))).toContain('heartbeat-ack passed-on');
+  });
+
+  it.each(['read', 'write'])('holds up no %s while voters wait for its answers', (kind) => {
+    const swarm = new DrivenSwarm(13);
+    const coordinator = swarm.at(swarm.coordinator);
+    let isAwaited = false;
+    swarm.passes = (packet) => {
+      isAwaited ||= swarm.crowd.includes(packet.from);
+      return !swarm.crowd.includes(packet.from);
+    };
+    while (!isAwaited) swarm.pass(1);
+    coordinator.events.length = 0;
+    if (kind === 'read') coordinator.read();
+    else coordinator.ask(put(swarm.coordinator, 0).command);
+    swarm.pass(10);
+    expect(coordinator.events.map(({ type }) => type)).toContain(kind === 'read' ? 'read-ready' : 'applied');
+  });
+
   it('is told directly and at once when somebody waits', () => {
     const swarm = new DrivenSwarm(13);
     swarm.passes = (packet) => !has(packet, 'passed-on');
@@ -68,7 +105,7 @@ describe('a calm crowd', () => {
     ['hears nothing and says nothing', ({ from, to }) => from === relay || to === relay],
     ['does not reach one of its share', (packet) => isBetween(packet, relay, member)],
     ['does not hear their answers', (packet) => packet.to === relay && packet.from === member],
-    ['is not heard with their answers', (packet, coordinator) => packet.to === coordinator && has(packet, 'passed-on')],
+    ['is not heard with their answers', (packet, coordinator) => packet.to === coordinator && has(packet, 'tally')],
   ])('does not notice a voter that %s', (_, isLost) => {
     const swarm = new DrivenSwarm(13);
     const { coordinator } = swarm;
@@ -133,32 +170,36 @@ describe('a calm crowd', () => {
 
 describe('what is said to be passed on', () => {
   /** Whether the coordinator acts on it: `otherMember` is cut off, so nothing else moves its session. */
-  function isActedOn(by: NodeId, say: (renewal: number) => Passable): boolean {
+  function isActedOn(by: NodeId, say: (renewal: number) => RelayMessage): boolean {
     const swarm = new DrivenSwarm(13);
     const { coordinator } = swarm;
     const session = () => swarm.at(coordinator).node.state.sessions.ofNode(otherMember);
     swarm.passes = ({ from }) => from !== otherMember;
     swarm.pass(roundMs);
     const renewal = session()?.renewal ?? 0;
-    const parcels = [{ from: otherMember, messages: [say(renewal + 1)] }];
-    swarm.send({ from: by, to: coordinator, messages: [{ type: 'passed-on', parcels }] });
+    swarm.send({ from: by, to: coordinator, messages: [say(renewal + 1)] });
     swarm.pass(roundMs);
     return session()?.renewal !== renewal;
   }
 
   const session = sessionId(`${otherMember}#i1.1`);
-  const asks = (command: ReturnType<typeof put>['command']): Passable => ({
-    type: 'propose',
-    requests: [{ ...put(otherMember, 1_000), command }],
+  const asks = (command: ReturnType<typeof put>['command']): RelayMessage => ({
+    type: 'passed-on',
+    parcels: [
+      { from: otherMember, messages: [{ type: 'propose', requests: [{ ...put(otherMember, 1_000), command }] }] },
+    ],
   });
-  const renews = (renewal: number): Passable => asks({ type: 'session-renewed', session, renewal });
-
-  it('is believed of a voter', () => {
-    expect(isActedOn(otherVoter, renews)).toBe(true);
+  const inParcel = (renewal: number): RelayMessage => asks({ type: 'session-renewed', session, renewal });
+  const inTally = (renewal: number): RelayMessage => ({
+    type: 'tally',
+    ballot: { epoch: 0, config: 1, round: 1, rank: 100, voter: relay },
+    beat: 1,
+    committed: slot(1),
+    lines: [{ client: session, sequence: 1_000, answeredBelow: 1, renewal }],
   });
 
-  it('is not believed of a machine without a vote', () => {
-    expect(isActedOn(member, renews)).toBe(false);
+  it.each(Object.entries({ parcel: inParcel, tally: inTally }))('is believed of a voter only, in a %s', (_, renews) => {
+    expect([isActedOn(otherVoter, renews), isActedOn(member, renews)]).toEqual([true, false]);
   });
 
   it('asks for nothing but a renewal', () => {

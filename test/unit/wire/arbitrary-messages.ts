@@ -257,9 +257,14 @@ const shaped = <Value>(arbitrary: fc.Arbitrary<unknown>): fc.Arbitrary<Value> =>
 const passed = fc.array(fc.oneof(byType['learn-reply'], byType.heartbeat, byType['heartbeat-ack'], byType.propose), {
   maxLength: 2,
 });
+const tallyLine = fc.record(
+  { client: node, sequence: count, answeredBelow: count, renewal: count, session: node },
+  { requiredKeys: ['client', 'sequence', 'answeredBelow', 'renewal'] },
+);
 const relayed = [
   variant('pass-on', { to: few(node), messages: passed }),
   variant('passed-on', { parcels: few(fc.record({ from: node, messages: passed })) }),
+  variant('tally', { ballot, beat: count, committed: count, lines: few(tallyLine) }),
 ];
 
 export const arbitraryMessage = shaped<NodeMessage>(fc.oneof(...Object.values(byType), ...relayed));

@@ -49,7 +49,7 @@ import { openPeer } from './compose-peer.ts';
 
 export { openJsonLogger } from './adapters/system/json-logger.ts';
 export { hurryEngineWhenBusy } from './adapters/system/engine-haste.ts';
-export { giveBackMemoryWhenCalm, keepBufferPoolsSmall } from './adapters/system/spare-memory.ts';
+export { giveBackMemoryWhenCalm, keepBufferPoolsSmall, keepNewObjectsYoung } from './adapters/system/spare-memory.ts';
 export type { SkeinOptions } from './compose-base.ts';
 
 export interface Skein {

@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { setFlagsFromString } from 'node:v8';
 import { loopMeter } from './engine-haste.ts';
 
 const lookMs = 30_000;
@@ -20,6 +21,8 @@ interface Keepers {
 const worthBytes = { library: 4 * megabyte, engine: 20 * megabyte };
 /** The same for the engine where work has just ended: most of that is garbage. What an idle program takes anew, it needs. */
 const worthAfterWorkBytes = 12 * megabyte;
+/** An idle program that holds less is within its goal of 150 MB, and is spared that work. */
+const idleBytesEnough = 145_000_000;
 /** When the engine of an idle program collects by itself, it takes more for a while. To follow it would make the next time come sooner. */
 const lastingLooks = 4;
 /** What is freed shows in no figure, and the engine frees buffers some time after it has collected: the library is told this often anyway. */
@@ -62,6 +65,14 @@ export function keepBufferPoolsSmall(): void {
   Buffer.poolSize = 8 * 1_024;
 }
 
+/**
+ * Where most of what one line of the program made has lasted, the engine takes all that it makes from then on for old. So after
+ * one job, whose entries stay, each heartbeat would be garbage that only a collection of everything finds.
+ */
+export function keepNewObjectsYoung(): void {
+  setFlagsFromString('--no-allocation-site-pretenuring');
+}
+
 /** Gives memory back that is kept in case it is wanted again: where many machines have connected, a quarter of what an idle node holds. */
 export function giveBackMemoryWhenCalm(
   { library, engine }: Keepers = { library: libraryOfLinux(), engine: collectAll },
@@ -75,7 +86,7 @@ export function giveBackMemoryWhenCalm(
   const look = async (): Promise<void> => {
     const hasWorked = worked;
     worked = busy() > calmShare;
-    largeLooks = held() >= before.engine + worthBytes.engine ? largeLooks + 1 : 0;
+    largeLooks = held() >= Math.max(idleBytesEnough, before.engine + worthBytes.engine) ? largeLooks + 1 : 0;
     const isWhole = hasWorked ? held() >= before.engine + worthAfterWorkBytes : largeLooks >= lastingLooks;
     const isDue = ++untoldLooks >= looksUntilTold || held() >= before.library + worthBytes.library;
     if (worked || (!isWhole && !isDue)) return;

@@ -5,6 +5,7 @@ import {
   giveBackMemoryWhenCalm,
   hurryEngineWhenBusy,
   keepBufferPoolsSmall,
+  keepNewObjectsYoung,
   openJsonLogger,
   type Skein,
 } from '../../compose.ts';
@@ -34,6 +35,7 @@ async function run(options: NodeOptions): Promise<void> {
   const claim = await claimHome(options.home, () => isNodeAnswering(options.home));
   hurryEngineWhenBusy(() => living?.hasTasks() === true);
   keepBufferPoolsSmall();
+  keepNewObjectsYoung();
   giveBackMemoryWhenCalm();
   let isAgain = await live(options, log, stop);
   // The desktop app starts its node by itself.

@@ -23,7 +23,8 @@ export class HandingOut {
   #taken: Alike[] = [];
   /** In one frame with its share, a voter knows that its own answer may wait for theirs. */
   #forVoters = new Map<NodeId, readonly WireMessage[]>();
-  readonly #unanswered = new Map<NodeId, readonly Passable[]>();
+  /** A new one for each round: the garbage of a map that has grown old is old at once. */
+  #unanswered = new Map<NodeId, readonly Passable[]>();
   #cancelWait: (() => void) | null = null;
   #reported = { at: -Infinity, toldSince: 0 };
 
@@ -53,6 +54,7 @@ export class HandingOut {
     const relays = this.#relays;
     this.#relays = null;
     if (relays === null || relays.length === 0) return;
+    if (this.#unanswered.size === 0) this.#unanswered = new Map();
     for (const alike of this.#taken) this.#handOut(alike, relays);
     for (const [voter, messages] of this.#forVoters) this.#around.send([voter], messages);
     [this.#taken, this.#forVoters] = [[], new Map()];

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { giveBackMemoryWhenCalm } from '../../../../src-main/adapters/system/spare-memory.ts';
 
@@ -68,6 +69,39 @@ it('an idle engine is left alone with what it takes for a minute, but not with w
   expect(await collectionsAfter(150, 60_000)).toBe(1);
   expect(await collectionsAfter(150, 60_000)).toBe(2);
   expect(await collectionsAfter(130, 600_000)).toBe(2);
+});
+
+it('an idle program within its goal is not collected, however much it has grown', async () => {
+  let held = 110 * megabyte;
+  const engine = vi.fn(async () => undefined);
+  giveBackMemoryWhenCalm(
+    { library: null, engine },
+    () => 0,
+    () => held,
+  );
+  await vi.advanceTimersByTimeAsync(30_000);
+  held = 144_000_000;
+  await vi.advanceTimersByTimeAsync(600_000);
+  expect(engine).toHaveBeenCalledTimes(1);
+});
+
+it('the real engine does not take new objects for old because earlier ones have lasted', () => {
+  const program = `
+    import { keepNewObjectsYoung } from '${new URL('../../../../src-main/adapters/system/spare-memory.ts', import.meta.url).href}';
+    if (process.argv[1] === 'young') keepNewObjectsYoung();
+    const make = (at) => ({ at, list: [at] });
+    globalThis.kept = Array.from({ length: 500000 }, (_, at) => make(at));
+    for (let at = 0; at < 100000; at++) globalThis.last = make(at);
+    console.log(%InYoungGeneration(make(1)));`;
+  const flags = [
+    '--allow-natives-syntax',
+    '--no-concurrent-recompilation',
+    '--max-semi-space-size=1',
+    '--input-type=module',
+  ];
+  const isYoung = (how: string): string =>
+    execFileSync(process.execPath, [...flags, '--eval', program, how], { encoding: 'utf8' }).trim();
+  expect([isYoung('as ever'), isYoung('young')]).toEqual(['false', 'true']);
 });
 
 it('the engine gives back what it kept', async () => {

@@ -364,7 +364,7 @@ export class World {
     for (const message of frame.value.messages) {
       // What a voter passes on was seen when it left its author.
       if (message.type === 'pass-on') for (const own of message.messages) this.#sent(run, own);
-      else if (message.type !== 'passed-on') this.#sent(run, message);
+      else if (message.type !== 'passed-on' && message.type !== 'tally') this.#sent(run, message);
     }
   }
 

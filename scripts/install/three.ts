@@ -2,7 +2,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { NodeProcess, until } from '../swarm/node-process.ts';
-import { homeNetwork } from '../swarm/home-network.ts';
+import { Network } from '../lan/network.ts';
 
 const names = ['desk', 'laptop', 'attic'];
 const files = 30;
@@ -15,9 +15,10 @@ export async function threeMachines(installed: string, folder: string): Promise<
   const [own, program] = ['node', 'out/node/main.js'].map((path) => join(installed, 'lib', path)) as [string, string];
   // Instead of the Node that this script runs on.
   const withItsNode = ['sh', '-c', `shift; exec '${own}' "$@"`, 'sh'];
-  const network = await homeNetwork(names.length);
+  const network = await Network.create();
+  const hosts = await Promise.all(names.map(() => network.addHost()));
   const nodes = names.map((name, index) => {
-    const inside = [...(network.machines[index] ?? []), ...withItsNode];
+    const inside = [...(hosts[index]?.namespace.inside ?? []), ...withItsNode];
     return new NodeProcess({ name, home: join(folder, name), program, inside, discovers: true });
   });
   const began = performance.now();
@@ -35,7 +36,7 @@ export async function threeMachines(installed: string, folder: string): Promise<
     return (performance.now() - began) / 1_000;
   } finally {
     await Promise.all(nodes.map((node) => node.stop()));
-    network.end();
+    await network.dispose();
   }
 }
 

@@ -42,7 +42,6 @@ export class LocalSwarm {
     /** Makes the process of a machine; by default one on loopback with `flags`. */
     build?: (name: string, home: string) => NodeProcess;
   }): Promise<LocalSwarm> {
-    const say = options.say ?? (() => undefined);
     const folder = await mkdtemp(join(tmpdir(), 'skein-'));
     const flags = ['--slots', String(options.slots ?? 2), ...(options.flags ?? [])];
     const build = options.build ?? ((name: string, home: string) => new NodeProcess({ name, home, flags }));
@@ -50,16 +49,7 @@ export class LocalSwarm {
     const swarm = new LocalSwarm(folder, nodes);
     try {
       await inLanes(options.atOnce ?? nodes.length, nodes, (node) => node.start());
-      const [founder, ...others] = nodes;
-      if (founder === undefined) throw new Error('a swarm needs at least one machine');
-      await founder.api.swarm.create({ name: options.name });
-      say(`${founder.name} founded the swarm “${options.name}”`);
-      const link = others.length === 0 ? '' : await invitationFor(founder, others.length);
-      await inLanes(options.atOnce ?? 1, others, async (node) => {
-        await joinSwarm(node.api, link);
-        say(`${node.name} joined`);
-      });
-      for (const node of nodes) await node.api.policy.set({ accepts: { from: 'everyone' } });
+      await formSwarm(nodes, options);
       await swarm.settled();
       return swarm;
     } catch (error) {
@@ -70,18 +60,7 @@ export class LocalSwarm {
 
   /** Waits until a coordinator is known everywhere, all members are reachable and the right number of them votes. */
   async settled(withinMs = 60_000): Promise<void> {
-    // Five vote where enough machines have been steady for ten minutes.
-    const voters = this.nodes.length >= 3 ? [3, 5] : [1];
-    for (const node of this.nodes.filter(({ running }) => running)) {
-      await until(`${node.name} to see a settled swarm`, withinMs, async () => {
-        const { view } = await node.api.swarm.overview();
-        const ready =
-          view.coordinator !== null &&
-          voters.includes(view.quorum.voters.length) &&
-          view.members.total === this.nodes.length;
-        return ready ? view : null;
-      });
-    }
+    await untilSettled(this.nodes, withinMs);
   }
 
   running(): NodeProcess[] {
@@ -106,6 +85,38 @@ export class LocalSwarm {
     await Promise.all(this.nodes.map((node) => node.stop()));
     this.ignoreInterruptions();
     await rm(this.folder, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+/** The first of these running nodes founds a swarm and the others join it. All accept everyone's tasks. */
+export async function formSwarm(
+  nodes: readonly NodeProcess[],
+  options: { name: string; atOnce?: number; say?: (line: string) => void },
+): Promise<void> {
+  const say = options.say ?? (() => undefined);
+  const [founder, ...others] = nodes;
+  if (founder === undefined) throw new Error('a swarm needs at least one machine');
+  await founder.api.swarm.create({ name: options.name });
+  say(`${founder.name} founded the swarm “${options.name}”`);
+  const link = others.length === 0 ? '' : await invitationFor(founder, others.length);
+  await inLanes(options.atOnce ?? 1, others, async (node) => {
+    await joinSwarm(node.api, link);
+    say(`${node.name} joined`);
+  });
+  for (const node of nodes) await node.api.policy.set({ accepts: { from: 'everyone' } });
+}
+
+/** Waits until every running node knows the coordinator, all members and the expected number of voters. */
+export async function untilSettled(nodes: readonly NodeProcess[], withinMs = 60_000): Promise<void> {
+  // Five vote where enough machines have been steady for ten minutes.
+  const voters = nodes.length >= 3 ? [3, 5] : [1];
+  for (const node of nodes.filter(({ running }) => running)) {
+    await until(`${node.name} to see a settled swarm`, withinMs, async () => {
+      const { view } = await node.api.swarm.overview();
+      const ready =
+        view.coordinator !== null && voters.includes(view.quorum.voters.length) && view.members.total === nodes.length;
+      return ready ? view : null;
+    });
   }
 }
 

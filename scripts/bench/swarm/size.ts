@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { whyNotIsolated } from '../../chaos/isolation.ts';
-import { homeNetwork } from '../../swarm/home-network.ts';
+import { Network } from '../../lan/network.ts';
 import { LocalSwarm } from '../../swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../swarm/node-process.ts';
 import { failovers } from '../failover.ts';
@@ -40,11 +40,11 @@ export interface SizeFigures {
 
 /** Founds a swarm of so many machines, measures it and removes it. */
 export async function measureSize(size: number, options: SizesOptions): Promise<SizeFigures> {
-  const network = whyNotIsolated() === null ? await homeNetwork(1) : null;
+  const network = whyNotIsolated() === null ? await Network.create() : null;
   try {
-    return await measureIn(network?.machines[0] ?? [], size, options);
+    return await measureIn((await network?.addHost())?.namespace.inside ?? [], size, options);
   } finally {
-    network?.end();
+    await network?.dispose();
   }
 }
 

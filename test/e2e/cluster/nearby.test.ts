@@ -2,30 +2,30 @@ import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run, whyNotIsolated } from '../../../scripts/chaos/isolation.ts';
-import { homeNetwork, type HomeNetwork } from '../../../scripts/swarm/home-network.ts';
+import { Network, whyNoLan, type Host } from '../../../scripts/lan/network.ts';
 import { NodeProcess, until } from '../../../scripts/swarm/node-process.ts';
 
-describe.skipIf(whyNotIsolated() !== null)('two machines in one network', () => {
-  let network: HomeNetwork;
+describe.skipIf(whyNoLan() !== null)('two machines in one network', () => {
+  let network: Network;
   let folder: string;
   let atDesk: readonly string[];
-  let atLaptop: readonly string[];
+  let laptopHost: Host;
   let nodes: NodeProcess[];
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'skein-nearby-'));
-    network = await homeNetwork(2);
-    [atDesk, atLaptop] = network.machines as [readonly string[], readonly string[]];
+    network = await Network.create();
+    atDesk = (await network.addHost()).namespace.inside;
+    laptopHost = await network.addHost();
     nodes = [
       { name: 'desk', inside: atDesk },
-      { name: 'laptop', inside: atLaptop },
+      { name: 'laptop', inside: laptopHost.namespace.inside },
     ].map((machine) => new NodeProcess({ ...machine, home: join(folder, machine.name), discovers: true }));
     await Promise.all(nodes.map((node) => node.start()));
   });
   afterAll(async () => {
     await Promise.all(nodes.map((node) => node.stop()));
-    network.end();
+    await network.dispose();
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   });
 
@@ -86,9 +86,7 @@ describe.skipIf(whyNotIsolated() !== null)('two machines in one network', () => 
     const [desk, laptop] = nodes;
     if (desk === undefined || laptop === undefined) throw new Error('two machines');
     const { id } = (await laptop.api.swarm.overview()).view.self;
-    const [enter = '', ...into] = atLaptop;
-    run(enter, ...into, 'ip', 'address', 'del', '10.77.0.2/24', 'dev', 'eth0');
-    run(enter, ...into, 'ip', 'address', 'add', '10.77.0.77/24', 'dev', 'eth0');
+    laptopHost.readdress(77);
     const answers = async (): Promise<true> => {
       await desk.api.peers.ping({ id });
       return true;

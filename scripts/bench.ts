@@ -3,12 +3,14 @@
  * it beside the rivals that are installed; `npm run bench -- files` measures how files travel, beside the programs that
  * people copy them with; `npm run bench -- tasks` measures commands and many short tasks; `npm run bench -- talk` measures
  * how programs ask each other; `npm run bench -- swarm` measures what many machines cost;
+ * `npm run bench -- household` runs jobs on laptops that sleep and lose their network;
  * `npm run bench -- placement` compares the ways to choose machines, in simulated time;
  * `npm run bench -- window` measures how quick the window stays with much to show. JSON goes to standard output, progress and tables to standard error.
  */
 import { usage, UsageError, wantedBy } from './bench/arguments.ts';
 import { runCoordination } from './bench/coordination.ts';
 import { runFiles } from './bench/files/run.ts';
+import { runHousehold } from './bench/household/run.ts';
 import { runPlacement } from './bench/placement/run.ts';
 import { runTalk } from './bench/talk/run.ts';
 import { runTasks } from './bench/tasks/run.ts';
@@ -28,6 +30,8 @@ async function main(): Promise<number> {
       return runCoordination(wanted.options);
     case 'files':
       return runFiles(wanted.options);
+    case 'household':
+      return runHousehold(wanted.options);
     case 'sizes':
       return runSizes(wanted.options);
     case 'tasks':

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { CoordinationOptions } from './coordination.ts';
 import { fileRowNames, type FilesOptions } from './files/options.ts';
+import type { HouseholdOptions } from './household/run.ts';
 import { rowNames } from './results.ts';
 import { invitationMachinesMax } from '../../shared/contract/swarm.ts';
 import type { SizesOptions } from './swarm/run.ts';
@@ -12,12 +13,13 @@ import { windowRowNames, type WindowOptions } from './window/options.ts';
 export const usage = `usage: npm run bench -- [--quick]
        npm run bench -- coordination [OPTIONS]
        npm run bench -- files [OPTIONS]
+       npm run bench -- household [OPTIONS]
        npm run bench -- placement
        npm run bench -- swarm [OPTIONS]
        npm run bench -- tasks [OPTIONS]
        npm run bench -- talk [OPTIONS]
        npm run bench -- window [OPTIONS]
-  --quick               a swarm alone, in a minute or two; window: each row for 5 s
+  --quick               a swarm alone, in a minute or two; window: each row for 5 s; household: a fixed slice of 90 s
   --rows LIST           coordination: of ${rowNames.join(', ')}
                         files: of ${fileRowNames.join(', ')}
                         tasks: of ${taskRowNames.join(', ')}
@@ -37,6 +39,11 @@ files:
   --limit SECONDS       for one transfer, or one job of tasks (default 120)
   --profile FOLDER      for processor profiles of the node processes (also swarm, talk, window)
   --link MBIT           each machine on a link of its own that lets through so many Mbit/s (Linux, root)
+household (Linux):
+  --minutes N           of faults and new jobs; the remaining jobs then finish (default 60)
+  --seed N              of the schedule (default 1)
+  --keep FOLDER         keep homes, logs and observations there
+  --checkout FOLDER     run the node and CLI of another clone, for comparison
 tasks:
   --share PERCENT       of a core for each machine, as if it were a computer of its own (Linux, root)
 swarm:
@@ -73,6 +80,10 @@ function parse(args: readonly string[]) {
         share: { type: 'string' },
         machines: text('3,12,30'),
         tasks: text('1000'),
+        minutes: text('60'),
+        seed: text('1'),
+        keep: { type: 'string' },
+        checkout: { type: 'string' },
       },
       allowPositionals: true,
     });
@@ -94,7 +105,7 @@ function rows<Name extends string>(values: Values, names: readonly Name[]): read
 
 function count(
   values: Values,
-  name: Exclude<keyof Values, 'quick' | 'help' | 'rows' | 'no-rivals' | 'profile' | 'machines'>,
+  name: Exclude<keyof Values, 'quick' | 'help' | 'rows' | 'no-rivals' | 'profile' | 'machines' | 'keep' | 'checkout'>,
 ): number {
   const number = Number(values[name]);
   if (!Number.isSafeInteger(number) || number < 1) throw new UsageError(`--${name} takes a whole number from 1 on`);
@@ -108,6 +119,7 @@ export type Wanted =
   | { readonly bench: 'sizes'; readonly options: SizesOptions }
   | { readonly bench: 'coordination'; readonly options: CoordinationOptions }
   | { readonly bench: 'files'; readonly options: FilesOptions }
+  | { readonly bench: 'household'; readonly options: HouseholdOptions }
   | { readonly bench: 'tasks'; readonly options: TasksOptions }
   | { readonly bench: 'talk'; readonly options: TalkOptions }
   | { readonly bench: 'window'; readonly options: WindowOptions };
@@ -121,6 +133,7 @@ export function wantedBy(args: readonly string[]): Wanted {
   if (what === 'swarm') return { bench: 'sizes', options: sizesOptions(values) };
   if (what === 'coordination') return { bench: 'coordination', options: coordinationOptions(values) };
   if (what === 'files') return { bench: 'files', options: filesOptions(values) };
+  if (what === 'household') return { bench: 'household', options: householdOptions(values) };
   if (what === 'placement') return { bench: 'placement' };
   if (what === 'tasks') return { bench: 'tasks', options: tasksOptions(values) };
   if (what === 'talk') return { bench: 'talk', options: talkOptions(values) };
@@ -165,6 +178,16 @@ function filesOptions(values: Values): FilesOptions {
     limitMs: 1_000 * count(values, 'limit'),
     profiles: values.profile === undefined ? null : resolve(values.profile),
     linkMegabits: values.link === undefined ? null : count(values, 'link'),
+  };
+}
+
+function householdOptions(values: Values): HouseholdOptions {
+  return {
+    seed: count(values, 'seed'),
+    minutes: count(values, 'minutes'),
+    quick: values.quick,
+    keep: values.keep === undefined ? undefined : resolve(values.keep),
+    checkout: values.checkout === undefined ? undefined : resolve(values.checkout),
   };
 }
 

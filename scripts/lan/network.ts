@@ -59,8 +59,6 @@ export class Network {
   }
 }
 
-type LinkFault = 'wifi' | 'router' | 'sleep' | 'power';
-
 /** One machine's attachment to the network. */
 export class Host {
   readonly namespace: Namespace;
@@ -68,7 +66,7 @@ export class Host {
   readonly #addressing: Required<Addressing>;
   readonly #port: string;
   /** Faults can overlap; the link is up when none is left. */
-  readonly #faults = new Set<LinkFault>();
+  readonly #faults = new Set<string>();
   #number: number;
 
   constructor(namespace: Namespace, router: Namespace, addressing: Required<Addressing>, number: number) {
@@ -91,12 +89,12 @@ export class Host {
     return /fe80:[0-9a-f:]+/.exec(this.namespace.ip('-6 address show dev eth0'))?.[0] ?? '';
   }
 
-  linkDown(fault: LinkFault = 'wifi'): void {
+  linkDown(fault = 'wifi'): void {
     this.#faults.add(fault);
     this.#router.ip(`link set ${this.#port} down`);
   }
 
-  linkUp(fault: LinkFault = 'wifi'): void {
+  linkUp(fault = 'wifi'): void {
     this.#faults.delete(fault);
     if (this.#faults.size === 0) this.#router.ip(`link set ${this.#port} up`);
   }

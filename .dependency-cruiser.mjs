@@ -136,7 +136,6 @@ const rooms = {
 const serviceRooms = {
   common: [],
   log: ['common'],
-  books: ['common', 'log'],
   locks: ['common', 'log'],
   values: ['common', 'log'],
   calls: ['common', 'log'],
@@ -150,12 +149,12 @@ const serviceRooms = {
   files: ['common', 'log'],
   disk: ['common', 'log', 'files'],
   sending: ['common', 'log', 'files'],
-  tasks: ['common', 'log', 'locks', 'files'],
+  jobs: ['common', 'log', 'locks', 'files'],
   'job-files': ['common'],
-  plans: ['common', 'log', 'tasks'],
+  plans: ['common', 'log', 'jobs'],
   consensus: ['common', 'log', 'locks', 'recovery'],
   doctor: ['common'],
-  swarm: ['common', 'log', 'locks', 'recovery', 'tasks', 'job-files', 'plans', 'consensus', 'doctor'],
+  swarm: ['common', 'log', 'locks', 'recovery', 'jobs', 'job-files', 'plans', 'consensus', 'doctor'],
 };
 
 /** Types that every room may name: ports hold nothing but types, and may name the words of core. */

@@ -22,7 +22,7 @@ import { CoordinationRecord } from './services/consensus/coordination-record.ts'
 import { DiskTiming, timedJournal } from './services/disk/disk-timing.ts';
 import { postsTopic } from './services/topics/topics.ts';
 import { transferTopic } from './services/files/transfers.ts';
-import type { Confinement } from './services/tasks/confinement.ts';
+import type { Confinement } from './services/jobs/run/confinement.ts';
 import { loadTopic } from './services/swarm/hints.ts';
 import type { DiskCare, DiskState } from './services/disk/disk-care.ts';
 import { EvidenceFile } from './services/consensus/evidence-file.ts';

@@ -11,7 +11,7 @@ import type { RunningPeer } from './services/common/running-peer.ts';
 import type { PromisedCopies } from './services/files/promised-copies.ts';
 import { CopyKeepers } from './services/queues/copy-keepers.ts';
 import { LargeBodies } from './services/queues/large-bodies.ts';
-import { ResultMessages } from './services/tasks/result-messages.ts';
+import { ResultMessages } from './services/jobs/result-messages.ts';
 
 /** Whatever carries messages that are too large for the log, and tells queues of results. */
 export async function createMessageParts(

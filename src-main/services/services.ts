@@ -30,8 +30,8 @@ import { createOutagesService } from './outages/outages-service.ts';
 import { createTableService } from './table/table-service.ts';
 import { createTopicsService } from './topics/topics-service.ts';
 import { createResultsService } from './files/results-service.ts';
-import { createSandboxService, type Confinement } from './tasks/confinement.ts';
-import { createTasksService } from './tasks/tasks-service.ts';
+import { createSandboxService, type Confinement } from './jobs/run/confinement.ts';
+import { createTasksService } from './jobs/tasks-service.ts';
 
 export interface ServicesOptions {
   readonly holder: PeerHolder;

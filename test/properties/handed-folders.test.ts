@@ -15,7 +15,7 @@ import { attemptFolder } from '../../src-main/services/files/attempt-folder.ts';
 import { readManifest } from '../../src-main/services/files/manifest.ts';
 import { Manifests } from '../../src-main/services/files/manifests.ts';
 import { WorkFolders } from '../../src-main/services/files/work-folders.ts';
-import { planSubmission, storePlan } from '../../src-main/services/tasks/submission.ts';
+import { planSubmission, storePlan } from '../../src-main/services/jobs/submit/submission.ts';
 import fc from '../seeded-check.ts';
 import { ManualClock, silentLogger } from '../unit/services/fakes.ts';
 import { describeTree, growTree, randomTree } from './random-trees.ts';

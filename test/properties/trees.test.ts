@@ -21,7 +21,7 @@ import { readManifest } from '../../src-main/services/files/manifest.ts';
 import { filesOf } from '../../src-main/services/files/staged-entries.ts';
 import { SubmissionRecords } from '../../src-main/services/files/submission-records.ts';
 import { WorkFolders } from '../../src-main/services/files/work-folders.ts';
-import { planSubmission, storePlan } from '../../src-main/services/tasks/submission.ts';
+import { planSubmission, storePlan } from '../../src-main/services/jobs/submit/submission.ts';
 import {
   LocalReplica,
   nothingKept,

@@ -8,7 +8,7 @@ import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts'
 import type { MutableJob } from '../../../src-main/core/tasks/job.ts';
 import { TaskTable } from '../../../src-main/core/tasks/task-table.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import { BookDisk } from '../../../src-main/services/books/book-disk.ts';
+import { BookDisk } from '../../../src-main/services/jobs/log/book-disk.ts';
 
 const perTable = 500;
 const tasksPerJob = 3;

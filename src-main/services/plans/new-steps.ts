@@ -4,7 +4,7 @@ import { usage, valueOf } from '../../../shared/domain/failure.ts';
 import { nearestOf } from '../../../shared/domain/nearest.ts';
 import type { Awaited } from '../../../shared/domain/plan.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
-import { countOf } from '../tasks/submission.ts';
+import { countOf } from '../jobs/submit/submission.ts';
 
 /** A job that follows others. */
 export interface NewStep {

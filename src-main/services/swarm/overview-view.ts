@@ -4,7 +4,7 @@ import type { Rest } from '../../../shared/domain/lending.ts';
 import { showBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import { liveCount } from '../../core/tasks/job.ts';
-import { jobView, whyWaiting, workersOf } from '../tasks/jobs-view.ts';
+import { jobView, whyWaiting, workersOf } from '../jobs/views/jobs-view.ts';
 import { divergenceReason, divergenceText, isRecent } from '../consensus/divergence-words.ts';
 import { waitersOf } from '../locks/locks-view.ts';
 import { nodeRef } from '../common/names.ts';

@@ -16,7 +16,7 @@ import { forTask, programOf, whyHeldBack, type Job } from '../../core/tasks/job.
 import { whyNot } from '../../core/tasks/placement.ts';
 import { nodeRef } from '../common/names.ts';
 import type { RunningPeer } from '../common/running-peer.ts';
-import { workersFor } from '../tasks/jobs-view.ts';
+import { workersFor } from '../jobs/views/jobs-view.ts';
 import type { OwnerPolicy } from './policy.ts';
 
 /** What other machines take at once is no question. */

@@ -6,7 +6,7 @@ import { startsOthers } from '../../../shared/domain/starter-programs.ts';
 import { blanksOf, filled } from '../job-files/blanks.ts';
 import { entriesOf, placeIn, type TextEntry } from '../job-files/job-text.ts';
 import { wordsOf } from '../job-files/typed-values.ts';
-import { wordingOf } from '../tasks/wording.ts';
+import { wordingOf } from '../jobs/submit/wording.ts';
 
 /** What a job is repeated for, as far as that changes its command. A table changes nothing: its columns have names. */
 const repeated: Readonly<Record<string, CheckedSubmission['each']>> = {

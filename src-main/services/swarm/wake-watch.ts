@@ -8,7 +8,7 @@ import { isFreeFor, whyNot } from '../../core/tasks/placement.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { RunningPeer } from '../common/running-peer.ts';
-import { asFirstWaiting, workersFor } from '../tasks/jobs-view.ts';
+import { asFirstWaiting, workersFor } from '../jobs/views/jobs-view.ts';
 
 const lookMs = 10_000;
 /** So long every machine that is awake and could run a job has been full before another is woken for it. */

@@ -8,7 +8,7 @@ import type { AttemptKey } from '../../../src-main/core/tasks/commands.ts';
 import type { LiveAttempt } from '../../../src-main/core/tasks/job.ts';
 import type { Journal } from '../../../src-main/ports/journal.ts';
 import type { BookCopy } from '../../../src-main/core/book/page.ts';
-import { Books, type KnownBook } from '../../../src-main/services/books/books.ts';
+import { Books, type KnownBook } from '../../../src-main/services/jobs/log/books.ts';
 import { untilAnsweredMs } from '../../../src-main/services/log/replica.ts';
 import { silentLogger } from '../../unit/services/fakes.ts';
 import { capacity, spec } from '../../unit/core/state-machine/harness.ts';

@@ -2,8 +2,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { fencingToken, jobId, nodeId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
-import { Backlog } from '../../../src-main/services/tasks/backlog.ts';
-import { roomElsewhere } from '../../../src-main/services/tasks/room-elsewhere.ts';
+import { Backlog } from '../../../src-main/services/jobs/run/backlog.ts';
+import { roomElsewhere } from '../../../src-main/services/jobs/run/room-elsewhere.ts';
 import { Log } from '../core/state-machine/harness.ts';
 import { ManualClock, plainJob } from './fakes.ts';
 

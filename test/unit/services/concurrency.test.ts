@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Gate } from '../../../src-main/services/common/concurrency.ts';
 import { noShare, type Share } from '../../../src-main/core/tasks/share.ts';
-import { Room } from '../../../src-main/services/tasks/room.ts';
+import { Room } from '../../../src-main/services/jobs/run/room.ts';
 import { settled } from './fakes.ts';
 
 const never = new AbortController().signal;

@@ -10,8 +10,8 @@ import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { itemOf, longLines } from '../../../src-main/services/files/long-list.ts';
 import { manifestDocument } from '../../../src-main/services/files/manifest.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
-import { withoutDone } from '../../../src-main/services/tasks/done-before.ts';
-import type { SubmissionPlan } from '../../../src-main/services/tasks/submission.ts';
+import { withoutDone } from '../../../src-main/services/jobs/submit/done-before.ts';
+import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/submission.ts';
 import { LocalReplica, plainJob } from './fakes.ts';
 
 const session = sessionId('self#aa.1');

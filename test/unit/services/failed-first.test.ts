@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import type { Job, Task } from '../../../src-main/core/tasks/job.ts';
-import { failedFirst } from '../../../src-main/services/tasks/failed-first.ts';
+import { failedFirst } from '../../../src-main/services/jobs/views/failed-first.ts';
 
 it('shows each task once, page by page, and those that failed on the first', () => {
   const states = [...'sfsstsfsss'].map((letter): TaskState =>

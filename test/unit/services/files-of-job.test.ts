@@ -3,7 +3,7 @@ import { contentHash } from '../../../shared/domain/ids.ts';
 import { roomLevel, type JobManifest, type JobSpec, type StagedEntry } from '../../../shared/domain/task.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
 import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
-import { filesOfJob } from '../../../src-main/services/tasks/files-of-job.ts';
+import { filesOfJob } from '../../../src-main/services/jobs/submit/files-of-job.ts';
 import { plainJob } from './fakes.ts';
 
 const mebibyte = 1_024 ** 2;

@@ -7,7 +7,7 @@ import { readOutput, readTail } from '../../../src-main/adapters/disk/output-rea
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
 import { StreamReader, writeMessage } from '../../../src-main/services/common/stream-messages.ts';
-import { Inputs } from '../../../src-main/services/tasks/inputs.ts';
+import { Inputs } from '../../../src-main/services/jobs/inputs.ts';
 import { LocalReplica, ManualClock, plainJob, settled, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 

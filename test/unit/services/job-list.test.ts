@@ -3,8 +3,8 @@ import type { Job } from '../../../shared/contract/tasks.ts';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import { keptJobs } from '../../../src-renderer/state/kept-jobs.ts';
 import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
-import { JobList, ToldJobs, type JobChanges } from '../../../src-main/services/tasks/job-list.ts';
-import { jobsView } from '../../../src-main/services/tasks/jobs-view.ts';
+import { JobList, ToldJobs, type JobChanges } from '../../../src-main/services/jobs/views/job-list.ts';
+import { jobsView } from '../../../src-main/services/jobs/views/jobs-view.ts';
 import { LocalReplica } from './fakes.ts';
 
 const jobsInAll = 700;

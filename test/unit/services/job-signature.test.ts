@@ -4,7 +4,7 @@ import { contentHash, jobId, slot, swarmId, wallTime } from '../../../shared/dom
 import { apply } from '../../../src-main/core/state-machine/apply.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import { JobSignatures, signJob } from '../../../src-main/services/tasks/job-signature.ts';
+import { JobSignatures, signJob } from '../../../src-main/services/jobs/job-signature.ts';
 import { normalised } from '../../../src-main/wire/commands.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { plainJob } from './fakes.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { noLimits } from '../../../shared/domain/accept-limits.ts';
 import { nodeId, sessionId } from '../../../shared/domain/ids.ts';
 import type { Worker } from '../../../src-main/core/tasks/placement.ts';
-import { obstacleOf } from '../../../src-main/services/tasks/obstacle.ts';
+import { obstacleOf } from '../../../src-main/services/jobs/views/obstacle.ts';
 import { plainJob } from './fakes.ts';
 
 const [ada, ben, carla] = [nodeId('ada'), nodeId('ben'), nodeId('carla')];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { inOrder } from '../../../src-main/services/tasks/both-outputs.ts';
-import { errorLine } from '../../../src-main/services/tasks/last-errors.ts';
-import { patternFor } from '../../../src-main/services/tasks/unasked-files.ts';
-import type { Piece } from '../../../src-main/services/tasks/log-chunks.ts';
+import { inOrder } from '../../../src-main/services/jobs/output/both-outputs.ts';
+import { errorLine } from '../../../src-main/services/jobs/output/last-errors.ts';
+import { patternFor } from '../../../src-main/services/jobs/output/unasked-files.ts';
+import type { Piece } from '../../../src-main/services/jobs/output/log-chunks.ts';
 
 const start = { stdout: 0, stderr: 0, order: 0 };
 

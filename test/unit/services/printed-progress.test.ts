@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { percentIn } from '../../../src-main/services/tasks/printed-progress.ts';
+import { percentIn } from '../../../src-main/services/jobs/output/printed-progress.ts';
 
 const percentOf = (end: string, command = '', begin = ''): number | null => percentIn({ command, begin, end });
 

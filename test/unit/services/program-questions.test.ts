@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
-import { ProgramQuestions } from '../../../src-main/services/tasks/program-questions.ts';
+import { ProgramQuestions } from '../../../src-main/services/jobs/program-questions.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 const names = ['ada', 'ben', 'cleo', 'away', 'older', 'unwilling', 'silent'] as const;

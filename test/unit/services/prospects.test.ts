@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { programNeeds } from '../../../shared/domain/needs.ts';
-import { missingProgram, whoHas } from '../../../src-main/services/tasks/needed-programs.ts';
-import { prospectAmong } from '../../../src-main/services/tasks/prospects.ts';
+import { missingProgram, whoHas } from '../../../src-main/services/jobs/run/needed-programs.ts';
+import { prospectAmong } from '../../../src-main/services/jobs/views/prospects.ts';
 import { plainJob } from './fakes.ts';
 
 const machine = (name: string, isHere: boolean, lacks: readonly string[] | null) => ({ name, isHere, lacks });

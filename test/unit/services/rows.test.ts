@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { columnAt, readTable } from '../../../src-main/services/tasks/rows.ts';
+import { columnAt, readTable } from '../../../src-main/services/jobs/submit/rows.ts';
 
 const names = ['name', 'city'];
 const people = [

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { isAllowed } from '../../../shared/domain/allowed-commands.ts';
 import { readJobs } from '../../../src-main/services/job-files/read-job.ts';
 import { commandsOf } from '../../../src-main/services/swarm/saved-commands.ts';
-import { wordingOf } from '../../../src-main/services/tasks/wording.ts';
+import { wordingOf } from '../../../src-main/services/jobs/submit/wording.ts';
 
 const thumbs = `
 fields:

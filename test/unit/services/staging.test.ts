@@ -23,7 +23,7 @@ import { Delivery } from '../../../src-main/services/files/delivery.ts';
 import { KeptTails } from '../../../src-main/services/files/kept-tails.ts';
 import { tailService } from '../../../src-main/services/files/tail-messages.ts';
 import { TailSender } from '../../../src-main/services/files/tail-sender.ts';
-import { Logs } from '../../../src-main/services/tasks/logs.ts';
+import { Logs } from '../../../src-main/services/jobs/output/logs.ts';
 import { manifestDocument, readOutputList } from '../../../src-main/services/files/manifest.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
 import { entriesDocument, stagedFile } from '../../../src-main/services/files/staged-entries.ts';

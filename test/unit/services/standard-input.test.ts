@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { valueOf } from '../../../shared/domain/failure.ts';
 import { attemptFolder } from '../../../src-main/services/files/attempt-folder.ts';
-import { inputFile, programInput } from '../../../src-main/services/tasks/standard-input.ts';
+import { inputFile, programInput } from '../../../src-main/services/jobs/standard-input.ts';
 import { looks } from './fakes.ts';
 
 it('the file that every task reads travels with the others, and lies outside the folder of its program', async () => {

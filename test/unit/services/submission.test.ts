@@ -12,7 +12,7 @@ import { readManifest } from '../../../src-main/services/files/manifest.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
 import { outputsCollide, patternsForAll, taskFolders } from '../../../src-main/services/files/task-folders.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import { planSubmission, storePlan } from '../../../src-main/services/tasks/submission.ts';
+import { planSubmission, storePlan } from '../../../src-main/services/jobs/submit/submission.ts';
 import { looks } from './fakes.ts';
 
 describe('a submission', () => {

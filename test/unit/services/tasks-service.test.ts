@@ -15,8 +15,8 @@ import { JobUploads } from '../../../src-main/services/files/job-uploads.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
 import { Uploads } from '../../../src-main/services/files/uploads.ts';
-import { signJob } from '../../../src-main/services/tasks/job-signature.ts';
-import { createTasksService } from '../../../src-main/services/tasks/tasks-service.ts';
+import { signJob } from '../../../src-main/services/jobs/job-signature.ts';
+import { createTasksService } from '../../../src-main/services/jobs/tasks-service.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { holderOf, LocalReplica, ManualClock, silentLogger, nothingKept } from './fakes.ts';
 

@@ -5,8 +5,8 @@ import { apply } from '../../../src-main/core/state-machine/apply.ts';
 import type { Command, CommandResult } from '../../../src-main/core/state-machine/command.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
 import type { OutputPiece } from '../../../src-main/services/files/output-files.ts';
-import { progressIn, TaskProgress } from '../../../src-main/services/tasks/task-progress.ts';
-import { leftText, TimesLeft } from '../../../src-main/services/tasks/time-left.ts';
+import { progressIn, TaskProgress } from '../../../src-main/services/jobs/output/task-progress.ts';
+import { leftText, TimesLeft } from '../../../src-main/services/jobs/views/time-left.ts';
 import { ManualClock, plainJob } from './fakes.ts';
 
 describe('how far a program is', () => {

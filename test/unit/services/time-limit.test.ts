@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { fencingToken, jobId, nodeId, sessionId, wallTime } from '../../../shared/domain/ids.ts';
 import { RunTimes } from '../../../src-main/core/tasks/run-times.ts';
-import { timeLimitOf } from '../../../src-main/services/tasks/time-limit.ts';
+import { timeLimitOf } from '../../../src-main/services/jobs/run/time-limit.ts';
 import { spec } from '../core/state-machine/harness.ts';
 
 it('a task may take so many times as long as usual, once enough have succeeded, and never longer than its fixed limit', () => {

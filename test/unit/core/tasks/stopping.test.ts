@@ -2,7 +2,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { stopAfterOf } from '../../../../shared/domain/stop-after.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
-import { jobWords } from '../../../../src-main/services/tasks/task-words.ts';
+import { jobWords } from '../../../../src-main/services/jobs/views/task-words.ts';
 import { Log } from '../state-machine/harness.ts';
 
 const failed: AttemptOutcome = { type: 'exited', exitCode: 1 };

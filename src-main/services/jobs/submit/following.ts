@@ -1,0 +1,46 @@
+import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import { afterText, splitAfter } from '../../../../shared/domain/after-jobs.ts';
+import { fail, FailureError, valueOf } from '../../../../shared/domain/failure.ts';
+import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { isOfBook } from '../../../core/book/book.ts';
+import { missedEnd } from '../../../core/tasks/following.ts';
+import { readSelector } from '../../common/names.ts';
+import type { RunningPeer } from '../../common/running-peer.ts';
+import type { SubmissionPlan } from './submission.ts';
+
+/** Adds to a plan which jobs it follows. Throws a FailureError for one that is not there, or has ended otherwise. */
+export function following(
+  { replica, self }: RunningPeer,
+  { after = [] }: Pick<CheckedSubmission, 'after'>,
+  plan: SubmissionPlan,
+): SubmissionPlan {
+  if (after.length === 0) return plan;
+  const state = replica.state();
+  const texts = after.map((typed) => {
+    const { selector, end } = valueOf(splitAfter(typed));
+    const { job, index } = readSelector(state, self, selector);
+    if (index !== null)
+      throw new FailureError(fail('bad-input', `${selector} is a task.`, 'A job can follow whole jobs.').failure);
+    if (isOfBook(job))
+      throw new FailureError(
+        fail(
+          'bad-input',
+          `Job ${job} is not given out by the coordinator, and no other job can follow it.`,
+          'Wait for it first: skein wait',
+        ).failure,
+      );
+    return afterText({ job, end });
+  });
+  const spec: JobSpec = { ...plan.spec, after: [...new Set(texts)] };
+  const missed = missedEnd(state.tasks, spec);
+  if (missed !== null)
+    throw new FailureError(
+      fail(
+        'precondition-failed',
+        `Job ${missed.id} is over already: ${missed.state}.`,
+        `Run it again with “skein retry ${missed.id}”, or follow it however it ended: --after ${missed.id}:ended`,
+      ).failure,
+    );
+  const remark = 'Files are sent as they are now. To work on results of a job: --gather JOB';
+  return { ...plan, spec, remarks: plan.inputBytes === 0 ? plan.remarks : [...plan.remarks, remark] };
+}

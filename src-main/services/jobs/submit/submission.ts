@@ -1,0 +1,377 @@
+import { randomUUID } from 'node:crypto';
+import { isAbsolute, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import { readableName } from '../../../../shared/domain/file-names.ts';
+import { FailureError, fail, type Result } from '../../../../shared/domain/failure.ts';
+import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import { stopAfterOf } from '../../../../shared/domain/stop-after.ts';
+import type {
+  JobManifest,
+  JobSpec,
+  LongList,
+  StagedEntry,
+  StagedFile,
+  TaskItem,
+} from '../../../../shared/domain/task.ts';
+import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../core/machine/limits.ts';
+import { mayBeLong } from '../../../core/tasks/long-jobs.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { FileLooks } from '../../../ports/file-looks.ts';
+import { selectFiles, type SelectionOptions } from '../../files/file-selection.ts';
+import type { SelectedEntry, SelectedFile } from '../../files/folder-walk.ts';
+import { longLines } from '../../files/long-list.ts';
+import { whyNoResults } from '../../files/results-place.ts';
+import { pathWithin } from '../../files/selected-paths.ts';
+import { storeEntries, type StoringOptions } from '../../files/storing.ts';
+import { checkedLock } from '../../locks/lock-names.ts';
+import type { Manifests } from '../../files/manifests.ts';
+import type { ClaimedMessages } from './claimed-messages.ts';
+import { hasSpacesAround, spacesRemark } from './odd-rows.ts';
+import { readTable, type Table } from './rows.ts';
+import { demandsOf } from './demands.ts';
+import { inputFile } from '../standard-input.ts';
+import { wordingOf, type Wording } from './wording.ts';
+
+/** What a submission would do: nothing is stored or proposed yet. */
+export interface SubmissionPlan {
+  readonly spec: JobSpec;
+  readonly taskCount: number;
+  readonly inputBytes: number;
+  readonly folder: string;
+  readonly overwrite: boolean;
+  readonly resultsTo: string | undefined;
+  readonly shared: readonly SelectedEntry[];
+  readonly stdin: JobManifest['stdin'];
+  readonly isFollowed: boolean;
+  /** One of each task's own files, or null where a task has none. */
+  readonly items: readonly {
+    readonly file: SelectedFile | null;
+    readonly line: string | null;
+    readonly index: number;
+    readonly named?: TaskItem['named'];
+    /** Stored already. */
+    readonly input?: StagedFile | null;
+  }[];
+  /** In place of `items`. */
+  readonly long?: LongList | undefined;
+  /** What is left out or will not work, in words for people. */
+  readonly remarks: readonly string[];
+}
+
+/** Throws `bad-input` for a job that this machine would give out itself though it needs the agreement of the swarm. */
+export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmission): void {
+  const what =
+    each.type === 'messages'
+      ? 'take messages of a queue'
+      : lock !== undefined
+        ? 'take a lock'
+        : after.length > 0
+          ? 'wait for other jobs'
+          : null;
+  if (assign !== 'balanced' || what === null) return;
+  refuse(
+    fail(
+      'bad-input',
+      `A job that this machine gives out itself cannot ${what}: that needs the coordinator.`,
+      'Let the coordinator assign the tasks: leave out --assign balanced.',
+    ),
+  );
+}
+
+/** Checks a submission and expands its globs. Throws a FailureError that names what is wrong. */
+export async function planSubmission(
+  submission: CheckedSubmission,
+  looks: FileLooks,
+  memberNamed: (text: string) => Result<NodeId>,
+  given: ClaimedMessages | null = null,
+  gathered: readonly SelectedEntry[] = [],
+): Promise<SubmissionPlan> {
+  if (!isAbsolute(submission.cwd)) refuse(fail('bad-input', `The folder ${submission.cwd} is not an absolute path.`));
+  const cwd = resolve(submission.cwd);
+  const table = submission.each.type === 'rows' ? readTable(submission.each.text) : null;
+  const wording = wordingOf(submission, table);
+  checkOutputs(submission.outputs);
+  if (submission.private === true && submission.resultsTo !== undefined)
+    refuse(
+      fail('bad-input', 'Every member reads what is in a queue, and this job is private.', 'Leave out one of them.'),
+    );
+  const folder = resolve(cwd, submission.outputFolder ?? '.');
+  const unfit = submission.outputs.length === 0 ? null : await whyNoResults(folder);
+  if (unfit !== null) throw new FailureError(unfit);
+  const selecting = { looks, cwd, filesMax: tasksPerJobMax };
+  const shared =
+    submission.inputs.length === 0
+      ? nothing
+      : take(await selectFiles(submission.inputs, { ...selecting, foldersWhole: true, mayBeEmpty: true }));
+  const long = longListOf(submission.each);
+  const { items, remarks } =
+    given === null && long === undefined
+      ? await planItems(submission.each, selecting, wording, table)
+      : { items: given === null ? [] : itemsFrom(given), remarks: remarksOn(submission.each) };
+  const input = submission.stdin?.type === 'file' ? [take(await inputFile(submission.stdin.path, looks))] : [];
+  const entries = [...shared.entries, ...withoutThose(gathered, shared.entries), ...input];
+  const results = gathered.filter((entry) => entry.type === 'file');
+  const others = [...results, ...input, ...items.flatMap(({ file }) => file ?? [])];
+  const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...others];
+  // The shared ones were told apart as they were chosen.
+  if (others.length > 0) checkPlaces(files);
+  const spec = specOf(submission, wording, memberNamed, given);
+  if (long !== undefined) checkLong(submission, spec, long);
+  return {
+    spec,
+    long,
+    taskCount: long?.count ?? items.length,
+    inputBytes: [...files, ...items.flatMap(({ input }) => input ?? [])].reduce((sum, { bytes }) => sum + bytes, 0),
+    folder,
+    overwrite: submission.overwrite === true,
+    resultsTo: submission.resultsTo,
+    shared: entries,
+    stdin: given === null ? submission.stdin?.type : 'file',
+    isFollowed: submission.isFollowed === true,
+    items,
+    remarks: [...wording.remarks, ...shared.remarks, ...remarks],
+  };
+}
+
+/**
+ * Copies the plan's files into the store, held, and writes the manifest. The manifest names its submission, so that
+ * two equal submissions are two documents and each keeps its own output folder.
+ */
+export async function storePlan(
+  plan: SubmissionPlan,
+  { store, manifests }: { readonly store: ContentStore; readonly manifests: Manifests },
+  { submitter, ...options }: Omit<StoringOptions, 'filesMax'> & { readonly submitter: NodeId },
+): Promise<ContentHash> {
+  const own = new Map(plan.items.flatMap(({ file }) => (file === null ? [] : [[file.path, file] as const])));
+  const storing = { ...options, filesMax: tasksPerJobMax };
+  const shared = await storeEntries(plan.shared, store, storing);
+  const ofTasks = new Map((await storeEntries([...own.values()], store, storing)).map((entry) => [entry.path, entry]));
+  const inputsOf = (file: SelectedFile | null): readonly StagedEntry[] =>
+    file === null ? [] : [ofTasks.get(file.path) ?? refuse(fail('internal', `${file.path} was not stored.`))];
+  const manifest: JobManifest = {
+    version: 1,
+    submission: randomUUID(),
+    shared,
+    ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
+    isFollowed: plan.isFollowed,
+    ...(plan.long === undefined ? {} : { long: plan.long }),
+    items: plan.items.map((item): TaskItem => ({
+      index: item.index,
+      ...(item.file === null ? {} : { file: item.file.path }),
+      ...(item.line === null ? {} : { line: item.line }),
+      ...(item.named === undefined ? {} : { named: item.named }),
+      inputs: [...inputsOf(item.file), ...[item.input ?? []].flat()],
+    })),
+  };
+  const owner = plan.spec.private === true ? submitter : null;
+  return manifests.write(manifest, { hold: options.hold, level: options.level, owner });
+}
+
+function withoutThose(entries: readonly SelectedEntry[], others: readonly SelectedEntry[]): readonly SelectedEntry[] {
+  if (entries.length === 0) return [];
+  const taken = new Set(others.map(({ path }) => path));
+  return entries.filter(({ path }) => !taken.has(path));
+}
+
+/** Files of a task and files of all tasks come to lie in the same folder. */
+function checkPlaces(files: readonly SelectedFile[]): void {
+  const known = new Map<string, string>();
+  for (const { path, absolute } of files) {
+    const other = known.get(path) ?? absolute;
+    if (other !== absolute)
+      refuse(
+        fail(
+          'bad-input',
+          `${readableName(other)} and ${readableName(absolute)} would both lie at ${readableName(path)} in the folder of a task.`,
+          'Submit from a folder that holds both.',
+        ),
+      );
+    known.set(path, absolute);
+  }
+}
+
+const itemsFrom = ({ messages }: ClaimedMessages): SubmissionPlan['items'] =>
+  messages.map(({ line, input }, index) => ({ file: null, line, index, input }));
+
+/** Lines and numbers beyond what a job may have as items. */
+function longListOf(each: CheckedSubmission['each']): LongList | undefined {
+  if (each.type === 'range') {
+    const count = countOf(each);
+    return count > tasksPerJobMax ? { type: 'range', from: each.from, step: each.step, count } : undefined;
+  }
+  if (each.type !== 'lines' || each.lines.length <= tasksPerJobMax) return undefined;
+  return (
+    longLines(each.lines) ??
+    refuse(
+      fail(
+        'bad-input',
+        'An element holds the control character DEL.',
+        `Take it out, or give at most ${tasksPerJobMax} elements.`,
+      ),
+    )
+  );
+}
+
+/** What a job of so many tasks cannot do is said before anything is stored. */
+function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: LongList): void {
+  const isPlain = resultsTo === undefined && mayBeLong(spec);
+  if (isPlain && count <= tasksPerLongJobMax) return;
+  const why = isPlain ? '' : ' More are for jobs that the coordinator assigns and that tell no queue.';
+  const message = `The job has ${count} tasks: it may have ${isPlain ? tasksPerLongJobMax : tasksPerJobMax}.`;
+  refuse(fail('limit-reached', `${message}${why}`, 'Split it, and submit a job for each part.'));
+}
+
+export const countOf = ({
+  from,
+  to,
+  step,
+}: {
+  readonly from: number;
+  readonly to: number;
+  readonly step: number;
+}): number => Math.floor((to - from) / step) + 1;
+
+const nothing = { entries: [], remarks: [] };
+
+async function planItems(
+  each: CheckedSubmission['each'],
+  selecting: Pick<SelectionOptions, 'looks' | 'cwd' | 'filesMax'>,
+  wording: Wording,
+  table: Table | null,
+): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
+  if (each.type === 'messages') refuse(fail('internal', 'The messages of the job were not taken.'));
+  // Which machines there are is not for here to know.
+  if (each.type === 'machines') return { items: [], remarks: [] };
+  if (each.type !== 'files') return { items: itemsOf(each, wording, table), remarks: remarksOn(each) };
+  const selected = take(await selectFiles(each.globs, { ...selecting, foldersWhole: false }));
+  const files = selected.entries.filter((entry) => entry.type === 'file');
+  const items = files.map((file, index) => ({ file, line: null, index, named: wording.named({ file: file.path }) }));
+  return { items, remarks: selected.remarks };
+}
+
+function remarksOn(each: CheckedSubmission['each']): readonly string[] {
+  if (each.type !== 'lines') return [];
+  const empty = each.lines.findIndex((line) => line.trim() === '');
+  const spaced = each.lines.findIndex(hasSpacesAround);
+  return [
+    ...(empty < 0 ? [] : [`Line ${empty + 1} is empty, and has a task like the others.`]),
+    ...(spaced < 0 ? [] : [spacesRemark(spaced + 1)]),
+  ];
+}
+
+function itemsOf(
+  each: Exclude<CheckedSubmission['each'], { type: 'files' | 'messages' | 'machines' }>,
+  wording: Wording,
+  table: Table | null,
+): SubmissionPlan['items'] {
+  switch (each.type) {
+    case 'once':
+      return [{ file: null, line: null, index: 0 }];
+    case 'lines':
+      return each.lines.map((line, index) => ({ file: null, line, index }));
+    case 'rows':
+      return (table?.rows ?? []).map((row, index) => ({
+        file: null,
+        line: null,
+        index,
+        named: wording.named({ row }),
+      }));
+    case 'numbers':
+      return each.numbers.map((index) => ({ file: null, line: null, index }));
+    case 'range': {
+      const count = countOf(each);
+      if (count < 1)
+        refuse(
+          fail(
+            'bad-input',
+            `The range ${each.from} to ${each.to} is empty.`,
+            'The second number must not be below the first.',
+          ),
+        );
+      return Array.from({ length: count }, (_, place) => ({
+        file: null,
+        line: null,
+        index: each.from + place * each.step,
+      }));
+    }
+  }
+}
+
+function specOf(
+  submission: CheckedSubmission,
+  { argv, outputs }: Wording,
+  memberNamed: (text: string) => Result<NodeId>,
+  given: ClaimedMessages | null,
+): JobSpec {
+  const spec: JobSpec = {
+    name: submission.name ?? [submission.argv[0], ...submission.argv.slice(1, 4)].join(' ').slice(0, 120),
+    argv,
+    env: submission.env,
+    outputs,
+    lock: submission.lock === undefined ? null : checkedLock(submission.lock),
+    retries: submission.retries,
+    timeoutMs: submission.timeoutMs ?? null,
+    ...stopOf(submission),
+    ...machinesOf(submission.on, memberNamed),
+    ...demandsOf(submission, memberNamed),
+    policy: submission.policy ?? 'least-loaded',
+    slots: submission.slots,
+    ...(submission.cores === undefined ? {} : { cores: submission.cores }),
+    ...(submission.memoryBytes === undefined ? {} : { memoryBytes: submission.memoryBytes }),
+    ...(submission.timeoutUsual === undefined ? {} : { timeoutUsual: submission.timeoutUsual }),
+    ...(submission.once === true ? { once: true } : {}),
+    ...(submission.atOnce === undefined ? {} : { atOnce: submission.atOnce }),
+    ...(submission.priority === undefined ? {} : { priority: submission.priority }),
+    ...(submission.private === true ? { private: true } : {}),
+    ...(submission.assign === undefined ? {} : { assign: submission.assign }),
+    ...(given === null || given.claimed === null ? {} : { messages: given.claimed }),
+  };
+  const bytes = Buffer.byteLength(JSON.stringify(spec));
+  if (bytes > jobSpecBytesMax)
+    refuse(
+      fail(
+        'limit-reached',
+        `Command and environment take ${bytes} bytes, more than ${jobSpecBytesMax}.`,
+        'Put long data into an input file.',
+      ),
+    );
+  return spec;
+}
+
+function stopOf({ stopAfter }: CheckedSubmission): Pick<JobSpec, 'stopAfter'> {
+  if (stopAfter === undefined) return {};
+  take(stopAfterOf(stopAfter));
+  return { stopAfter: stopAfter.trim().toLowerCase() };
+}
+
+function machinesOf(
+  on: CheckedSubmission['on'],
+  memberNamed: (text: string) => Result<NodeId>,
+): Pick<JobSpec, 'on' | 'among'> {
+  const nodes = [...new Set([on ?? []].flat().map((name) => take(memberNamed(name))))].sort();
+  const [only = null, second] = nodes;
+  return second === undefined ? { on: only } : { on: null, among: nodes };
+}
+
+function checkOutputs(outputs: readonly string[]): void {
+  for (const output of outputs) {
+    const outside = isAbsolute(output) || /^[A-Za-z]:/.test(output) || output.split(/[\\/]/).includes('..');
+    if (outside || pathWithin(resolve('/'), resolve('/', output)) === null) {
+      refuse(
+        fail(
+          'bad-input',
+          `The output ${output} is not inside the task's own folder.`,
+          'Name outputs relative to the folder the program runs in.',
+        ),
+      );
+    }
+  }
+}
+
+function take<Value>(result: Result<Value>): Value {
+  return result.ok ? result.value : refuse(result);
+}
+
+function refuse(result: ReturnType<typeof fail>): never {
+  throw new FailureError(result.failure);
+}

@@ -1,0 +1,123 @@
+import type { SkeinServices } from '../../../api/services.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { roughTime } from '../../../../shared/domain/rough-time.ts';
+import { isOfBook } from '../../../core/book/book.ts';
+import { explainJob, explainTask } from '../../../core/tasks/explain.ts';
+import { forTask, type Job, type Task } from '../../../core/tasks/job.ts';
+import { whyNot } from '../../../core/tasks/placement.ts';
+import { nodeRef } from '../../common/names.ts';
+import { wordsInBraces } from '../../common/placeholders.ts';
+import type { RunningPeer } from '../../common/running-peer.ts';
+import { asFirstWaiting, placementOf, silentWords, workersOf } from './jobs-view.ts';
+import { outlookOf } from '../program-questions.ts';
+import { prospectOf, sentenceOf } from './prospects.ts';
+import { outcomeWords } from './task-words.ts';
+import { standstillWords, whyNotNow } from './why-not-now.ts';
+
+const historyTasksMax = 20;
+
+type Explanation = Awaited<ReturnType<SkeinServices['tasks']['explain']>>;
+
+/** Why a job or task stands as it stands, machine by machine, and what happened to it so far. */
+export async function explain(peer: RunningPeer, known: Job, index: number | null): Promise<Explanation> {
+  const job = await withAnswers(peer, known);
+  const state = peer.replica.state();
+  const view = placementOf(peer, job);
+  const task = state.tasks.task(job.id, index ?? 0);
+  const single = task !== null && (index !== null || job.taskCount === 1);
+  const asking = single ? forTask(job, task.index) : asFirstWaiting(peer, job);
+  const { sentence, machines } = single ? explainTask(view, job, task) : explainJob(view, asking);
+  const prospect = job.counts.waiting === 0 ? null : prospectOf(peer, job);
+  const why = prospect === null ? sentence : `${sentenceOf(prospect.words)} ${sentence}`;
+  const restOfMachine = (node: NodeId): string | null => {
+    const worker = view.workers.find((each) => each.node === node);
+    return worker === undefined ? null : whyNotNow(asking, worker, peer.hints.restOf(node));
+  };
+  const standstill = single ? standstillWords(peer, job, task) : '';
+  return {
+    sentence: `${silenceWords(peer, job)}${why}${standstill === '' ? '' : ` It ${standstill}.`}`,
+    machines: [
+      ...machines.map((machine) => ({
+        node: nodeRef(peer.membership, machine.node),
+        verdict: `${restOfMachine(machine.node) ?? machine.verdict}${unsignedWords(peer, job, machine.node)}`,
+        eligible: machine.eligible,
+        doneInMs: machine.doneInMs ?? undefined,
+        distance: machine.distance ?? undefined,
+      })),
+      ...olderMachines(peer, job),
+      ...sleepers(peer, asking),
+    ],
+    history: single
+      ? taskHistory(peer, task)
+      : state.tasks.tasksPage(job.id, 0, historyTasksMax).tasks.flatMap((each) => taskHistory(peer, each)),
+  };
+}
+
+/** Whoever gives out the tasks of a job may be silent. */
+function silenceWords(peer: RunningPeer, job: Job): string {
+  if (job.endedAt !== null) return '';
+  if (!isOfBook(job.id))
+    return peer.replica.status().coordinator === null ? 'No coordinator is heard, so nothing new is placed. ' : '';
+  const { name } = nodeRef(peer.membership, job.submitter);
+  if (peer.books.isAway(job.id)) return `${name} is away, and the others go on without it. `;
+  return peer.books.isHere(job.id) ? '' : `${silentWords(job, name)}. `;
+}
+
+/** Machines that could run it once they are awake, and what was done about that. */
+function sleepers(peer: RunningPeer, job: Job): Explanation['machines'] {
+  if (job.counts.waiting === 0) return [];
+  const able = peer.waker.sleepers().filter((worker) => whyNot(job, worker) === null);
+  return able.map(({ node }) => ({
+    node: nodeRef(peer.membership, node),
+    verdict: sleepWords(peer, node),
+    eligible: false,
+  }));
+}
+
+function sleepWords(peer: RunningPeer, node: NodeId): string {
+  const last = peer.waker.lastOf(node);
+  if (last === null) return 'sleeps: it is woken when no other machine has room';
+  const again = last.times === 1 ? '' : `, ${last.times} times so far`;
+  return `woken up ${roughTime(last.agoMs)} ago${again}: not here yet`;
+}
+
+/** They work for the coordinator only, until they are updated. */
+function olderMachines(peer: RunningPeer, { id, spec, submitter }: Job): Explanation['machines'] {
+  if (!isOfBook(id) || submitter !== peer.self) return [];
+  const { own, ownShared } = peer.books;
+  return (spec.assign === 'balanced' ? own : ownShared).olderMachines().map((node) => ({
+    node: nodeRef(peer.membership, node),
+    verdict: 'waits for its update: its version of Skein takes tasks from the coordinator only',
+    eligible: false,
+  }));
+}
+
+/** While tasks wait, machines are asked for its program: the log knows only of those that were tried. */
+async function withAnswers(peer: RunningPeer, job: Job): Promise<Job> {
+  const isSame = wordsInBraces(job.spec.argv.slice(0, 1)).length === 0;
+  if (job.counts.waiting === 0 || !isSame) return job;
+  const { lacking, where } = await outlookOf(peer, job.spec, { index: 0 });
+  return { ...job, lacking: new Set([...job.lacking, ...lacking]), where: new Set([...job.where, ...where]) };
+}
+
+/** For owners who named the submitter: nothing shows that the job is its own. */
+function unsignedWords(peer: RunningPeer, job: Job, node: NodeId): string {
+  const isNamed = workersOf(peer).some(
+    (worker) =>
+      worker.node === node && worker.accepts.from === 'listed' && worker.accepts.members.includes(job.submitter),
+  );
+  if (job.signature !== undefined || !isNamed || job.submitter === node) return '';
+  return `; the job has no signature of ${nodeRef(peer.membership, job.submitter).name}, as it was submitted before every machine understood them`;
+}
+
+function taskHistory(peer: RunningPeer, task: Task): string[] {
+  return task.attempts.map((attempt) => {
+    const where = nodeRef(peer.membership, attempt.node).name;
+    const end =
+      attempt.endedAt === null
+        ? attempt.state
+        : `${attempt.state}${attempt.outcome === null ? '' : ` (${outcomeWords(attempt.outcome)})`}`;
+    const what = `${task.job}.${task.index} attempt ${attempt.number} on ${where}, token ${attempt.token}: ${end}.`;
+    return [what, ...(attempt.reason === '' ? [] : [`Chosen because: ${attempt.reason}.`])].join(' ');
+  });
+}

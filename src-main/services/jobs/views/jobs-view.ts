@@ -1,0 +1,247 @@
+import type { AttemptView, Job as JobView, JobDetail, Task as TaskView } from '../../../../shared/contract/tasks.ts';
+import { wallTime } from '../../../../shared/domain/ids.ts';
+import { shellWords } from '../../../../shared/domain/shell-words.ts';
+import type { Attempt, AttemptOutcome, JobManifest, TaskState } from '../../../../shared/domain/task.ts';
+import { isOfBook } from '../../../core/book/book.ts';
+import { placementViewOf, workersIn } from '../../../core/state-machine/state.ts';
+import { soonerThanFree } from '../../../core/tasks/explain.ts';
+import { awaitedEnd } from '../../../core/tasks/following.ts';
+import { forTask, liveCount, priorityOf, whyHeldBack, type Job, type Task } from '../../../core/tasks/job.ts';
+import { whereabouts } from '../../../core/tasks/lacking.ts';
+import { isFreeFor, whyNot, type PlacementView, type Worker } from '../../../core/tasks/placement.ts';
+import type { Share } from '../../../core/tasks/share.ts';
+import { nodeRef } from '../../common/names.ts';
+import { labelOf } from '../../common/placeholders.ts';
+import type { RunningPeer } from '../../common/running-peer.ts';
+import { demandsView } from '../submit/demands.ts';
+import { failedFirst } from './failed-first.ts';
+import { boundTo, obstacleOf } from './obstacle.ts';
+import { prospectOf } from './prospects.ts';
+import { jobWords, outcomeWords, taskWords } from './task-words.ts';
+import { standstillWords } from './why-not-now.ts';
+import { itemOf } from '../../files/long-list.ts';
+
+export interface TaskPage {
+  readonly offset: number;
+  readonly limit: number;
+  readonly state: TaskState | null;
+  /** Of all tasks: those that failed before the others. */
+  readonly failedFirst: boolean;
+  /** Only this task. */
+  readonly index: number | null;
+}
+
+export const jobsView = (peer: RunningPeer): { jobs: JobView[] } => ({
+  jobs: peer.replica
+    .state()
+    .tasks.jobs()
+    .map((job) => jobView(peer, job)),
+});
+
+export function jobView(peer: RunningPeer, job: Job): JobView {
+  const { counts } = job;
+  return {
+    id: job.id,
+    name: job.spec.name,
+    command: shellWords(job.spec.argv),
+    state: job.state,
+    taskCount: job.taskCount,
+    counts: {
+      waiting: counts.waiting + counts.unknown + counts.lost + counts.rejected,
+      active: liveCount(counts),
+      succeeded: counts.succeeded,
+      failed: counts.failed + counts['timed-out'],
+      cancelled: counts.cancelled,
+    },
+    extraAttempts: job.extraAttempts,
+    refusedResults: job.refusedResults,
+    submitter: nodeRef(peer.membership, job.submitter),
+    submittedAt: job.submittedAt,
+    endedAt: job.endedAt,
+    policy: job.spec.policy,
+    priority: priorityOf(job),
+    held: job.arranged?.held === true ? true : undefined,
+    atOnce: job.spec.atOnce,
+    once: job.spec.once,
+    timeoutUsual: job.spec.timeoutUsual,
+    assign: job.spec.assign,
+    private: job.spec.private,
+    stopAfter: job.spec.stopAfter,
+    after: job.spec.after === undefined ? undefined : [...job.spec.after],
+    lock: job.spec.lock,
+    where: [...job.where].map((node) => nodeRef(peer.membership, node)),
+    reason: reasonOf(peer, job),
+    transfer: peer.transfers.of(job.id, null) ?? undefined,
+    endsAt: peer.timesLeft.endOf(job) ?? undefined,
+    delivery: peer.delivery.stateOf(job.id),
+  };
+}
+
+/** A job of one task says what its task says. */
+function reasonOf(peer: RunningPeer, job: Job): string {
+  const only = job.taskCount === 1 && job.counts.waiting === 0 ? peer.replica.state().tasks.task(job.id, 0) : null;
+  const transfer = peer.transfers.of(job.id, null);
+  const left = peer.timesLeft.wordsOf(job);
+  const name = (node: Attempt['node']): string => nodeRef(peer.membership, node).name;
+  const words =
+    only === null
+      ? ''
+      : standstillWords(peer, job, only) || taskWords(only, name, transfer, peer.progress.of(job.id, 0));
+  if (words === '') return jobWords(job, whyWaiting(peer, job), transfer, left);
+  return left === '' ? words : `${words}, ${left}`;
+}
+
+/** `manifest` null: this machine does not hold it, so tasks have no labels. */
+export function jobDetail(peer: RunningPeer, job: Job, page: TaskPage, manifest: JobManifest | null): JobDetail {
+  const { tasks } = peer.replica.state();
+  const one = page.index === null ? null : tasks.task(job.id, page.index);
+  const isSorted = page.failedFirst && page.state === null;
+  const found =
+    page.index !== null
+      ? { tasks: one === null ? [] : [one], total: one === null ? 0 : 1 }
+      : isSorted
+        ? { tasks: failedFirst(tasks, job, page.offset, page.limit), total: job.taskCount }
+        : tasks.tasksPage(job.id, page.offset, page.limit, page.state);
+  return {
+    job: jobView(peer, job),
+    argv: [...job.spec.argv],
+    env: { ...job.spec.env },
+    outputs: [...job.spec.outputs],
+    retries: job.spec.retries,
+    timeoutMs: job.spec.timeoutMs,
+    slots: job.spec.slots,
+    cores: job.spec.cores,
+    memoryBytes: job.spec.memoryBytes,
+    on: boundTo(job.spec)?.map((node) => nodeRef(peer.membership, node)),
+    ...demandsView(peer, job.spec),
+    owner: ownerOf(peer, job),
+    manifest: job.manifest,
+    tasks: found.tasks.map((task) => taskView(peer, job, task, manifest)),
+    tasksTotal: found.total,
+  };
+}
+
+/** Whose settings keep the waiting tasks of a job waiting. */
+function ownerOf(peer: RunningPeer, job: Job): JobDetail['owner'] {
+  if (job.counts.waiting === 0) return undefined;
+  const owner =
+    obstacleOf(
+      job,
+      workersFor(peer, job),
+      (node) => node,
+      (node) => peer.hints.restOf(node),
+    )?.owner ?? null;
+  return owner === null ? undefined : nodeRef(peer.membership, owner);
+}
+
+/** What whoever gives out the tasks of a job goes by. */
+export const placementOf = (peer: RunningPeer, { id }: Pick<Job, 'id'>): PlacementView =>
+  peer.books.viewOf(id) ??
+  placementViewOf(peer.replica.state(), {
+    loadOf: (node) => peer.hints.load(node)?.load ?? null,
+    at: wallTime(Date.now()),
+  });
+
+/** The machines among which is chosen who runs a job. */
+export const workersFor = (peer: RunningPeer, { id }: Job): readonly Worker[] =>
+  isOfBook(id) ? (peer.books.viewOf(id)?.workers ?? []) : workersOf(peer);
+
+export const workersOf = (peer: RunningPeer): readonly Worker[] => workersIn(peer.replica.state());
+
+/** The tasks of a job for each machine wait for different ones: the first speaks for all. */
+export function asFirstWaiting({ replica }: RunningPeer, job: Job): Job {
+  const [first] = job.spec.eachMachine === true ? replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks : [];
+  return first === undefined ? job : forTask(job, first.index);
+}
+
+/** Nobody writes down what becomes of a job. */
+export const silentWords = ({ spec }: Pick<Job, 'spec'>, submitter: string): string =>
+  spec.assign === 'balanced'
+    ? `${submitter} gives out its tasks itself, and is out of reach`
+    : `${submitter} is out of reach, and the others go on without it after a moment`;
+
+/** Why the waiting tasks of a job have no machine yet, in one sentence; empty when none waits. */
+export function whyWaiting(peer: RunningPeer, whole: Job): string {
+  if (whole.counts.waiting === 0) return '';
+  const job = asFirstWaiting(peer, whole);
+  const state = peer.replica.state();
+  if (isOfBook(job.id)) {
+    if (!peer.books.isHere(job.id)) return silentWords(job, nodeRef(peer.membership, job.submitter).name);
+  } else if (peer.replica.status().coordinator === null)
+    return 'no coordinator is heard: nothing new is assigned until a majority of voters is back';
+  const awaited = awaitedEnd(state.tasks, job.spec);
+  if (awaited !== null) return `it waits ${awaited}`;
+  const held = whyHeldBack(job);
+  if (held !== null) return `it ${held}`;
+  const { lock } = job.spec;
+  const holder = lock === null ? null : (state.locks.get(lock)?.holders[0] ?? null);
+  if (lock !== null && holder !== null && !holder.owner.startsWith(`attempt:${job.id}.`)) {
+    return `the lock ${lock} is held by ${nodeRef(peer.membership, holder.node).name} (${holder.label})`;
+  }
+  if (lock !== null && holder === null && (state.locks.get(lock)?.delays.length ?? 0) > 0) {
+    return `the lock ${lock} was lost by its holder and is not given to anyone for a while`;
+  }
+  if (lock !== null && state.tasks.attemptsUnder(lock) > 0) return `the lock ${lock} lets one task run at a time`;
+  const workers = workersFor(peer, job);
+  const prospect = prospectOf(peer, job);
+  if (prospect !== null) return prospect.words;
+  const program = whereabouts(job, workers);
+  if (program !== '') return program;
+  const able = workers.filter((worker) => whyNot(job, worker) === null);
+  const obstacle = obstacleOf(
+    job,
+    workers,
+    (node) => nodeRef(peer.membership, node).name,
+    (node) => peer.hints.restOf(node),
+  );
+  if (obstacle !== null) return obstacle.reason;
+  const taken = (worker: Worker): Share => state.tasks.takenOn(worker.node);
+  if (able.some((worker) => isFreeFor(job, worker, taken(worker)))) return soonerWords(peer, job);
+  const machines = `the ${able.length === 1 ? 'machine' : `${able.length} machines`} that may run it`;
+  return able.every((worker) => taken(worker).slots + job.spec.slots > worker.slots)
+    ? `all slots of ${machines} are taken`
+    : `other tasks have the memory or the cores of ${machines}`;
+}
+
+function soonerWords(peer: RunningPeer, job: Job): string {
+  const sooner = soonerThanFree(placementOf(peer, job), job);
+  return sooner === null ? '' : `${sooner} is done with it before the machines that are free`;
+}
+
+function taskView(peer: RunningPeer, job: Job, task: Task, manifest: JobManifest | null): TaskView {
+  const item = manifest === null ? undefined : itemOf(manifest, task.index);
+  const name = (node: Attempt['node']): string => nodeRef(peer.membership, node).name;
+  const progress = peer.progress.of(job.id, task.index);
+  return {
+    job: task.job,
+    index: task.index,
+    state: task.state,
+    label: item === undefined ? null : labelOf(item),
+    reason:
+      task.state === 'waiting' && task.reason === ''
+        ? whyWaiting(peer, forTask(job, task.index)) || 'about to be assigned'
+        : standstillWords(peer, job, task) || taskWords(task, name, peer.transfers.of(job.id, task.index), progress),
+    progress: task.state === 'running' ? (progress ?? undefined) : undefined,
+    attempts: task.attempts.map((attempt) => attemptView(peer, attempt)),
+  };
+}
+
+function attemptView(peer: RunningPeer, attempt: Attempt): AttemptView {
+  return {
+    number: attempt.number,
+    node: nodeRef(peer.membership, attempt.node),
+    token: attempt.token,
+    state: attempt.state,
+    assignedAt: attempt.assignedAt,
+    startedAt: attempt.startedAt,
+    endedAt: attempt.endedAt,
+    outcome: outcomeWords(attempt.outcome),
+    exitCode: exitCodeOf(attempt.outcome),
+    signal: attempt.outcome?.type === 'signalled' ? attempt.outcome.signal : null,
+    peakBytes: attempt.outcome !== null && 'peakBytes' in attempt.outcome ? attempt.outcome.peakBytes : undefined,
+    reason: attempt.reason,
+  };
+}
+
+export const exitCodeOf = (outcome: AttemptOutcome | null): number | null =>
+  outcome?.type === 'exited' || outcome?.type === 'broken' ? (outcome.exitCode ?? null) : null;

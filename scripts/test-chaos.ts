@@ -18,6 +18,7 @@ import { runIsolated, whyNotIsolated } from './chaos/isolation.ts';
 import { judge } from './chaos/judgement.ts';
 import { foundMachines, type Machines } from './chaos/machines.ts';
 import { parseOptions, usage, type ChaosOptions } from './chaos/options.ts';
+import { loadProcessors, runSeries } from './chaos/series.ts';
 import { Story } from './chaos/story.ts';
 import { Wires } from './chaos/wires.ts';
 
@@ -34,6 +35,7 @@ async function main(): Promise<number> {
     process.stderr.write(`${options}\n${usage}\n`);
     return 2;
   }
+  if (options.seeds > 1) return runSeries(fileURLToPath(import.meta.url), process.argv.slice(2), options);
   const built = process.env[insideVariable];
   if (built !== undefined) return chaos(options, built, true);
   // Whatever the run leaves in its folder goes with it, even when the run was killed.
@@ -70,7 +72,7 @@ async function chaos(wanted: ChaosOptions, program: string, inside: boolean): Pr
     for (const [what, count] of done) if (count === 0) story.violation(`no ${what}`);
     for (const problem of tasks.problems()) story.violation(problem);
     for (const message of mail.open) story.violation(`message ${message} is lost`);
-    for (const message of queue.open) story.violation(`message ${message} of the queue is lost`);
+    for (const message of queue.open) story.violation(`message ${message} of the queue was never completed`);
     judge(story);
   } catch (error) {
     story.violation(`the run broke off: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
@@ -90,6 +92,7 @@ async function chaos(wanted: ChaosOptions, program: string, inside: boolean): Pr
 /** The storm, and the calm after it. */
 async function weather(options: ChaosOptions, machines: Machines, story: Story): Promise<Clients> {
   const clients = await Clients.start(machines, story, options.seed);
+  loadProcessors(options.load);
   const { all, wires } = machines;
   const random = seededRandom(options.seed);
   const stormEnds = story.now + options.minutes * 60_000;

@@ -50,7 +50,7 @@ export async function heal({ swarm, all: machines, wires }: Machines, clients: C
     until(`${mail.open.length} messages`, mailMs, () => Promise.resolve(mail.open.length === 0 ? true : null)),
   );
   await must('every message of the queue is done', () =>
-    until(`${queue.open.length} messages`, mailMs, () => Promise.resolve(queue.open.length === 0 ? true : null)),
+    until(`${queue.open.length} messages`, mailMs, () => Promise.all(machines.map((machine) => queue.audit(machine)))),
   );
   await must('every machine has heard the latest post', () =>
     until(`${topic.behind(machines).join(', ')} to hear it`, mailMs, () =>

@@ -18,6 +18,8 @@ export class MailLoad {
   /** By sender, reader and number: what a sender was told is there, or will be. */
   readonly #promised = new Set<string>();
   readonly #confirmed = new Set<string>();
+  /** Read, but the confirmation failed. It may have reached the disk all the same, and then the message is rightly gone. */
+  readonly #inDoubt = new Set<string>();
   readonly #leaving = new AbortController();
 
   constructor(programs: readonly Program[], story: Story) {
@@ -31,7 +33,7 @@ export class MailLoad {
 
   /** Promised, and not yet read and confirmed. */
   get open(): readonly string[] {
-    return [...this.#promised].filter((message) => !this.#confirmed.has(message));
+    return [...this.#promised].filter((message) => !this.#confirmed.has(message) && !this.#inDoubt.has(message));
   }
 
   async send({ machine: { name }, skein }: Program, random: Random, running: () => boolean): Promise<void> {
@@ -60,10 +62,16 @@ export class MailLoad {
         for await (const { from, body, confirm } of program.skein.receive(box, { signal })) {
           const given = this.#given(last.get(from), Number(body), `${from} to ${program.machine.name}`);
           last.set(from, given);
+          const message = `${from} to ${program.machine.name} ${body}`;
+          if (this.#inDoubt.delete(message)) this.#story.tell(`message ${message} is delivered again`);
           if (random.below(20) === 0) break;
-          await confirm();
+          await confirm().catch((error: unknown) => {
+            this.#inDoubt.add(message);
+            this.#story.tell(`message ${message} was read, but its confirmation failed`);
+            throw error;
+          });
           given.isConfirmed = true;
-          this.#confirmed.add(`${from} to ${program.machine.name} ${body}`);
+          this.#confirmed.add(message);
         }
       } catch (error) {
         this.#story.tell(`${program.machine.name} reads no messages: ${String(error).slice(0, 150)}`);

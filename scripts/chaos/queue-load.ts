@@ -29,6 +29,22 @@ export class QueueLoad {
     return [...this.#promised].filter((message) => !this.#confirmed.has(message));
   }
 
+  /**
+   * Throws unless the queue is empty and has completed exactly the messages that consumers acknowledged. `open` alone
+   * would miss the loss of a message whose acknowledgement got no answer and never took effect.
+   */
+  async audit({ node }: Machine): Promise<true> {
+    const {
+      queue: { done },
+      messages,
+    } = await node.api.queues.show({ queue, limit: 10 });
+    if (this.open.length === 0 && messages.length === 0 && done === this.confirmed) return true;
+    const left = messages.map(({ body, state }) => `${body} is ${state}`).join(', ');
+    throw new Error(
+      `the queue counts ${done} done, its consumers ${this.confirmed}; unacknowledged: ${this.open.length}; still queued: ${left || 'none'}`,
+    );
+  }
+
   async put(machine: Machine, random: Random, running: () => boolean): Promise<void> {
     for (let number = 1; running(); number++) {
       const body = `${machine.name} ${number}`;

@@ -1,5 +1,6 @@
 import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { absolutePath } from './working-folder.ts';
 
 /** What a node process and the command line agree on inside a home folder. */
 export const homeFiles = {
@@ -26,9 +27,9 @@ export function homeFolder(
   userHome: string = homedir(),
 ): string {
   const chosen = nonEmpty(asked) ?? nonEmpty(env['SKEIN_HOME']);
-  if (chosen !== undefined) return resolve(chosen);
+  if (chosen !== undefined) return absolutePath(chosen);
   const xdgData = nonEmpty(env['XDG_DATA_HOME']);
-  if (xdgData !== undefined) return join(xdgData, 'skein');
+  if (xdgData !== undefined) return absolutePath(join(xdgData, 'skein'));
   if (platform === 'darwin') return join(userHome, 'Library', 'Application Support', 'skein');
   if (platform === 'win32') return join(nonEmpty(env['LOCALAPPDATA']) ?? join(userHome, 'AppData', 'Local'), 'skein');
   return join(userHome, '.local', 'share', 'skein');

@@ -254,6 +254,12 @@ describe.runIf(onLinux)('a process tree', () => {
     },
   );
 
+  it.skipIf(process.platform !== 'linux')('is killed first when memory runs out, and so are its children', async () => {
+    const script = '(until grep -qx 1000 /proc/self/oom_score_adj; do sleep 0.01; done); cat /proc/$$/oom_score_adj';
+    await run(['sh', '-c', script], { timeoutMs: 10_000 });
+    expect(await readFile(join(dir, 'out'), 'utf8')).toBe('1000\n');
+  });
+
   it('is known to be silent where neither stream has a byte', async () => {
     const exits = [await run(['true']), await run(['echo']), await run(['sh', '-c', 'echo >&2'])];
     expect(exits.map(({ isSilent }) => isSilent)).toEqual([true, false, false]);

@@ -3,6 +3,7 @@ import { isMainThread } from 'node:worker_threads';
 import { bindingFor } from './core-binding.ts';
 import type { Tree } from '../../ports/process-runner.ts';
 import { lowerPriority, lowerSession } from './low-priority.ts';
+import { preferAsOomVictim } from './oom-score.ts';
 import { memoryWatch, type WatchedMemory } from './memory-watch.ts';
 import { membersOf, ProcessTable, signal, signalTree, treeVariable } from './process-tree.ts';
 import { ProgramOutput } from './program-output.ts';
@@ -181,6 +182,7 @@ export class HelperChild {
     this.#output = new ProgramOutput(this.#child.outputs(isGone), order);
     if (this.#child.isOver()) return this.#output;
     if (order.yields === true) lowerSession(this.#child);
+    preferAsOomVictim(this.#child);
     const limits = { bytes: order.memoryBytes ?? Infinity, sharedBytes: order.part?.memoryBytes ?? Infinity };
     this.#memory = memoryWatch.watch(this.tree, limits, (tookBytes, isShared) =>
       this.kill(0, { type: 'over-memory', tookBytes, isShared }),

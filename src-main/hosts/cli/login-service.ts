@@ -77,6 +77,8 @@ RestartPreventExitStatus=1 2
 RestartSec=10
 # It ends its tasks by itself; what they left running on purpose stays.
 KillMode=process
+# Keep the node running when the kernel kills a task that ran out of memory.
+OOMPolicy=continue
 
 [Install]
 WantedBy=default.target

@@ -61,7 +61,10 @@ function stdinKind(): Surroundings['stdinKind'] {
 void runCli({
   argv: givenWords(),
   env: process.env,
-  cwd: givenFolder(),
+  // Lazy, so that commands without paths also work in a deleted folder.
+  get cwd() {
+    return givenFolder();
+  },
   // Only a command that reads it opens it.
   get stdin() {
     return process.stdin;

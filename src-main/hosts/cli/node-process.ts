@@ -7,6 +7,7 @@ import { homeFiles } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
 import { engineFlag, libraryVariables } from '../started-with.ts';
+import { rootFolder } from '../working-folder.ts';
 import type { CliContext } from './cli-context.ts';
 import { askControl } from './control.ts';
 import { ownPackage } from './own-package.ts';
@@ -40,6 +41,7 @@ export const nodeArguments = (): readonly string[] => [engineFlag, nodeProgram()
 export function runNode(context: CliContext, args: readonly string[]): Promise<number> {
   const json = context.format === 'json' ? ['--json'] : [];
   const child = spawn(process.execPath, [...nodeArguments(), ...args, ...json], {
+    cwd: rootFolder(),
     stdio: 'inherit',
     env: { ...libraryVariables, ...context.world.env },
   });
@@ -77,6 +79,7 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
   const log = await open(logPath, 'a', 0o600);
   const logStart = (await log.stat()).size;
   const child = spawn(process.execPath, [...nodeArguments(), ...args], {
+    cwd: rootFolder(),
     detached: true,
     windowsHide: true,
     stdio: ['ignore', log.fd, log.fd],

@@ -1,5 +1,6 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { nameFromBytes } from '../../../shared/domain/file-names.ts';
+import { currentFolder } from '../working-folder.ts';
 
 /** What stands in a text where bytes were lost. */
 const lost = '\uFFFD';
@@ -16,7 +17,7 @@ export const givenWords = (): readonly string[] => {
 };
 
 export const givenFolder = (): string => {
-  const folder = process.cwd();
+  const folder = currentFolder();
   if (!folder.includes(lost)) return folder;
   return told(() => nameFromBytes(readlinkSync('/proc/self/cwd', { encoding: 'buffer' }))) ?? folder;
 };

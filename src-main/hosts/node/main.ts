@@ -11,6 +11,7 @@ import {
 } from '../../compose.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { visibleJson, visibleText } from '../../../shared/domain/visible-text.ts';
+import { rootFolder } from '../working-folder.ts';
 import { isNodeAnswering } from './control-socket.ts';
 import { DesktopQuestions } from './desktop-questions.ts';
 import { claimHome } from './home-claim.ts';
@@ -29,6 +30,7 @@ let living: Skein | null = null;
 
 /** Runs one node until it is told to stop. */
 async function run(options: NodeOptions): Promise<void> {
+  process.chdir(rootFolder());
   const log = openJsonLogger({ path: null, level: options.logLevel, fields: { pid: process.pid } });
   const stop = Promise.withResolvers<string>();
   watchProcess(log, stop.resolve);

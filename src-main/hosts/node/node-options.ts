@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { homeFolder } from '../home-folder.ts';
+import { absolutePath } from '../working-folder.ts';
 import { logLevels, type LogLevel } from './node-log.ts';
 
 /** How a node process was asked to run. */
@@ -47,7 +48,7 @@ export function parseNodeOptions(
     port: whole('--port', values.port, 0, 65_535),
     listenHost: values.listen,
     webPort: whole('--web-port', values['web-port'], 0, 65_535) ?? null,
-    uiFolder: values.ui,
+    uiFolder: values.ui === undefined ? undefined : absolutePath(values.ui),
     mdns: values['no-mdns'] !== true,
     slots: whole('--slots', values.slots, 0, 1_024),
     sessionTtlMs: whole('--session-ttl-ms', values['session-ttl-ms'], 500, 3_600_000),

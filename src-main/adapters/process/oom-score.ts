@@ -1,0 +1,26 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import type { StartedProgram } from './started-program.ts';
+
+/** Very short tasks are spared the system calls. */
+const afterMs = 50;
+const processesMax = 256;
+
+/** Makes Linux kill this task rather than the node or the owner's programs when memory runs out: proc_pid_oom_score_adj(5). */
+export function preferAsOomVictim(program: StartedProgram): void {
+  if (process.platform === 'linux') setTimeout(raiseScores, afterMs, program).unref();
+}
+
+/** Later children inherit the score; those that exist already need it set. */
+function raiseScores(program: StartedProgram): void {
+  if (program.isOver()) return;
+  const pids = [String(program.pid)];
+  for (const pid of pids) {
+    try {
+      writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');
+      if (pids.length < processesMax)
+        pids.push(...(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? []));
+    } catch {
+      // The process has exited or changed its user.
+    }
+  }
+}

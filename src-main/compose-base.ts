@@ -30,6 +30,7 @@ import type { Changes } from './services/common/live-view.ts';
 import { nodeRef } from './services/common/names.ts';
 import type { PeerOpening } from './services/peer-life.ts';
 import type { LoadHistory } from './services/load/load-history.ts';
+import type { StayAwake } from './services/load/stay-awake.ts';
 import type { Lending } from './services/swarm/lending.ts';
 import type { PolicyFile } from './services/swarm/policy.ts';
 import { keepSaved, saveMembership } from './swarm/swarm-file.ts';
@@ -88,6 +89,7 @@ export interface Machine {
   readonly runner: ChildProcessRunner;
   readonly confinement: Confinement;
   readonly load: LoadHistory;
+  readonly stayAwake: StayAwake;
   readonly cable: NetworkCable;
 }
 

@@ -47,7 +47,7 @@ export interface FileParts {
 }
 
 export function createFileParts(
-  { changes, disk, logger, store, runner, policy }: Machine,
+  { changes, disk, logger, store, runner, policy, stayAwake }: Machine,
   { self, network, replica, membership }: Joined,
   home: SwarmHome,
   books: Books,
@@ -63,7 +63,7 @@ export function createFileParts(
   const limits = { out: fileRate(), in: fileRate() };
   const exchange = new ContentExchange({
     ...common,
-    lines: limitedLines(lines, limits),
+    lines: limitedLines(stayAwake.watchTransfers(lines), limits),
     table: network.dht,
     ping: (id) => network.ping(id),
     level: () => replica.state().levels.level,

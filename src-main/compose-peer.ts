@@ -362,7 +362,7 @@ async function createSendingParts(
 }
 
 function createExecutor(
-  { policy, lending, runner, confinement, logger, store, load }: Machine,
+  { policy, lending, runner, confinement, logger, store, load, stayAwake }: Machine,
   { self, replica, network, membership }: Joined,
   parts: Pick<FileParts, 'exchange' | 'manifests' | 'transfers' | 'progress' | 'courier' | 'tailSender' | 'inputs'> & {
     readonly keeper: SessionKeeper;
@@ -378,7 +378,7 @@ function createExecutor(
     swarm: membership.swarm,
     replica,
     store,
-    runner: recorded(runner, load),
+    runner: stayAwake.watchRunner(recorded(runner, load)),
     confinement,
     hasProgram,
     programPath,

@@ -19,6 +19,7 @@ import { loginSwitch } from './adapters/process/login-switch.ts';
 import { hasLogind } from './adapters/process/logind-signals.ts';
 import { ownerSigns } from './adapters/process/owner-signs.ts';
 import { ChildProcessRunner } from './adapters/process/child-process-runner.ts';
+import { inhibitIdleSleep } from './adapters/process/sleep-inhibitor.ts';
 import { watchSleep } from './adapters/process/sleep-watch.ts';
 import { localSockets } from './adapters/system/local-sockets.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
@@ -37,6 +38,7 @@ import { KeptSpace } from './services/disk/kept-space.ts';
 import { Retention } from './services/disk/retention.ts';
 import { Confinement } from './services/jobs/run/confinement.ts';
 import { LoadHistory } from './services/load/load-history.ts';
+import { StayAwake } from './services/load/stay-awake.ts';
 import { createBulkOutput } from './services/jobs/output/bulk-output.ts';
 import { createResultDownload } from './services/files/results-service.ts';
 import { createTakeUpload } from './services/files/uploads.ts';
@@ -83,9 +85,10 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
     const identity = valueOf(await openIdentity(home.root));
     const policy = await PolicyFile.open(home.root, options.slots);
     const confinement = await Confinement.open(home.root, bubblewrap);
+    const signs = ownerSigns(options.askDesktop);
     const lending = new Lending({
       policy,
-      signs: ownerSigns(options.askDesktop),
+      signs,
       clock: systemClock,
       isLent: () => life.current?.executor.isLent ?? false,
       slotsHeld: () => life.current?.executor.slotsHeld ?? 0,
@@ -153,6 +156,13 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       runner: new ChildProcessRunner({ stateDir: home.root, logger }),
       confinement,
       load,
+      stayAwake: new StayAwake({
+        clock: systemClock,
+        logger,
+        isEnabled: () => policy.current.staysAwake,
+        isOnBattery: () => signs.isOnBattery(),
+        inhibit: inhibitIdleSleep,
+      }),
       cable,
     };
     const self = { identity, name, os: `${platform()} ${arch()}` };
@@ -271,6 +281,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       },
       stop: async () => {
         endSleepWatch?.();
+        machine.stayAwake.stop();
         lending.stop();
         changes.stop();
         disk.stop();

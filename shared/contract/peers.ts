@@ -207,6 +207,8 @@ const ownerPolicySchema = z.object({
   when: z._default(termsSchema, anyTime),
   /** Other machines may wake this one when work waits for it. */
   wakes: z._default(z.boolean(), false),
+  /** Prevents idle sleep while the machine runs tasks or transfers files on mains. Absent from older nodes, which cannot. */
+  staysAwake: z.optional(z.boolean()),
   /** While it is paused the machine takes no new tasks, whatever else its owner allows. */
   paused: z._default(pauseSchema, null),
   /** Files that work has left here take at most this; null leaves it to the machine. */
@@ -240,6 +242,7 @@ export const policy = {
         slots: z.optional(z.number().check(z.gte(0), z.lte(1_024))),
         when: z.optional(termsSchema),
         wakes: z.optional(z.boolean()),
+        staysAwake: z.optional(z.boolean()),
         keepBytes: z.optional(z.nullable(z.int().check(z.gte(0)))),
         filesPerSecond: z.optional(z.nullable(z.int().check(z.gte(filesPerSecondMin)))),
         tags: z.optional(z.array(z.string().check(z.maxLength(100))).check(z.maxLength(100))),

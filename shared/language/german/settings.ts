@@ -5,6 +5,11 @@ export const settings: Words = {
   'Network: files each second': 'Netz: Dateien je Sekunde',
   'Such as 5M: so much comes and goes at most, your own files too.':
     'Etwa 5M: so viel kommt und geht höchstens, auch deine eigenen Dateien.',
+  Power: 'Energie',
+  'Stay awake while running tasks or transferring files':
+    'Wach bleiben, solange Aufgaben laufen oder Dateien übertragen werden',
+  'Only while plugged in. Closing the lid still puts this machine to sleep.':
+    'Nur am Stromnetz. Zuklappen versetzt diesen Rechner weiterhin in den Ruhezustand.',
   'Cores for others': 'Kerne für andere',
   'Memory for others': 'Speicher für andere',
   'Such as 4 and 8G: so much for all their work together, and only while yours leaves it free.':

@@ -48,6 +48,7 @@ const groups: readonly Group[] = [
     names: ['peer', 'accept', 'refuse', 'tag', 'wake', 'pause', 'resume'],
     load: async () => (await import('./commands/peer-commands.ts')).addPeerCommands,
   },
+  { names: ['stay-awake'], load: async () => (await import('./commands/stay-awake-command.ts')).addStayAwakeCommand },
   { names: ['sandbox'], load: async () => (await import('./commands/sandbox-command.ts')).addSandboxCommand },
   { names: ['keep'], load: async () => (await import('./commands/keep-command.ts')).addKeepCommand },
   { names: ['lock', 'barrier'], load: async () => (await import('./commands/lock-commands.ts')).addLockCommands },

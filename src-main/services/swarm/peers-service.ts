@@ -91,7 +91,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
   const { holder, policy, lending, changes, clock } = options;
   type Shown = Awaited<ReturnType<SkeinServices['policy']['get']>>;
   const shown = async (): Promise<Shown> => {
-    const { accepts, limits, slots, when, wakes, keepBytes, filesPerSecond, tags } = policy.current;
+    const { accepts, limits, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags } = policy.current;
     const { paused } = inForce(policy.current, clock.wall());
     return {
       accepts: accepts.from === 'listed' ? { from: 'listed', members: [...accepts.members] } : accepts,
@@ -104,6 +104,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
       slots,
       when: { ...when },
       wakes,
+      staysAwake,
       paused,
       keepBytes,
       filesPerSecond,
@@ -165,7 +166,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
   };
   return {
     get: async () => shown(),
-    set: async ({ accepts, slots, when, wakes, keepBytes, filesPerSecond, tags, anew, ...limited }) => {
+    set: async ({ accepts, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags, anew, ...limited }) => {
       if (slots !== undefined && !Number.isInteger(slots))
         throw new FailureError(fail('bad-input', 'Slots are whole numbers.').failure);
       if (when !== undefined) await lending.check(when);
@@ -180,11 +181,12 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
           ...(slots === undefined ? {} : { slots }),
           ...(when === undefined ? {} : { when }),
           ...(wakes === undefined ? {} : { wakes }),
+          ...(staysAwake === undefined ? {} : { staysAwake }),
           ...(keepBytes === undefined ? {} : { keepBytes }),
           ...(filesPerSecond === undefined ? {} : { filesPerSecond }),
           ...(tags === undefined ? {} : { tags: tagsAsked(tags) }),
         },
-        [accepts, slots, when, wakes, limits ?? undefined].some((said) => said !== undefined)
+        [accepts, slots, when, wakes, staysAwake, limits ?? undefined].some((said) => said !== undefined)
           ? 'The owner of this machine changed what it runs'
           : keepBytes !== undefined
             ? 'The owner of this machine changed how much it keeps'

@@ -31,6 +31,8 @@ export interface OwnerPolicy {
   readonly when: LendingTerms;
   /** Others may wake it when work waits for it. */
   readonly wakes: boolean;
+  /** Prevents idle sleep while the machine works and is on mains. */
+  readonly staysAwake: boolean;
   /** No new tasks until then, or until somebody says so where `until` is null. */
   readonly paused: { readonly until: WallTime | null } | null;
   /** Files that work has left here take at most this; null leaves it to the machine. */
@@ -74,6 +76,7 @@ export class PolicyFile {
       slots: availableParallelism(),
       when: anyTime,
       wakes: false,
+      staysAwake: true,
       paused: null,
       keepBytes: null,
       filesPerSecond: null,
@@ -122,6 +125,7 @@ function policyOf(value: unknown): OwnerPolicy | null {
     slots,
     when,
     wakes: value['wakes'] === true,
+    staysAwake: value['staysAwake'] !== false,
     paused: pauseOf(value['paused']),
     keepBytes: bytesOf(value['keepBytes']),
     filesPerSecond: rateOf(value['filesPerSecond']),

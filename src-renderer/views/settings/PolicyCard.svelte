@@ -5,6 +5,7 @@
   import { filesPerSecondMin } from '../../../shared/domain/accept-limits.ts';
   import { typedSize } from '../../../shared/domain/sizes.ts';
   import { anyTime, type LendingTerms } from '../../../shared/domain/lending.ts';
+  import CheckBox from '../../components/CheckBox.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { useApp } from '../../state/app.svelte.ts';
@@ -42,6 +43,7 @@
   let network = $state('');
   let when = $state.raw<LendingTerms>(anyTime);
   let wakes = $state(false);
+  let staysAwake = $state(false);
   let tags = $state('');
   let stored = $state('');
   let busy = $state(false);
@@ -58,6 +60,7 @@
       network,
       when,
       wakes,
+      staysAwake,
       tags,
     ]),
   );
@@ -92,6 +95,7 @@
     filesPerSecond?: number | null;
     when?: LendingTerms;
     wakes?: boolean;
+    staysAwake?: boolean | undefined;
     tags?: readonly string[];
   }): void {
     from = policy.accepts.from;
@@ -105,6 +109,7 @@
     network = policy.filesPerSecond ? typedSize(policy.filesPerSecond) : '';
     when = policy.when ?? anyTime;
     wakes = policy.wakes ?? false;
+    staysAwake = policy.staysAwake ?? false;
     tags = (policy.tags ?? []).join(', ');
     stored = present;
     failure = null;
@@ -128,6 +133,7 @@
         filesPerSecond: perSecond,
         when: { ...when, hours },
         wakes,
+        staysAwake,
         tags: tags.split(/[\s,]+/).filter(Boolean),
       };
       take(await app.client.policy.set(change));
@@ -176,6 +182,15 @@
           {#if asks}<StandingAnswers bind:answers />{/if}
           <LendingFields bind:terms={when} bind:wakes />
         {/if}
+        <fieldset class="grid gap-1">
+          <legend class="label">{t`Power`}</legend>
+          <CheckBox
+            checked={staysAwake}
+            text={t`Stay awake while running tasks or transferring files`}
+            onchange={(on) => (staysAwake = on)}
+          />
+          <p class="hint">{t`Only while plugged in. Closing the lid still puts this machine to sleep.`}</p>
+        </fieldset>
         <div class="short-fields">
           <label
             ><span class="label">{t`Slots: tasks at the same time`}</span><input

@@ -231,6 +231,7 @@ export function demoHandlers(shown: Variant | Asked | Sending, now: () => number
       saved: demoSavedChoices,
       asks: true,
       wakes: true,
+      staysAwake: true,
       answers: [{ about: 'machine', value: nodes.studio.id, name: nodes.studio.name, yes: true }],
       slots: 8,
       when: { hours: '22:00-07:00, weekends', onMains: true, nobodyHere: false },

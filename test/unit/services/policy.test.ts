@@ -90,6 +90,7 @@ it('a policy of before there was a limit on files opens, and one that is set out
     slots: 3,
     when: anyTime,
     wakes: false,
+    staysAwake: true,
     paused: null,
     keepBytes: null,
     filesPerSecond: null,

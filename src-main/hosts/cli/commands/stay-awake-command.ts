@@ -1,0 +1,33 @@
+import { Argument, type Command } from 'commander';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import type { CliContext } from '../cli-context.ts';
+import type { Run } from '../command-action.ts';
+import { exitCodes } from '../exit-codes.ts';
+
+export function addStayAwakeCommand(program: Command, run: Run): void {
+  program
+    .command('stay-awake')
+    .addArgument(new Argument('[setting]', 'omit it to see the current one').choices(['on', 'off']))
+    .description('keep this machine awake while it works')
+    .action(run((context, _flags: object, setting?: string) => stayAwake(context, setting)));
+}
+
+async function stayAwake(context: CliContext, setting: string | undefined): Promise<number> {
+  const { client } = await context.node();
+  const policy = await (setting === undefined
+    ? client.policy.get()
+    : client.policy.set({ staysAwake: setting === 'on' }));
+  if (setting === 'on' && policy.staysAwake !== true)
+    throw new FailureError({
+      code: 'unsupported-version',
+      message: 'the running node is too old to keep this machine awake',
+      hint: 'Restart it: skein daemon stop, skein daemon start',
+    });
+  if (context.outJson('Policy', policy)) return exitCodes.done;
+  context.out(
+    policy.staysAwake === true
+      ? 'On: while plugged in, this machine stays awake to run tasks and transfer files. Closing the lid still works.'
+      : 'Off: this machine may go to sleep while it runs tasks or transfers files.',
+  );
+  return exitCodes.done;
+}

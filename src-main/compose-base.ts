@@ -28,6 +28,7 @@ import type { DiskCare, DiskState } from './services/disk/disk-care.ts';
 import { EvidenceFile } from './services/consensus/evidence-file.ts';
 import type { Changes } from './services/common/live-view.ts';
 import { nodeRef } from './services/common/names.ts';
+import { selfRemoved } from './services/common/removal.ts';
 import type { PeerOpening } from './services/peer-life.ts';
 import type { LoadHistory } from './services/load/load-history.ts';
 import type { StayAwake } from './services/load/stay-awake.ts';
@@ -213,9 +214,11 @@ function buildBase(machine: Machine, opened: Opened): Base {
   const saved = keepSaved(home, membership, (failure) =>
     logger.error('the membership could not be saved', { ...failure }),
   );
-  const unsubscribe = membership.onChange(() =>
-    driver.input({ type: 'members-changed', members: membership.members() }),
-  );
+  const unsubscribe = membership.onChange(() => {
+    driver.input({ type: 'members-changed', members: membership.members() });
+    const removal = selfRemoved(membership, self);
+    if (removal !== null) for (const waiting of [requests, reads]) waiting.end(removal);
+  });
   const stop = async (): Promise<void> => {
     unsubscribe();
     unwatch();

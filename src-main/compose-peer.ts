@@ -30,6 +30,7 @@ import type { OpenedPeer, PeerOpening } from './services/peer-life.ts';
 import { Outages } from './services/outages/outages.ts';
 import { KeptPlans } from './services/plans/kept-plans.ts';
 import { Plans } from './services/plans/plans.ts';
+import { withoutRemovedMachines } from './services/plans/removed-machines.ts';
 import { LostLocks } from './services/locks/lost-locks.ts';
 import { OwnLocks } from './services/locks/own-locks.ts';
 import { Recovery } from './services/recovery/recovery.ts';
@@ -150,7 +151,11 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
   const plans = new Plans({
     ...{ self, replica, clock: systemClock, logger: machine.logger },
     kept: keptPlans,
-    submit: (submission, options) => submitJob(peer, submission, { ...options, readings: new Readings(systemClock) }),
+    submit: (submission, options) =>
+      submitJob(peer, withoutRemovedMachines(submission, membership), {
+        ...options,
+        readings: new Readings(systemClock),
+      }),
     isDelivering: (id) => (files.delivery.stateOf(id)?.pending ?? 0) > 0,
     changed: () => machine.changes.changed(),
     say: (text) => activity.note('task', text),
@@ -171,6 +176,7 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
       machine.changes.changed();
     }),
     membership.onChange(() => machine.changes.changed()),
+    membership.onChange(() => sending.inbox.failFromRemovedMembers()),
     machine.disk.onState(() => {
       void keeper.announceCapacity();
       books.announceCapacity();

@@ -173,7 +173,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       logger,
       clock: systemClock,
       changes,
-      openMembership: () => openMembership(home.root),
+      openMembership,
       saveMembership: (membership) => saveMembership(home.root, membership),
       foundMembership: (swarmName) =>
         foundSwarm(identity, { name: swarmName, founderName: name, now: systemClock.wall() }),

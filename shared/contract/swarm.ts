@@ -59,6 +59,8 @@ export const overviewSchema = z.object({
     undecided: z._default(z.boolean(), false),
   }),
   swarm: z.nullable(z.object({ id: z.string(), name: z.string() })),
+  /** This machine has no swarm because an admin removed it; `message` says who and why. */
+  removed: z.optional(z.boolean()),
   state: z.enum(swarmStates),
   /** One sentence for the banner or the chip: what is the matter, since when, what waits. Empty when all is well. */
   message: z.string(),

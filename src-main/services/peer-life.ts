@@ -9,10 +9,11 @@ import type { MembershipSet } from '../swarm/membership-set.ts';
 import type { Comparison } from '../swarm/pairing.ts';
 import type { Changes } from './common/live-view.ts';
 import { memberNamed } from './common/names.ts';
+import { selfRemoved } from './common/removal.ts';
 import { handOverSeat } from './consensus/seat-handover.ts';
 import type { PeerHolder, RunningPeer } from './common/running-peer.ts';
 import type { InvitationWish, SwarmDoor } from './swarm/swarm-service.ts';
-import { setAside, type SwarmHome } from './swarm/swarm-home.ts';
+import { lastSetAside, setAside, type SwarmHome } from './swarm/swarm-home.ts';
 
 /** How long a voter that leaves for good waits until the others have chosen voters without it. */
 const leaveMs = 8_000;
@@ -47,7 +48,7 @@ export interface PeerLifeOptions {
   readonly logger: Logger;
   readonly clock: Clock;
   readonly changes: Changes;
-  openMembership(): Promise<Result<MembershipSet | null>>;
+  openMembership(folder: string): Promise<Result<MembershipSet | null>>;
   saveMembership(membership: MembershipSet): Promise<Result<null>>;
   foundMembership(name: string): Result<MembershipSet>;
   join(link: string, signal: AbortSignal, onWords: (shown: Comparison) => void): Promise<Result<Place>>;
@@ -69,6 +70,7 @@ export class PeerLife implements PeerHolder, SwarmDoor {
   #stopWatching: (() => void) | null = null;
   /** A restart failed half-way: the peer shows what it knew, but everything of it has ended. */
   #ended = false;
+  #removal: Failure | null = null;
 
   constructor(options: PeerLifeOptions) {
     this.self = options.self;
@@ -79,20 +81,27 @@ export class PeerLife implements PeerHolder, SwarmDoor {
     return this.#opened?.peer ?? null;
   }
 
+  get removal(): Failure | null {
+    return this.#removal;
+  }
+
   get replaced(): AbortSignal {
     return this.#replaced.signal;
   }
 
   /** Starts the peer of the membership on disk, if there is one. */
   async resume(): Promise<void> {
-    const membership = valueOf(await this.#options.openMembership());
-    if (membership === null) return;
-    if (!membership.isMember(this.self)) {
-      this.#options.logger.warn('this machine was removed from its swarm', { swarm: membership.swarm });
-      await setAside(this.#options.home, this.#options.clock.wall());
-      return;
-    }
-    await this.#open(membership, false);
+    const membership = valueOf(await this.#options.openMembership(this.#options.home.root));
+    if (membership === null) return this.#recallRemoval();
+    if (membership.isMember(this.self)) await this.#open(membership, false);
+    // Checked after opening, because the revocation can arrive with the first connection.
+    if (!membership.isMember(this.self)) await this.#removed(membership);
+  }
+
+  async #recallRemoval(): Promise<void> {
+    const folder = await lastSetAside(this.#options.home);
+    const last = folder === null ? null : await this.#options.openMembership(folder);
+    if (last?.ok === true && last.value !== null) this.#removal = selfRemoved(last.value, this.self);
   }
 
   /** Tells the swarm at once that this machine is about to sleep or has woken up. Resolves when it may sleep. */
@@ -124,9 +133,7 @@ export class PeerLife implements PeerHolder, SwarmDoor {
         if (!this.#ended) await peer.stop();
         this.#ended = true;
         await this.#open(peer.membership, false, suspect);
-        const before = this.#replaced;
-        this.#replaced = new AbortController();
-        before.abort();
+        this.#endSubscriptions();
         return ok(null);
       });
     } catch (error) {
@@ -236,15 +243,17 @@ export class PeerLife implements PeerHolder, SwarmDoor {
     const opened = await this.#options.open({ membership, home: this.#options.home, founding, suspect });
     this.#opened = opened;
     this.#ended = false;
+    this.#removal = null;
     this.#stopWatching = membership.onChange(() => {
-      if (!membership.isMember(this.self)) void this.#removed();
+      if (!membership.isMember(this.self)) void this.#removed(membership);
     });
     this.#options.changes.changed();
     return opened.peer;
   }
 
   /** An admin's revocation of this machine has arrived: it stops taking part at once. */
-  async #removed(): Promise<void> {
+  async #removed(membership: MembershipSet): Promise<void> {
+    this.#removal = selfRemoved(membership, this.self);
     this.#options.logger.warn('this machine was removed from its swarm');
     try {
       await this.#alone(async () => {
@@ -255,6 +264,14 @@ export class PeerLife implements PeerHolder, SwarmDoor {
     } catch (error) {
       this.#options.logger.error('the removed membership could not be set aside', { reason: String(error) });
     }
+    this.#endSubscriptions();
+  }
+
+  /** Subscribers move on to the current peer, or fail if there is none. */
+  #endSubscriptions(): void {
+    const before = this.#replaced;
+    this.#replaced = new AbortController();
+    before.abort();
   }
 
   async #close(): Promise<void> {

@@ -8,7 +8,7 @@ import { isObject, parseGenesis, parseJson, parseMembershipRecord, swarmIdOf } f
 import type { Genesis, MembershipRecord, SignedRecord } from './records.ts';
 import { isLeave } from './relations.ts';
 import { resolveMembership } from './resolve.ts';
-import type { Member, Resolution } from './resolve.ts';
+import type { FormerMember, Member, Resolution } from './resolve.ts';
 import { signAdmission, signRemoval } from './sign-membership.ts';
 import type { Known } from './sign-membership.ts';
 import type { Signer } from './signature.ts';
@@ -55,6 +55,20 @@ export class MembershipSet {
     return this.#listed;
   }
 
+  formerMember(id: NodeId): FormerMember | undefined {
+    return this.#resolution.former.get(id);
+  }
+
+  formerMembers(): readonly FormerMember[] {
+    return [...this.#resolution.former.values()];
+  }
+
+  /** The records that a former member needs to verify its removal, and none issued later. Null for anybody else. */
+  removalProof(id: NodeId): string | null {
+    const former = this.formerMember(id);
+    return former === undefined ? null : this.encode(former.revocation.issuedAt);
+  }
+
   /** Called after every change of the set; answers how to stop that. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
@@ -62,8 +76,9 @@ export class MembershipSet {
   }
 
   /** Everything, as text that `decodeMembership` and `merge` take. Equal sets have equal texts. */
-  encode(): string {
+  encode(issuedUntil = Infinity): string {
     const records = [...this.#records.entries()]
+      .filter(([, { body }]) => body.issuedAt <= issuedUntil)
       .sort(([left], [right]) => compareText(left, right))
       .map(([, { signed }]) => signed);
     return JSON.stringify({ version: 1, genesis: this.#signedGenesis, records });

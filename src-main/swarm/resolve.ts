@@ -1,5 +1,5 @@
 import type { NodeId, WallTime } from '../../shared/domain/ids.ts';
-import type { Role } from '../../shared/domain/member.ts';
+import type { Revocation, Role } from '../../shared/domain/member.ts';
 import type { Genesis, MembershipRecord } from './records.ts';
 import { compareGrants, compareRecords, isLeave, isRemoval, relationsOf } from './relations.ts';
 import type { Relations } from './relations.ts';
@@ -12,9 +12,15 @@ export interface Member {
   readonly joinedAt: WallTime;
 }
 
+/** A machine that was removed or has left. */
+export interface FormerMember extends Pick<Member, 'id' | 'name'> {
+  readonly revocation: Revocation;
+}
+
 /** What a set of records means. The same for everyone who holds the same set, in whatever order it came. */
 export interface Resolution {
   readonly members: ReadonlyMap<NodeId, Member>;
+  readonly former: ReadonlyMap<NodeId, FormerMember>;
   /** The words of admins that count. */
   readonly valid: ReadonlySet<MembershipRecord>;
   /** Those, the void ones, since a record that is still to come may say that they are not, and who has left by its own word. */
@@ -29,11 +35,23 @@ export function resolveMembership(genesis: Genesis, records: readonly Membership
   const valid = validRecords(genesis, words, [...admins], relations);
   const about = Map.groupBy([...valid, ...leaves], ({ body }) => body.member);
   const members = new Map<NodeId, Member>();
+  const former = new Map<NodeId, FormerMember>();
   for (const id of new Set([genesis.founder, ...about.keys()])) {
     const member = memberOf(genesis, id, about.get(id) ?? [], relations);
     if (member !== null) members.set(id, member);
+    const gone = member === null ? formerMemberOf(genesis, id, about.get(id) ?? []) : null;
+    if (gone !== null) former.set(id, gone);
   }
-  return { members, valid, supported: [...words, ...leaves] };
+  return { members, former, valid, supported: [...words, ...leaves] };
+}
+
+function formerMemberOf(genesis: Genesis, id: NodeId, about: readonly MembershipRecord[]): FormerMember | null {
+  const sorted = about.toSorted(compareRecords);
+  const revocation = sorted.findLast((record) => record.kind === 'revocation')?.body;
+  const name =
+    sorted.findLast((record) => record.kind === 'grant')?.body.name ??
+    (id === genesis.founder ? genesis.founderName : undefined);
+  return revocation === undefined || name === undefined ? null : { id, name, revocation };
 }
 
 /** A machine is a member if an admin granted it, knew of every removal of that machine, and it has not left since. */

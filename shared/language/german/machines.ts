@@ -104,6 +104,9 @@ export const machines: Words = {
   'Do not join': 'Nicht beitreten',
   'Same words: let it in': 'Gleiche Wörter: einlassen',
   'Same words: join': 'Gleiche Wörter: beitreten',
+  'This machine is no longer in its swarm': 'Dieser Rechner ist nicht mehr in seinem Schwarm',
+  'To join again, ask for a new invitation. You can also create a swarm of your own.':
+    'Bitte um eine neue Einladung, um wieder beizutreten. Du kannst auch einen eigenen Schwarm gründen.',
   ', belongs to no swarm yet': ', noch in keinem Schwarm',
   ', can let this machine into “{1}”': ', kann diesen Rechner in „{1}“ lassen',
   'Add {1}': '{1} hinzufügen',

@@ -57,6 +57,13 @@ export const saidOfMachines: Words = {
   'Look at the current state after a restart before you ask again.':
     'Sieh nach dem Neustart nach, wie es steht, bevor du es wiederholst.',
   'This machine belongs to a swarm already.': 'Dieser Rechner gehört schon zu einem Schwarm.',
+  '{1} was removed from the swarm.': '{1} wurde aus dem Schwarm entfernt.',
+  'This machine was removed from “{1}” by {2}.': 'Dieser Rechner wurde von {2} aus „{1}“ entfernt.',
+  'The reason given was “{1}”.': 'Als Grund wurde „{1}“ angegeben.',
+  'Ask for a new invitation and run “skein join LINK”, or create a swarm with “skein init NAME”.':
+    'Bitte um eine neue Einladung und führe „skein join LINK“ aus, oder gründe mit „skein init NAME“ einen Schwarm.',
+  'The plan may run on no other machine: remove it, and submit it again for another one.':
+    'Der Plan darf auf keinem anderen Rechner laufen: Entferne ihn und lege ihn für einen anderen neu an.',
   'This machine belongs to no swarm yet.': 'Dieser Rechner gehört noch zu keinem Schwarm.',
   'left the swarm': 'hat den Schwarm verlassen',
   'This machine is joining or leaving a swarm right now.':

@@ -15,6 +15,7 @@ import type { Identity } from './identity.ts';
 import { leanNoise } from './lean-noise.ts';
 import { boundNotes } from './library-notes.ts';
 import { NetworkCable } from './network-cable.ts';
+import { withRemovalNotices } from './removal-notice.ts';
 import { sharedTcp } from './shared-port.ts';
 import { addressDialTimeoutMs, dialTimeoutMs, gossipBytesMax, providedMs, streamWindowBytesMax } from './limits.ts';
 
@@ -26,6 +27,8 @@ export interface NodeOptions {
   readonly swarm: SwarmId;
   /** Whether a machine may connect or be dialled. Asked before any protocol runs. */
   readonly admit: (peer: PeerId) => boolean;
+  /** What to send a removed machine before refusing it; null for other machines. */
+  readonly removalProof?: (id: NodeId) => string | null;
   /** Of whom the hash table may take notes; absent where that is everybody. */
   readonly isMember?: (id: NodeId) => boolean;
   /** Gets connections to the same port that are not for the library. */
@@ -80,6 +83,7 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
       inboundUpgradeTimeout: 5_000,
       reconnectRetries: 0,
     },
+    connectionEncrypters: [withRemovalNotices(leanNoise(), (id) => options.removalProof?.(id) ?? null)],
     // See liveness.ts, which does its work.
     connectionMonitor: { enabled: false },
     connectionGater: {

@@ -184,6 +184,7 @@ class Libp2pNetwork implements SkeinNetwork {
       swarm: membership.swarm,
       admit: (peer) => this.#admit(nodeId(peer.toString())),
       isMember: (id) => membership.isMember(id),
+      removalProof: (id) => membership.removalProof(id),
       onTls: (socket) => this.lines.accept(socket),
       cable: this.#cable,
       listen: `/ip${isIP(host) === 6 ? '6' : '4'}/${host}/tcp/${String(port)}`,

@@ -4,6 +4,7 @@ import { machinesCalled } from '../../../shared/domain/machine-names.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import type { KnownState } from '../../core/state-machine/state.ts';
+import { memberRemoved } from './removal.ts';
 
 export interface NodeRef {
   readonly id: string;
@@ -12,7 +13,7 @@ export interface NodeRef {
 
 /** What people call a machine: the name in its grant, or the end of its id. */
 export function nodeRef(membership: MembershipSet, node: NodeId): NodeRef {
-  return { id: node, name: membership.member(node)?.name ?? `…${node.slice(-6)}` };
+  return { id: node, name: (membership.member(node) ?? membership.formerMember(node))?.name ?? `…${node.slice(-6)}` };
 }
 
 /** The member that a person means by an id or a name; fails when none or several fit. */
@@ -20,9 +21,10 @@ export function memberNamed(membership: MembershipSet, text: string): Result<Nod
   const members = membership.members();
   const [found, second] = machinesCalled(members, text);
   if (found === undefined) {
+    const [former] = machinesCalled(membership.formerMembers(), text);
     return fail(
       'not-found',
-      `No member is called ${text}.`,
+      former === undefined ? `No member is called ${text}.` : memberRemoved(former.name).message,
       `Members are: ${members
         .map((member) => member.name)
         .join(', ')

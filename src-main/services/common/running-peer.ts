@@ -137,13 +137,15 @@ export interface RunningPeer {
 export interface PeerHolder {
   readonly self: NodeId;
   readonly current: RunningPeer | null;
-  /** Aborts when the engine was started again: `current` is another one then, of the same swarm. */
+  /** Set while this machine has no swarm because an admin removed it. */
+  readonly removal?: Failure | null;
+  /** Aborts when the engine was started again: `current` is another one then, of the same swarm. Also after a removal. */
   readonly replaced: AbortSignal;
 }
 
 /** The running peer. Throws `not-a-member` while this machine belongs to no swarm. */
 export function requirePeer(holder: PeerHolder): RunningPeer {
-  if (holder.current === null) throw new FailureError(notInSwarm);
+  if (holder.current === null) throw new FailureError(holder.removal ?? notInSwarm);
   return holder.current;
 }
 

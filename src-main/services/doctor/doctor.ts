@@ -30,6 +30,7 @@ export function createDoctor({
         reached: reached.map(({ node, ...found }) => ({ name: nameOf(peer, node), ...found })),
         swarm: peer === null ? null : { ...membersOf(peer), versions: versions(peer) },
         nearby: nearby(),
+        removal: holder.removal,
       };
       return { findings: [...findingsOf(facts)] };
     },

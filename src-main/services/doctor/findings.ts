@@ -1,8 +1,10 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
+import type { Failure } from '../../../shared/domain/failure.ts';
 import type { MulticastNews, NetworkLink } from '../../ports/network-probe.ts';
 
 /** What was found out about a machine and its network. */
 export interface Facts {
+  readonly removal?: Failure | null | undefined;
   readonly links: readonly NetworkLink[];
   /** Null where this machine does not look for others. */
   readonly multicast: MulticastNews | null;
@@ -147,9 +149,10 @@ function ofClock({ name, aheadMs }: Facts['reached'][number]): readonly Finding[
   ];
 }
 
-function ofSwarm({ swarm, nearby }: Facts): readonly Finding[] {
+function ofSwarm({ removal, swarm, nearby }: Facts): readonly Finding[] {
   const seen = nearby.map((machine) => `${machine.name} (${machine.swarm ?? 'no swarm yet'})`).join(', ');
   const near = seen === '' ? [] : [finding('swarm', 'good', `Skein is seen nearby on ${seen}.`)];
+  if (removal) return [...near, finding('swarm', 'bad', removal.message, removal.hint)];
   if (swarm === null)
     return [
       ...near,

@@ -1,6 +1,7 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { memberRemoved } from '../common/removal.ts';
 import type { SentLetter } from './mail-line.ts';
 import { MailRoute, type RouteWorld } from './mail-route.ts';
 import type { Outgoing } from './mail-state.ts';
@@ -67,8 +68,14 @@ export class OutgoingMail {
   }
 
   /** Why a message is still here; empty while it is on its way. */
-  reasonFor({ id, isGivenUp }: Outgoing): string {
-    return isGivenUp ? notInTime.message : (this.#reasons.get(id) ?? '');
+  reasonFor(outgoing: Outgoing): string {
+    return outgoing.isGivenUp ? this.#whyGivenUp(outgoing).message : (this.#reasons.get(outgoing.id) ?? '');
+  }
+
+  /** The reason is not stored. Only a removal ends a message early, even if its recipient has joined again since. */
+  #whyGivenUp({ to, at }: Outgoing): Failure {
+    const { clock, roleOf, nameOf } = this.#options;
+    return roleOf(to) === null || clock.wall() - at < underwayMsMax ? memberRemoved(nameOf(to)) : notInTime;
   }
 
   /**
@@ -148,11 +155,12 @@ export class OutgoingMail {
     });
   }
 
-  /** In their order. Those whose time is over are given up, or forgotten after a while. */
+  /** In their order. Messages that are overdue or for a removed member are given up, and forgotten after a while. */
   #leftFor(to: NodeId): readonly Outgoing[] {
-    const { store, clock, logger } = this.#options;
+    const { store, clock, logger, roleOf } = this.#options;
     const all = [...store.state.outgoing.values()];
-    const late = this.#underway.among(all.filter(({ isGivenUp }) => !isGivenUp));
+    const waiting = all.filter(({ isGivenUp }) => !isGivenUp);
+    const late = roleOf(to) === null ? waiting.filter((outgoing) => outgoing.to === to) : this.#underway.among(waiting);
     const oldest = clock.wall() - givenUpMsMax;
     const forgotten = all.filter(({ isGivenUp, at }) => isGivenUp && at < oldest);
     if (late.length + forgotten.length > 0)
@@ -162,7 +170,7 @@ export class OutgoingMail {
           ...forgotten.map(({ id }) => ({ type: 'sent' as const, id })),
         )
         .catch((error: unknown) => logger.warn('old messages stay', { reason: String(error) }));
-    for (const { id } of late) this.#tell(id, notInTime);
+    for (const outgoing of late) this.#tell(outgoing.id, this.#whyGivenUp(outgoing));
     return all.filter((outgoing) => outgoing.to === to && !outgoing.isGivenUp && !late.includes(outgoing));
   }
 

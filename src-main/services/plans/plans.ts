@@ -17,6 +17,7 @@ import { pause, withBackoff } from '../common/backoff.ts';
 import { untilAnsweredMs, type Replica } from '../log/replica.ts';
 import type { KeptPlan, KeptPlans } from './kept-plans.ts';
 import type { Times } from './cron-times.ts';
+import { hasNoMachineLeft } from './removed-machines.ts';
 import { isOpen, stateInLog } from './run-state.ts';
 import { Steps, type NewSteps } from './steps.ts';
 import { readTimes, timesToCome } from './times.ts';
@@ -319,6 +320,7 @@ export class Plans {
     const isDone = await withBackoff(clock, { ...tries, triesMax }, this.#end.signal, async () => {
       tried.last = await this.#submit(id, due, begun);
       if (tried.last === null) return true;
+      if (hasNoMachineLeft(tried.last)) return false;
       if (kept.get(id)?.shown.step !== undefined && lastingFailures.has(tried.last.code)) return false;
       await this.#noteRun(id, due, { reason: `${tried.last.message} It is tried again.` });
       return null;

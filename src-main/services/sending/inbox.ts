@@ -10,6 +10,7 @@ import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import { pause } from '../common/backoff.ts';
 import { Turns } from '../common/concurrency.ts';
 import { letGoSoon } from '../common/keeping-times.ts';
+import { memberRemoved } from '../common/removal.ts';
 import { bytesText } from '../../../shared/domain/sizes.ts';
 import { StreamReader, writeMessage } from '../common/stream-messages.ts';
 import type { ContentExchange } from '../files/content-exchange.ts';
@@ -61,6 +62,17 @@ export class Inbox {
 
   start(): void {
     this.#options.streams.handle(sendingService, (stream) => this.#serve(stream));
+    this.failFromRemovedMembers();
+  }
+
+  /** Ends unfinished transfers whose files can no longer be fetched. */
+  failFromRemovedMembers(): void {
+    const { parcels, roleOf } = this.#options;
+    for (const { id, incoming, state, machine } of parcels.list().map(({ shown }) => shown)) {
+      if (!incoming || isOver(state) || roleOf(nodeId(machine.id)) !== null) continue;
+      this.#taking.get(id)?.abort();
+      void parcels.change(id, { state: 'failed', bytesPerSecond: 0, note: memberRemoved(machine.name).message });
+    }
   }
 
   stop(): void {

@@ -9,6 +9,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
 import { pause } from '../common/backoff.ts';
 import { letGoSoon } from '../common/keeping-times.ts';
+import { memberRemoved } from '../common/removal.ts';
 import { breakOnAbort, StreamReader, writeMessage } from '../common/stream-messages.ts';
 import type { Selection } from '../files/file-selection.ts';
 import { filesOf } from '../files/staged-entries.ts';
@@ -182,11 +183,13 @@ export class Outbox {
 
   /** Comes back to the other machine whenever the line broke. */
   async #untilSettled(id: number): Promise<void> {
-    const { parcels, clock } = this.#options;
+    const { parcels, clock, roleOf } = this.#options;
     let silent = 0;
     while (!this.#stopping.signal.aborted) {
       const parcel = parcels.get(id);
       if (parcel === null || parcel.settled) return;
+      const { machine } = parcel.shown;
+      if (roleOf(nodeId(machine.id)) === null) return this.#fail(id, memberRemoved(machine.name));
       if (isStale(parcel, clock.wall())) return this.#fail(id, nobodyDecided);
       const talking = this.#begin(id);
       const heard = await this.#converse(parcel, talking.signal);

@@ -61,6 +61,7 @@ function withoutSwarm(holder: PeerHolder, facts: SelfFacts): MachineView {
     swarm: null,
     state: 'none',
     message: 'This machine belongs to no swarm yet.',
+    ...(holder.removal ? { removed: true, message: holder.removal.message } : {}),
     members: { total: 0, reachable: 0 },
     versions: null,
     coordinator: null,

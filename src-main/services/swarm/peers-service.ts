@@ -223,8 +223,9 @@ function acceptedOf(
 ): AcceptPolicy {
   if (accepts.from !== 'listed') return accepts;
   const { current } = holder;
-  const members: NodeId[] = accepts.members.map((member) =>
-    current === null ? nodeId(member) : valueOf(memberNamed(current.membership, member)),
-  );
+  // The window sends the stored list back, which may hold machines that have been removed since.
+  const members: NodeId[] = accepts.members
+    .filter((member) => current?.membership.formerMember(nodeId(member)) === undefined)
+    .map((member) => (current === null ? nodeId(member) : valueOf(memberNamed(current.membership, member))));
   return { from: 'listed', members };
 }

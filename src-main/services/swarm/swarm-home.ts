@@ -77,6 +77,15 @@ export async function makePrivate(home: SwarmHome): Promise<void> {
     });
 }
 
+const byTime = (one: string, other: string): number => Number(one) - Number(other) || compareText(one, other);
+
+/** The folder of the membership that was set aside last, if any. */
+export async function lastSetAside(home: SwarmHome): Promise<string | null> {
+  const left = join(home.root, 'left');
+  const last = (await readdir(left).catch(() => [])).sort(byTime).at(-1);
+  return last === undefined ? null : join(left, last);
+}
+
 /**
  * Moves what belongs to a past membership into `left/<time>/`. The membership record goes first: a crash in between
  * leaves a machine without a swarm, never one that votes with half a state. With its key it is a new machine from then on.
@@ -91,7 +100,7 @@ export async function setAside(home: SwarmHome, at: number, { withKey = false } 
     if (parts.length === 0) return;
     await mkdir(target, { recursive: true, mode: 0o700 });
     for (const part of parts) await rename(join(home.root, part), join(target, part));
-    const kept = (await readdir(left)).sort((one, other) => Number(one) - Number(other) || compareText(one, other));
+    const kept = (await readdir(left)).sort(byTime);
     for (const name of kept.slice(0, Math.max(0, kept.length - leftKept)))
       await rm(join(left, name), { recursive: true, force: true });
   } catch (error) {

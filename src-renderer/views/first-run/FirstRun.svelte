@@ -70,11 +70,19 @@
 <div class="first">
   <header class="grid gap-3">
     <Wordmark />
-    <h1>{t`Share work across the machines you already own`}</h1>
-    <p class="lead">
-      {t`No server, no account. Machines that belong together form a swarm; one of them coordinates, and when it goes away
+    {#if overview.removed}
+      <h1>{t`This machine is no longer in its swarm`}</h1>
+      <div class="grid gap-1" role="status">
+        <p class="lead">{translated(overview.message)}</p>
+        <p class="lead">{t`To join again, ask for a new invitation. You can also create a swarm of your own.`}</p>
+      </div>
+    {:else}
+      <h1>{t`Share work across the machines you already own`}</h1>
+      <p class="lead">
+        {t`No server, no account. Machines that belong together form a swarm; one of them coordinates, and when it goes away
       another takes its turn.`}
-    </p>
+      </p>
+    {/if}
   </header>
   <section class="card near" aria-labelledby="near-title">
     <h2 id="near-title">{t`Machines nearby`}</h2>

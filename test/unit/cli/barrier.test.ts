@@ -24,7 +24,7 @@ async function start(): Promise<LocalReplica> {
     replica: Object.assign(replica, { readIndex: async () => ok(replica.status().applied) }),
     keeper,
     ownLocks: new OwnLocks({ replica, keeper, clock }),
-    membership: { member: () => null },
+    membership: { member: () => null, formerMember: () => null },
     hints: { coordinatorSilentMs: () => clock.now() },
   } as unknown as RunningPeer;
   cli = await cliHarness({ kv: createKvService(holderOf(peer)) });

@@ -11,6 +11,7 @@ it('who listens to a machine hears it on when its engine was started again after
   let runs = 0;
   const life = new PeerLife({
     ...{ self: nodeId('ada'), clock, logger: silentLogger, changes: new Changes(clock) },
+    home: { root: 'home' },
     openMembership: () => Promise.resolve({ ok: true, value: membership }),
     closeInvitations: () => Promise.resolve(),
     open: () => Promise.resolve({ peer: { run: ++runs, membership, stop: () => Promise.resolve() } }),

@@ -10,7 +10,7 @@ describe('the timeline of the swarm', () => {
   let log: Log;
   const members = ['studio', 'attic'].map((name) => ({ id: machine(name), name }));
   const told = (since: number, most = 100) => {
-    const membership = { members: () => members, member: () => undefined };
+    const membership = { members: () => members, member: () => undefined, formerMember: () => undefined };
     const peer = { replica: { state: () => log.state }, membership } as unknown as RunningPeer;
     return swarmTimelineOf(peer, { since, now: log.now ?? 0, most });
   };

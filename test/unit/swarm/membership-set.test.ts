@@ -310,3 +310,20 @@ test('nothing received makes decoding or merging throw', () => {
     { numRuns: 300 },
   );
 });
+
+test('a removed machine verifies the proof of its removal, and learns nothing that happened later', () => {
+  const set = newSwarm();
+  must(admit(set, founder, bob.id));
+  const atBob = copyOf(set);
+  expect([set.removalProof(bob.id), set.removalProof(carol.id)]).toEqual([null, null]);
+  must(admit(set, founder, alice.id, 'admin'));
+  must(set.revoke(alice, { member: bob.id, reason: 'it was sold', now: wallTime(0) }));
+  must(admit(set, founder, carol.id));
+  const proof = set.removalProof(bob.id) ?? '';
+
+  must(atBob.merge(proof.replace('it was sold', 'it was lost')));
+  expect(atBob.isMember(bob.id)).toBe(true);
+  must(atBob.merge(proof));
+  expect(atBob.formerMember(bob.id)?.revocation).toMatchObject({ admin: alice.id, reason: 'it was sold' });
+  expect(proof).not.toContain(carol.id);
+});

@@ -65,7 +65,9 @@ export function statusLines(context: CliContext, view: Overview): string[] {
     [
       'swarm',
       swarm === null
-        ? 'none yet: skein init NAME, or skein join LINK'
+        ? view.removed === true
+          ? 'removed: skein join LINK with a new invitation, or skein init NAME'
+          : 'none yet: skein init NAME, or skein join LINK'
         : `${swarm.name} · ${context.paint(tone, view.state)}`,
     ],
     [

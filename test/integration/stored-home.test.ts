@@ -66,3 +66,48 @@ it('a home of format 1 opens whole: its swarm, values, jobs, output and results'
   expect(again.attempts[1]?.exitCode).toBe(3);
   expect((await client.tasks.readLog({ selector: '3', stream: 'stdout' })).text).toBe('alpha\n');
 }, 90_000);
+
+/**
+ * A home of release 3e81837d with its user's folder, whose path is stored as `@WORK@`. The machine is alone and paused. For
+ * each way of assigning it has three jobs of two tasks: one finished, one waiting, and one whose second task was running when
+ * the node stopped.
+ */
+async function unpackSecondRelease(folder: string): Promise<string> {
+  execFileSync('tar', ['-xzf', join(import.meta.dirname, '../fixtures/home-3e81837d.tar.gz'), '-C', folder]);
+  const work = join(folder, 'work');
+  for (const part of ['submissions', 'plans']) {
+    for (const name of await readdir(join(folder, 'ada', part))) {
+      const path = join(folder, 'ada', part, name);
+      await writeFile(path, (await readFile(path, 'utf8')).replaceAll('@WORK@', JSON.stringify(work).slice(1, -1)));
+    }
+  }
+  return work;
+}
+
+it('a home of release 3e81837d opens with its plan, values, queue and mail, and its jobs finish', async () => {
+  const work = await unpackSecondRelease(processes.folder);
+  const { client } = (await processes.start('ada')).line;
+  const poll = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
+  const jobs = async () => (await client.tasks.list()).view.jobs;
+  const names = ['finished', 'interrupted', 'waiting'].flatMap((stage) =>
+    ['balanced', 'coordinator', 'decentralized'].map((assign) => `${stage}-${assign}`),
+  );
+  const progress = async () => (await jobs()).map(({ name, counts }) => [name, counts.succeeded]).sort();
+  await poll(progress).toEqual(names.map((name, index) => [name, 2 - Math.floor(index / 3)]));
+
+  await client.policy.resume();
+  await poll(progress).toEqual(names.map((name) => [name, 2]));
+  for (const { id, name, state } of await jobs()) {
+    expect(state, name).toBe('succeeded');
+    await poll(() => readdir(join(work, name))).toEqual(['a.out', 'b.out']);
+    expect(await readFile(join(work, name, 'a.out'), 'utf8'), name).toBe('header\nalpha\n');
+    expect(await readFile(join(work, name, 'b.out'), 'utf8'), name).toBe('header\nbeta\n');
+    expect((await client.tasks.show({ selector: String(id) })).view.tasks[0]?.attempts, name).toHaveLength(1);
+  }
+
+  expect((await client.kv.get({ key: 'colour' })).entry?.value).toBe('green');
+  expect((await client.queues.show({ queue: 'chores' })).messages).toMatchObject([{ body: 'dishes' }]);
+  expect((await client.mail.show({ box: 'notes' })).messages).toMatchObject([{ body: 'hello' }]);
+  await client.plans.now({ selector: 'nightly' });
+  await poll(() => readFile(join(work, 'planned', 'copy'), 'utf8')).toBe('header\n');
+}, 90_000);

@@ -36,6 +36,7 @@ it.skipIf(process.platform !== 'linux')(
     expect(text).toContain(`"--home" "${cli.home}"\n`);
     expect(text).toContain(`Environment="PATH=${folder}:/50%% \\"more\\""\n`);
     expect(text).toContain('Environment="MALLOC_ARENA_MAX=1"\n');
+    expect(text).toContain('\nOOMPolicy=continue\n');
     expect(await service('off')).toMatchObject({ code: 0, out: '' });
     expect(await service('status')).toMatchObject({ code: 0, out: 'off\n' });
   },

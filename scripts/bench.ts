@@ -4,6 +4,7 @@
  * people copy them with; `npm run bench -- tasks` measures commands and many short tasks; `npm run bench -- talk` measures
  * how programs ask each other; `npm run bench -- swarm` measures what many machines cost;
  * `npm run bench -- household` runs jobs on laptops that sleep and lose their network;
+ * `npm run bench -- reconnect` measures how soon members reconnect after network faults;
  * `npm run bench -- placement` compares the ways to choose machines, in simulated time;
  * `npm run bench -- window` measures how quick the window stays with much to show. JSON goes to standard output, progress and tables to standard error.
  */
@@ -12,6 +13,7 @@ import { runCoordination } from './bench/coordination.ts';
 import { runFiles } from './bench/files/run.ts';
 import { runHousehold } from './bench/household/run.ts';
 import { runPlacement } from './bench/placement/run.ts';
+import { runReconnect } from './bench/reconnect.ts';
 import { runTalk } from './bench/talk/run.ts';
 import { runTasks } from './bench/tasks/run.ts';
 import { full, quick, runSwarmBench } from './bench/swarm-bench.ts';
@@ -38,6 +40,8 @@ async function main(): Promise<number> {
       return runTasks(wanted.options);
     case 'placement':
       return runPlacement();
+    case 'reconnect':
+      return runReconnect();
     case 'talk':
       return runTalk(wanted.options);
     case 'window':

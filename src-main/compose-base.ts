@@ -153,6 +153,7 @@ function buildBase(machine: Machine, opened: Opened): Base {
     logger,
     cable: machine.cable,
     topics: [loadTopic, transferTopic, postsTopic],
+    resumableLines: ['contents'],
     ...given({ listenHost: options.listenHost, port: options.port, mdns: options.mdns }),
   });
   const node = createNode({

@@ -237,6 +237,7 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
     network: {
       addresses: () => network.addresses(),
       peers: () => network.peers(),
+      connect: (address) => network.connect(address),
       ping: (id) => network.ping(id),
       tableRecord: (owner, name) => network.dht.get(owner, name),
       tableKey: (owner, name) => network.dht.keyOf(owner, name),

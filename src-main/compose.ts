@@ -9,10 +9,10 @@ import { rememberAddresses } from './adapters/libp2p/address-book.ts';
 import { openIdentity } from './adapters/libp2p/identity.ts';
 import { createInviter, type IssuedInvitation, type Inviter } from './adapters/libp2p/inviter.ts';
 import { joinWithLink } from './adapters/libp2p/join.ts';
-import { usableLinks } from './adapters/libp2p/mdns.ts';
+import { usableLinks } from './adapters/libp2p/local-addresses.ts';
 import { probeMulticast } from './adapters/libp2p/multicast-probe.ts';
 import { NetworkCable } from './adapters/libp2p/network-cable.ts';
-import { meetingPort, Nearby } from './adapters/libp2p/nearby.ts';
+import { Nearby } from './adapters/libp2p/nearby.ts';
 import { bubblewrap } from './adapters/process/bubblewrap.ts';
 import { flushFileSystem } from './adapters/process/flush-file-system.ts';
 import { loginSwitch } from './adapters/process/login-switch.ts';
@@ -222,7 +222,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       requests,
       neighbours: nearby,
       probe: {
-        meetingPort,
+        system: { os: platform(), executable: process.execPath },
         links: usableLinks,
         multicast: async () =>
           options.mdns === false || cable.isOut

@@ -15,6 +15,7 @@ export const usage = `usage: npm run bench -- [--quick]
        npm run bench -- files [OPTIONS]
        npm run bench -- household [OPTIONS]
        npm run bench -- placement
+       npm run bench -- reconnect
        npm run bench -- swarm [OPTIONS]
        npm run bench -- tasks [OPTIONS]
        npm run bench -- talk [OPTIONS]
@@ -114,7 +115,7 @@ function count(
 
 /** Which bench to run, and how. */
 export type Wanted =
-  | { readonly bench: 'help' | 'placement' }
+  | { readonly bench: 'help' | 'placement' | 'reconnect' }
   | { readonly bench: 'swarm'; readonly quick: boolean }
   | { readonly bench: 'sizes'; readonly options: SizesOptions }
   | { readonly bench: 'coordination'; readonly options: CoordinationOptions }
@@ -134,7 +135,7 @@ export function wantedBy(args: readonly string[]): Wanted {
   if (what === 'coordination') return { bench: 'coordination', options: coordinationOptions(values) };
   if (what === 'files') return { bench: 'files', options: filesOptions(values) };
   if (what === 'household') return { bench: 'household', options: householdOptions(values) };
-  if (what === 'placement') return { bench: 'placement' };
+  if (what === 'placement' || what === 'reconnect') return { bench: what };
   if (what === 'tasks') return { bench: 'tasks', options: tasksOptions(values) };
   if (what === 'talk') return { bench: 'talk', options: talkOptions(values) };
   if (what === 'window') return { bench: 'window', options: windowOptions(values) };

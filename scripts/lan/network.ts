@@ -123,6 +123,11 @@ export class Host {
     return this.#filterInput('no_multicast', ['ip daddr 224.0.0.0/4 drop', 'ip6 daddr ff00::/8 meta l4proto udp drop']);
   }
 
+  /** Also removes the link-local address, by which peers would still find a host after `readdress`. */
+  disableIpv6(): void {
+    this.namespace.run('sh', '-c', 'echo 1 > /proc/sys/net/ipv6/conf/eth0/disable_ipv6');
+  }
+
   #filterInput(table: string, rules: readonly string[]): () => void {
     const chain = `chain incoming { type filter hook input priority 0; ${rules.join('; ')}; }`;
     this.namespace.run('nft', `add table inet ${table}; flush table inet ${table}; table inet ${table} { ${chain}; }`);

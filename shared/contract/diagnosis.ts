@@ -1,12 +1,22 @@
 import * as z from 'zod/mini';
 import { procedure } from './base.ts';
 
+const firewallRuleSchema = z.object({
+  firewall: z.string(),
+  /** Whether it is for this machine's operating system. */
+  applies: z.boolean(),
+  commands: z.array(z.string()),
+});
+export type FirewallRule = z.infer<typeof firewallRuleSchema>;
+
 export const findingSchema = z.object({
   about: z.enum(['network', 'discovery', 'reach', 'identity', 'clock', 'swarm']),
   state: z.enum(['good', 'notice', 'bad']),
   text: z.string(),
   /** What to do about it; empty when there is nothing. */
   next: z.string(),
+  /** Present if the next step is to open this machine's firewall. */
+  rules: z.optional(z.array(firewallRuleSchema)),
 });
 export type Finding = z.infer<typeof findingSchema>;
 

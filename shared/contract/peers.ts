@@ -57,6 +57,8 @@ export const peerSchema = z.object({
   accepts: z.string(),
   rttMs: z.nullable(z.number()),
   addresses: z.array(z.string()),
+  /** The member that relays the connection to it; absent if that is direct, or there is none. */
+  via: z.optional(nodeRefSchema),
   /** Absent for machines that are here, or that nobody may wake; otherwise how long ago it was woken, and how often, if it was. */
   wakeable: z.optional(z.object({ wokenAgoMs: z.nullable(z.number()), times: z.number() })),
   /** Slots of the log this machine is known to hold, for voters and learners the coordinator hears. */
@@ -90,6 +92,8 @@ export const peers = {
   list: procedure.output(viewOf(peersViewSchema)),
   watch: procedure.output(eventIterator(viewOf(peersViewSchema))),
   ping: procedure.input(z.object({ id: z.string() })).output(z.object({ rttMs: z.number() })),
+  /** Connects to the member at `HOST[:PORT]` and remembers the address. Fails with `bad-input`, `not-a-member` or `peer-unreachable`. */
+  connect: procedure.input(z.object({ address: z.string().check(z.maxLength(300)) })).output(nodeRefSchema),
   /** How busy machines were, in the last day at most. */
   loads,
   /** Whether a machine has these programs, and in which versions: null where it does not say. It answers those whose work it runs. */

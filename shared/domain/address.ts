@@ -1,3 +1,16 @@
 /** Whether programs on this machine alone can reach all of these, given as multiaddrs such as `/ip4/192.168.1.20/tcp/4101`. */
 export const isOnlyThisMachine = (addresses: readonly string[]): boolean =>
   addresses.every((address) => /^\/ip4\/127\.|^\/ip6\/::1\//.test(address));
+
+/** TCP ports. They form one range, so that one firewall rule covers them; of each list the first free one is used. */
+export const defaultPorts = {
+  /** For joining without an invitation. */
+  meeting: 41_730,
+  member: [41_731, 41_732, 41_733, 41_734],
+  invitation: [41_735, 41_736, 41_737, 41_738, 41_739],
+  range: { first: 41_730, last: 41_739 },
+} as const;
+
+/** Whether this network interface only leads to containers or virtual machines on the same computer. */
+export const isVirtualInterface = (name: string): boolean =>
+  /^(docker|podman|cni|veth(?!ernet)|virbr|vmnet|vboxnet|lxc|lxd|br-[0-9a-f]{12}$)|\((WSL|Default Switch)/i.test(name);

@@ -15,8 +15,8 @@ export interface MulticastNews {
 }
 
 export interface NetworkProbe {
-  /** Where people can meet whose machines do not see each other. */
-  readonly meetingPort: number;
+  /** For firewall rules: Node's name of the platform, and the path of the program that listens. */
+  readonly system: { readonly os: string; readonly executable: string };
   links(): readonly NetworkLink[];
   /** Takes some seconds. Null where this machine was told not to look for others. */
   multicast(): Promise<MulticastNews | null>;

@@ -2,7 +2,7 @@ import type { NodeId } from '../../shared/domain/ids.ts';
 
 /**
  * Frames between members over authenticated, encrypted connections. Frames from one sender that arrive, arrive
- * in the order sent and once; any may be lost, whenever a connection breaks or a bounded queue is full.
+ * in the order sent and once; any may be lost, whenever a connection breaks or is replaced, or a bounded queue is full.
  */
 export interface FrameTransport {
   readonly self: NodeId;

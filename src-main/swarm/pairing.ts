@@ -57,7 +57,7 @@ export const pairingMessageBytesMax = 6 * 1_024 * 1_024;
 /** Before the secret is proved nobody may make us hold more than this. */
 export const pairingHelloBytesMax = 4 * 1_024;
 const osCharsMax = 60;
-const addressesMax = 1_000;
+export const addressesMax = 1_000;
 
 /**
  * Machines that find each other by themselves share no secret. What binds the words to both keys is the commitment; the

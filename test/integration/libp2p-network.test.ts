@@ -28,7 +28,7 @@ async function running(count: number): Promise<readonly [TestMember, TestMember,
   for (const { network } of swarm.members) must(await network.start());
   const [first, second, ...rest] = swarm.members;
   if (first === undefined || second === undefined) throw new Error('two machines at least');
-  for (const { network } of [second, ...rest]) must(network.addAddress(first.network.addresses()[0] ?? ''));
+  for (const { network } of [second, ...rest]) must(await network.connect(first.network.addresses()[0] ?? ''));
   await until(
     () => swarm.members.every(({ network }) => network.transport.connected().length === count - 1),
     'all are connected',

@@ -3,8 +3,7 @@ import { createLibp2p } from 'libp2p';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Libp2pByteStreams } from '../../src-main/adapters/libp2p/byte-streams.ts';
 import { sharedParts } from '../../src-main/adapters/libp2p/create-node.ts';
-import { endDeadConnections } from '../../src-main/adapters/libp2p/liveness.ts';
-import { looksEvery } from '../unit/adapters/libp2p/looks.ts';
+import { ping } from '../../src-main/adapters/libp2p/liveness.ts';
 import { connectedPair, TestSwarm, until } from './libp2p-swarm.ts';
 
 let swarm: TestSwarm;
@@ -58,18 +57,15 @@ test('a broadcast costs one write to a socket for each machine, and no answer', 
 });
 
 test('a machine is asked whether it is there without a stream of its own', async () => {
-  const addresses = { listen: ['/ip4/127.0.0.1/tcp/0'] };
+  const listen = { host: '127.0.0.1', port: 0 };
   const [asker, asked] = await Promise.all([
-    createLibp2p({ ...sharedParts(), addresses }),
-    createLibp2p({ ...sharedParts(), addresses }),
+    createLibp2p(sharedParts({ listen })),
+    createLibp2p(sharedParts({ listen })),
   ]);
   try {
     const connection = await asker.dial(asked.getMultiaddrs());
     const opened = vi.spyOn(connection, 'newStream');
-    const written = vi.spyOn(Socket.prototype, 'write');
-    const stop = endDeadConnections(asker, null, { watch: looksEvery(10), againMs: 0 });
-    await until(() => written.mock.calls.length >= 20, 'questions and answers are written');
-    stop();
+    await ping(connection, new AbortController().signal);
     expect(opened).not.toHaveBeenCalled();
     expect(connection.status).toBe('open');
   } finally {

@@ -111,7 +111,8 @@ test('while a person thinks, both machines give signs of life, or the silent con
   await new Promise<void>((resolve) => between.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void between.close());
   confirm = async (request) => {
-    await Promise.all(sides.map(breaksSilence));
+    // The earlier sockets belong to the joiner's TCP probe.
+    await Promise.all(sides.slice(-2).map(breaksSilence));
     return ask(request);
   };
   const addresses = [`/ip4/127.0.0.1/tcp/${(between.address() as AddressInfo).port}`];
@@ -257,7 +258,7 @@ async function dialInviter(invitation: Invitation, identity: Identity, protocol:
 
 /** An inviter that speaks as told, and the link to it. */
 async function inviteBy(protocol: string, speak: (channel: PairingChannel) => Promise<void>): Promise<Invitation> {
-  const node = await createPairingNode(founder, { listen: ['/ip4/127.0.0.1/tcp/0'] });
+  const node = await createPairingNode(founder, { listen: { host: '127.0.0.1', port: 0 } });
   await node.handle(protocol, (stream, connection) =>
     speak(new PairingChannel(nodeId(connection.remotePeer.toString()), stream)),
   );

@@ -83,6 +83,7 @@ export class TestSwarm {
       listenHost: options.listenHost ?? '127.0.0.1',
       mdns: false,
       topics: ['news'],
+      resumableLines: ['resumable'],
       logger: quiet,
       cable,
       ...(options.port === undefined ? {} : { port: options.port }),
@@ -106,7 +107,7 @@ export async function connectedPair(swarm: TestSwarm): Promise<readonly [TestMem
   for (const { network } of swarm.members) must(await network.start());
   const [first, second] = swarm.members;
   if (first === undefined || second === undefined) throw new Error('two machines');
-  must(second.network.addAddress(first.network.addresses()[0] ?? ''));
+  must(await second.network.connect(first.network.addresses()[0] ?? ''));
   await until(() => swarm.members.every(({ network }) => network.transport.connected().length === 1), 'both connected');
   return [first, second];
 }

@@ -62,6 +62,15 @@ test('a limit for the opening does not end the line', async () => {
   line.close();
 });
 
+test('a line breaks when its peer is lost, although its own socket is told nothing', async () => {
+  second.network.lines.handle('answers', answer);
+  const line = await first.network.lines.open(second.identity.id, 'answers', never);
+  await ask(line, 1);
+  Object.assign(second.network.lines, { keepOnly: () => undefined });
+  second.cable.pull(1);
+  await expect(line.read(Buffer.alloc(1))).rejects.toMatchObject({ failure: { code: 'peer-unreachable' } });
+});
+
 test('where no line of its own can be had, the connection that is there serves', async () => {
   second.network.lines.handle('answers', answer);
   Object.assign(second.network.lines, { accept: (socket: Socket) => void socket.destroy() });

@@ -121,11 +121,11 @@ test('begun on both sides at once, it is one request with one set of words', asy
 test('a machine that is not seen can be met at its address', async () => {
   const port = Number(/\/tcp\/(\d+)/.exec(desk.near.texts().join())?.[1]);
   const tablet = await machine('tablet', false);
-  must(await tablet.near.meetAt('127.0.0.1', port));
+  must(await tablet.near.meetAt(`127.0.0.1:${port}`));
   await expect.poll(() => desk.requests.list()).toHaveLength(1);
   expect(tablet.requests.list()[0]).toMatchObject({ swarm: 'Home', words: desk.requests.list()[0]?.words });
   await tablet.near.stop();
-  expect(codeOf(await laptop.near.meetAt('localhost', 1))).toBe('peer-unreachable');
+  expect(codeOf(await laptop.near.meetAt('localhost:1'))).toBe('peer-unreachable');
   expect(codeOf(await laptop.near.meetAt('the desk'))).toBe('bad-input');
 });
 

@@ -151,11 +151,6 @@ export const saidOfMachines: Words = {
   '{1} invitations are open already.': '{1} Einladungen sind schon offen.',
   'Take one back, or wait until one is used or expires.':
     'Nimm eine zurück, oder warte, bis eine benutzt ist oder abläuft.',
-  'Listening for the invited machine failed: {1}.': 'Das Warten auf den eingeladenen Rechner ist gescheitert: <1>.',
-  'This machine is on no network, so no other one could use an invitation.':
-    'Dieser Rechner ist in keinem Netz, also könnte kein anderer eine Einladung benutzen.',
-  'Connect it to the network of the others, then invite again.':
-    'Verbinde ihn mit dem Netz der anderen und lade dann noch einmal ein.',
   'This machine made the invitation itself.': 'Dieser Rechner hat die Einladung selbst gemacht.',
   'Open the link on the machine that is to join.': 'Öffne den Link auf dem Rechner, der beitreten soll.',
   'Joining was cancelled.': 'Der Beitritt wurde abgebrochen.',
@@ -200,11 +195,8 @@ export const saidOfMachines: Words = {
     'Erlaube es auf diesem Mac auch in den Systemeinstellungen unter „Datenschutz & Sicherheit“, „Lokales Netzwerk“.',
   'no line for that': 'dafür gibt es keine Leitung',
   '{1} sent more than {2} bytes of membership.': '{1} hat mehr als {2} Bytes Mitgliederdaten geschickt.',
-  'Listening for machines nearby failed: {1}.': 'Das Lauschen nach Rechnern in der Nähe ist gescheitert: <1>.',
   'That machine is no longer seen in this network.': 'Jener Rechner ist in diesem Netz nicht mehr zu sehen.',
   'See whether Skein runs there.': 'Sieh nach, ob Skein dort läuft.',
-  '“{1}” is no address.': '„{1}“ ist keine Adresse.',
-  'Write it like 192.168.1.20, or like desk.local.': 'Schreib sie wie 192.168.1.20 oder wie desk.local.',
   'No machine with Skein answers at {1}.': 'Unter {1} antwortet kein Rechner mit Skein.',
   'Start Skein there, and let its firewall pass port {1}.': 'Starte Skein dort und lass Port {1} durch die Firewall.',
   'Or use a link: skein invite': 'Oder nimm einen Link: skein invite',
@@ -219,9 +211,6 @@ export const saidOfMachines: Words = {
   'Neither machine belongs to a swarm.': 'Keiner der beiden Rechner gehört zu einem Schwarm.',
   'Found one first, on either of them.': 'Gründe zuerst einen, auf einem der beiden.',
   'The network is already running.': 'Das Netz läuft schon.',
-  '{1} is not an address of a machine.': '{1} ist keine Adresse eines Rechners.',
-  'Write it like /ip4/192.168.1.20/tcp/4100/p2p/12D3Koo….': 'Schreib sie wie /ip4/192.168.1.20/tcp/4100/p2p/12D3Koo….',
-  'Invite that machine first.': 'Lade jenen Rechner zuerst ein.',
   '{1} is not connected.': '{1} ist nicht verbunden.',
   '{1} did not answer a ping: {2}.': '{1} hat nicht geantwortet: <2>.',
   'port {1} on {2}': 'Port {1} auf {2}',

@@ -232,10 +232,36 @@ export const saidOfTheSwarm: Words = {
   'Devices in this network hear each other: {1} answered.':
     'Geräte in diesem Netz hören einander: {1} haben geantwortet.',
   '{1} reaches this machine.': '{1} erreicht diesen Rechner.',
-  '{1} cannot connect to this machine: they meet only when this one begins.':
-    '{1} kann sich nicht mit diesem Rechner verbinden: Sie treffen sich nur, wenn dieser anfängt.',
-  'Let Skein accept connections in the firewall of this machine: TCP ports {1}.':
-    'Erlaube Skein in der Firewall dieses Rechners, Verbindungen anzunehmen: TCP-Ports <1>.',
+  '“{1}” is not a host name or address.': '„{1}“ ist weder ein Hostname noch eine Adresse.',
+  'Write it like desk.local, 192.168.1.20, 192.168.1.20:41731 or [fd00::20]:41731.':
+    'Beispiele: desk.local, 192.168.1.20, 192.168.1.20:41731 oder [fd00::20]:41731.',
+  'If that one has a firewall, run this there: skein doctor': 'Hat er eine Firewall, führe dort aus: skein doctor',
+  'The machine at {1} is not a member of this swarm.': 'Der Rechner unter {1} ist kein Mitglied dieses Schwarms.',
+  'Invite it: skein invite': 'Lade ihn ein: skein invite',
+  '{1} is this machine.': '{1} ist dieser Rechner.',
+  'Enter the address of another member.': 'Gib die Adresse eines anderen Mitglieds ein.',
+  'The name “{1}” could not be resolved.': 'Der Name „{1}“ konnte nicht aufgelöst werden.',
+  'Use the IP address.': 'Verwende die IP-Adresse.',
+  'To see it, run this on that machine: skein doctor': 'Dieser Befehl zeigt sie auf dem anderen Rechner: skein doctor',
+  'No member answers at {1}.': 'Unter {1} antwortet kein Mitglied.',
+  'Check that Skein runs there.': 'Prüfe, ob Skein dort läuft.',
+  'To see its address, port and firewall rule, run this on that machine: skein doctor':
+    'Dieser Befehl zeigt dort Adresse, Port und Firewall-Regel: skein doctor',
+  'Skein listens for members on TCP port {1}.': 'Skein wartet auf TCP-Port {1} auf Verbindungen von Mitgliedern.',
+  'If this machine has a firewall, allow TCP ports {1} and UDP port 5353:':
+    'Hat dieser Rechner eine Firewall, gib die TCP-Ports {1} und den UDP-Port 5353 frei:',
+  'Others get through, so a router may keep these machines apart.':
+    'Andere kommen durch, vielleicht trennt also ein Router diese Rechner.',
+  'If it is the firewall, allow TCP ports {1}:': 'Liegt es an der Firewall, gib die TCP-Ports {1} frei:',
+  '{1} cannot connect to this machine directly.': 'Von {1} aus ist dieser Rechner nicht direkt erreichbar.',
+  'No other member has confirmed that this machine accepts connections.':
+    'Kein anderes Mitglied hat bestätigt, dass dieser Rechner Verbindungen annimmt.',
+  'Traffic with {1} is relayed through {2}.': 'Der Datenverkehr mit {1} wird über {2} weitergeleitet.',
+  'That is slower, and needs a relaying member to stay on.':
+    'Das ist langsamer, und ein weiterleitendes Mitglied muss eingeschaltet bleiben.',
+  'For a direct connection it is enough that one of the two machines accepts connections from the other.':
+    'Für eine direkte Verbindung genügt es, dass einer der beiden Rechner Verbindungen des anderen annimmt.',
+  'If an address has changed: skein peer connect HOST': 'Falls sich eine Adresse geändert hat: skein peer connect HOST',
   'The clock of {1} is {2} min {3} this one.': 'Die Uhr von {1} geht {2} min <3>.',
   'Dates in lists and of files are off by as much.': 'Zeitangaben in Listen und von Dateien weichen um so viel ab.',
   'ahead of': 'vor',

@@ -10,6 +10,9 @@ import { addressCharsMax, addressesPerPeerMax } from './limits.ts';
 
 const bookBytesMax = 2 * 1_024 * 1_024;
 const peersMax = 1_000;
+const pinnedPerPeerMax = 4;
+/** Of a list that another member passes on; the rest is history and would evict better addresses. */
+const secondHandMax = 8;
 
 export interface PeerAddress {
   readonly id: NodeId;
@@ -20,6 +23,8 @@ export interface PeerAddress {
 /** Where members were last seen: hints for the dialler. What worked last comes first, and every list is bounded. */
 export class AddressBook {
   readonly #addresses = new Map<NodeId, readonly string[]>();
+  /** Entered by the user: never evicted by what the network reports. */
+  readonly #pinned = new Map<NodeId, readonly string[]>();
   /** Port of the last run, so that addresses others remember stay true. */
   listenPort: number | null = null;
   /** Counts the changes of addresses. */
@@ -27,7 +32,11 @@ export class AddressBook {
   #onNew: (id: NodeId) => void = () => undefined;
 
   of(id: NodeId): readonly string[] {
-    return this.#addresses.get(id) ?? [];
+    return [...new Set([...(this.#addresses.get(id) ?? []), ...(this.#pinned.get(id) ?? [])])];
+  }
+
+  all(): readonly string[] {
+    return [...this.#addresses.values()].flat();
   }
 
   /** Called for every address that was not known before. */
@@ -35,19 +44,28 @@ export class AddressBook {
     this.#onNew = handler;
   }
 
-  /** Takes an address unless it is none we could dial. `worked` puts it first. */
-  add(id: NodeId, text: string, worked = false): void {
+  /** Puts current addresses behind the one that worked last, evicting the oldest. Ignores what cannot be dialled. */
+  add(id: NodeId, texts: readonly string[]): void {
+    const known = this.#addresses.get(id) ?? [];
+    const addresses = texts.flatMap((text) => (known.includes(text) ? text : (dialableAddress(text) ?? [])));
+    this.#store(this.#addresses, id, [...known.slice(0, 1), ...addresses, ...known], addressesPerPeerMax);
+    if (addresses.some((address) => !known.includes(address))) this.#onNew(id);
+  }
+
+  /** Adds what a third member knows, without reordering what is known here. */
+  addSecondHand(id: NodeId, texts: readonly string[]): void {
     const known = this.of(id);
-    const address = known.includes(text) ? text : dialableAddress(text);
-    if (address === null) return;
-    if (worked ? known[0] === address : known.includes(address)) return;
-    if (!this.#addresses.has(id) && this.#addresses.size >= peersMax) return;
-    const others = known.filter((other) => other !== address);
-    // A newcomer goes behind the one that worked, and pushes out the oldest hint.
-    const next = worked ? [address, ...others] : [...others.slice(0, 1), address, ...others.slice(1)];
-    this.#addresses.set(id, next.slice(0, addressesPerPeerMax));
-    this.changes += 1;
-    if (!known.includes(address)) this.#onNew(id);
+    const unknown = texts.slice(0, secondHandMax).filter((text) => !known.includes(text));
+    this.add(id, unknown);
+  }
+
+  /** A dial to this address has succeeded. */
+  confirm(id: NodeId, text: string): void {
+    this.#prepend(this.#addresses, id, text, addressesPerPeerMax);
+  }
+
+  pin(id: NodeId, text: string): void {
+    this.#prepend(this.#pinned, id, text, pinnedPerPeerMax);
   }
 
   /** Plain data for disk and for other members. */
@@ -55,16 +73,31 @@ export class AddressBook {
     return Object.fromEntries([...this.#addresses].filter(([id]) => isWanted(id)));
   }
 
-  /** Takes what it understands from anything at all. */
-  addJson(value: unknown, isWanted: (id: NodeId) => boolean): void {
-    if (!isObject(value)) return;
-    for (const [id, list] of Object.entries(value).slice(0, peersMax)) {
-      if (!isNodeId(id) || !isWanted(id) || !Array.isArray(list)) continue;
-      for (const address of (list as readonly unknown[]).slice(0, addressesPerPeerMax)) {
-        if (typeof address === 'string') this.add(id, address);
-      }
-    }
+  pinnedToJson(): Readonly<Record<string, readonly string[]>> {
+    return Object.fromEntries(this.#pinned);
   }
+
+  #prepend(lists: Map<NodeId, readonly string[]>, id: NodeId, text: string, max: number): void {
+    const address = dialableAddress(text);
+    if (address !== null) this.#store(lists, id, [address, ...(lists.get(id) ?? [])], max);
+  }
+
+  #store(lists: Map<NodeId, readonly string[]>, id: NodeId, addresses: readonly string[], max: number): void {
+    const next = [...new Set(addresses)].slice(0, max);
+    if (next.join() === (lists.get(id) ?? []).join() || (!lists.has(id) && lists.size >= peersMax)) return;
+    lists.set(id, next);
+    this.changes += 1;
+  }
+}
+
+/** Reads the format of `toJson` from untrusted data, skipping what does not fit. */
+export function addressListsIn(value: unknown): readonly (readonly [NodeId, readonly string[]])[] {
+  const entries = isObject(value) ? Object.entries(value).slice(0, peersMax) : [];
+  return entries.flatMap(([id, list]) =>
+    isNodeId(id) && Array.isArray(list)
+      ? [[id, list.slice(0, addressesPerPeerMax).filter((text) => typeof text === 'string')] as const]
+      : [],
+  );
 }
 
 const pathOf = (home: string): string => join(home, 'addresses.json');
@@ -75,24 +108,29 @@ export async function openAddressBook(home: string): Promise<AddressBook> {
   const read = await readSmallFile(pathOf(home), bookBytesMax);
   const document = read.ok && read.value !== null ? parseJson(read.value.toString('utf8')) : null;
   if (!isObject(document)) return book;
-  book.addJson(document['peers'], () => true);
+  for (const [id, list] of addressListsIn(document['peers'])) book.add(id, list);
+  for (const [id, list] of addressListsIn(document['pinned'])) for (const text of list.toReversed()) book.pin(id, text);
   const port = document['listenPort'];
   if (typeof port === 'number' && Number.isInteger(port) && port > 0 && port < 65_536) book.listenPort = port;
   return book;
 }
 
-export const saveAddressBook = (home: string, book: AddressBook): Promise<Result<null>> =>
-  writeFileAtomically(
-    pathOf(home),
-    `${JSON.stringify({ version: 1, listenPort: book.listenPort, peers: book.toJson(() => true) }, null, 1)}\n`,
-  );
+export function saveAddressBook(home: string, book: AddressBook): Promise<Result<null>> {
+  const document = {
+    version: 1,
+    listenPort: book.listenPort,
+    peers: book.toJson(() => true),
+    pinned: book.pinnedToJson(),
+  };
+  return writeFileAtomically(pathOf(home), `${JSON.stringify(document, null, 1)}\n`);
+}
 
 /** Adds addresses to the file of a machine whose network is not running, as after pairing. */
 export async function rememberAddresses(home: string, addresses: readonly string[]): Promise<Result<null>> {
   const book = await openAddressBook(home);
   for (const text of addresses) {
     const parsed = parsePeerAddress(text);
-    if (parsed !== null) book.add(parsed.id, parsed.address);
+    if (parsed !== null) book.add(parsed.id, [parsed.address]);
   }
   return saveAddressBook(home, book);
 }
@@ -117,31 +155,14 @@ export const addressesIn = (texts: readonly string[]): readonly PeerAddress[] =>
     text.startsWith(addressPrefix) ? (parsePeerAddress(text.slice(addressPrefix.length)) ?? []) : [],
   );
 
+/** Without the peer id, and without a zone, which only has a meaning on one machine. */
 function dialableAddress(text: string): string | null {
-  if (text.length > addressCharsMax || !/^\/(ip4|ip6|dns|dns4|dns6)\/[^/]+\/tcp\/\d+(\/p2p\/[^/]+)?$/.test(text))
-    return null;
-  const plain = text.replace(/\/p2p\/[^/]+$/, '');
+  if (text.length > addressCharsMax) return null;
+  const plain = /^(?:\/ip6zone\/[^/]+)?(\/(?:ip[46]|dns[46]?)\/[^/%]+\/tcp\/\d+)(?:\/p2p\/[^/]+)?$/.exec(text)?.[1];
+  if (plain === undefined) return null;
   try {
     return multiaddr(plain).toString();
   } catch {
     return null;
   }
-}
-
-export function portIn(address: string): number | null {
-  const port = /\/tcp\/(\d+)/.exec(address)?.[1];
-  return port === undefined ? null : Number(port);
-}
-
-/** With the zone that a link-local address needs. */
-export function hostOf(address: string): string | null {
-  const [, zone, host] = /^(?:\/ip6zone\/([^/]+))?\/(?:ip[46]|dns[46]?)\/([^/]+)/.exec(address) ?? [];
-  return host === undefined ? null : zone === undefined ? host : `${host}%${zone}`;
-}
-
-/** Where a connection to an address goes; null for one that names no host and port. */
-export function endpointOf(address: string): { host: string; port: number } | null {
-  const host = hostOf(address);
-  const port = portIn(address);
-  return host === null || port === null ? null : { host, port };
 }

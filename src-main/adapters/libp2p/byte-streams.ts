@@ -7,11 +7,16 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
+import { bestOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
 import { exchangesPerPeerMax, headerTimeoutMs, openTimeoutMs, serviceNameBytesMax } from './limits.ts';
 
-const protocol = '/skein/bytes/1';
+export const protocol = '/skein/bytes/1';
 type ServiceHandler = (stream: ByteStream) => Promise<void>;
+
+/** Streams that are still negotiating their protocol count, too. */
+export const carriesExchanges = ({ streams }: Connection): boolean =>
+  streams.some((stream) => stream.protocol === protocol || !stream.protocol);
 
 /** Exchanges over one protocol; a stream begins with one length byte and the name of the service it is for. */
 export class Libp2pByteStreams implements ByteStreams {
@@ -44,7 +49,7 @@ export class Libp2pByteStreams implements ByteStreams {
     const signal = options.signal === undefined ? timeout : AbortSignal.any([timeout, options.signal]);
     this.#count(to, 1);
     try {
-      const connection = this.#node?.getConnections(peerIdFromString(to)).findLast(({ status }) => status === 'open');
+      const connection = bestOf(this.#node?.getConnections(peerIdFromString(to)));
       if (connection === undefined) throw new Error('there is no connection');
       const stream = await connection.newStream(protocol, { signal, maxOutboundStreams: exchangesPerPeerMax });
       const bytes = this.#exchange(to, stream);

@@ -9,17 +9,30 @@ import type { KadDHT, KadDHTComponents, SelectFn, ValidateFn } from '@libp2p/kad
 import { ping } from '@libp2p/ping';
 import type { Ping } from '@libp2p/ping';
 import { yamux } from '@libp2p/yamux';
+import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
+import { relayService, relayTransport, type RelayService } from './circuit-relay.ts';
+import { bestOf, overriding } from './connections.ts';
+import { addressOf } from './endpoint.ts';
 import type { Identity } from './identity.ts';
 import { leanNoise } from './lean-noise.ts';
 import { boundNotes } from './library-notes.ts';
+import type { ListenAt } from './listening.ts';
+import { announcedHosts } from './local-addresses.ts';
 import { NetworkCable } from './network-cable.ts';
 import { withRemovalNotices } from './removal-notice.ts';
 import { sharedTcp } from './shared-port.ts';
-import { addressDialTimeoutMs, dialTimeoutMs, gossipBytesMax, providedMs, streamWindowBytesMax } from './limits.ts';
+import {
+  addressDialTimeoutMs,
+  dialsAtOnceMax,
+  dialTimeoutMs,
+  gossipBytesMax,
+  providedMs,
+  streamWindowBytesMax,
+} from './limits.ts';
 
-export type SkeinServices = { identify: Identify; ping: Ping; pubsub: GossipSub; dht: KadDHT };
+export type SkeinServices = { identify: Identify; ping: Ping; pubsub: GossipSub; dht: KadDHT; relay: RelayService };
 export type SkeinNode = Libp2p<SkeinServices>;
 
 export interface NodeOptions {
@@ -33,8 +46,8 @@ export interface NodeOptions {
   readonly isMember?: (id: NodeId) => boolean;
   /** Gets connections to the same port that are not for the library. */
   readonly onTls?: (socket: Socket) => void;
-  readonly cable?: NetworkCable;
-  readonly listen: string;
+  readonly cable?: NetworkCable | undefined;
+  readonly listen: ListenAt;
   readonly topics: readonly string[];
   readonly validators: Record<string, ValidateFn>;
   readonly selectors: Record<string, SelectFn>;
@@ -65,16 +78,17 @@ const connectionsMax = 1_024;
 /** The main node: members only. Not started; `start` may reject when the port is taken. */
 export function createNode(options: NodeOptions): Promise<SkeinNode> {
   const deny = (peer: PeerId): boolean => !options.admit(peer);
+  const shared = sharedParts(options);
   return createLibp2p<SkeinServices>({
     start: false,
     privateKey: options.identity.privateKey,
     nodeInfo: { userAgent: 'skein' },
     logger: silentLogger,
-    addresses: { listen: [options.listen] },
-    ...sharedParts(options),
+    ...shared,
+    transports: [...shared.transports, relayTransport],
     connectionManager: {
       maxConnections: connectionsMax,
-      maxParallelDials: 32,
+      maxParallelDials: dialsAtOnceMax,
       dialTimeout: dialTimeoutMs,
       addressDialTimeout: addressDialTimeoutMs,
       // Many members come back at once after a power cut, often from one address; strangers end at the gater.
@@ -94,10 +108,14 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
       denyOutboundEncryptedConnection: deny,
       denyInboundUpgradedConnection: deny,
       denyOutboundUpgradedConnection: deny,
+      denyInboundRelayReservation: () => true,
+      denyOutboundRelayedConnection: (source, target) => deny(source) || deny(target),
+      denyInboundRelayedConnection: (relay, source) => deny(relay) || deny(source),
     },
     services: {
       identify: identify({ protocolPrefix: 'skein' }),
       ping: ping(),
+      relay: relayService,
       pubsub: gossipsub({
         globalSignaturePolicy: StrictSign,
         fallbackToFloodsub: false,
@@ -135,11 +153,22 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
           networkDialTimeout: { minTimeout: 400, maxTimeout: 1_000 },
           validators: options.validators,
           selectors: options.selectors,
-        })(components);
+        })(withoutDialling(components));
         return withoutTagging(table);
       },
     },
   });
+}
+
+/** The DHT would dial absent members at stale addresses, and the dialler's own dial would queue behind that. */
+function withoutDialling(components: KadDHTComponents): KadDHTComponents {
+  const manager = components.connectionManager;
+  const openStream: typeof manager.openStream = async (peer, protocol, options) => {
+    const connection = bestOf(manager.getConnections(peer as PeerId));
+    if (connection === undefined) throw new Error('the peer is not connected');
+    return connection.newStream(protocol, options);
+  };
+  return overriding(components, { connectionManager: overriding(manager, { openStream }) });
 }
 
 /**
@@ -156,9 +185,18 @@ function withoutTagging(table: KadDHT & { routingTable?: { closestPeerTagger?: {
 export function sharedParts({
   onTls = (socket) => void socket.destroy(),
   cable = new NetworkCable(),
-}: Pick<NodeOptions, 'onTls' | 'cable'> = {}) {
+  listen,
+}: Pick<NodeOptions, 'onTls' | 'cable'> & { readonly listen?: ListenAt | undefined } = {}) {
+  let port = 0;
+  const listenHost = listen?.host;
   return {
-    transports: [sharedTcp({ dialOpts: { noDelay: true }, listenOpts: { noDelay: true } }, { onTls, cable })],
+    addresses: {
+      listen: listen === undefined ? [] : [addressOf({ host: listenHost ?? '0.0.0.0', port: listen.port })],
+      // Replaces libp2p's list, which omits link-local addresses, and public ones until AutoNAT has confirmed them.
+      announceFilter: () =>
+        port === 0 ? [] : announcedHosts(listenHost).map((host) => multiaddr(addressOf({ host, port }))),
+    },
+    transports: [sharedTcp({ listenHost, onListening: (bound) => (port = bound), onTls, cable })],
     // Its default takes the system's cipher for bulk under Node; Electron's crypto has none, and there it takes wasm.
     connectionEncrypters: [leanNoise()],
     streamMuxers: [

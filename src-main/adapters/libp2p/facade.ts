@@ -16,14 +16,16 @@ export interface SkeinNetworkOptions {
   readonly identity: Identity;
   /** Who may connect. The network merges what other members say into it. */
   readonly membership: MembershipSet;
-  /** Address to listen on; `0.0.0.0` unless told otherwise. */
+  /** Address to listen on; all IPv4 and IPv6 addresses by default. */
   readonly listenHost?: string;
-  /** Asked-for port; taken means `port-in-use`. Without it, the port of the last run, or any free one. */
+  /** Asked-for port; taken means `port-in-use`. Without it, the port of the last run, a default port, or any free one. */
   readonly port?: number;
   /** Looks for members in the local network; on unless told otherwise. */
   readonly mdns?: boolean;
   /** Topics that may be published at all; all of them, up front. */
   readonly topics?: readonly string[];
+  /** Line services whose clients resume after a break: their lines leave a relay once there is a direct path. */
+  readonly resumableLines?: readonly string[];
   /** What all connections run over; one of its own unless told otherwise. */
   readonly cable?: NetworkCable;
   readonly logger: Logger;
@@ -33,6 +35,8 @@ export interface SkeinNetworkOptions {
 export interface PeerLink {
   readonly id: NodeId;
   readonly connected: boolean;
+  /** The member that relays the connection, if it is not direct. */
+  readonly via: NodeId | null;
   readonly addresses: readonly string[];
 }
 
@@ -88,8 +92,8 @@ export interface SkeinNetwork {
   addresses(): readonly string[];
   /** All other members, with the addresses known for them. */
   peers(): readonly PeerLink[];
-  /** Remembers an address typed by hand (`/ip4/…/tcp/…/p2p/…`); fails with `bad-input` or `not-a-member`. */
-  addAddress(address: string): Result<null>;
+  /** Connects to the member at `HOST[:PORT]` and remembers that; fails with `bad-input`, `not-a-member` or `peer-unreachable`. */
+  connect(address: string): Promise<Result<NodeId>>;
   /** A member has said which list of members it has (`MembershipSet.digest`): where they differ, both are put together. */
   compareMembers(id: NodeId, digest: string): void;
   /** The log shows that a member was alive a moment ago: among many, that stands for its signs of life. */

@@ -1,4 +1,4 @@
-import type { Stream, StreamMessageEvent } from '@libp2p/interface';
+import type { Connection, Stream, StreamMessageEvent } from '@libp2p/interface';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { frameBytesMax } from '../../core/machine/limits.ts';
 import { Deframer, frameHeader } from './deframer.ts';
@@ -14,6 +14,7 @@ export interface FrameLinkEvents {
 /** One stream of frames with one peer: joins what one tick sends, waits when the peer is slow, drops when it stays slow. */
 export class FrameLink {
   readonly peer: NodeId;
+  readonly connection: Connection;
   /** When something was last sent, on the clock that nobody sets. */
   sentAt = Number.NEGATIVE_INFINITY;
   readonly #stream: Stream;
@@ -23,8 +24,9 @@ export class FrameLink {
   #flushing = false;
   #closed = false;
 
-  constructor(peer: NodeId, stream: Stream, events: FrameLinkEvents) {
+  constructor(peer: NodeId, connection: Connection, stream: Stream, events: FrameLinkEvents) {
     this.peer = peer;
+    this.connection = connection;
     this.#stream = stream;
     this.#events = events;
     saveWindowUpdates(stream);
@@ -61,6 +63,12 @@ export class FrameLink {
     this.#queue = [];
     this.#stream.abort(new Error(reason));
     this.#events.onClosed();
+  }
+
+  /** Stops using the stream without resetting it, which the peer would report as a disconnect. */
+  retire(): void {
+    this.#closed = true;
+    this.#queue = [];
   }
 
   #schedule(): void {

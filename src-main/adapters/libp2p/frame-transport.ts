@@ -4,6 +4,7 @@ import { compareText, nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { FrameTransport } from '../../ports/transport.ts';
+import { bestOf, peerOf, relayOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
 import { FrameLink } from './frame-link.ts';
 import { frameBytesMax } from '../../core/machine/limits.ts';
@@ -16,9 +17,6 @@ const reopenDelayMs = 100;
 /** A frame without messages: of its format, nothing but the version. Earlier programs read it and find nothing in it. */
 const signOfLife = Uint8Array.of(8, 1);
 const isSignOfLife = (frame: Uint8Array): boolean => frame.length === 2 && frame[0] === 8 && frame[1] === 1;
-
-export const carriesFrames = ({ streams }: Pick<Connection, 'streams'>): boolean =>
-  streams.some((stream) => stream.protocol === protocol && stream.status === 'open');
 
 /** Frames over one long-lived stream per pair; the peer with the smaller id opens it, so that there is just one. */
 export class Libp2pFrames implements FrameTransport {
@@ -59,6 +57,16 @@ export class Libp2pFrames implements FrameTransport {
     return this.#links.has(peer);
   }
 
+  /** The connection that carries the frames of this peer. */
+  connectionTo(peer: NodeId): Connection | undefined {
+    return this.#links.get(peer)?.connection;
+  }
+
+  /** Whether another connection to the same peer carries the frames. */
+  isSpare(connection: Connection): boolean {
+    return (this.connectionTo(peerOf(connection)) ?? connection) !== connection;
+  }
+
   onFrame(handler: (from: NodeId, frame: Uint8Array) => void): void {
     this.#frameHandler = handler;
   }
@@ -84,6 +92,8 @@ export class Libp2pFrames implements FrameTransport {
     node.addEventListener('connection:open', (event) => {
       this.#open(nodeId(event.detail.remotePeer.toString()));
     });
+    // Attached once for each port that is tried.
+    if (this.#nextSigns !== null) clearTimeout(this.#nextSigns);
     this.#giveSigns();
   }
 
@@ -113,37 +123,43 @@ export class Libp2pFrames implements FrameTransport {
       stream.abort(new Error('this side opens the frame stream'));
       return;
     }
-    this.#install(peer, stream);
+    this.#install(peer, connection, stream);
   }
 
   #open(peer: NodeId): void {
-    if (compareText(this.self, peer) > 0 || this.#links.has(peer) || this.#opening.has(peer)) return;
+    if (compareText(this.self, peer) > 0 || this.#opening.has(peer)) return;
+    const connection = this.#needingStream(peer);
+    if (connection === undefined) return;
     this.#opening.add(peer);
-    void this.#openStream(peer)
+    void this.#openStream(peer, connection)
       .catch((cause: unknown) => {
         this.#logger.debug('frame stream could not be opened', { peer, cause: String(cause) });
       })
       .finally(() => {
         this.#opening.delete(peer);
-        if (!this.#links.has(peer)) this.#openLater(peer);
+        this.#openLater(peer);
       });
   }
 
-  async #openStream(peer: NodeId): Promise<void> {
-    // The newest: a machine that has moved is no longer at the end of the others.
-    const connection = this.#node?.getConnections(peerIdFromString(peer)).findLast(({ status }) => status === 'open');
-    if (connection === undefined) return;
+  /** The peer's best connection, if frames have no stream yet or can move there from a relay. */
+  #needingStream(peer: NodeId): Connection | undefined {
+    const best = bestOf(this.#node?.getConnections(peerIdFromString(peer)));
+    const current = this.connectionTo(peer);
+    return current === undefined || (!current.direct && best?.direct === true) ? best : undefined;
+  }
+
+  async #openStream(peer: NodeId, connection: Connection): Promise<void> {
     const stream = await connection.newStream(protocol, {
       signal: AbortSignal.timeout(openTimeoutMs),
       maxOutboundStreams: 4,
     });
     if (this.#node === null || stream.status !== 'open') stream.abort(new Error('stopping'));
-    else this.#install(peer, stream);
+    else this.#install(peer, connection, stream);
   }
 
   /** Tries again only while there is a connection; the dialler makes a new one otherwise. */
   #openLater(peer: NodeId): void {
-    if (this.#node === null || this.#node.getConnections(peerIdFromString(peer)).length === 0) return;
+    if (this.#needingStream(peer) === undefined) return;
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
       this.#open(peer);
@@ -151,11 +167,14 @@ export class Libp2pFrames implements FrameTransport {
     this.#timers.add(timer);
   }
 
-  #install(peer: NodeId, stream: Stream): void {
-    this.#links.get(peer)?.close('replaced by a newer stream');
-    const link: FrameLink = new FrameLink(peer, stream, {
+  #install(peer: NodeId, connection: Connection, stream: Stream): void {
+    const previous = this.#links.get(peer);
+    // Leaving a relay is not reported as a disconnect, which could start an election. Frames in flight may be lost.
+    const leavesRelay = previous?.connection.direct === false && connection.direct;
+    if (leavesRelay) previous.retire();
+    else previous?.close('replaced by a newer stream');
+    const link: FrameLink = new FrameLink(peer, connection, stream, {
       onFrame: (frame) => {
-        this.signs.heard(peer);
         if (isSignOfLife(frame)) return;
         this.counters.framesReceived += 1;
         this.counters.bytesReceived += frame.length;
@@ -164,17 +183,18 @@ export class Libp2pFrames implements FrameTransport {
       onClosed: () => {
         if (this.#links.get(peer) !== link) return;
         this.#links.delete(peer);
-        this.signs.forget(peer);
         this.#announce(peer, false);
         this.#openLater(peer);
       },
     });
     this.#links.set(peer, link);
-    this.#announce(peer, true);
+    if (leavesRelay) this.#logger.info('peer connected directly', { peer });
+    else this.#announce(peer, true);
   }
 
   #announce(peer: NodeId, connected: boolean): void {
-    this.#logger.info(connected ? 'peer connected' : 'peer disconnected', { peer });
+    const via = relayOf(this.connectionTo(peer));
+    this.#logger.info(connected ? 'peer connected' : 'peer disconnected', via === null ? { peer } : { peer, via });
     for (const watcher of this.#watchers) watcher(peer, connected);
     this.#peerHandler(peer, connected);
   }

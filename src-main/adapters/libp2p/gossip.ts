@@ -3,6 +3,7 @@ import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Logger } from '../../ports/logger.ts';
+import { bestOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
 import { gossipBytesMax } from './limits.ts';
 import { saveWindowUpdates } from './window-updates.ts';
@@ -54,6 +55,7 @@ export class Libp2pGossip implements Broadcast {
 
   attach(node: SkeinNode): void {
     this.#node = node;
+    followConnections(node);
     for (const topic of this.#allowed) this.#join(node, topic);
     node.services.pubsub.addEventListener('message', ({ detail }) => {
       if (detail.type !== 'signed' || !detail.topic.startsWith(this.#prefix)) return;
@@ -84,4 +86,18 @@ export class Libp2pGossip implements Broadcast {
     );
     node.services.pubsub.subscribe(name);
   }
+}
+
+/**
+ * Gossipsub keeps to a peer's first connection. If that closes while another remains, as after an address change or when a
+ * relay is left, it forgets the peer's subscriptions and opens no new stream.
+ */
+function followConnections(node: SkeinNode): void {
+  // The peer is still forgotten when its last connection closes.
+  Object.assign(node.services.pubsub, { handlePeerReadStreamError: () => undefined });
+  node.addEventListener('connection:close', ({ detail }) => {
+    const remaining = bestOf(node.getConnections(detail.remotePeer));
+    // Identifying a connection offers it to gossipsub again.
+    if (remaining !== undefined) node.services.identify.identify(remaining).catch(() => undefined);
+  });
 }

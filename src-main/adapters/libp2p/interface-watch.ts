@@ -2,20 +2,38 @@ import { networkInterfaces } from 'node:os';
 
 export type Interfaces = ReturnType<typeof networkInterfaces>;
 
-/** Between looks at the interfaces: no system tells Node when they change. */
-const lookEveryMs = 2_000;
-
-const watchers = new Set<(interfaces: Interfaces) => void>();
-let timer: NodeJS.Timeout | undefined;
-
-function look(): void {
-  const interfaces = networkInterfaces();
-  for (const watcher of [...watchers]) watcher(interfaces);
+/** The result of one poll, with the IP addresses that appeared or disappeared since the previous one. */
+export interface InterfacePoll {
+  readonly interfaces: Interfaces;
+  readonly gained: readonly string[];
+  readonly lost: readonly string[];
 }
 
-/** Shows the interfaces of this machine every two seconds: all watchers share one look, and one waking. Answers what stops it. */
-export function watchInterfaces(watcher: (interfaces: Interfaces) => void): () => void {
-  if (watchers.size === 0) timer = setInterval(look, lookEveryMs).unref();
+/** Node has no event for interface changes. This interval is part of the time to reconnect. */
+const pollMs = 1_000;
+
+const watchers = new Set<(poll: InterfacePoll) => void>();
+let timer: NodeJS.Timeout | undefined;
+let previous: readonly string[] = [];
+
+const addressesIn = (interfaces: Interfaces): readonly string[] =>
+  Object.values(interfaces).flatMap((list = []) => list.map(({ address }) => address));
+
+function poll(): void {
+  const interfaces = networkInterfaces();
+  const current = addressesIn(interfaces);
+  const gained = current.filter((address) => !previous.includes(address));
+  const lost = previous.filter((address) => !current.includes(address));
+  previous = current;
+  for (const watcher of [...watchers]) watcher({ interfaces, gained, lost });
+}
+
+/** Calls `watcher` every second; all watchers share one timer. Returns a function that unsubscribes. */
+export function watchInterfaces(watcher: (poll: InterfacePoll) => void): () => void {
+  if (watchers.size === 0) {
+    previous = addressesIn(networkInterfaces());
+    timer = setInterval(poll, pollMs).unref();
+  }
   watchers.add(watcher);
   return () => {
     watchers.delete(watcher);

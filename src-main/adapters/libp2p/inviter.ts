@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { isIP } from 'node:net';
 import type { Libp2p, Stream } from '@libp2p/interface';
+import { defaultPorts } from '../../../shared/domain/address.ts';
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime } from '../../../shared/domain/ids.ts';
@@ -10,14 +10,17 @@ import { invitationAddressesMax } from '../../swarm/address-bytes.ts';
 import { formatInvitation } from '../../swarm/invitation.ts';
 import type { Invitation } from '../../swarm/invitation.ts';
 import { OpenInvitation } from '../../swarm/open-invitation.ts';
+import { endpointOf, isLinkLocal6 } from './endpoint.ts';
 import { letIn } from './letting-in.ts';
 import type { Doorkeeper } from './letting-in.ts';
+import { outwardAddresses, startOnFirstFree, withFallback } from './listening.ts';
+import { usableLinks } from './local-addresses.ts';
 import { PairingChannel } from './pairing-channel.ts';
 import type { NetworkCable } from './network-cable.ts';
 import { createPairingNode, pairingProtocol } from './pairing-node.ts';
 
 export interface InviterOptions extends Doorkeeper {
-  /** `0.0.0.0` unless told otherwise. */
+  /** Default: all addresses. */
   readonly listenHost?: string;
   readonly cable?: NetworkCable;
 }
@@ -84,9 +87,15 @@ class Libp2pInviter implements Inviter {
         'Take one back, or wait until one is used or expires.',
       );
     }
-    if (this.#sessions.size >= invitationsKeptMax) void over[0]?.close();
+    // Frees a port that firewall rules cover; an invitation that is over only listens to say so.
+    const ports = withFallback(this.#options.listenHost, defaultPorts.invitation).filter((port) => port !== 0);
+    const onFixedPort = [...this.#sessions].filter(({ port }) => ports.includes(port));
+    const evicted =
+      onFixedPort.length === ports.length ? onFixedPort.find(({ isOver, isBusy }) => isOver && !isBusy) : undefined;
+    const closing = (evicted ?? (this.#sessions.size >= invitationsKeptMax ? over[0] : undefined))?.close();
     const session = new InvitationSession(this.#options, () => this.#sessions.delete(session));
     this.#sessions.add(session);
+    await closing;
     const opened = await session.open(wish);
     if (!opened.ok) this.#sessions.delete(session);
     return opened;
@@ -128,6 +137,14 @@ class InvitationSession {
     return this.#invitation?.isOver(this.#now()) === true;
   }
 
+  get isBusy(): boolean {
+    return this.#conversations > 0;
+  }
+
+  get port(): number {
+    return endpointOf(this.#invitation?.invitation.addresses[0] ?? '')?.port ?? 0;
+  }
+
   /** Null when nothing came of it in time, or it was taken back. */
   get issued(): IssuedInvitation | null {
     const open = this.#invitation;
@@ -138,36 +155,22 @@ class InvitationSession {
   }
 
   async open(wish: InvitationWish): Promise<Result<IssuedInvitation>> {
-    const { identity, membership } = this.#options;
-    const host = this.#options.listenHost ?? '0.0.0.0';
+    const { identity, membership, listenHost, cable } = this.#options;
     const { machines = 1 } = wish;
     this.#autoApprove = wish.autoApprove ?? false;
-    try {
-      const listen = `/ip${isIP(host) === 6 ? '6' : '4'}/${host}/tcp/0`;
-      const node = await createPairingNode(identity, { listen: [listen], machines, cable: this.#options.cable });
+    const ports = withFallback(listenHost, defaultPorts.invitation);
+    const started = await startOnFirstFree(listenHost, ports, async (listen) => {
+      const node = await createPairingNode(identity, { listen, machines, cable });
       this.#node = node;
       await node.handle(
         pairingProtocol,
         (stream, connection) => this.#greet(nodeId(connection.remotePeer.toString()), stream),
         { maxInboundStreams: 2 },
       );
-      await node.start();
-    } catch (cause) {
-      await this.close();
-      return fail(
-        'internal',
-        `Listening for the invited machine failed: ${cause instanceof Error ? cause.message : String(cause)}.`,
-      );
-    }
-    const addresses = pairingAddresses(this.#node);
-    if (addresses.length === 0) {
-      await this.close();
-      return fail(
-        'precondition-failed',
-        'This machine is on no network, so no other one could use an invitation.',
-        'Connect it to the network of the others, then invite again.',
-      );
-    }
+      return node;
+    });
+    if (!started.ok) return started;
+    const addresses = invitationAddresses(started.value);
     const invitation: Invitation = {
       swarm: membership.swarm,
       inviter: identity.id,
@@ -231,9 +234,11 @@ class InvitationSession {
   }
 }
 
-/** Where it listens, without its id; its own loopback only when there is nothing else. */
-export function pairingAddresses(node: Libp2p): readonly string[] {
-  const all = node.getMultiaddrs().map((address) => address.toString().replace(/\/p2p\/[^/]+$/, ''));
-  const outward = all.filter((address) => !address.startsWith('/ip4/127.'));
-  return (outward.length > 0 ? outward : all).slice(0, invitationAddressesMax);
+/** Each IPv6 address adds 28 characters to a link, so a link-local one is left out if its interface has a better one. */
+function invitationAddresses(node: Libp2p): readonly string[] {
+  const best = usableLinks().map(({ address }) => address);
+  const isWorthIt = (host = ''): boolean => !isLinkLocal6(host) || best.includes(host);
+  return outwardAddresses(node)
+    .filter((address, index) => index === 0 || isWorthIt(endpointOf(address)?.host))
+    .slice(0, invitationAddressesMax);
 }

@@ -25,7 +25,7 @@ import { addressDialTimeoutMs } from './limits.ts';
 import { localNetworkHint } from './local-network-hint.ts';
 import { PairingChannel } from './pairing-channel.ts';
 import { createPairingNode, olderPairingProtocol, pairingProtocol } from './pairing-node.ts';
-import { answersAtAny, dialSideBySide } from './side-by-side.ts';
+import { acceptsTcp, dialErrors, dialInParallel } from './parallel-dial.ts';
 
 export interface JoinOptions {
   readonly identity: Identity;
@@ -74,7 +74,14 @@ export async function joinWithLink(link: string, options: JoinOptions): Promise<
   try {
     await node.start();
     const channel = await dial(node, invitation, options);
-    return channel.ok ? await askIn(channel.value, invitation, options) : channel;
+    const joined = channel.ok ? await askIn(channel.value, invitation, options) : channel;
+    // An expired link leads nowhere, or to a newer invitation on the same port. The clock is consulted only now, because
+    // the inviter's is the one that counts.
+    const mayBeStale =
+      !joined.ok && joined.failure.code === (channel.ok ? 'invitation-wrong-secret' : 'peer-unreachable');
+    return mayBeStale && (options.now?.() ?? Date.now()) >= invitation.expiresAt
+      ? fail('invitation-expired', 'The invitation has expired.', 'Ask for a new invitation.')
+      : joined;
   } catch (cause) {
     if (options.signal?.aborted === true) return fail('cancelled', 'Joining was cancelled.');
     if (cause instanceof FailureError) return { ok: false, failure: cause.failure };
@@ -93,18 +100,18 @@ async function reach(node: Libp2p, invitation: InvitationLink, cancelled: AbortS
   for (let tries = 1; ; tries++) {
     const signal = within(answerTimeoutMs);
     try {
-      const connection = await dialSideBySide(node, inviter, addresses, signal);
+      const connection = await dialInParallel(node, inviter, addresses, { signal });
       return await connection.newStream(protocols, { signal });
     } catch (cause) {
       if (tries === triesMax || isOtherPeer(cause)) throw cause;
-      if (!(await answersAtAny(addresses, within(addressDialTimeoutMs)))) throw cause;
+      if (!(await acceptsTcp(addresses, within(addressDialTimeoutMs)))) throw cause;
       await sleep(tryAgainMs, undefined, { signal: cancelled });
     }
   }
 }
 
 async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptions): Promise<Result<PairingChannel>> {
-  const { inviter, addresses, expiresAt } = invitation;
+  const { inviter, addresses } = invitation;
   try {
     const channel = new PairingChannel(inviter, await reach(node, invitation, options.signal));
     options.signal?.addEventListener(
@@ -124,13 +131,10 @@ async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptio
         'Ask for a new invitation.',
       );
     }
-    // Asked only now, because this machine's clock may be wrong and the inviter's is the one that counts.
-    if ((options.now?.() ?? Date.now()) >= expiresAt)
-      return fail('invitation-expired', 'The invitation has expired.', 'Ask for a new invitation.');
     return fail(
       'peer-unreachable',
       `The inviting machine does not answer at ${addresses.join(', ') || 'any address'}.`,
-      `Check that both machines are in the same network and that the inviting one still shows the invitation.${localNetworkHint}`,
+      `Check that both machines are in the same network and that the inviting one still shows the invitation.${localNetworkHint} If that one has a firewall, run this there: skein doctor`,
     );
   }
 }
@@ -208,10 +212,7 @@ const foreign = (message: string): Result<never> =>
   fail('invitation-foreign', message, 'Do not join; ask for a new invitation.');
 
 /** The handshake says whose key answered; the library wraps that once per address. */
-function isOtherPeer(cause: unknown): boolean {
-  if (cause instanceof AggregateError) return cause.errors.some(isOtherPeer);
-  return (
-    cause instanceof Error &&
-    (cause.name === 'UnexpectedPeerError' || /unexpected peer|does not match/i.test(cause.message))
+const isOtherPeer = (cause: unknown): boolean =>
+  dialErrors(cause).some(
+    ({ name, message }) => name === 'UnexpectedPeerError' || /unexpected peer|does not match/i.test(message),
   );
-}

@@ -7,7 +7,14 @@ import type { Role } from '../../../shared/domain/member.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { OpenInvitation } from '../../swarm/open-invitation.ts';
-import { commitmentTo, comparisonWords, freshNonce, pairingHelloBytesMax, proofOf } from '../../swarm/pairing.ts';
+import {
+  addressesMax,
+  commitmentTo,
+  comparisonWords,
+  freshNonce,
+  pairingHelloBytesMax,
+  proofOf,
+} from '../../swarm/pairing.ts';
 import type { Comparison, Transcript } from '../../swarm/pairing.ts';
 import type { Identity } from './identity.ts';
 import type { PairingChannel } from './pairing-channel.ts';
@@ -158,7 +165,7 @@ async function welcome(
     type: 'admitted',
     proof: proofOf(open.invitation.secret, 'inviter', transcript),
     membership: membership.encode(),
-    addresses: memberAddresses(),
+    addresses: memberAddresses().slice(0, addressesMax),
   });
   return ok(null);
 }

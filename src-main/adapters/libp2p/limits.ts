@@ -30,10 +30,6 @@ export const dialTimeoutMs = 5_000;
 /** A dead address in the same network otherwise costs 3 s, one after another. */
 export const addressDialTimeoutMs = 2_000;
 export const dialsAtOnceMax = 8;
-export const dialBackoffMinMs = 200;
-export const dialBackoffMaxMs = 10_000;
-/** The side with the larger id waits this long for the other to dial, so that a pair makes one connection. */
-export const dialCourtesyMs = 400;
 export const addressesPerPeerMax = 16;
 export const addressCharsMax = 200;
 
@@ -50,14 +46,10 @@ export const providedContentsMax = 64;
 export const providedMs = 24 * 3_600_000;
 export const hashTableTimeoutMs = 5_000;
 export const pingTimeoutMs = 5_000;
-/** How long the answer of a machine that is silent may take. */
-export const livenessTimeoutMs = 5_000;
-/** The same where this machine has just lost an address. */
-export const movedTimeoutMs = 1_500;
-/** Between questions to one that gives no signs of life but answers: a machine of an earlier version. */
-export const askAgainMs = 5_000;
 /**
- * The same for spare connections with a machine that is heard: two machines that dial each other at once have one, so among many
- * each has several. The library ends one after two silent minutes.
+ * How long a silent connection has to answer a ping, by swarm size. A relay closes the circuits of a peer that it loses, so
+ * the timeout of a relayed connection is only a safety net.
  */
-export const askSpareAgainMs = { few: 30_000, many: 90_000 };
+export const livenessTimeoutMs = { few: 1_500, many: 5_000, relayed: 10_000 };
+/** How long a second connection to a peer may be silent. libp2p closes one after two minutes. */
+export const spareSilenceMs = { few: 30_000, many: 90_000 };

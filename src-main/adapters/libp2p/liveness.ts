@@ -1,149 +1,96 @@
-import { networkInterfaces } from 'node:os';
-import type { Connection } from '@libp2p/interface';
+import type { Connection, Libp2p } from '@libp2p/interface';
 import type { Logger } from '../../ports/logger.ts';
-import { watchInterfaces, type Interfaces } from './interface-watch.ts';
-import { askAgainMs, askSpareAgainMs, livenessTimeoutMs, movedTimeoutMs } from './limits.ts';
-import type { SignsOfLife } from './signs-of-life.ts';
+import { internalsOf, peerOf, plainHost } from './connections.ts';
+import { watchInterfaces } from './interface-watch.ts';
 
-/** The part of the node that is needed here. */
-export interface Connected {
-  getConnections(): readonly Pick<Connection, 'remotePeer' | 'status' | 'abort' | 'newStream' | 'streams'>[];
+export interface LivenessPolicy {
+  /** How long a connection may receive nothing before it is pinged. */
+  readonly silenceMs: (connection: Connection) => number;
+  /** How long it then has to receive something. */
+  readonly timeoutMs: (connection: Connection) => number;
 }
 
-/** Any answer to a wish for this one shows life, a refusal too. */
-const pingProtocol = '/ipfs/ping/1.0.0';
-
-/** What the multiplexer of a connection has beyond the interface: a question and an answer of one small packet each. */
-interface Multiplexer {
-  ping: () => Promise<unknown>;
-}
-
-const isMultiplexer = (value: unknown): value is Multiplexer =>
-  typeof value === 'object' && value !== null && 'ping' in value && typeof value.ping === 'function';
-
-/** Resolves when the other end has answered. */
-export async function ping(connection: Pick<Connection, 'newStream'>, signal: AbortSignal): Promise<void> {
-  const muxer = 'muxer' in connection ? connection.muxer : null;
-  if (!isMultiplexer(muxer))
-    return (await connection.newStream(pingProtocol, { signal })).abort(new Error('it answers'));
-  // The multiplexer goes on waiting: it ends a connection over an answer that it no longer expects.
+/** A yamux ping: one small packet each way, far cheaper than opening a stream. */
+export async function ping(connection: Connection, signal: AbortSignal): Promise<void> {
+  // Yamux does not get the signal: it would close the connection over a late reply that it no longer expects.
   const answered = Promise.withResolvers<unknown>();
   const giveUp = (): void => answered.reject(signal.reason);
   signal.addEventListener('abort', giveUp);
-  muxer.ping().then(answered.resolve, answered.reject);
+  internalsOf(connection).muxer.ping().then(answered.resolve, answered.reject);
   await answered.promise.finally(() => signal.removeEventListener('abort', giveUp));
 }
 
-interface Looks {
-  /** Calls for a look from time to time. */
-  readonly watch: typeof watchInterfaces;
-  readonly timeoutMs: number;
-  readonly againMs: number;
-  readonly spareAgainMs: () => number;
-  /** How long after a look at the connections the next one is left out, unless this machine has moved. */
-  readonly restMs: () => number;
-  /** Whether the peer of this id has lately sent anything: then it need not be asked. */
-  readonly hasHeard: (peer: string) => boolean;
-  /** Whether this is the connection on which its peer is heard. */
-  readonly isHeardOn: (connection: Pick<Connection, 'streams'>) => boolean;
-}
-
-/** Where signs of life are seldom there are many connections to look at, and seldom news of them. */
-export const paceOf = (signs: SignsOfLife): Pick<Looks, 'restMs' | 'spareAgainMs'> => ({
-  restMs: () => signs.everyMs / 3,
-  spareAgainMs: () => (signs.isAmongMany ? askSpareAgainMs.many : askSpareAgainMs.few),
-});
-
-/** What else there is with the same machine. */
-interface Among {
-  readonly isHeard: boolean;
-  readonly newest: object | undefined;
-  /** This machine has just lost an address. */
-  readonly hasMoved: boolean;
+interface Watched {
+  /** Monotonic time. */
+  receivedAt: number;
+  /** Set from a ping until anything is received. */
+  deadline: NodeJS.Timeout | undefined;
 }
 
 /**
- * Ends connections whose other end answers no ping, so that a new one can be dialled; a cut link closes nothing by
- * itself. Where frames come in nobody is asked. A link cut one way is found by the end that hears nothing. Of several
- * connections with one machine the others are asked: it may have moved, and is heard on the newest. What has answered
- * since that one came is a spare, and asked seldom. All this in place of libp2p's own monitor, which adapts its
- * patience by the wall clock: when that clock is set back by an hour, its average becomes "not a number" and stays so,
- * and from then on it ends every connection at every look. Answers what stops it.
+ * Aborts connections whose other end is gone, since a cut link closes nothing by itself. Any received byte counts as a
+ * reply, because on a slow link the real one may queue behind a transfer. Replaces libp2p's connection monitor, whose
+ * adaptive timeout becomes NaN when the wall clock is set back and then aborts every connection.
+ * Call it before the node starts; it ends with the node.
  */
-export function endDeadConnections(
-  node: Connected,
+export function abortDeadConnections(
+  node: Pick<Libp2p, 'addEventListener' | 'getConnections'>,
+  policy: LivenessPolicy,
   logger: Logger | null = null,
-  {
-    watch = watchInterfaces,
-    timeoutMs = livenessTimeoutMs,
-    againMs = askAgainMs,
-    spareAgainMs = () => askSpareAgainMs.few,
-    restMs = () => 0,
-    hasHeard = () => false,
-    isHeardOn = () => false,
-  }: Partial<Looks> = {},
-): () => void {
-  const stopping = new AbortController();
-  const asked = new Set<object>();
-  const answers = new WeakMap<object, { readonly at: number } & Pick<Among, 'newest'>>();
-  const lostAddress = watchAddresses();
-  const ask = async (
-    connection: ReturnType<Connected['getConnections']>[number],
-    peer: string,
-    { isHeard, newest, hasMoved }: Among,
-  ): Promise<void> => {
-    const answer = answers.get(connection);
-    const trustedMs = isHeard && answer?.newest === newest ? spareAgainMs() : againMs;
-    const answered = answer !== undefined && performance.now() - answer.at < trustedMs;
-    // A slow answer is waited for once, not once for every look.
-    if (connection.status !== 'open' || asked.has(connection)) return;
-    if (!hasMoved && (answered || (isHeard && isHeardOn(connection)))) return;
-    const patienceMs = hasMoved ? movedTimeoutMs : timeoutMs;
-    asked.add(connection);
-    const patience = new AbortController();
-    const overdue = setTimeout(() => patience.abort(new Error(`no answer in ${patienceMs} ms`)), patienceMs);
-    try {
-      await ping(connection, AbortSignal.any([stopping.signal, patience.signal]));
-      answers.set(connection, { at: performance.now(), newest });
-    } catch (cause) {
-      // Any answer shows life, a refusal too: pings at once are limited. A connection that broke ends by itself.
-      if (stopping.signal.aborted || !patience.signal.aborted) return;
-      const error = cause instanceof Error ? cause : new Error(String(cause));
-      logger?.info('connection ended: no answer', { peer, timeoutMs: patienceMs });
-      connection.abort(error);
-    } finally {
-      clearTimeout(overdue);
-      asked.delete(connection);
+): void {
+  const watched = new Map<Connection, Watched>();
+
+  const abort = (connection: Connection, reason: Error): void => {
+    logger?.info(`connection ended: ${reason.message}`, { peer: peerOf(connection) });
+    connection.abort(reason);
+  };
+
+  /** Whatever casts doubt on one connection does so on all with that peer. */
+  const probePeerOf = ({ remotePeer }: Connection): void => {
+    for (const connection of node.getConnections(remotePeer)) {
+      const state = watched.get(connection);
+      if (state === undefined || state.deadline !== undefined) continue;
+      const expire = (): void => {
+        if (state.deadline === deadline) abort(connection, new Error('no answer'));
+      };
+      // Timers run before I/O: if this process was the one that stalled, the reply is still to be read.
+      const deadline = setTimeout(() => setImmediate(expire), policy.timeoutMs(connection)).unref();
+      state.deadline = deadline;
+      const { muxer } = internalsOf(connection);
+      muxer.ping().catch(() => undefined);
     }
   };
-  let lookedAt = Number.NEGATIVE_INFINITY;
-  const stopWatching = watch((interfaces) => {
-    const hasMoved = lostAddress(interfaces);
-    if (!hasMoved && performance.now() - lookedAt < restMs()) return;
-    lookedAt = performance.now();
-    const ofPeers = Map.groupBy(node.getConnections(), ({ remotePeer }) => remotePeer.toString());
-    for (const [peer, connections] of ofPeers) {
-      const isHeard = hasHeard(peer);
-      if (isHeard && connections.length === 1 && !hasMoved) continue;
-      const among = { isHeard, newest: connections.at(-1), hasMoved };
-      for (const connection of connections) void ask(connection, peer, among);
-    }
+
+  node.addEventListener('connection:open', ({ detail: connection }) => {
+    if (connection.status !== 'open') return;
+    // A peer that connects again may have moved or restarted.
+    probePeerOf(connection);
+    const state: Watched = { receivedAt: performance.now(), deadline: undefined };
+    const reset = (): void => {
+      clearTimeout(state.deadline);
+      state.deadline = undefined;
+      state.receivedAt = performance.now();
+    };
+    watched.set(connection, state);
+    internalsOf(connection).maConn.addEventListener('message', reset);
+    connection.addEventListener('close', () => {
+      reset();
+      watched.delete(connection);
+    });
   });
-  return () => {
-    stopWatching();
-    stopping.abort();
-  };
+
+  node.addEventListener('start', () => {
+    const stop = watchInterfaces(({ gained, lost }) => {
+      const now = performance.now();
+      for (const [connection, { receivedAt }] of watched) {
+        const lostItsAddress = lost.length > 0 && lost.includes(localHostOf(connection));
+        // An address that is merely gone may be back in a moment; one that was replaced will not.
+        if (lostItsAddress && gained.length > 0) abort(connection, new Error('the local address changed'));
+        else if (lostItsAddress || now - receivedAt > policy.silenceMs(connection)) probePeerOf(connection);
+      }
+    });
+    node.addEventListener('stop', stop, { once: true });
+  });
 }
 
-/** Answers at each look whether this machine has just lost an address: connections from there are dead. */
-function watchAddresses(): (interfaces: Interfaces) => boolean {
-  const present = (interfaces: Interfaces): readonly string[] =>
-    Object.values(interfaces).flatMap((list) => (list ?? []).map(({ address }) => address));
-  let before = present(networkInterfaces());
-  return (interfaces) => {
-    const now = present(interfaces);
-    const hasLost = before.some((address) => !now.includes(address));
-    before = now;
-    return hasLost;
-  };
-}
+const localHostOf = (connection: Connection): string => plainHost(internalsOf(connection).maConn.socket?.localAddress);

@@ -1,16 +1,18 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
 import multicastDns from 'multicast-dns';
 import type { SwarmId } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
-import type { NetworkLink } from '../../ports/network-probe.ts';
 import { watchInterfaces, type Interfaces } from './interface-watch.ts';
+import { linksByFamily, type LocalAddress } from './local-addresses.ts';
 
-/** Of so many looks at the interfaces one asks who is there. */
-const looksPerQuery = 5;
-/** Everybody answers a question and hears all answers: so many looks lie between two for each machine that is known already. */
-const looksPerKnown = 3;
-const interfacesMax = 16;
+/** Interface polls (seconds) between queries. */
+const pollsPerQuery = 10;
+/** Everybody answers a query and receives all answers, so the interval grows by this much for each known machine. */
+const pollsPerKnown = 6;
+/** A link that has just come up loses packets, and IPv6 cannot send until its address is verified (RFC 4862, section 5.4). */
+const repeatAfterPolls = [1, 3];
 const answersMax = 32;
 const textBytesMax = 255;
 
@@ -22,6 +24,22 @@ export const memberService = (swarm: SwarmId): string =>
   createHash('sha256').update(`mdns ${swarm}`).digest('hex').slice(0, 20);
 
 export const serviceName = (service: string): string => `_skein-${service}._udp.local`;
+
+/** Opens an mDNS socket for one IP version on one interface. */
+export function openResponder({ family, address, zone }: LocalAddress): multicastDns.MulticastDNS {
+  if (family === 'IPv4') return multicastDns({ interface: address, bind: '0.0.0.0' });
+  const socket = createSocket({ type: 'udp6', reuseAddr: true, ipv6Only: true });
+  return multicastDns({ type: 'udp6', ip: 'ff02::fb', interface: `::%${zone}`, bind: '::', socket });
+}
+
+interface Responder {
+  readonly link: LocalAddress;
+  readonly socket: multicastDns.MulticastDNS;
+  /** Polls since it was opened. */
+  age: number;
+  /** Polls since anybody's query; its answers serve all who receive them (RFC 6762, section 7.3). */
+  sinceQuery: number;
+}
 
 export interface MdnsOptions {
   /** What they have in common: machines with the same one hear each other. */
@@ -44,26 +62,24 @@ export interface MdnsOptions {
  */
 export class MdnsDiscovery {
   readonly #options: MdnsOptions;
-  readonly #openResponder: typeof multicastDns;
+  readonly #openResponder: typeof openResponder;
   readonly #service: string;
   /** New on every start: it must not follow a machine from network to network. */
   readonly #label = randomBytes(16).toString('hex');
-  readonly #responders = new Map<string, multicastDns.MulticastDNS>();
-  /** Looks since anybody asked there: the answers were for all (RFC 6762, section 7.3). */
-  readonly #unasked = new WeakMap<multicastDns.MulticastDNS, number>();
+  readonly #responders = new Map<string, Responder>();
   #stopWatching: (() => void) | null = null;
 
-  constructor(options: MdnsOptions, openResponder = multicastDns) {
-    this.#openResponder = openResponder;
+  constructor(options: MdnsOptions, open = openResponder) {
+    this.#openResponder = open;
     this.#options = options;
     this.#service = serviceName(options.service);
   }
 
   start(): void {
     this.#look(networkInterfaces());
-    this.#stopWatching = watchInterfaces((interfaces) => {
-      this.#look(interfaces);
+    this.#stopWatching = watchInterfaces(({ interfaces, gained, lost }) => {
       this.#askWhereDue();
+      if (gained.length + lost.length > 0) this.#look(interfaces);
     });
   }
 
@@ -75,7 +91,7 @@ export class MdnsDiscovery {
       responders.map(
         (responder) =>
           new Promise<void>((resolve) => {
-            responder.destroy(resolve);
+            responder.socket.destroy(resolve);
           }),
       ),
     );
@@ -88,13 +104,13 @@ export class MdnsDiscovery {
 
   /** Cables and radios come and go, and addresses change. */
   #look(interfaces: Interfaces): void {
-    const usable = usableLinks(interfaces).map(({ address }) => address);
-    for (const [address, responder] of this.#responders) {
-      if (usable.includes(address)) continue;
-      this.#responders.delete(address);
-      responder.destroy();
+    const links = new Map(linksByFamily(interfaces).map((link) => [`${link.address}%${link.zone}`, link]));
+    for (const [key, { socket }] of this.#responders) {
+      if (links.has(key)) continue;
+      this.#responders.delete(key);
+      socket.destroy();
     }
-    for (const address of usable) if (!this.#responders.has(address)) this.#open(address);
+    for (const [key, link] of links) if (!this.#responders.has(key)) this.#responders.set(key, this.#open(link));
   }
 
   get #isCut(): boolean {
@@ -102,49 +118,56 @@ export class MdnsDiscovery {
   }
 
   #askWhereDue(): void {
-    const due = Math.max(looksPerQuery, looksPerKnown * (this.#options.known?.() ?? 0));
-    for (const responder of this.#responders.values()) {
-      const looks = (this.#unasked.get(responder) ?? 0) + 1;
-      this.#unasked.set(responder, looks);
-      if (looks >= due) this.#ask(responder);
+    const due = Math.max(pollsPerQuery, pollsPerKnown * (this.#options.known?.() ?? 0));
+    const responders = [...this.#responders.values()];
+    for (const responder of responders) {
+      const { name, family } = responder.link;
+      responder.age += 1;
+      responder.sinceQuery += 1;
+      if (repeatAfterPolls.includes(responder.age)) this.#answer(responder);
+      // On a dual-stack interface IPv6 only answers: machines without IPv4 send queries of their own.
+      if (family === 'IPv6' && responders.some(({ link }) => link.name === name && link.family === 'IPv4')) continue;
+      const mayHaveBeenLost = family === 'IPv6' && repeatAfterPolls.includes(responder.age);
+      if (responder.sinceQuery >= due || mayHaveBeenLost) this.#ask(responder);
     }
   }
 
-  #ask(responder: multicastDns.MulticastDNS): void {
-    this.#unasked.delete(responder);
+  #ask(responder: Responder): void {
+    responder.sinceQuery = 0;
     if (this.#isCut) return;
-    responder.query({ questions: [{ name: this.#service, type: 'PTR' }] });
+    responder.socket.query({ questions: [{ name: this.#service, type: 'PTR' }] });
   }
 
-  #open(address: string): void {
-    const responder = this.#openResponder({ interface: address, bind: '0.0.0.0' });
+  #open(link: LocalAddress): Responder {
+    const socket = this.#openResponder(link);
+    const responder = { link, socket, age: 0, sinceQuery: 0 };
     const complain = (cause: Error): void => {
-      this.#options.logger.debug('local discovery is hindered', { interface: address, cause: cause.message });
+      this.#options.logger.debug('local discovery is hindered', { interface: link.address, cause: cause.message });
     };
-    responder.on('warning', complain);
-    responder.on('error', complain);
-    responder.on('query', ({ questions }) => {
+    socket.on('warning', complain);
+    socket.on('error', complain);
+    socket.on('query', ({ questions }) => {
       if (questions?.some(({ name }) => name === this.#service) !== true) return;
-      this.#unasked.delete(responder);
+      responder.sinceQuery = 0;
       this.#answer(responder);
     });
-    responder.on('response', ({ answers, additionals }) => {
+    socket.on('response', ({ answers, additionals }) => {
       this.#hear([...(answers ?? []), ...(additionals ?? [])].slice(0, answersMax));
     });
-    this.#responders.set(address, responder);
     this.#ask(responder);
     // Others need not wait until they ask again: this machine may have moved here from another network.
     this.#answer(responder);
+    return responder;
   }
 
-  #answer(responder: multicastDns.MulticastDNS): void {
+  #answer({ socket }: Responder): void {
     const instance = `${this.#label}.${this.#service}`;
     const texts = this.#options
       .texts()
       .filter((text) => Buffer.byteLength(text) <= textBytesMax)
       .slice(0, answersMax - 1);
     if (texts.length === 0 || this.#isCut) return;
-    responder.respond([
+    socket.respond([
       { name: this.#service, type: 'PTR', class: 'IN', ttl: 120, data: instance },
       ...texts.map((data) => ({ name: instance, type: 'TXT', class: 'IN', ttl: 120, data }) as const),
     ]);
@@ -156,12 +179,3 @@ export class MdnsDiscovery {
     this.#options.onHeard(texts.slice(0, answersMax).map((text) => String(text).slice(0, textBytesMax)));
   }
 }
-
-/** Each interface that leads out of this machine, with one of its addresses. */
-export const usableLinks = (interfaces = networkInterfaces()): readonly NetworkLink[] =>
-  Object.entries(interfaces)
-    .flatMap(([name, addresses]) => {
-      const found = addresses?.find(({ family, internal }) => family === 'IPv4' && !internal);
-      return found === undefined ? [] : { name, address: found.address };
-    })
-    .slice(0, interfacesMax);

@@ -6,6 +6,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Line, Lines } from '../../ports/lines.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
+import type { Endpoint } from './endpoint.ts';
 import { Filling } from './filling.ts';
 import { StreamLine } from './stream-line.ts';
 import { lineBroke, TlsLine } from './tls-line.ts';
@@ -38,11 +39,6 @@ interface Offered {
   readonly key: Buffer;
 }
 
-interface Address {
-  readonly host: string;
-  readonly port: number;
-}
-
 interface Key {
   readonly identity: string;
   readonly psk: Buffer;
@@ -51,8 +47,10 @@ interface Key {
 export interface MemberLinesOptions {
   readonly streams: ByteStreams;
   readonly logger: Logger;
-  /** Where a member listens, as it is reached now; null while it is not connected. */
-  readonly addressOf: (peer: NodeId) => Address | null;
+  /** Where a member listens, as it is reached now; null while it is not connected directly. */
+  readonly addressOf: (peer: NodeId) => Endpoint | null;
+  /** Services whose clients resume after a broken line. */
+  readonly resumable: readonly string[];
 }
 
 /**
@@ -67,6 +65,8 @@ export class MemberLines implements Lines {
   readonly #without = new Map<NodeId, { readonly waitMs: number; readonly until: number }>();
   readonly #claimed = new WeakMap<TLSSocket, Offered>();
   readonly #open = new Map<TLSSocket, NodeId>();
+  /** Aborts the resumable lines that run through a relay. */
+  readonly #relayed = new Map<NodeId, AbortController>();
   readonly #server = createServer({
     ...cipher,
     pskCallback: (socket, identity) => this.#claim(socket, identity),
@@ -90,13 +90,25 @@ export class MemberLines implements Lines {
     for (const [socket, peer] of this.#open) if (!isMember(peer)) socket.destroy();
   }
 
+  /** TCP alone would take minutes to notice that the peer is gone. */
+  peerDisconnected(peer: NodeId): void {
+    this.keepOnly((other) => other !== peer);
+    this.#without.delete(peer);
+  }
+
+  /** Breaks resumable relayed transfers, so that they continue on the faster path. */
+  peerConnectedDirectly(peer: NodeId): void {
+    this.#relayed.get(peer)?.abort();
+    this.#relayed.delete(peer);
+  }
+
   handle(service: string, handler: (line: Line) => Promise<void>): void {
     this.#handlers.set(service, handler);
     this.#options.streams.handle(lineService(service), (stream) => handler(new StreamLine(stream)));
   }
 
   async open(to: NodeId, service: string, signal: AbortSignal, isForLittle = false): Promise<Line> {
-    const { streams, logger, addressOf } = this.#options;
+    const { logger, addressOf } = this.#options;
     const address = isForLittle ? null : addressOf(to);
     const before = this.#without.get(to);
     if (address !== null && (before === undefined || before.until <= Date.now())) {
@@ -113,10 +125,30 @@ export class MemberLines implements Lines {
         this.#without.set(to, { waitMs, until: Date.now() + waitMs });
       }
     }
-    return new StreamLine(await streams.open(to, lineService(service), { signal }));
+    return this.#openOverStream(to, service, signal);
   }
 
-  #connect(to: NodeId, address: Address, { identity, psk }: Key, signal: AbortSignal): Promise<Line> {
+  /** A stream ends with its signal, but the caller's signal only limits the opening. */
+  async #openOverStream(to: NodeId, service: string, signal: AbortSignal): Promise<Line> {
+    const { streams, addressOf, resumable } = this.#options;
+    const opening = new AbortController();
+    const cancel = (): void => opening.abort();
+    const signals = [opening.signal];
+    if (resumable.includes(service) && addressOf(to) === null) {
+      const relayed = this.#relayed.get(to) ?? new AbortController();
+      this.#relayed.set(to, relayed);
+      signals.push(relayed.signal);
+    }
+    if (signal.aborted) cancel();
+    signal.addEventListener('abort', cancel);
+    try {
+      return new StreamLine(await streams.open(to, lineService(service), { signal: AbortSignal.any(signals) }));
+    } finally {
+      signal.removeEventListener('abort', cancel);
+    }
+  }
+
+  #connect(to: NodeId, address: Endpoint, { identity, psk }: Key, signal: AbortSignal): Promise<Line> {
     const filling = new Filling(to, keptMax);
     return new Promise((resolve, reject) => {
       const options: ConnectionOptions & { readonly onread: OnReadOpts } = {

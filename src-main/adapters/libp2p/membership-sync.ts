@@ -4,7 +4,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { isObject, parseJson } from '../../swarm/records.ts';
-import type { AddressBook } from './address-book.ts';
+import { addressListsIn, type AddressBook } from './address-book.ts';
 import type { Libp2pFrames } from './frame-transport.ts';
 import { syncBytesMax, syncTimeoutMs } from './limits.ts';
 
@@ -48,12 +48,16 @@ export class MembershipSync {
 
   start(): void {
     this.#unsubscribe = this.#parts.membership.onChange(() => {
-      if (this.#learning) return;
-      this.#timer ??= setTimeout(() => {
-        this.#timer = null;
-        for (const peer of this.#parts.frames.connected()) this.#exchange(peer);
-      }, announceDelayMs);
+      if (!this.#learning) this.announce();
     });
+  }
+
+  /** Exchanges members and addresses with every connected peer. */
+  announce(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null;
+      for (const peer of this.#parts.frames.connected()) this.#exchange(peer);
+    }, announceDelayMs);
   }
 
   stop(): void {
@@ -136,7 +140,11 @@ export class MembershipSync {
     const merged = membership.merge(document['membership']);
     this.#learning = false;
     if (!merged.ok) logger.warn('a membership list was refused', { peer, failure: merged.failure.message });
-    book.addJson(document['addresses'], (id) => id !== frames.self && membership.isMember(id));
+    for (const [id, addresses] of addressListsIn(document['addresses'])) {
+      if (id === frames.self || !membership.isMember(id)) continue;
+      if (id === peer) book.add(id, addresses);
+      else if (!frames.isConnected(id)) book.addSecondHand(id, addresses);
+    }
   }
 }
 

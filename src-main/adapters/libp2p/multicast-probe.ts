@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
-import multicastDns from 'multicast-dns';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { MulticastNews } from '../../ports/network-probe.ts';
-import { addressesIn, hostOf } from './address-book.ts';
-import { memberService, nearbyService, serviceName, usableLinks } from './mdns.ts';
+import { addressesIn } from './address-book.ts';
+import { endpointOf, withoutZone } from './endpoint.ts';
+import { usableLinks } from './local-addresses.ts';
+import { memberService, nearbyService, openResponder, serviceName } from './mdns.ts';
 
 const askEveryMs = 700;
 /** Devices answer within half a second, unless they rest. */
@@ -29,7 +30,7 @@ export async function probeMulticast(self: NodeId, swarm: SwarmId | null): Promi
   const others = new Set<string>();
   let hearsItself = false;
   let copyAt: string | null = null;
-  const responders = usableLinks().map(({ address }) => multicastDns({ interface: address, bind: '0.0.0.0' }));
+  const responders = usableLinks().map(openResponder);
   for (const responder of responders) {
     // Whatever hinders it shows in what is heard.
     responder.on('warning', () => undefined);
@@ -38,13 +39,13 @@ export async function probeMulticast(self: NodeId, swarm: SwarmId | null): Promi
       if (query.questions?.some(({ name }) => name === mark) === true) hearsItself = true;
     });
     responder.on('response', ({ answers, additionals }, { address }) => {
-      if (own.has(address)) return;
+      if (own.has(withoutZone(address))) return;
       if (others.size < othersMax) others.add(address);
       const texts = [...(answers ?? []), ...(additionals ?? [])].flatMap(({ type, ...answer }) =>
         type === 'TXT' && 'data' in answer ? [answer.data].flat().map(String) : [],
       );
       const same = addressesIn(texts).find(({ id }) => id === self);
-      if (same !== undefined) copyAt = hostOf(same.address) ?? address;
+      if (same !== undefined) copyAt = endpointOf(same.address)?.host ?? address;
     });
   }
   const ask = (): void => {

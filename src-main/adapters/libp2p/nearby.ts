@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { isIP } from 'node:net';
 import type { Libp2p, Stream } from '@libp2p/interface';
-import { multiaddr } from '@multiformats/multiaddr';
+import { defaultPorts } from '../../../shared/domain/address.ts';
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { nodeId, swarmId, wallTime } from '../../../shared/domain/ids.ts';
@@ -14,7 +13,8 @@ import { noSecret, pairingHelloBytesMax } from '../../swarm/pairing.ts';
 import { isName } from '../../swarm/records.ts';
 import { addressesIn, addressTexts } from './address-book.ts';
 import type { Identity } from './identity.ts';
-import { pairingAddresses } from './inviter.ts';
+import { addressOf, parseHostAndPort } from './endpoint.ts';
+import { outwardAddresses, startOnFirstFree } from './listening.ts';
 import { localNetworkHint } from './local-network-hint.ts';
 import { askIn } from './join.ts';
 import { watchInterfaces } from './interface-watch.ts';
@@ -25,7 +25,7 @@ import { MdnsDiscovery, nearbyService } from './mdns.ts';
 import type { NetworkCable } from './network-cable.ts';
 import { PairingChannel } from './pairing-channel.ts';
 import { createPairingNode, handshakeMs } from './pairing-node.ts';
-import { dialSideBySide } from './side-by-side.ts';
+import { dialInParallel } from './parallel-dial.ts';
 
 /** A machine in the same network that could join a swarm, or let this one into its own. */
 export interface NearbyMachine {
@@ -48,7 +48,7 @@ export interface NearbyOptions {
   readonly identity: Identity;
   readonly name: string;
   readonly os: string;
-  /** `0.0.0.0` unless told otherwise. */
+  /** Default: all addresses. */
   readonly listenHost?: string;
   readonly cable?: NetworkCable;
   /** The swarm of this machine; null while it belongs to none. */
@@ -71,8 +71,6 @@ type Talk = Promise<Result<string>>;
 
 const protocol = '/skein/meet/1';
 const role: Role = 'worker';
-/** Where a machine can be met by whoever knows its address alone. */
-export const meetingPort = 41_730;
 const seenMax = 100;
 /** Three rounds of questions without an answer. */
 const forgetMs = 35_000;
@@ -105,22 +103,18 @@ export class Nearby {
     this.#options = options;
   }
 
-  /** Fails with `internal` when this machine cannot listen. */
-  async start(port = meetingPort): Promise<Result<null>> {
-    const { identity, listenHost: host = '0.0.0.0', cable } = this.#options;
-    try {
-      const listen = [`/ip${isIP(host) === 6 ? '6' : '4'}/${host}/tcp/${port}`];
+  /** Falls back to any free port: a machine that is discovered by mDNS can be met at any. */
+  async start(port: number = defaultPorts.meeting): Promise<Result<null>> {
+    const { identity, listenHost, cable } = this.#options;
+    const started = await startOnFirstFree(listenHost, [port, 0], async (listen) => {
       const node = await createPairingNode(identity, { listen, machines: talksMax, cable });
       await node.handle(protocol, (stream, connection) =>
         this.#greet(nodeId(connection.remotePeer.toString()), stream),
       );
-      await node.start();
-      this.#node = node;
-    } catch (cause) {
-      // Another user of this machine may have it: who is seen in the network can be met at any.
-      if (port !== 0) return this.start(0);
-      return fail('internal', `Listening for machines nearby failed: ${String(cause)}.`);
-    }
+      return node;
+    });
+    if (!started.ok) return started;
+    this.#node = started.value;
     this.#stopTidying = watchInterfaces(() => this.#tidy());
     return ok(null);
   }
@@ -166,7 +160,7 @@ export class Nearby {
     const node = this.#node;
     const open = async (): Promise<PairingChannel> => {
       const signal = AbortSignal.timeout(handshakeMs);
-      const connection = await dialSideBySide(node, id, seen.addresses, signal);
+      const connection = await dialInParallel(node, id, seen.addresses, { signal });
       return new PairingChannel(id, await connection.newStream(protocol, { signal }));
     };
     const answer = await this.#talk(id, open, seen.name);
@@ -175,14 +169,15 @@ export class Nearby {
   }
 
   /** The same with one that is not seen, at an address or host name that somebody has typed. */
-  async meetAt(host: string, port = meetingPort): Promise<Result<string>> {
-    if (!/^[\w.:-]+$/.test(host))
-      return fail('bad-input', `“${host}” is no address.`, 'Write it like 192.168.1.20, or like desk.local.');
-    const kind = isIP(host) === 0 ? 'dns' : `ip${isIP(host)}`;
+  async meetAt(text: string): Promise<Result<string>> {
+    const parsed = parseHostAndPort(text);
+    if (!parsed.ok) return parsed;
+    if (this.#node === null) return notLooking;
+    const { host } = parsed.value;
+    const port = parsed.value.port ?? defaultPorts.meeting;
     const signal = AbortSignal.timeout(handshakeMs);
     try {
-      const connection = await this.#node?.dial(multiaddr(`/${kind}/${host}/tcp/${port}`), { signal });
-      if (connection === undefined) return notLooking;
+      const connection = await dialInParallel(this.#node, null, [addressOf({ host, port })], { signal });
       const id = nodeId(connection.remotePeer.toString());
       const open = async (): Promise<PairingChannel> =>
         new PairingChannel(id, await connection.newStream(protocol, { signal }));
@@ -299,7 +294,7 @@ export class Nearby {
     const { identity, name, os, membership } = this.#options;
     const own = membership();
     if (this.#node === null || (own !== null && !this.#mayLetIn(own))) return [];
-    const addresses = pairingAddresses(this.#node).map((address) => `${address}/p2p/${identity.id}`);
+    const addresses = outwardAddresses(this.#node).map((address) => `${address}/p2p/${identity.id}`);
     const swarm = own === null ? [] : [`swarm=${own.genesis.name}`];
     return [`name=${name}`, `os=${os}`, ...swarm, ...addressTexts(addresses)];
   }

@@ -1,35 +1,31 @@
-import { isIP } from 'node:net';
 import type { Connection } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
+import { defaultPorts } from '../../../shared/domain/address.ts';
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import {
-  AddressBook,
-  addressesIn,
-  addressTexts,
-  hostOf,
-  openAddressBook,
-  parsePeerAddress,
-  portIn,
-  saveAddressBook,
-} from './address-book.ts';
-import { Libp2pByteStreams } from './byte-streams.ts';
+import { AddressBook, addressesIn, addressTexts, openAddressBook, saveAddressBook } from './address-book.ts';
+import { carriesExchanges, Libp2pByteStreams } from './byte-streams.ts';
+import { bestOf, peerOf, relayOf, remoteHostOf } from './connections.ts';
 import { createNode } from './create-node.ts';
 import type { SkeinNode } from './create-node.ts';
 import { Dialler } from './dialler.ts';
+import { addressOf, endpointOf, withoutZone, type Endpoint } from './endpoint.ts';
 import type { NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } from './facade.ts';
-import { carriesFrames, Libp2pFrames } from './frame-transport.ts';
+import { Libp2pFrames } from './frame-transport.ts';
 import { Libp2pGossip } from './gossip.ts';
+import { watchInterfaces } from './interface-watch.ts';
 import { Libp2pHashTable } from './kademlia.ts';
-import { pingTimeoutMs } from './limits.ts';
+import { livenessTimeoutMs, pingTimeoutMs, spareSilenceMs } from './limits.ts';
+import { outwardAddresses, startOnFirstFree, withFallback, type ListenAt } from './listening.ts';
+import { connectManually } from './manual-connect.ts';
 import { MemberLines } from './member-lines.ts';
-import { endDeadConnections, paceOf, ping } from './liveness.ts';
+import { abortDeadConnections, ping, type LivenessPolicy } from './liveness.ts';
 import { MdnsDiscovery, memberService } from './mdns.ts';
 import { MembershipSync } from './membership-sync.ts';
 import { NetworkCable } from './network-cable.ts';
-import { answersAt } from './side-by-side.ts';
+import { acceptsTcp } from './parallel-dial.ts';
 
 export type { ClosestPeer, HashTable, NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } from './facade.ts';
 
@@ -47,12 +43,13 @@ class Libp2pNetwork implements SkeinNetwork {
   readonly broadcast: Libp2pGossip;
   readonly dht: Libp2pHashTable;
   readonly #options: SkeinNetworkOptions;
-  /** Given before the book was read, so that none is lost. */
-  readonly #typed = new Set<string>();
   readonly #cable: NetworkCable;
   #book = new AddressBook();
   #node: SkeinNode | null = null;
   #sync: MembershipSync | null = null;
+  #dialler: Dialler | null = null;
+  #unusedCircuits: readonly Connection[] = [];
+  #saving: Promise<unknown> = Promise.resolve();
   #stops: (() => void | Promise<void>)[] = [];
   #strangersRefused = 0;
   #savedChanges = -1;
@@ -64,7 +61,15 @@ class Libp2pNetwork implements SkeinNetwork {
     const isMember = (id: NodeId): boolean => membership.isMember(id);
     this.transport = new Libp2pFrames(identity.id, logger, (peer) => this.streams.isInExchange(peer));
     this.streams = new Libp2pByteStreams(logger);
-    this.lines = new MemberLines({ streams: this.streams, logger, addressOf: (peer) => this.#addressOf(peer) });
+    this.lines = new MemberLines({
+      streams: this.streams,
+      logger,
+      addressOf: (peer) => this.#addressOf(peer),
+      resumable: options.resumableLines ?? [],
+    });
+    this.transport.watchPeers((peer, connected) => {
+      if (!connected) this.lines.peerDisconnected(peer);
+    });
     this.broadcast = new Libp2pGossip({ swarm: membership.swarm, topics: options.topics ?? [], isMember, logger });
     this.dht = new Libp2pHashTable(identity, {
       isMember,
@@ -76,11 +81,20 @@ class Libp2pNetwork implements SkeinNetwork {
     if (this.#node !== null) return fail('already-exists', 'The network is already running.');
     this.#book = await openAddressBook(this.#options.home);
     this.#savedChanges = -1;
-    const started = await this.#listen();
-    if (!started.ok) return started;
+    const started = await startOnFirstFree(this.#options.listenHost, this.#ports(), (listen) => this.#build(listen));
+    if (!started.ok) {
+      this.transport.detach();
+      return started;
+    }
     const node = started.value;
     this.#node = node;
-    this.#book.listenPort = portOf(node);
+    this.dht.attach(node);
+    this.broadcast.attach(node);
+    const port = endpointOf(this.addresses()[0] ?? '')?.port ?? null;
+    const [wanted = 0] = this.#ports();
+    if (wanted !== 0 && port !== wanted)
+      this.#options.logger.warn('the port is taken; using another', { wanted, port });
+    this.#book.listenPort = port;
     this.#startParts(node);
     await this.#saveBook();
     this.#options.logger.info('network started', { addresses: this.addresses() });
@@ -105,34 +119,24 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   addresses(): readonly string[] {
-    const all = this.#node?.getMultiaddrs().map(String) ?? [];
-    // Only a machine without any other network tells others to look for it at their own loopback.
-    const outward = all.filter((address) => !/^\/ip4\/127\.|^\/ip6\/::1\//.test(address));
-    return outward.length > 0 ? outward : all;
+    const addresses = this.#node === null ? [] : outwardAddresses(this.#node);
+    return addresses.map((address) => `${address}/p2p/${this.#options.identity.id}`);
   }
 
   peers(): readonly PeerLink[] {
     return this.#others().map((id) => ({
       id,
       connected: this.transport.isConnected(id),
+      via: relayOf(this.transport.connectionTo(id)),
       addresses: this.#book.of(id),
     }));
   }
 
-  addAddress(address: string): Result<null> {
-    const parsed = parsePeerAddress(address);
-    if (parsed === null) {
-      return fail(
-        'bad-input',
-        `${JSON.stringify(address.slice(0, 100))} is not an address of a machine.`,
-        'Write it like /ip4/192.168.1.20/tcp/4100/p2p/12D3Koo….',
-      );
-    }
-    if (!this.#options.membership.isMember(parsed.id))
-      return fail('not-a-member', `${parsed.id} is not a member of this swarm.`, 'Invite that machine first.');
-    this.#typed.add(`${parsed.address}/p2p/${parsed.id}`);
-    this.#book.add(parsed.id, parsed.address);
-    return ok(null);
+  async connect(address: string): Promise<Result<NodeId>> {
+    if (this.#node === null) return fail('peer-unreachable', 'The network is not running.');
+    const connected = await connectManually(this.#node, this.#book, address);
+    await this.#saveBook();
+    return connected;
   }
 
   compareMembers(id: NodeId, digest: string): void {
@@ -159,25 +163,25 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   async reaches(id: NodeId): Promise<boolean | null> {
+    const isDirect = (): boolean => this.#connectionWith(id)?.direct === true;
+    if (!isDirect()) return (await this.#dialler?.dialDirectly(id, reachMs).then(isDirect, isDirect)) ?? null;
     const there = this.#addressOf(id);
-    return there === null ? null : answersAt(there, AbortSignal.timeout(reachMs));
+    return there === null ? null : acceptsTcp([addressOf(there)], AbortSignal.timeout(reachMs));
   }
 
   counters(): NetworkCounters {
     return { ...this.transport.counters, strangersRefused: this.#strangersRefused };
   }
 
-  /** A port somebody asked for must be free; a remembered one is only a wish. */
-  async #listen(): Promise<Result<SkeinNode>> {
-    const asked = this.#options.port;
-    const first = await this.#tryListen(asked ?? this.#book.listenPort ?? 0);
-    if (first.ok || !portFailures.has(first.failure.code) || asked !== undefined) return first;
-    this.#options.logger.warn('the port of the last run cannot be had; using another', { ...first.failure });
-    return this.#tryListen(0);
+  /** An explicit port has no fallback. That of the last run comes first, because peers and firewall rules know it. */
+  #ports(): readonly number[] {
+    const { port, listenHost } = this.#options;
+    const last = this.#book.listenPort;
+    if (port !== undefined) return [port];
+    return [...new Set([...(last === null ? [] : [last]), ...withFallback(listenHost, defaultPorts.member)])];
   }
 
-  async #tryListen(port: number): Promise<Result<SkeinNode>> {
-    const host = this.#options.listenHost ?? '0.0.0.0';
+  async #build(listen: ListenAt): Promise<SkeinNode> {
     const { identity, membership } = this.#options;
     const node = await createNode({
       identity,
@@ -187,31 +191,39 @@ class Libp2pNetwork implements SkeinNetwork {
       removalProof: (id) => membership.removalProof(id),
       onTls: (socket) => this.lines.accept(socket),
       cable: this.#cable,
-      listen: `/ip${isIP(host) === 6 ? '6' : '4'}/${host}/tcp/${String(port)}`,
+      listen,
       topics: this.broadcast.topics(),
       validators: this.dht.validators,
       selectors: this.dht.selectors,
     });
-    try {
-      // Handlers come first, so that the earliest connection already finds them.
-      await this.transport.attach(node);
-      await this.streams.attach(node);
-      await node.start();
-      this.dht.attach(node);
-      this.broadcast.attach(node);
-      return ok(node);
-    } catch (cause) {
-      await node.stop();
-      return listenFailure(cause, host, port);
-    }
+    // Handlers come first, so that the earliest connection already finds them.
+    await this.transport.attach(node);
+    await this.streams.attach(node);
+    abortDeadConnections(node, this.#livenessPolicy(), this.#options.logger);
+    return node;
+  }
+
+  #livenessPolicy(): LivenessPolicy {
+    const { signs } = this.transport;
+    const size = (): 'few' | 'many' => (signs.isAmongMany ? 'many' : 'few');
+    return {
+      silenceMs: (connection) =>
+        this.transport.isSpare(connection) ? spareSilenceMs[size()] : signs.allowedSilenceMs(peerOf(connection)),
+      timeoutMs: ({ direct }) => livenessTimeoutMs[direct ? size() : 'relayed'],
+    };
   }
 
   #startParts(node: SkeinNode): void {
     const { identity, membership, logger } = this.#options;
-    const dialler = new Dialler({
-      ...{ self: identity.id, book: this.#book, members: () => this.#others() },
-      ...{ cable: this.#cable, logger },
-    });
+    const dialler = (this.#dialler = new Dialler({
+      node,
+      self: identity.id,
+      book: this.#book,
+      members: () => this.#others(),
+      isMember: (id) => membership.isMember(id),
+      cable: this.#cable,
+      logger,
+    }));
     const sync = (this.#sync = new MembershipSync({
       membership,
       book: this.#book,
@@ -220,35 +232,30 @@ class Libp2pNetwork implements SkeinNetwork {
       ownAddresses: () => this.addresses(),
       logger,
     }));
-    this.#book.onNew((id) => {
-      dialler.hurry(id);
-    });
-    dialler.start(node);
+    this.#book.onNew((id) => dialler.retry(id));
     sync.start();
-    for (const address of [...this.#typed]) this.addAddress(address);
     const unsubscribe = membership.onChange(() => {
       this.#closeStrangers(node);
       this.lines.keepOnly((id) => membership.isMember(id));
-      dialler.refresh();
+      dialler.membersChanged();
     });
     const uncable = this.#cable.onChange(() => {
       // Lines over TLS are not the library's: they end at both ends at once, and say nothing of this machine.
       if (this.#cable.isOut) this.lines.keepOnly(() => false);
-      else for (const id of this.#others()) dialler.hurry(id);
+      else dialler.retryAll();
     });
-    node.addEventListener('peer:identify', ({ detail }) => {
-      const id = nodeId(detail.peerId.toString());
-      for (const address of detail.listenAddrs) this.#book.add(id, address.toString());
+    node.addEventListener('connection:open', ({ detail }) => {
+      if (detail.direct) this.lines.peerConnectedDirectly(peerOf(detail));
     });
     const timer = setInterval(() => void this.#saveBook(), saveAddressesEveryMs);
-    const { signs } = this.transport;
-    const stopLiveness = endDeadConnections(node, logger, {
-      ...paceOf(signs),
-      hasHeard: (peer) => !signs.isMissed(nodeId(peer)),
-      isHeardOn: carriesFrames,
+    const unwatch = watchInterfaces(({ gained }) => {
+      this.#closeUnusedCircuits(node);
+      if (gained.length === 0) return;
+      dialler.retryAll();
+      if (this.addresses().some((address) => gained.includes(endpointOf(address)?.host ?? ''))) sync.announce();
     });
     this.#stops = [
-      stopLiveness,
+      unwatch,
       () => {
         dialler.stop();
       },
@@ -270,8 +277,14 @@ class Libp2pNetwork implements SkeinNetwork {
       service: memberService(membership.swarm),
       texts: () => addressTexts(this.addresses()),
       onHeard: (texts) => {
-        for (const { id, address } of addressesIn(texts))
-          if (id !== identity.id && membership.isMember(id)) this.#book.add(id, address);
+        for (const [id, found] of Map.groupBy(addressesIn(texts), (one) => one.id)) {
+          if (id === identity.id || !membership.isMember(id)) continue;
+          this.#book.add(
+            id,
+            found.map(({ address }) => address),
+          );
+          if (!this.transport.isConnected(id)) this.#dialler?.retry(id);
+        }
       },
       known: () => this.transport.connected().length,
       isCut: () => this.#cable.isOut,
@@ -282,20 +295,30 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   #connectionWith(id: NodeId): Connection | undefined {
-    return this.#node?.getConnections(peerIdFromString(id)).findLast(({ status }) => status === 'open');
+    return bestOf(this.#node?.getConnections(peerIdFromString(id)));
   }
 
-  /** The host that a connected machine talks from, with the port it listens on there. */
-  #addressOf(id: NodeId): { host: string; port: number } | null {
+  /** The host that a directly connected machine talks from, with the port it listens on there. */
+  #addressOf(id: NodeId): Endpoint | null {
     const connection = this.#connectionWith(id);
-    const host = connection === undefined ? null : hostOf(connection.remoteAddr.toString());
+    const host = connection === undefined ? null : remoteHostOf(connection);
     if (connection === undefined || host === null) return null;
-    const known = [
-      ...(connection.direction === 'outbound' ? [connection.remoteAddr.toString()] : []),
-      ...this.#book.of(id),
-    ];
-    const port = known.map(portIn).find((found) => found !== null) ?? null;
-    return port === null ? null : { host, port };
+    if (connection.direction === 'outbound') return endpointOf(connection.remoteAddr.toString());
+    const known = this.#book.of(id).flatMap((address) => endpointOf(address) ?? []);
+    const port = (known.find((one) => one.host === withoutZone(host)) ?? known[0])?.port;
+    return port === undefined ? null : { host, port };
+  }
+
+  /** Closes relayed connections that a direct one has replaced. They must be unused twice in a row: the peer may lag. */
+  #closeUnusedCircuits(node: SkeinNode): void {
+    const unused = node
+      .getConnections()
+      .filter(
+        (one) => !one.direct && this.transport.connectionTo(peerOf(one))?.direct === true && !carriesExchanges(one),
+      );
+    for (const connection of unused)
+      if (this.#unusedCircuits.includes(connection)) connection.abort(new Error('there is a direct connection'));
+    this.#unusedCircuits = unused;
   }
 
   #admit(id: NodeId): boolean {
@@ -322,34 +345,9 @@ class Libp2pNetwork implements SkeinNetwork {
   async #saveBook(): Promise<void> {
     if (this.#book.changes === this.#savedChanges) return;
     this.#savedChanges = this.#book.changes;
-    const saved = await saveAddressBook(this.#options.home, this.#book);
+    const saving = this.#saving.then(() => saveAddressBook(this.#options.home, this.#book));
+    this.#saving = saving;
+    const saved = await saving;
     if (!saved.ok) this.#options.logger.warn('addresses could not be saved', { failure: saved.failure.message });
   }
-}
-
-const portOf = (node: SkeinNode): number | null =>
-  node
-    .getMultiaddrs()
-    .map((address) => portIn(address.toString()))
-    .find((port) => port !== null) ?? null;
-
-/** Another port may do. Windows refuses ports that it keeps for itself, and not always the same ones. */
-const portFailures: ReadonlySet<string> = new Set(['port-in-use', 'not-authorised']);
-
-/** The library lists every address with a stack trace: people need the system's own words, once. */
-function listenFailure(cause: unknown, host: string, port: number): ReturnType<typeof fail> {
-  const text = cause instanceof Error ? cause.message : String(cause);
-  const reason = /Error: ([^\n]+)/.exec(text)?.[1] ?? text;
-  const where = `port ${String(port)} on ${host}`;
-  if (reason.includes('EADDRINUSE'))
-    return fail(
-      'port-in-use',
-      `Another program has ${where}.`,
-      'Choose another port with --port, or stop that program.',
-    );
-  if (reason.includes('EACCES'))
-    return fail('not-authorised', `This user may not listen on ${where}.`, 'Choose a port from 1024 on with --port.');
-  if (reason.includes('EADDRNOTAVAIL'))
-    return fail('bad-input', `This machine has no address ${host}.`, 'Choose one of its own with --listen.');
-  return fail('internal', `The network could not start on ${where}: ${reason}.`);
 }

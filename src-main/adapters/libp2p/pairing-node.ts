@@ -4,7 +4,8 @@ import type { Ping } from '@libp2p/ping';
 import { createLibp2p } from 'libp2p';
 import { sharedParts, silentLogger } from './create-node.ts';
 import type { Identity } from './identity.ts';
-import { endDeadConnections } from './liveness.ts';
+import type { ListenAt } from './listening.ts';
+import { abortDeadConnections } from './liveness.ts';
 import type { NetworkCable } from './network-cable.ts';
 
 export const pairingProtocol = '/skein/pair/2';
@@ -13,9 +14,10 @@ export const olderPairingProtocol = '/skein/pair/1';
 
 /** Longer than between members: a person waits for it, and the inviter may be busy with a whole room. */
 export const handshakeMs = 10_000;
+const livenessMs = 5_000;
 
 interface PairingNodeOptions {
-  readonly listen?: readonly string[];
+  readonly listen?: ListenAt;
   readonly machines?: number;
   readonly cable?: NetworkCable | undefined;
 }
@@ -27,14 +29,13 @@ interface PairingNodeOptions {
  */
 export async function createPairingNode(
   identity: Identity,
-  { listen = [], machines = 1, cable }: PairingNodeOptions = {},
+  { listen, machines = 1, cable }: PairingNodeOptions = {},
 ): Promise<Libp2p<{ ping: Ping }>> {
   const node = await createLibp2p({
     start: false,
     privateKey: identity.privateKey,
     logger: silentLogger,
-    addresses: { listen: [...listen] },
-    ...sharedParts(cable === undefined ? {} : { cable }),
+    ...sharedParts({ listen, cable }),
     connectionManager: {
       // People in one room click at the same moment, and may share one address.
       maxConnections: 15 + machines,
@@ -48,7 +49,6 @@ export async function createPairingNode(
     connectionGater: { denyDialMultiaddr: () => false },
     services: { ping: ping() },
   });
-  const stop = endDeadConnections(node);
-  node.addEventListener('stop', stop, { once: true });
+  abortDeadConnections(node, { silenceMs: () => livenessMs, timeoutMs: () => livenessMs });
   return node;
 }

@@ -1,6 +1,7 @@
-import { Server, type Socket } from 'node:net';
-import type { TCPOptions } from '@libp2p/tcp';
+import { Server, type AddressInfo, type Socket } from 'node:net';
 import { tcp } from '@libp2p/tcp';
+import { plainHost } from './connections.ts';
+import { endpointOf } from './endpoint.ts';
 import { silentSocketsMax } from './limits.ts';
 import type { NetworkCable } from './network-cable.ts';
 
@@ -11,27 +12,39 @@ const firstByteMs = 5_000;
 
 type Transport = ReturnType<ReturnType<typeof tcp>>;
 
+interface SharedTcpOptions {
+  /** Undefined: one dual-stack socket, or an IPv4 one where the system has no IPv6. */
+  readonly listenHost: string | undefined;
+  readonly onListening: (port: number) => void;
+  readonly onTls: (socket: Socket) => void;
+  readonly cable: NetworkCable;
+}
+
 /**
  * The library's transport, except that connections that begin with TLS go to `onTls`: a machine listens on one port only, so
  * that one rule in a firewall is enough. All of it runs over `cable`.
  */
-export function sharedTcp(
-  options: TCPOptions,
-  { onTls, cable }: { readonly onTls: (socket: Socket) => void; readonly cable: NetworkCable },
-): ReturnType<typeof tcp> {
-  const create = tcp(options);
+export function sharedTcp({ listenHost, onListening, onTls, cable }: SharedTcpOptions): ReturnType<typeof tcp> {
+  // The library passes its options on to `net`. A `host` there overrides the multiaddr, whose zone it would ignore.
+  const listenOpts = { noDelay: true, host: listenHost, ipv6Only: listenHost === '::' };
+  const create = tcp({ dialOpts: { noDelay: true }, listenOpts });
   return (components): Transport => {
     const transport = create(components);
     const dial = transport.dial.bind(transport);
     transport.dial = async (address, dialOptions) => {
       if (cable.isOut) throw new Error('the network cable is out');
-      return dial(address, { ...dialOptions, upgrader: cable.through(dialOptions.upgrader) });
+      return dial(address, {
+        ...dialOptions,
+        ...endpointOf(address.toString()),
+        upgrader: cable.through(dialOptions.upgrader),
+      });
     };
     const listen = transport.createListener.bind(transport);
     transport.createListener = (listenerOptions) => {
       const listener = listen({ ...listenerOptions, upgrader: cable.through(listenerOptions.upgrader) });
       const server = 'server' in listener ? listener.server : null;
       if (!(server instanceof Server)) return listener;
+      server.prependListener('listening', () => onListening((server.address() as AddressInfo).port));
       const silent = divide(server, onTls, cable);
       const close = listener.close.bind(listener);
       listener.close = () => {
@@ -69,6 +82,8 @@ function divide(server: Server, onTls: (socket: Socket) => void, cable: NetworkC
       if (cable.isOut) return cable.ignore(socket);
       socket.unshift(first);
       if (first[0] === tlsHandshake) return onTls(socket);
+      // The library drops a connection whose address has a zone.
+      Object.defineProperty(socket, 'remoteAddress', { value: plainHost(socket.remoteAddress) });
       for (const take of others) take.call(server, socket);
       socket.resume();
     });

@@ -31,7 +31,6 @@ export interface SignsOptions {
  */
 export class SignsOfLife {
   readonly #options: SignsOptions;
-  readonly #heardAt = new Map<NodeId, number>();
   readonly #vouchedAt = new Map<NodeId, number>();
 
   constructor(options: SignsOptions) {
@@ -47,18 +46,9 @@ export class SignsOfLife {
     return this.#options.others() > fewMax;
   }
 
-  heard(peer: NodeId): void {
-    this.#heardAt.set(peer, this.#options.now());
-  }
-
   /** The log shows that this machine, perhaps the own one, was alive a moment ago. */
   vouch(node: NodeId): void {
     this.#vouchedAt.set(node, this.#options.now());
-  }
-
-  /** What was heard over a stream that has ended says nothing about the next. */
-  forget(peer: NodeId): void {
-    this.#heardAt.delete(peer);
   }
 
   /** `sentAt`: when the peer was last sent anything. */
@@ -67,18 +57,18 @@ export class SignsOfLife {
     return silentMs >= this.everyMs / 4 && (silentMs >= vouchedSignMs || !this.#isVouched(peer));
   }
 
-  isMissed(peer: NodeId): boolean {
-    const silentMs = this.#sinceMs(this.#heardAt, peer);
-    return silentMs > missedAfter * this.everyMs && (silentMs > missedAfter * vouchedSignMs || !this.#isVouched(peer));
+  /** How long the peer may send nothing before it is pinged. */
+  allowedSilenceMs(peer: NodeId): number {
+    return missedAfter * (this.#isVouched(peer) ? vouchedSignMs : this.everyMs);
   }
 
   #isVouched(peer: NodeId): boolean {
     const { self, isInExchange } = this.#options;
-    const oldestMs = Math.max(this.#sinceMs(this.#vouchedAt, self), this.#sinceMs(this.#vouchedAt, peer));
+    const oldestMs = Math.max(this.#sinceVouchedMs(self), this.#sinceVouchedMs(peer));
     return this.isAmongMany && oldestMs <= vouchedMs && !isInExchange(peer);
   }
 
-  #sinceMs(times: ReadonlyMap<NodeId, number>, node: NodeId): number {
-    return this.#options.now() - (times.get(node) ?? Number.NEGATIVE_INFINITY);
+  #sinceVouchedMs(node: NodeId): number {
+    return this.#options.now() - (this.#vouchedAt.get(node) ?? Number.NEGATIVE_INFINITY);
   }
 }

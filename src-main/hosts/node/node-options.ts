@@ -23,7 +23,7 @@ export interface NodeOptions {
 export const nodeUsage = `usage: node process of Skein, normally started by “skein daemon start”
   --home DIR           folder with the identity and everything the node keeps
   --name NAME          what this machine is called in the swarm
-  --port N             port for other machines (default: the last one, or any free one)
+  --port N             port for other machines (default: the last one, or 41731, or the next free one)
   --listen ADDRESS     address to listen on for other machines (default: all)
   --web-port N         port of the web server on 127.0.0.1 (default: the last one, or any free one)
   --ui DIR             folder of the built user interface

@@ -51,7 +51,14 @@ interface ClosePeer {
 /** What services ask of the network beyond streams. */
 export interface PeerNetwork {
   addresses(): readonly string[];
-  peers(): readonly { readonly id: NodeId; readonly connected: boolean; readonly addresses: readonly string[] }[];
+  peers(): readonly {
+    readonly id: NodeId;
+    readonly connected: boolean;
+    /** The member that relays the connection, if it is not direct. */
+    readonly via: NodeId | null;
+    readonly addresses: readonly string[];
+  }[];
+  connect(address: string): Promise<Result<NodeId>>;
   ping(id: NodeId): Promise<Result<number>>;
   /** The newest record that a member has in the hash table; fails with `not-found`. */
   tableRecord(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>>;

@@ -26,7 +26,11 @@ export function createDoctor({
       const facts: Facts = {
         links: probe.links(),
         multicast,
-        ports: [...portsOf(peer), probe.meetingPort],
+        port: portOf(peer),
+        system: probe.system,
+        relayed: (peer?.network.peers() ?? []).flatMap(({ id, via }) =>
+          via === null ? [] : { name: nameOf(peer, id), via: nameOf(peer, via) },
+        ),
         reached: reached.map(({ node, ...found }) => ({ name: nameOf(peer, node), ...found })),
         swarm: peer === null ? null : { ...membersOf(peer), versions: versions(peer) },
         nearby: nearby(),
@@ -40,9 +44,10 @@ export function createDoctor({
 const nameOf = (peer: RunningPeer | null, node: Parameters<typeof nodeRef>[1]): string =>
   peer === null ? node : nodeRef(peer.membership, node).name;
 
-const portsOf = (peer: RunningPeer | null): readonly number[] => [
-  ...new Set((peer?.network.addresses() ?? []).map((address) => Number(/\/tcp\/(\d+)/.exec(address)?.[1] ?? 0))),
-];
+function portOf(peer: RunningPeer | null): number | null {
+  const port = /\/tcp\/(\d+)/.exec(peer?.network.addresses()[0] ?? '')?.[1];
+  return port === undefined ? null : Number(port);
+}
 
 function membersOf({ membership, network }: RunningPeer): { name: string; away: readonly string[]; members: number } {
   const away = network.peers().filter(({ connected }) => !connected);

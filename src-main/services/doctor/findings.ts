@@ -1,6 +1,8 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
-import type { MulticastNews, NetworkLink } from '../../ports/network-probe.ts';
+import { isVirtualInterface } from '../../../shared/domain/address.ts';
+import type { MulticastNews, NetworkLink, NetworkProbe } from '../../ports/network-probe.ts';
+import { firewallRules, tcpPorts } from './firewall-rules.ts';
 
 /** What was found out about a machine and its network. */
 export interface Facts {
@@ -8,8 +10,11 @@ export interface Facts {
   readonly links: readonly NetworkLink[];
   /** Null where this machine does not look for others. */
   readonly multicast: MulticastNews | null;
-  /** Where it listens. */
-  readonly ports: readonly number[];
+  /** Where it listens for members; null while it is in no swarm. */
+  readonly port: number | null;
+  readonly system: NetworkProbe['system'];
+  /** Members that are connected through another one. */
+  readonly relayed: readonly { readonly name: string; readonly via: string }[];
   /** How other members find it. */
   readonly reached: readonly { readonly name: string; readonly arrives: boolean | null; readonly aheadMs: number }[];
   /** Null while it is in none. */
@@ -34,9 +39,6 @@ const vpnNames =
 
 const urgency: Readonly<Record<Finding['state'], number>> = { bad: 0, notice: 1, good: 2 };
 
-/** Networks within the machine, for containers and virtual machines. */
-const innerNames = /^(docker|podman|cni|veth|virbr|vmnet|vboxnet|lxc|lxd|br-[0-9a-f]{12}$)|\((WSL|Default Switch)/i;
-
 /** In words for people: what is in the way, what may be, what is well; each with the next step. */
 export const findingsOf = (facts: Facts): readonly Finding[] =>
   allOf(facts).toSorted((left, right) => urgency[left.state] - urgency[right.state]);
@@ -44,8 +46,10 @@ export const findingsOf = (facts: Facts): readonly Finding[] =>
 const allOf = (facts: Facts): readonly Finding[] => [
   ...ofLinks(facts),
   ...(facts.links.length === 0 ? [] : ofMulticast(facts)),
-  ...facts.reached.flatMap((one) => [...ofReach(one, facts), ...ofClock(one)]),
+  ...ofRelays(facts),
+  ...facts.reached.flatMap(ofClock),
   ...ofSwarm(facts),
+  ...ofReach(facts),
 ];
 
 const finding = (about: Finding['about'], state: Finding['state'], text: string, next = ''): Finding => ({
@@ -55,9 +59,9 @@ const finding = (about: Finding['about'], state: Finding['state'], text: string,
   next,
 });
 
-function ofLinks({ links }: Facts): readonly Finding[] {
+function ofLinks({ links, port }: Facts): readonly Finding[] {
   const vpns = links.filter(({ name }) => vpnNames.test(name));
-  const plain = links.filter((link) => !vpns.includes(link) && !innerNames.test(link.name));
+  const plain = links.filter((link) => !vpns.includes(link) && !isVirtualInterface(link.name));
   if (plain.length + vpns.length === 0)
     return [
       finding('network', 'bad', 'This machine is in no network.', 'Connect it to the network of your other machines.'),
@@ -65,6 +69,7 @@ function ofLinks({ links }: Facts): readonly Finding[] {
   const found = plain.map(({ name, address }) => `${name} ${address}`).join(', ');
   return [
     ...(plain.length === 0 ? [] : [finding('network', 'good', `This machine is in a network: ${found}.`)]),
+    ...(port === null ? [] : [finding('network', 'good', `Skein listens for members on TCP port ${port}.`)]),
     ...vpns.map(({ name }) =>
       finding(
         'network',
@@ -123,18 +128,38 @@ function ofMulticast({ multicast }: Facts): readonly Finding[] {
   ];
 }
 
-function ofReach({ name, arrives }: Facts['reached'][number], { ports }: Facts): readonly Finding[] {
-  if (arrives === null) return [];
-  if (arrives) return [finding('reach', 'good', `${name} reaches this machine.`)];
-  return [
+/** A machine cannot see its own firewall; it relies on what other members report. */
+function ofReach({ reached, links, port, system }: Facts): readonly Finding[] {
+  const namesOf = (arrives: boolean): string[] =>
+    reached.filter((one) => one.arrives === arrives).map(({ name }) => name);
+  const [arriving, blocked] = [namesOf(true), namesOf(false)];
+  const good = arriving.map((name) => finding('reach', 'good', `${name} reaches this machine.`));
+  const ports = tcpPorts(port).join(', ');
+  const withRules = (state: Finding['state'], text: string, next: string): Finding => ({
+    ...finding('reach', state, text, next),
+    rules: firewallRules(port, system),
+  });
+  const open = `If this machine has a firewall, allow TCP ports ${ports} and UDP port 5353:`;
+  if (blocked.length > 0) {
+    const next =
+      arriving.length === 0
+        ? open
+        : `Others get through, so a router may keep these machines apart. If it is the firewall, allow TCP ports ${ports}:`;
+    return [...good, withRules('bad', `${blocked.join(', ')} cannot connect to this machine directly.`, next)];
+  }
+  if (arriving.length > 0 || links.length === 0) return good;
+  return [withRules('notice', 'No other member has confirmed that this machine accepts connections.', open)];
+}
+
+const ofRelays = ({ relayed }: Facts): readonly Finding[] =>
+  [...Map.groupBy(relayed, ({ via }) => via)].map(([via, peers]) =>
     finding(
       'reach',
-      'bad',
-      `${name} cannot connect to this machine: they meet only when this one begins.`,
-      `Let Skein accept connections in the firewall of this machine: TCP ports ${ports.join(' and ')}.`,
+      'notice',
+      `Traffic with ${peers.map(({ name }) => name).join(', ')} is relayed through ${via}. That is slower, and needs a relaying member to stay on.`,
+      'For a direct connection it is enough that one of the two machines accepts connections from the other.',
     ),
-  ];
-}
+  );
 
 function ofClock({ name, aheadMs }: Facts['reached'][number]): readonly Finding[] {
   const minutes = Math.round(Math.abs(aheadMs) / 60_000);
@@ -173,7 +198,7 @@ function ofSwarm({ removal, swarm, nearby }: Facts): readonly Finding[] {
           'swarm',
           'notice',
           `${away.join(', ')} ${away.length === 1 ? 'is' : 'are'} not here, of the ${members} machines of “${name}”.`,
-          'See whether they are on, in the same network, and whether Skein runs there; then run skein doctor on them.',
+          'See whether they are on, in the same network, and whether Skein runs there; then run skein doctor on them. If an address has changed: skein peer connect HOST',
         ),
   ];
 }

@@ -38,6 +38,10 @@ export function createPeersService(holder: PeerHolder, changes: Changes): SkeinS
       const node = valueOf(memberNamed(peer.membership, id));
       return { rttMs: node === peer.self ? 0 : valueOf(await peer.network.ping(node)) };
     },
+    connect: async ({ address }) => {
+      const peer = requirePeer(holder);
+      return nodeRef(peer.membership, valueOf(await peer.network.connect(address)));
+    },
     loads: async ({ machines, minutes, step }) => {
       const { membership, loads } = requirePeer(holder);
       const nodes =

@@ -52,6 +52,7 @@ function peerView(peer: RunningPeer, member: Member): Peer {
     accepts: session === null ? 'not here' : acceptWords(peer, id, session.capacity),
     rttMs: self ? 0 : peer.hints.roundTripMs(id),
     addresses: self ? [...peer.network.addresses()] : [...(link?.addresses ?? [])],
+    ...(link?.via ? { via: nodeRef(peer.membership, link.via) } : {}),
     ...wakeableOf(peer, id),
     committed: self ? status.committed : (peer.replica.progress().get(id) ?? null),
     lastSeen: online ? Date.now() : peer.hints.lastSeen(id),

@@ -3,6 +3,7 @@
   import CircleX from '@lucide/svelte/icons/circle-x';
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
   import type { Finding } from '../../../shared/contract/diagnosis.ts';
+  import CopyButton from '../../components/CopyButton.svelte';
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { t, translated } from '../../../shared/language/words.ts';
@@ -39,13 +40,22 @@
   </p>
   {#if findings.length > 0}
     <ul aria-label={t`What was found`}>
-      {#each findings as { about, state, text, next } (text)}
+      {#each findings as { about, state, text, next, rules = [] } (text)}
         {@const Icon = icons[state]}
         <li class={state}>
           <Icon size={16} aria-label={{ good: t`Well`, notice: t`Look at this`, bad: t`In the way` }[state]} />
-          <div>
+          <div class="min-w-0">
             <p>{translated(text)}</p>
             {#if next !== ''}<p class="hint">{translated(next)}</p>{/if}
+            {#each rules.filter(({ applies }) => applies) as { firewall, commands } (firewall)}
+              <div class="rule">
+                <div class="min-w-0 grow">
+                  <p class="hint">{firewall}</p>
+                  {#each commands as command (command)}<code>{command}</code>{/each}
+                </div>
+                <CopyButton text={commands.join('\n')} label={t`Copy the commands for ${firewall}`} />
+              </div>
+            {/each}
             {#if about === 'identity'}<button type="button" class="button mt-2" onclick={() => (asking = true)}
                 >{t`This is the copy…`}</button
               >{/if}
@@ -83,6 +93,19 @@
   li > :global(svg) {
     flex: none;
     margin-top: 3px;
+  }
+  .rule {
+    display: flex;
+    align-items: start;
+    gap: 16px;
+    margin-top: 8px;
+    padding: 8px 10px;
+    border: 1px solid var(--line);
+    border-radius: 8px;
+  }
+  .rule code {
+    display: block;
+    overflow-wrap: anywhere;
   }
   .good > :global(svg) {
     color: var(--good-fill);

@@ -72,6 +72,10 @@
         : t`, rank ${peer.rank}`}
       <PinChip pin={peer.pin} />
     </dd>
+    {#if peer.via}
+      <dt>{t`Connection`}</dt>
+      <dd>{t`relayed through ${peer.via.name}`}</dd>
+    {/if}
     <dt>{t`System`}</dt>
     <dd>
       {peer.os === '' ? '—' : `${systemName(peer.os)}, ${peer.arch}`}

@@ -17,6 +17,7 @@
   import PageHead from '../parts/PageHead.svelte';
   import PeerState from '../parts/PeerState.svelte';
   import PinChip from '../parts/PinChip.svelte';
+  import ConnectPeer from './ConnectPeer.svelte';
   import Diagnosis from './Diagnosis.svelte';
   import LoadLine from './LoadLine.svelte';
   import NearbyMachines from './NearbyMachines.svelte';
@@ -120,7 +121,10 @@
                     >
                     {#if peer.self}<span class="hint"> {t`(you)`}</span>{/if}<PinChip pin={peer.pin} small />
                   </td>
-                  <td><PeerState {peer} /></td>
+                  <td
+                    ><PeerState {peer} />{#if peer.via}<span class="hint nowrap block">{t`via ${peer.via.name}`}</span
+                      >{/if}</td
+                  >
                   <td class="nowrap">
                     {#if peer.coordinator}<span class="chip tone-warn"><Crown size={13} />{t`coordinator`}</span
                       >{:else if peer.voter}<span class="chip tone-accent">{t`voter`}</span>{:else}<span class="chip"
@@ -201,6 +205,7 @@
       </EmptyState>
     </section>
   {/if}
+  {#if peers !== null && peers.length > 1}<ConnectPeer />{/if}
   <Diagnosis />
 </div>
 

@@ -65,7 +65,7 @@ describe.skipIf(whyNoLan() !== null)('two machines in one network', () => {
     if (desk === undefined || laptop === undefined) throw new Error('two machines');
     const found = async (): Promise<readonly string[]> =>
       (await laptop.api.swarm.diagnose()).findings.map(({ about, state }) => `${about} ${state}`);
-    expect(await found()).toEqual(['network good', 'discovery good', 'reach good', 'swarm good']);
+    expect(await found()).toEqual(['network good', 'network good', 'discovery good', 'swarm good', 'reach good']);
     const home = join(folder, 'copy');
     await mkdir(home);
     await copyFile(join(folder, 'laptop', 'identity.key'), join(home, 'identity.key'));

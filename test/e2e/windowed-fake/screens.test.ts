@@ -196,13 +196,24 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     ] as const) {
       const { page, complaints } = await open({ name: `diagnosis-${name}`, ...where });
       await page.getByRole('button', { name: 'Find out why' }).click();
-      await page.getByText('TCP ports 4100 and 41730').waitFor();
+      await page.getByText('sudo ufw allow 41730:41739/tcp').waitFor();
       const found = await violationsOf(page);
       await page.screenshot({ path: `${looks}/diagnosis-${name}-light.png`, fullPage: true });
       await page.context().close();
       expect({ found, complaints }).toEqual({ found: [], complaints: [] });
     }
   }, 120_000);
+
+  test('connects to a member at a typed address', async () => {
+    const { page, complaints } = await open({ name: 'connect', route: '#/peers', ready: 'render-box' });
+    const field = page.getByLabel('Connect to a member');
+    await field.fill('render-box.local');
+    await field.press('Enter');
+    await page.getByText('Connected to render-box').waitFor();
+    const left = await field.inputValue();
+    await page.context().close();
+    expect({ left, complaints }).toEqual({ left: '', complaints: [] });
+  });
 
   test('asks once before it tells anything, and keeps what was switched off', async () => {
     const { page, complaints } = await open({ name: 'news', route: '#/settings', ready: 'Tell me while' });

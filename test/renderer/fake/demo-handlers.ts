@@ -87,8 +87,11 @@ export function demoHandlers(shown: Variant | Asked | Sending, now: () => number
         {
           about: 'reach',
           state: 'bad',
-          text: 'render-box cannot connect to this machine: they meet only when this one begins.',
-          next: 'Let Skein accept connections in the firewall of this machine: TCP ports 4100 and 41730.',
+          text: 'render-box cannot connect to this machine directly.',
+          next: 'If this machine has a firewall, allow TCP ports 41730-41739 and UDP port 5353:',
+          rules: [
+            { firewall: 'ufw', applies: true, commands: ['sudo ufw allow 41730:41739/tcp', 'sudo ufw allow 5353/udp'] },
+          ],
         },
         {
           about: 'identity',
@@ -179,6 +182,7 @@ export function demoHandlers(shown: Variant | Asked | Sending, now: () => number
     'peers.loads': (input) => demoLoads(demoPeers(variant, now()), input, now()),
     'peers.pin': (input) => ({ pin: field(input, 'pin') }),
     'peers.programs': () => ({ programs: [{ program: 'blender', has: true, version: '4.2.1' }] }),
+    'peers.connect': () => ({ id: 'render-box', name: 'render-box' }),
     'peers.ping': () => ({ rttMs: 1.9 }),
     'consensus.watch': live(() => ({ ...demoConsensus(variant, now()), recoveries })),
     'consensus.watchLog': live(() => demoLog(now())),

@@ -111,6 +111,7 @@ export function demoPeers(variant: Variant, now: number): Peer[] {
       supports: 2,
       accepts: 'work of every member',
       rttMs: 1.8,
+      via: { id: 'render-box', name: 'render-box' },
       addresses: ['/ip4/192.168.1.31/tcp/4101', '/ip6/fd12::31/tcp/4101'],
       joinedAt: now - 88 * hourMs,
     },

@@ -338,6 +338,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
     peers: {
       list: async () => framed({ peers: [peer] }),
       watch: (call) => stayOpen([framed({ peers: [peer] })], call),
+      connect: async () => ({ id: 'node-b', name: 'ben' }),
       ping: async () => ({ rttMs: 0.8 }),
       loads: fakeLoads(anna, noon),
       programs: async ({ programs }) => ({

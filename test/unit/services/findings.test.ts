@@ -4,7 +4,9 @@ import { findingsOf, type Facts } from '../../../src-main/services/doctor/findin
 const well: Facts = {
   links: [{ name: 'eth0', address: '10.0.0.2' }],
   multicast: { hearsItself: true, others: 3, copyAt: null },
-  ports: [4_001, 41_730],
+  port: 4_001,
+  system: { os: 'darwin', executable: "/Users/o'neil/node" },
+  relayed: [],
   reached: [{ name: 'ben', arrives: true, aheadMs: 40 }],
   swarm: { name: 'home', away: [], members: 2, versions: '' },
   nearby: [],
@@ -18,7 +20,7 @@ const told = (change: Partial<Facts>) =>
 describe('what is found out about a network', () => {
   it('says nothing of trouble where there is none', () => {
     expect(told({})).toEqual([]);
-    expect(findingsOf(well)).toHaveLength(4);
+    expect(findingsOf(well)).toHaveLength(5);
   });
 
   it.each<[string, Partial<Facts>, RegExp]>([
@@ -48,17 +50,18 @@ describe('what is found out about a network', () => {
     [
       'a firewall that keeps others out',
       { reached: [{ name: 'ben', arrives: false, aheadMs: 0 }] },
-      /^reach bad: ben .*TCP ports 4001 and 41730/,
+      /^reach bad: ben .*TCP ports 41730-41739, 4001/,
     ],
+    ['a relay', { relayed: [{ name: 'cy', via: 'ben' }] }, /^reach notice: Traffic with cy is relayed through ben/],
     [
       'a clock that is behind',
       { reached: [{ name: 'ben', arrives: true, aheadMs: -300_000 }] },
       /^clock notice: The clock of ben is 5 min behind/,
     ],
-    ['no swarm', { swarm: null, reached: [] }, /^swarm notice: .*no swarm yet.*skein nearby/],
+    ['no swarm', { swarm: null }, /^swarm notice: .*no swarm yet.*skein nearby/],
     [
       'no swarm, and somebody to join',
-      { swarm: null, reached: [], nearby: [{ name: 'ben', swarm: null }] },
+      { swarm: null, nearby: [{ name: 'ben', swarm: null }] },
       /^swarm notice: .*skein join NAME/,
     ],
     [
@@ -72,7 +75,26 @@ describe('what is found out about a network', () => {
     expect(found[0]).toMatch(words);
   });
 
-  it('does not wait for an answer about where nobody knows the way', () => {
-    expect(told({ reached: [{ name: 'ben', arrives: null, aheadMs: 0 }] })).toEqual([]);
+  it('does not vouch for a firewall that nobody has tested', () => {
+    expect(told({ reached: [{ name: 'ben', arrives: null, aheadMs: 0 }] })).toEqual([
+      expect.stringMatching(/^reach notice: No other member/),
+    ]);
+  });
+
+  it('gives the rules for each firewall, those of this system first', () => {
+    const rules = findingsOf({ ...well, reached: [] }).flatMap((finding) => finding.rules ?? []);
+    expect(rules.map(({ applies }) => applies)).toEqual([true, false, false, false]);
+    expect(rules.flatMap(({ commands }) => commands)).toEqual([
+      "sudo /usr/libexec/ApplicationFirewall/socketfilterfw --add '/Users/o'\\''neil/node'",
+      "sudo /usr/libexec/ApplicationFirewall/socketfilterfw --unblockapp '/Users/o'\\''neil/node'",
+      'sudo ufw allow 41730:41739/tcp',
+      'sudo ufw allow 4001/tcp',
+      'sudo ufw allow 5353/udp',
+      'sudo firewall-cmd --permanent --add-port=41730-41739/tcp --add-port=4001/tcp --add-service=mdns',
+      'sudo firewall-cmd --reload',
+      'netsh advfirewall firewall add rule name=Skein dir=in action=allow protocol=TCP localport=41730-41739',
+      'netsh advfirewall firewall add rule name=Skein dir=in action=allow protocol=TCP localport=4001',
+      'netsh advfirewall firewall add rule name=Skein dir=in action=allow protocol=UDP localport=5353',
+    ]);
   });
 });

@@ -34,7 +34,7 @@ export function addDaemonCommands(program: Command, run: Run): void {
 function addNodeFlags(command: Command): Command {
   return command
     .option('--name <name>', 'what this machine is called in the swarm')
-    .option('--port <n>', 'port for other machines')
+    .option('--port <n>', 'port for other machines (default: the last one, or 41731)')
     .option('--listen <address>', 'address to listen on for other machines')
     .option('--web-port <n>', 'port of the web server on this machine')
     .option('--no-mdns', 'do not look for machines nearby')

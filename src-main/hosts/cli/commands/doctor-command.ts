@@ -58,10 +58,14 @@ async function examine(context: CliContext): Promise<number> {
   const { findings } = await client.swarm.diagnose();
   const code = findings.some(({ state }) => state === 'bad') ? exitCodes.error : exitCodes.done;
   if (context.outJson('Diagnosis', { findings })) return code;
-  for (const { state, text, next } of findings) {
+  for (const { state, text, next, rules = [] } of findings) {
     const [glyph, tone] = looks[state];
     context.out(`${context.paint(tone, glyph)} ${text}`);
     if (next !== '') context.out(`  ${next}`);
+    for (const { firewall, commands } of rules) {
+      context.out(`    ${context.paint('quiet', firewall)}`);
+      for (const command of commands) context.out(`      ${command}`);
+    }
   }
   return code;
 }

@@ -77,6 +77,7 @@ function peerRows(peer: Peer, now: number): string[][] {
     ['machine', `${peer.name}${peer.self ? ' (here)' : ''}`],
     ['state', `${peer.state}${seen}`],
     ...(peer.wakeable === undefined ? [] : [['woken', wokenWords(peer.wakeable)]]),
+    ...(peer.via === undefined ? [] : [['connection', `relayed through ${peer.via.name}`]]),
     ['role', peer.role],
     ['runs for others', peer.accepts],
     ['slots', peer.slots === null ? '—' : `${peer.running} of ${peer.slots} in use`],

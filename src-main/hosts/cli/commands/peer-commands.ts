@@ -22,6 +22,11 @@ export function addPeerCommands(program: Command, run: Run): void {
     .description('how long an answer takes')
     .action(run((context, _flags, machine: string) => ping(context, machine)));
   peer
+    .command('connect')
+    .argument('<host[:port]>', 'such as desk.local, 192.168.1.20 or [fd00::20]:41731')
+    .description('connect to a member that is not found automatically, and remember its address')
+    .action(run((context, _flags, address: string) => connect(context, address)));
+  peer
     .command('revoke')
     .argument('<machine>', 'name or id')
     .description('sign that a machine no longer belongs')
@@ -76,10 +81,11 @@ function peerRow(context: CliContext, peer: Peer): string[] {
   const now = context.world.wall();
   const tone = peer.state === 'online' ? 'good' : 'warn';
   const seen = peer.state === 'unreachable' && peer.lastSeen !== null ? ` ${spanWords(now - peer.lastSeen)}` : '';
+  const via = peer.via === undefined ? '' : ` via ${peer.via.name}`;
   const part = peer.coordinator ? 'coordinator' : peer.voter ? 'voter' : 'learner';
   return [
     `${peer.name}${peer.self ? ' (here)' : ''}`,
-    context.paint(tone, `${peer.state === 'online' ? '●' : '○'} ${peer.away ?? peer.state}${seen}`),
+    context.paint(tone, `${peer.state === 'online' ? '●' : '○'} ${peer.away ?? peer.state}${seen}${via}`),
     peer.role,
     part,
     peer.pin === 'none' ? '—' : peer.pin,
@@ -97,6 +103,15 @@ async function ping(context: CliContext, machine: string): Promise<number> {
   const id = await machineId(client, machine);
   const { rttMs } = await client.peers.ping({ id });
   if (!context.outJson('Ping', { id, rttMs })) context.out(`${machine}: ${rttMs.toFixed(1)} ms`);
+  return exitCodes.done;
+}
+
+async function connect(context: CliContext, address: string): Promise<number> {
+  const { client } = await context.node();
+  context.note(`Connecting to ${address}…`);
+  const peer = await client.peers.connect({ address });
+  if (!context.outJson('Connection', { ...peer, address }))
+    context.note(`Connected to ${peer.name}. The address is remembered.`);
   return exitCodes.done;
 }
 

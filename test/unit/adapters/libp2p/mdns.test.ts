@@ -56,10 +56,14 @@ function start(name: string, known: number): string[] {
   return heard;
 }
 
+/** A machine repeats its first announcement during this time. */
+const startUpMs = 4_000;
+
 const swarmOf = (size: number) => Array.from({ length: size }, (_, index) => start(`machine-${index}`, size - 1));
 
 it.each([3, 12, 50])('%i machines that know each other hear less than a packet in two seconds', (size) => {
   swarmOf(size);
+  vi.advanceTimersByTime(startUpMs);
   lan.packets = 0;
   vi.advanceTimersByTime(600_000);
   expect(lan.packets).toBeGreaterThan(size);
@@ -69,6 +73,7 @@ it.each([3, 12, 50])('%i machines that know each other hear less than a packet i
 it('a machine that knows nobody hears all at once, and is heard every ten seconds', () => {
   const [first = []] = swarmOf(50);
   expect(new Set(start('new', 0)).size).toBe(51);
+  vi.advanceTimersByTime(startUpMs);
   first.length = 0;
   vi.advanceTimersByTime(30_000);
   expect(first.filter((name) => name === 'new')).toHaveLength(3);

@@ -13,12 +13,11 @@ function silence({ others = 49, renewing = [self, peer] as readonly NodeId[], un
     isInExchange: () => isInExchange,
     now: () => second * 1_000,
   });
-  signs.heard(peer);
   let owed: number | null = null;
   for (; second < 200; second++) {
     if (second % 4 === 0 && second <= until) for (const node of renewing) signs.vouch(node);
     if (signs.isOwed(peer, 0)) owed ??= second;
-    if (signs.isMissed(peer)) break;
+    if (second * 1_000 > signs.allowedSilenceMs(peer)) break;
   }
   return { owed, missed: second };
 }

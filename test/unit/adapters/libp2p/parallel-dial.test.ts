@@ -1,7 +1,8 @@
 import type { Connection, Libp2p } from '@libp2p/interface';
 import { expect, it, vi } from 'vitest';
 import { createIdentity } from '../../../../src-main/adapters/libp2p/identity.ts';
-import { dialSideBySide } from '../../../../src-main/adapters/libp2p/side-by-side.ts';
+import { dialInParallel } from '../../../../src-main/adapters/libp2p/parallel-dial.ts';
+import { addressOf, type Endpoint } from '../../../../src-main/adapters/libp2p/endpoint.ts';
 
 const dead = ['/ip4/192.0.2.1/tcp/4100', '/ip4/192.0.2.2/tcp/4100', '/ip4/192.0.2.3/tcp/4100'];
 const right = '/ip4/192.0.2.4/tcp/4100';
@@ -10,16 +11,16 @@ it('a machine is found where it is, however many addresses of before are tried, 
   const { id } = await createIdentity();
   const dial = vi.fn<Libp2p['dial']>(async () => ({}) as Connection);
   const abandoned: string[] = [];
-  const answers = (address: string, signal: AbortSignal): Promise<void> =>
-    address === right
+  const probe = (endpoint: Endpoint, signal: AbortSignal): Promise<void> =>
+    addressOf(endpoint) === right
       ? Promise.resolve()
       : new Promise((_resolve, reject) =>
           signal.addEventListener('abort', () => {
-            abandoned.push(address);
+            abandoned.push(addressOf(endpoint));
             reject(new Error('given up'));
           }),
         );
-  await dialSideBySide({ dial }, id, [...dead, right], new AbortController().signal, answers);
+  await dialInParallel({ dial }, id, [...dead, right], { signal: new AbortController().signal, probe });
   expect(dial.mock.calls.map(([target]) => String(target))).toEqual([`${right}/p2p/${id}`]);
   expect(abandoned).toEqual(dead);
 });

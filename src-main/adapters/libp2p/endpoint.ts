@@ -1,0 +1,46 @@
+/** Conversions between multiaddrs, socket endpoints and the `HOST[:PORT]` that people type. */
+import { isIP } from 'node:net';
+import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+
+export interface Endpoint {
+  /** A name or an IP address. A link-local IPv6 address may end in `%zone`. */
+  readonly host: string;
+  readonly port: number;
+}
+
+export const withoutZone = (host: string): string => host.replace(/%.*$/, '');
+
+export const isLinkLocal6 = (host: string): boolean => /^fe[89ab][0-9a-f]:/i.test(host);
+
+export const isLoopback = (host: string): boolean => host.startsWith('127.') || host === '::1';
+
+export function addressOf({ host, port }: Endpoint): string {
+  const [name = '', zone] = host.split('%');
+  const protocol = isIP(name) === 0 ? 'dns' : `ip${isIP(name)}`;
+  return `${zone === undefined ? '' : `/ip6zone/${zone}`}/${protocol}/${name}/tcp/${port}`;
+}
+
+/** Null for a multiaddr that does not start with a host and a TCP port. */
+export function endpointOf(address: string): Endpoint | null {
+  const [, zone, host, port] = /^(?:\/ip6zone\/([^/]+))?\/(?:ip[46]|dns[46]?)\/([^/]+)\/tcp\/(\d+)/.exec(address) ?? [];
+  return host === undefined ? null : { host: zone === undefined ? host : `${host}%${zone}`, port: Number(port) };
+}
+
+/**
+ * Parses `desk.local`, `192.168.1.20:41731`, `fd00::1`, `[fe80::1%eth0]:41731`, or a multiaddr as Skein displays them.
+ * A zone is dropped, because link-local addresses are tried on every interface.
+ */
+export function parseHostAndPort(input: string): Result<{ readonly host: string; readonly port: number | null }> {
+  const text = input.trim();
+  const [, name = text, digits] = /^\[(.+)\](?::(\d+))?$/.exec(text) ?? /^([^:]+):(\d+)$/.exec(text) ?? [];
+  const { host, port } = endpointOf(text) ?? { host: name, port: digits === undefined ? null : Number(digits) };
+  // The resolver would read an incomplete address such as 192.168.1 as another one.
+  const isName = /^(?![\d.]+$)\w[\w.-]{0,149}$/.test(host);
+  if ((isName || isIP(host) !== 0) && (port === null || (port > 0 && port < 65_536)))
+    return ok({ host: withoutZone(host), port });
+  return fail(
+    'bad-input',
+    `“${text.slice(0, 100)}” is not a host name or address.`,
+    'Write it like desk.local, 192.168.1.20, 192.168.1.20:41731 or [fd00::20]:41731.',
+  );
+}

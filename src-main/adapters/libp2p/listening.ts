@@ -1,0 +1,60 @@
+/** Choosing a port, and the addresses at which a started node is reachable. */
+import type { Libp2p } from '@libp2p/interface';
+import { isOnlyThisMachine } from '../../../shared/domain/address.ts';
+import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { isLoopback } from './endpoint.ts';
+
+export interface ListenAt {
+  /** Undefined: all IPv4 and IPv6 addresses. */
+  readonly host: string | undefined;
+  /** 0: any free port. */
+  readonly port: number;
+}
+
+/** `ports`, then any free port. No firewall filters loopback, so a node confined to it leaves the fixed ports to others. */
+export const withFallback = (host: string | undefined, ports: readonly number[]): readonly number[] =>
+  host !== undefined && isLoopback(host) ? [0] : [...ports, 0];
+
+/** Builds a node and starts it on the first of `ports` that is available. */
+export async function startOnFirstFree<Node extends Libp2p>(
+  host: string | undefined,
+  [port = 0, ...others]: readonly number[],
+  build: (listen: ListenAt) => Promise<Node>,
+): Promise<Result<Node>> {
+  const node = await build({ host, port });
+  try {
+    await node.start();
+    return ok(node);
+  } catch (cause) {
+    await node.stop();
+    const failed = listenFailure(cause, host ?? '0.0.0.0', port);
+    // Windows denies access to ports that it reserves for itself, and not always the same ones.
+    const isTaken = failed.failure.code === 'port-in-use' || failed.failure.code === 'not-authorised';
+    return isTaken && others.length > 0 ? startOnFirstFree(host, others, build) : failed;
+  }
+}
+
+/** Without the peer id. Loopback is listed only if there is nothing else. */
+export function outwardAddresses(node: Libp2p): readonly string[] {
+  const all = node.getMultiaddrs().map(String);
+  const outward = all.filter((address) => !isOnlyThisMachine([address]));
+  return outward.length > 0 ? outward : all;
+}
+
+/** The library lists every address with a stack trace: people need the system's own words, once. */
+function listenFailure(cause: unknown, host: string, port: number): ReturnType<typeof fail> {
+  const text = cause instanceof Error ? cause.message : String(cause);
+  const reason = /Error: ([^\n]+)/.exec(text)?.[1] ?? text;
+  const where = `port ${String(port)} on ${host}`;
+  if (reason.includes('EADDRINUSE'))
+    return fail(
+      'port-in-use',
+      `Another program has ${where}.`,
+      'Choose another port with --port, or stop that program.',
+    );
+  if (reason.includes('EACCES'))
+    return fail('not-authorised', `This user may not listen on ${where}.`, 'Choose a port from 1024 on with --port.');
+  if (reason.includes('EADDRNOTAVAIL'))
+    return fail('bad-input', `This machine has no address ${host}.`, 'Choose one of its own with --listen.');
+  return fail('internal', `The network could not start on ${where}: ${reason}.`);
+}

@@ -1,0 +1,60 @@
+/** Which of this machine's IP addresses other machines are given. */
+import { networkInterfaces } from 'node:os';
+import { isVirtualInterface } from '../../../shared/domain/address.ts';
+import type { NetworkLink } from '../../ports/network-probe.ts';
+import { isLinkLocal6, withoutZone } from './endpoint.ts';
+import type { Interfaces } from './interface-watch.ts';
+
+const announcedMax = 12;
+const interfacesMax = 16;
+
+export interface LocalAddress extends NetworkLink {
+  readonly family: 'IPv4' | 'IPv6';
+  /** What follows the `%` of a link-local address on this interface. */
+  readonly zone: string;
+}
+
+/** macOS always has several of these, each with a link-local address that leads to no other computer. */
+const appleInterfaces = /^(utun|awdl|llw|anpi|ap)\d/;
+
+const isLinkLocal = (address: string): boolean => isLinkLocal6(address) || address.startsWith('169.254.');
+
+const rank = ({ name, address, family }: LocalAddress): number =>
+  (isVirtualInterface(name) ? 4 : 0) + (isLinkLocal(address) ? 2 : 0) + (family === 'IPv6' ? 1 : 0);
+
+const firstOfEach = (addresses: readonly LocalAddress[], key: (address: LocalAddress) => string): LocalAddress[] =>
+  addresses.filter((one, index) => addresses.findIndex((other) => key(other) === key(one)) === index);
+
+/** Addresses that lead out of this machine, the most useful first. Public and VPN ranges count like private ones. */
+function localAddresses(interfaces: Interfaces): readonly LocalAddress[] {
+  const all = Object.entries(interfaces).flatMap(([name, list = []]) => {
+    const zone = process.platform === 'win32' ? String(list.find(({ scopeid }) => scopeid)?.scopeid ?? 0) : name;
+    const hasNeighbours = !isVirtualInterface(name) && !appleInterfaces.test(name);
+    return list
+      .filter(({ internal, address }) => !internal && (hasNeighbours || !isLinkLocal(address)))
+      .map(({ address, family }) => ({ name, address, family, zone }));
+  });
+  // Privacy extensions (RFC 8981) give an interface many addresses in one /64; one is enough.
+  const distinct = firstOfEach(all, ({ name, address }) => `${name} ${address.split(':', 4).join(':')}`);
+  return distinct.sort((left, right) => rank(left) - rank(right));
+}
+
+/** Where a socket bound to `listenHost` (default: everything) is reachable; loopback comes last. */
+export function announcedHosts(listenHost: string | undefined, interfaces = networkInterfaces()): readonly string[] {
+  const family = listenHost === '0.0.0.0' ? 'IPv4' : listenHost === '::' ? 'IPv6' : null;
+  if (listenHost !== undefined && family === null) return [withoutZone(listenHost)];
+  const reachable = localAddresses(interfaces).filter((one) => family === null || one.family === family);
+  return [...reachable.slice(0, announcedMax).map(({ address }) => address), family === 'IPv6' ? '::1' : '127.0.0.1'];
+}
+
+/** Each interface that leads out of this machine, with its most useful address. */
+export const usableLinks = (interfaces = networkInterfaces()): readonly LocalAddress[] =>
+  firstOfEach(localAddresses(interfaces), ({ name }) => name).slice(0, interfacesMax);
+
+/** The same, once for each IP version that the interface has. */
+export const linksByFamily = (interfaces = networkInterfaces()): readonly LocalAddress[] =>
+  firstOfEach(localAddresses(interfaces), ({ name, family }) => `${name} ${family}`).slice(0, interfacesMax);
+
+/** The zones in which another machine's link-local address may be. */
+export const linkLocalZones = (interfaces = networkInterfaces()): readonly string[] =>
+  linksByFamily(interfaces).flatMap(({ family, zone }) => (family === 'IPv6' ? [zone] : []));

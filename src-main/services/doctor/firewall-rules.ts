@@ -1,0 +1,52 @@
+import type { FirewallRule } from '../../../shared/contract/diagnosis.ts';
+import { defaultPorts } from '../../../shared/domain/address.ts';
+import type { NetworkProbe } from '../../ports/network-probe.ts';
+
+const mdnsPort = 5353;
+const socketfilterfw = 'sudo /usr/libexec/ApplicationFirewall/socketfilterfw';
+
+/** The default range, and the member port if it lies outside: `['41730-41739', '4001']`. */
+export function tcpPorts(memberPort: number | null): readonly string[] {
+  const { first, last } = defaultPorts.range;
+  const isCovered = memberPort === null || (memberPort >= first && memberPort <= last);
+  return [`${first}-${last}`, ...(isCovered ? [] : [String(memberPort)])];
+}
+
+/** The commands that let Skein accept connections and mDNS, for each common firewall; this system's come first. */
+export function firewallRules(memberPort: number | null, { os, executable }: NetworkProbe['system']): FirewallRule[] {
+  const tcp = tcpPorts(memberPort);
+  const netsh = 'netsh advfirewall firewall add rule name=Skein dir=in action=allow';
+  // The macOS firewall filters by program, not by port.
+  const program = `'${(os === 'darwin' ? executable : '/Applications/Skein.app').replaceAll("'", "'\\''")}'`;
+  return [
+    {
+      firewall: 'ufw',
+      applies: os === 'linux',
+      commands: [
+        ...tcp.map((ports) => `sudo ufw allow ${ports.replace('-', ':')}/tcp`),
+        `sudo ufw allow ${mdnsPort}/udp`,
+      ],
+    },
+    {
+      firewall: 'firewalld',
+      applies: os === 'linux',
+      commands: [
+        `sudo firewall-cmd --permanent ${tcp.map((ports) => `--add-port=${ports}/tcp`).join(' ')} --add-service=mdns`,
+        'sudo firewall-cmd --reload',
+      ],
+    },
+    {
+      firewall: 'Windows (Administrator)',
+      applies: os === 'win32',
+      commands: [
+        ...tcp.map((ports) => `${netsh} protocol=TCP localport=${ports}`),
+        `${netsh} protocol=UDP localport=${mdnsPort}`,
+      ],
+    },
+    {
+      firewall: 'macOS',
+      applies: os === 'darwin',
+      commands: [`${socketfilterfw} --add ${program}`, `${socketfilterfw} --unblockapp ${program}`],
+    },
+  ].sort((left, right) => Number(right.applies) - Number(left.applies));
+}

@@ -1,0 +1,45 @@
+<script lang="ts">
+  import { useApp } from '../../state/app.svelte.ts';
+  import { t } from '../../../shared/language/words.ts';
+
+  /** For members that cannot find each other, for example after an address change on a network without multicast. */
+  const app = useApp();
+  let address = $state('');
+  let busy = $state(false);
+
+  async function connect(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    busy = true;
+    const peer = await app.notices.attempt(() => app.client.peers.connect({ address }));
+    busy = false;
+    if (peer === null) return;
+    address = '';
+    app.notices.good(t`Connected to ${peer.name}. The address is remembered.`);
+  }
+</script>
+
+<form class="flex flex-wrap items-center gap-x-3 gap-y-1.5" onsubmit={(event) => void connect(event)}>
+  <label class="hint" for="peer-address">{t`Connect to a member by host name or address:`}</label>
+  <div class="flex min-w-0 gap-2">
+    <input
+      id="peer-address"
+      class="field"
+      bind:value={address}
+      placeholder="192.168.1.20"
+      maxlength="300"
+      autocomplete="off"
+      autocapitalize="off"
+      spellcheck="false"
+    />
+    <button type="submit" class="button" disabled={busy || address.trim() === ''}
+      >{busy ? t`Connecting…` : t`Connect`}</button
+    >
+  </div>
+</form>
+
+<style>
+  input {
+    width: 220px;
+    min-width: 0;
+  }
+</style>

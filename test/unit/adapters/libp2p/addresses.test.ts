@@ -1,0 +1,107 @@
+import { multiaddr } from '@multiformats/multiaddr';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { AddressBook, addressListsIn } from '../../../../src-main/adapters/libp2p/address-book.ts';
+import { addressOf, endpointOf, parseHostAndPort } from '../../../../src-main/adapters/libp2p/endpoint.ts';
+import { announcedHosts } from '../../../../src-main/adapters/libp2p/local-addresses.ts';
+import { createSigner } from '../../swarm/signers.ts';
+import { fakeInterfaces } from './fake-interfaces.ts';
+
+const seeded = { seed: 48, numRuns: 3_000 };
+const fragments = [
+  ...'[]:%/.- 0',
+  '::',
+  'fe80',
+  'eth0',
+  '65536',
+  '1.2.3.4',
+  '/ip4/',
+  '/ip6/',
+  '/dns/',
+  '/ip6zone/',
+  '/tcp/1',
+];
+const noise = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: fc.constantFrom(...fragments), maxLength: 7 }));
+
+describe('announced addresses', () => {
+  it('are ordered by usefulness, with one per IPv6 prefix and no link-local one that leads nowhere', () => {
+    fakeInterfaces({
+      docker0: ['172.17.0.1', 'fe80::d'],
+      utun0: ['fe80::e'],
+      eth0: ['fe80::1', '2001:db8:0:1:a:b:c:d', '2001:db8:0:1:e:f:1:2', 'fd00::2', '192.168.1.2'],
+      eth1: ['169.254.3.4'],
+    });
+    expect(announcedHosts(undefined).join(' ')).toBe(
+      '192.168.1.2 2001:db8:0:1:a:b:c:d fd00::2 169.254.3.4 fe80::1 172.17.0.1 127.0.0.1',
+    );
+  });
+
+  it('keep to what the node listens on', () => {
+    fakeInterfaces({ eth0: ['192.168.1.2', 'fe80::1'] });
+    expect(['0.0.0.0', '::', 'fe80::1%eth0'].map((host) => announcedHosts(host))).toEqual([
+      ['192.168.1.2', '127.0.0.1'],
+      ['fe80::1', '::1'],
+      ['fe80::1'],
+    ]);
+  });
+});
+
+describe('a typed address', () => {
+  it.each([
+    [' desk.local ', 'desk.local', null],
+    ['fd00::1:80', 'fd00::1:80', null],
+    ['[fe80::1%eth0]:80', 'fe80::1', 80],
+    ['/ip4/10.0.0.2/tcp/80/p2p/12D3Koo', '10.0.0.2', 80],
+  ])('%s is understood', (text, host, port) => {
+    expect(parseHostAndPort(text)).toEqual({ ok: true, value: { host, port } });
+  });
+
+  it.each(['', 'the desk', 'desk:', 'desk:0', 'desk:65536', '192.168.1', 'http://desk', '[::1'])(
+    '“%s” is refused',
+    (text) => {
+      expect(parseHostAndPort(text)).toMatchObject({ failure: { code: 'bad-input' } });
+    },
+  );
+
+  it('keeps any host and port', () => {
+    const hosts = fc.oneof(fc.ipV4(), fc.ipV6(), fc.domain());
+    const kept = fc.property(hosts, fc.integer({ min: 1, max: 65_535 }), (host, port) => {
+      const text = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+      expect(parseHostAndPort(text)).toEqual({ ok: true, value: { host, port } });
+      expect(endpointOf(addressOf({ host, port }))).toEqual({ host, port });
+    });
+    fc.assert(kept, seeded);
+  });
+
+  it('is refused or makes a valid multiaddr, whatever it is', () => {
+    const valid = fc.property(noise, (text) => {
+      const parsed = parseHostAndPort(text);
+      if (parsed.ok) expect(multiaddr(addressOf({ ...parsed.value, port: 1 })).getComponents()).toHaveLength(2);
+      else expect(parsed.failure.code).toBe('bad-input');
+    });
+    fc.assert(valid, seeded);
+  });
+});
+
+describe('the address book', () => {
+  const { id } = createSigner();
+
+  it('never evicts a pinned address, or the one that worked last', () => {
+    const book = new AddressBook();
+    book.pin(id, '/dns/desk/tcp/1');
+    book.confirm(id, `/ip6zone/eth0/ip6/fe80::1/tcp/1/p2p/${id}`);
+    for (let host = 1; host <= 100; host++) book.add(id, [`/ip4/10.0.0.${host}/tcp/1`]);
+    expect(book.of(id).slice(0, 2)).toEqual(['/ip6/fe80::1/tcp/1', '/ip4/10.0.0.100/tcp/1']);
+    expect(book.of(id).slice(16)).toEqual(['/dns/desk/tcp/1']);
+  });
+
+  it('takes only dialable addresses from whatever a peer sends', () => {
+    const documents = fc.oneof(fc.jsonValue(), fc.record({ [id]: fc.array(fc.oneof(noise, fc.jsonValue())) }));
+    const dialable = fc.property(documents, (document) => {
+      const book = new AddressBook();
+      for (const [peer, list] of addressListsIn(document)) book.add(peer, list);
+      expect(book.all().map(endpointOf)).not.toContain(null);
+    });
+    fc.assert(dialable, seeded);
+  });
+});

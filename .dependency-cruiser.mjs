@@ -41,7 +41,7 @@ const rooms = {
     '^src-main/core/state-machine/',
     [...domain, '^src-main/core/(machine|levels|inventory|locks|kv|queues|ranks|tasks)/'],
   ],
-  'core-book': ['^src-main/core/book/', [...domain, '^src-main/core/(machine|levels|tasks|state-machine)/']],
+  'core-job-log': ['^src-main/core/job-log/', [...domain, '^src-main/core/(machine|levels|tasks|state-machine)/']],
   'core-node': ['^src-main/core/node/', [...domain, '^src-main/core/']],
   wire: ['^src-main/wire/', [...domain, '^src-main/core/', npm('@bufbuild/protobuf')]],
   runtime: ['^src-main/runtime/', [...domain, '^src-main/(core|wire|ports)/']],

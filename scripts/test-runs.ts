@@ -4,6 +4,7 @@ import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findChromium } from './chromium.ts';
+import { whyNoLan } from './lan/network.ts';
 import { runNode, runNodeTool } from './run-tool.ts';
 import { modelToolsMissing } from './spin.ts';
 
@@ -165,6 +166,9 @@ export async function runLongRuns(timeoutMs: number): Promise<Tally> {
     { words: '20 s of faults', args: [join('scripts', 'test-chaos.ts'), '--minutes', '0.33', '--seed', '5'] },
     { words: 'installations', args: [join('scripts', 'test-install.ts')] },
     { words: 'four rows', args: [join('scripts', 'bench.ts'), 'coordination', '--no-rivals', ...bench] },
+    ...(whyNoLan() === null
+      ? [{ words: 'a household', args: [join('scripts', 'bench.ts'), 'household', '--quick'] }]
+      : []),
   ];
   const tallies: Tally[] = [];
   for (const slice of slices) tallies.push(await runSlice('long runs', slice, timeoutMs));

@@ -92,6 +92,8 @@ export interface Machine {
   readonly load: LoadHistory;
   readonly stayAwake: StayAwake;
   readonly cable: NetworkCable;
+  /** How much this machine may keep in its content store. */
+  readonly keptLimitBytes: () => number;
 }
 
 /** The log of one membership with everything below it: disk, network, and the loop that drives the node. */

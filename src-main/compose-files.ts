@@ -1,20 +1,20 @@
-import type { NodeId } from '../shared/domain/ids.ts';
+import type { JobId, NodeId } from '../shared/domain/ids.ts';
 import { readOutput, readTail } from './adapters/disk/output-reader.ts';
 import { nearestTo } from './core/tasks/nearness.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
-import type { Books } from './services/jobs/log/books.ts';
 import { Collector } from './services/files/collector.ts';
 import { KeptTails } from './services/files/kept-tails.ts';
 import { keptContents, reasonsToKeep } from './services/disk/kept-contents.ts';
 import { ContentExchange } from './services/files/content-exchange.ts';
 import { Courier } from './services/files/courier.ts';
 import { TailSender } from './services/files/tail-sender.ts';
-import { InputCopies } from './services/files/input-copies.ts';
 import { RateLimit, limitedLines } from './services/files/rate-limit.ts';
 import { KeptResults } from './services/files/kept-results.ts';
 import { Delivery } from './services/files/delivery.ts';
 import { PromisedCopies } from './services/files/promised-copies.ts';
 import { Manifests } from './services/files/manifests.ts';
+import { InputCopies } from './services/jobs/input-copies.ts';
+import type { Jobs } from './services/jobs/jobs.ts';
 import { TaskProgress } from './services/jobs/output/task-progress.ts';
 import { TimesLeft } from './services/jobs/views/time-left.ts';
 import { Transfers } from './services/files/transfers.ts';
@@ -25,7 +25,7 @@ import { SharedResults } from './services/files/shared-results.ts';
 import { SubmissionRecords } from './services/files/submission-records.ts';
 import type { SwarmHome } from './services/swarm/swarm-home.ts';
 import type { Machine } from './compose-base.ts';
-import type { Joined } from './compose-books.ts';
+import type { Joined } from './compose-jobs.ts';
 
 /** Whatever moves files between machines and into folders. */
 export interface FileParts {
@@ -50,7 +50,7 @@ export function createFileParts(
   { changes, disk, logger, store, runner, policy, stayAwake }: Machine,
   { self, network, replica, membership }: Joined,
   home: SwarmHome,
-  books: Books,
+  jobs: Jobs,
 ): FileParts {
   const { streams, lines, broadcast } = network;
   const outputFiles = { read: readOutput, tail: readTail };
@@ -78,8 +78,14 @@ export function createFileParts(
   const transfers = new Transfers(gossip);
   const progress = new TaskProgress({ ...gossip, outputFiles });
   const tails = new KeptTails(home.tails, logger);
+  const isRemoved = (id: NodeId): boolean => membership.formerMember(id) !== undefined;
+  const isAway = (id: JobId): boolean => {
+    const job = replica.state().tasks.job(id);
+    return job !== null && !jobs.view.isSubmitterPresent(job);
+  };
   const delivery = new Delivery({
     ...common,
+    isRemoved,
     keptBesides: async (attempt) =>
       keptContents(await reasonsToKeep({ ...common, tasks: () => replica.state().tasks }, attempt)),
     changed: () => changes.changed(),
@@ -93,11 +99,12 @@ export function createFileParts(
     tails,
     takes: (bytes) => disk.takes(bytes),
     waits: (job, reason) => delivery.waits(job, reason),
+    received: (key) => delivery.received(key),
   });
   const courier: Courier = new Courier({
     ...common,
     limit: limits.out,
-    meanwhile: { isAway: (job) => books.isAway(job), keep: (...results) => keptResults.keep(...results) },
+    meanwhile: { isAway: (job) => jobs.keepsResults(job), keep: (...results) => keptResults.keep(...results) },
   });
   const { transport } = network;
   const offline = {
@@ -112,13 +119,15 @@ export function createFileParts(
       nearestTo(replica.state().tasks.job(job)?.spec.name ?? '', { index }, transport.connected()).map(
         ({ node }) => node,
       ),
-    isHome: (job) => books.isHome(job),
+    isRemoved,
+    changed: () => jobs.logs.announce(),
+    isHome: (job) => jobs.stores.of(job) !== null && !isAway(job),
     offer: (...offer) => courier.offer(...offer),
   });
   const inputCopies = new InputCopies({
     ...offline,
-    jobs: () => books.sharedJobs(),
-    onEvent: (listener) => books.onEvent(listener),
+    stores: jobs.stores,
+    view: jobs.view,
   });
   return {
     keptResults,
@@ -128,7 +137,7 @@ export function createFileParts(
     progress,
     timesLeft: new TimesLeft({ tasks: () => replica.state().tasks, progress, clock: systemClock }),
     courier,
-    tailSender: new TailSender({ ...common, isAway: (job) => books.isAway(job) }),
+    tailSender: new TailSender({ ...common, isAway }),
     submissions,
     copies,
     sharedResults: new SharedResults({

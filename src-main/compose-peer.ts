@@ -1,6 +1,6 @@
 import { mayStart } from '../shared/domain/accept-limits.ts';
 import { valueOf } from '../shared/domain/failure.ts';
-import type { JobId, NodeId, SessionId } from '../shared/domain/ids.ts';
+import type { NodeId } from '../shared/domain/ids.ts';
 import { join } from 'node:path';
 import { graphicsCards } from './adapters/process/graphics-cards.ts';
 import { versionOf } from './adapters/process/program-version.ts';
@@ -9,13 +9,17 @@ import { machineSurvey } from './adapters/system/machine-survey.ts';
 import { magicPackets } from './adapters/system/magic-packet.ts';
 import { hasProgram, programPath } from './adapters/system/program-search.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
+import type { Capacity } from './core/state-machine/command.ts';
 import { keptContents, reasonsToKeep } from './services/disk/kept-contents.ts';
 import { removeEarlierWork } from './services/files/ended-folders.ts';
 import { JobUploads } from './services/files/job-uploads.ts';
 import { Uploads } from './services/files/uploads.ts';
+import type { SwarmView } from './services/jobs/assign/swarm-view.ts';
+import type { JobStores } from './services/jobs/log/job-store.ts';
 import { Executor, refusalOf } from './services/jobs/run/executor.ts';
 import { ReachQuestions } from './services/doctor/reach-questions.ts';
 import { ProgramQuestions } from './services/jobs/program-questions.ts';
+import { LocalFaults } from './services/jobs/run/local-faults.ts';
 import { LoadQuestions } from './services/load/load-questions.ts';
 import { recorded } from './services/load/recorded-runner.ts';
 import { Inbox } from './services/sending/inbox.ts';
@@ -46,10 +50,9 @@ import { SessionKeeper } from './services/log/session-keeper.ts';
 import type { SwarmHome } from './services/swarm/swarm-home.ts';
 import { Readings } from './services/jobs/submit/readings.ts';
 import { submitJob } from './services/jobs/submit/submit-job.ts';
-import { takeFromLog } from './services/log/taker.ts';
 import { OwnRecords } from './services/table/own-records.ts';
 import { openBase, type Base, type Machine } from './compose-base.ts';
-import { createBooks, type Joined } from './compose-books.ts';
+import { createJobs, type Joined } from './compose-jobs.ts';
 import { createCallParts, createMailParts, createTopics } from './compose-talk.ts';
 import { createFileParts, type FileParts } from './compose-files.ts';
 import { createMessageParts } from './compose-queues.ts';
@@ -61,11 +64,23 @@ const sessionTtlMs = 20_000;
 export async function openPeer(machine: Machine, opening: PeerOpening): Promise<OpenedPeer> {
   const opened = await openBase(machine, opening);
   const { self, membership, network, replica: log, activity, coordination, diskTiming, journalBytes } = opened;
-  const keeper = createKeeper(machine, opened, opening.home);
+  const announceCapacity = (): void => {
+    void keeper.announceCapacity();
+    jobs.logs.announce();
+  };
+  const faults = new LocalFaults(systemClock, announceCapacity);
+  const capacity = (isSubmitterAway = false): Capacity => {
+    const offered = offeredCapacity(machine, standingOf(opened));
+    const isFull = isSubmitterAway && files.keptResults.waiting.bytes > machine.keptLimitBytes();
+    return faults.isPaused || isFull ? { ...offered, slots: 0 } : offered;
+  };
+  const keeper = createKeeper(machine, opened, opening.home, capacity);
   keeper.onRenewed(() => machine.runner.rely(() => keeper.guardLeftMs(), keeper.graceMs));
-  const { books, replica } = createBooks(machine, opened, {
+  const { jobs, replica } = createJobs(machine, opened, {
     home: opening.home,
-    capacity: () => offeredCapacity(machine, standingOf(opened)),
+    keeper,
+    capacity,
+    sessionTtlMs: machine.options.sessionTtlMs ?? sessionTtlMs,
     loadOf: (node) => hints.load(node)?.load ?? null,
   });
   const base: Joined = { ...opened, replica };
@@ -85,14 +100,15 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
   });
   const ownLocks = new OwnLocks({ replica, keeper, clock: systemClock });
   const lostLocks = new LostLocks({ self, replica, keeper, earlierTasksEnded: machine.runner.earlierRunEnded });
-  const files = createFileParts(machine, base, opening.home, books);
+  const files = createFileParts(machine, base, opening.home, jobs);
   await removeEarlierWork(opening.home.attempts, machine.logger);
   const executor = createExecutor(machine, base, {
     ...files,
     keeper,
     lostLocks,
-    bookSession: books.session,
-    isAway: (job) => books.isAway(job),
+    faults,
+    stores: jobs.stores,
+    view: jobs.view,
     attemptsHome: opening.home.attempts,
   });
   const programs = createProgramQuestions(machine, base);
@@ -170,17 +186,20 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
       coordination.heard(event);
       machine.changes.changed();
     }),
-    books.onEvent((event) => {
-      activity.heardOfJobs(event);
-      outages.heard(event);
+    jobs.stores.onEvent((event, { owner }) => {
+      if (owner === null) return;
       machine.changes.changed();
+      if (event.type !== 'applied') return;
+      // Who comes and goes is reported from the consensus log.
+      const events = event.events.filter((change) => 'key' in change || 'job' in change);
+      activity.heard({ ...event, events });
+      outages.heard({ ...event, events });
     }),
     membership.onChange(() => machine.changes.changed()),
+
     membership.onChange(() => sending.inbox.failFromRemovedMembers()),
-    machine.disk.onState(() => {
-      void keeper.announceCapacity();
-      books.announceCapacity();
-    }),
+
+    machine.disk.onState(announceCapacity),
   ];
   const {
     exchange,
@@ -195,12 +214,12 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
     manifests,
     tailSender,
   } = files;
-  let endTaking: (() => void) | null = null;
+
   const stop = async (): Promise<void> => {
     await plans.stop();
-    endTaking?.();
+    jobs.stop();
     await executor.stop();
-    await Promise.all([keeper.stop(), books.sayGoodbye()]);
+    await Promise.all([keeper.stop(), jobs.logs.leave()]);
     for (const end of ends) end();
     ownLocks.stop();
     lostLocks.stop();
@@ -226,7 +245,7 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
       part.stop();
     await delivery.stop();
     await recovery.stop();
-    await books.stop();
+    await jobs.logs.stop();
     await mail.store.close();
     await base.stop();
   };
@@ -246,7 +265,9 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
       closestPeers: (key) => network.dht.closestPeers(key),
     },
     replica,
-    books,
+    jobs,
+    faults,
+    keptResults: files.keptResults,
     keeper,
     description,
     ownLocks,
@@ -286,11 +307,12 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
     stop,
   };
   await files.keptResults.open();
-  await books.start();
+  await jobs.logs.start();
   valueOf(await base.start());
   for (const part of [
     calls.lines,
     hints,
+    jobs,
     executor,
     files.inputCopies,
     jobUploads,
@@ -307,7 +329,7 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
     wakeWatch,
   ])
     part.start();
-  endTaking = takeFromLog(log, keeper, systemClock);
+
   plans.start();
   return { peer };
 }
@@ -318,7 +340,7 @@ const standingOf = ({ self, membership, replica }: Base): Standing => ({
   at: systemClock.wall(),
 });
 
-function createKeeper(machine: Machine, base: Base, home: SwarmHome): SessionKeeper {
+function createKeeper(machine: Machine, base: Base, home: SwarmHome, capacity: () => Capacity): SessionKeeper {
   const { self, membership, replica, record } = base;
   return new SessionKeeper({
     self,
@@ -327,7 +349,7 @@ function createKeeper(machine: Machine, base: Base, home: SwarmHome): SessionKee
     replica,
     clock: systemClock,
     logger: machine.logger,
-    capacity: () => offeredCapacity(machine, standingOf(base)),
+    capacity,
     firstRecord: record,
     nextRecord: () => beginBoot(home.root),
   });
@@ -374,8 +396,9 @@ function createExecutor(
   parts: Pick<FileParts, 'exchange' | 'manifests' | 'transfers' | 'progress' | 'courier' | 'tailSender' | 'inputs'> & {
     readonly keeper: SessionKeeper;
     readonly lostLocks: LostLocks;
-    readonly bookSession: SessionId;
-    readonly isAway: (job: JobId) => boolean;
+    readonly faults: LocalFaults;
+    readonly stores: JobStores;
+    readonly view: SwarmView;
     readonly attemptsHome: string;
   },
 ): Executor {
@@ -453,7 +476,7 @@ async function createRecovery(
 
 function createHints(
   { load: history }: Machine,
-  { self, network, membership, driver, replica, diskTiming }: Joined,
+  { self, network, membership, replica, diskTiming }: Joined,
   executor: Executor,
 ): Hints {
   return new Hints({
@@ -470,7 +493,7 @@ function createHints(
       const answered = await network.ping(id);
       return answered.ok ? answered.value : null;
     },
-    loadHeard: (id, load) => driver.input({ type: 'load-heard', node: id, load }),
+
     sessions: () => replica.state().sessions,
     renewed: (id) => network.vouch(id),
     looked: (load) => history.look(load),

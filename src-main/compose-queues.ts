@@ -1,7 +1,7 @@
 import type { Failure } from '../shared/domain/failure.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
 import type { Machine } from './compose-base.ts';
-import type { Joined } from './compose-books.ts';
+import type { Joined } from './compose-jobs.ts';
 import { largeMessagesLevel, sharedMessagesLevel } from './core/levels/feature-levels.ts';
 import { queueBytesInLog } from './core/machine/limits.ts';
 import { tooEarlyFor } from './core/node/level-gate.ts';

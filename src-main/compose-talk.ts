@@ -3,7 +3,7 @@ import { openJournal } from './adapters/disk/segment-journal.ts';
 import { localSockets } from './adapters/system/local-sockets.ts';
 import { systemClock } from './adapters/system/system-clock.ts';
 import type { Machine } from './compose-base.ts';
-import type { Joined } from './compose-books.ts';
+import type { Joined } from './compose-jobs.ts';
 import { Lines } from './services/calls/lines.ts';
 import { Offers } from './services/calls/offers.ts';
 import { Switchboard } from './services/calls/switchboard.ts';

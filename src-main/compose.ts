@@ -112,7 +112,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       home,
       store,
       replica: () => life.current?.replica ?? null,
-      knowsOwnJobs: () => life.current?.books.knowsOwnJobs === true,
+      knowsOwnJobs: () => life.current?.jobs.logs.knowsOwnJobs === true,
       clock: systemClock,
       logger,
     });
@@ -164,6 +164,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
         inhibit: inhibitIdleSleep,
       }),
       cable,
+      keptLimitBytes: () => kept.limitBytes,
     };
     const self = { identity, name, os: `${platform()} ${arch()}` };
     let inviter: Inviter | null = null;

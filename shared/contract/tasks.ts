@@ -186,6 +186,12 @@ export const jobSchema = z.object({
   where: z.array(nodeRefSchema),
   /** Why it stands as it stands, in one sentence. */
   reason: z.string(),
+  /** What would end a wait that `reason` describes, where something would. */
+  hint: z.optional(z.string()),
+  /** On the submitting machine: whether the job would go on without it (`done`), soon will (`copying`), or not (`needed`). */
+  handover: z.optional(
+    z.object({ state: z.enum(['done', 'copying', 'needed']), words: z.string(), bytesLeft: z.optional(z.number()) }),
+  ),
   /** Files on their way to or from the machines that run its tasks, where any are known to be. */
   transfer: z.optional(transferSchema),
   /** About when its last task ends, by how long the others took and what its programs say; absent where nobody can say. */
@@ -422,7 +428,10 @@ export const tasks = {
   /** For whoever keeps the list: all jobs in portions, the newest first, and then only what changes. */
   watchChanges: procedure.output(eventIterator(viewOf(jobChangesSchema))),
   show: procedure.input(shownSchema).output(viewOf(jobDetailSchema)),
-  watchOne: procedure.input(shownSchema).output(eventIterator(viewOf(jobDetailSchema))),
+  /** `attached`: cancels the job if the caller goes away before its first task has started. */
+  watchOne: procedure
+    .input(z.extend(shownSchema, { attached: z.optional(z.boolean()) }))
+    .output(eventIterator(viewOf(jobDetailSchema))),
   timeline: procedure.input(z.object({ selector: selectorSchema })).output(timelineSchema),
   /** What ran on which machine in the last minutes. */
   swarmTimeline: procedure

@@ -111,7 +111,7 @@ export const jobFields = {
   },
   assign: {
     flag: '--assign <way>',
-    help: 'who chooses the machine of each task; decentralized: each machine takes those nearest to it, also without a majority or this machine; balanced: this machine, also without a majority',
+    help: 'who chooses the machine of each task; coordinator: the coordinator, or this machine while there is none; decentralized: each machine takes those nearest to it; balanced: this machine',
     kind: { type: 'choice', words: ['coordinator', ...assigners], usual: 'coordinator' },
   },
   timeoutUsual: {

@@ -68,10 +68,7 @@ export const taskMemoryMin = 1_024 ** 2;
 /** From this feature level on a job may say how many cores and how much memory each of its tasks takes. */
 export const roomLevel = 22;
 
-/**
- * Who gives the tasks of a job to machines, where it is not the coordinator: the machines, each of which takes its own; or the one
- * that submitted it, in its own book. The log never holds a job of the latter kind.
- */
+/** Who assigns tasks instead of the coordinator: each worker for itself, or the submitter. */
 export const assigners = ['decentralized', 'balanced'] as const;
 export type Assigner = (typeof assigners)[number];
 
@@ -237,6 +234,10 @@ export type AttemptOutcome =
   | { readonly type: 'timed-out' }
   | { readonly type: 'cancelled' }
   | { readonly type: 'rejected'; readonly reason: string }
+  /** Handed back before its program started, at no cost to the task. From feature level 33 on, as is the next. */
+  | { readonly type: 'returned'; readonly reason: string }
+  /** Its machine restarted while it was unreachable. */
+  | { readonly type: 'lost' }
   /**
    * The attempt could not start or deliver: inputs missing, no such program, disk full. `retryable` ones go elsewhere.
    * `exitCode` is what a shell would answer: 127 for a program that is not there, 126 for one that may not be executed. Where
@@ -263,6 +264,10 @@ export interface Attempt {
   readonly outcome: AttemptOutcome | null;
   /** Why the scheduler chose this machine, in one sentence. */
   readonly reason: string;
+  /** When contact with its machine was last lost; absent if it never was. */
+  readonly silentSince?: WallTime | undefined;
+  /** The number that its machine knows it by, if it was renumbered when two partitions were merged. */
+  readonly assignedAs?: number | undefined;
 }
 
 /** Names a task: `81` or, in a job of many, `81.3` with the index counted from 0. */

@@ -3,6 +3,7 @@ import type { ContentHash, FencingToken, JobId, KvKey, QueueName, WallTime } fro
 import { roles } from '../../shared/domain/member.ts';
 import { jobPriorities } from '../../shared/domain/task.ts';
 import {
+  firstLocalJob,
   kvKeyCharsMax,
   kvStepsPerTransactionMax,
   kvValueBytesMax,
@@ -280,6 +281,21 @@ const command = union('Command', 'type', {
       manifest: required(4, hash),
       signature: optional(5, hex(64)),
       lacking: optional(6, boxed('Nodes', node, membersMax)),
+      number: optional(7, job),
+      attended: optional(8, bool),
+      blocked: optional(9, bool),
+    }),
+  ],
+  'job-numbered': [79, message('JobNumbered', { above: required(1, uint53(firstLocalJob)) })],
+  'job-unblocked': [80, message('JobUnblocked', { job: required(1, job) })],
+  'inputs-copied': [
+    81,
+    message('InputsCopied', {
+      session: required(1, session),
+      job: required(2, job),
+      tasks: required(3, uint53(tasksPerLongJobMax)),
+      bytesLeft: required(4, uint53()),
+      error: required(5, reason),
     }),
   ],
   'tasks-assigned': [21, message('TasksAssigned', { assignments: list(1, assignment, tasksPerCommandMax) })],

@@ -76,7 +76,7 @@ export class App {
     this.news = new SystemNews(options.page, store);
   }
 
-  /** No coordinator that can decide: locks and new work wait. */
+  /** No coordinator that can decide: locks, queues and values wait. */
   get canDecide(): boolean {
     const state = this.overview.view?.state;
     return this.line.state === 'open' && state !== undefined && state !== 'no-quorum' && state !== 'none';

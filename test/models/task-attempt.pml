@@ -1,5 +1,6 @@
 /*
  * One task, two workers, up to ATTEMPTS attempts: assigned, lost with its session, assigned again, finished, cancelled.
+ * This is the life of an exclusive task. Ordinary attempts outlive their sessions, which test/simulator/jobs checks.
  *
  * SHOWS
  *   one_result    at most one result is accepted, and it is that of the live attempt of a living session (T2)
@@ -9,15 +10,15 @@
  *   cancelled_stays  after a cancellation in the log no result is accepted (T5, the log's part)
  *   not_lost      the task is waiting, live or final, and live means a living session (T1, the log's part)
  * STEPS AND THE CODE
- *   PLACE         core/node/coordinator-duties.ts placements: decided on a state that may be old by the time of the entry
+ *   PLACE         services/jobs/assign/scheduler.ts: decided on a state that may be old by the time of the entry
  *   apply_assign  core/tasks/task-table.ts assign, core/state-machine/apply-tasks.ts assign: it still waits, the session
  *                 lives, the number is the next; the token is the slot
- *   apply_end     apply-sessions.ts endSession, task-table.ts loseSession
- *   apply_finish  task-table.ts finish, core/tasks/job.ts isCurrent: number, token and session of the live attempt
+ *   apply_end     apply-sessions.ts endSession, task-table.ts endSession
+ *   apply_finish  task-table.ts finish, reported: number, token and session of the live attempt
  *   apply_cancel  task-table.ts cancel
- *   SEE, BEGIN    services/executor.ts heard, reconcile, begin: a worker knows the log up to some entry, begins what is
+ *   SEE, BEGIN    services/jobs/run/supervisor.ts: a worker knows the log up to some entry, begins what is
  *                 its own there, and ends what no longer is
- *   END           executor.ts see, attempt-reports.ts: the report names attempt and token, and is sent until it is answered
+ *   END           supervisor.ts run, attempt-reports.ts: the report names attempt and token, and is sent until it is answered
  *   RESTART       a new run of the machine opens a new session, which ends the old one (core/locks/sessions.ts open)
  * ABSTRACTED
  *   The log is one sequence of applied entries (paxos.pml); entries on their way may be lost, come late, twice and in any

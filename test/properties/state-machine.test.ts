@@ -2,12 +2,12 @@ import fc from '../seeded-check.ts';
 import { describe, expect, it } from 'vitest';
 import { fencingToken } from '../../shared/domain/ids.ts';
 import type { FencingToken, LockName } from '../../shared/domain/ids.ts';
-import { taskStates } from '../../shared/domain/task.ts';
+import { finalTaskStates, taskStates } from '../../shared/domain/task.ts';
 import { lowestLevel, supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import { createState } from '../../src-main/core/state-machine/state.ts';
 import type { SwarmState } from '../../src-main/core/state-machine/state.ts';
 import { restoreSnapshot, takeSnapshot } from '../../src-main/core/state-machine/snapshot.ts';
-import { liveTaskStates, type Job } from '../../src-main/core/tasks/job.ts';
+import { isOpen, liveTaskStates, type Job } from '../../src-main/core/tasks/job.ts';
 import { tasksPerSlotMax } from '../../src-main/core/state-machine/tasks-per-slot.ts';
 import { Log } from '../unit/core/state-machine/harness.ts';
 import { commandFor, steps } from './random-commands.ts';
@@ -56,13 +56,14 @@ function expectCountsEqualRecount(state: SwarmState): void {
     }
     const live = tasks.filter((task) => liveTaskStates.has(task.state));
     for (const task of tasks) {
-      const open = task.attempts.filter((attempt) => attempt.endedAt === null);
-      expect(open).toHaveLength(liveTaskStates.has(task.state) ? 1 : 0);
+      const open = task.attempts.filter((attempt) => attempt.endedAt === null && attempt.state !== 'unknown');
+      expect(open.length > 0).toBe(liveTaskStates.has(task.state));
+      if (finalTaskStates.has(task.state)) expect(task.attempts.filter(isOpen)).toEqual([]);
     }
-    for (const task of live) expect(state.sessions.get(task.attempts.at(-1)!.session)).not.toBeNull();
+    for (const task of live) expect(state.sessions.ofNode(task.attempts.at(-1)!.node)).not.toBeNull();
   }
   for (const session of state.sessions.list()) {
-    const attempts = state.tasks.attemptsOfSession(session.id);
+    const attempts = state.tasks.runningOn(session.node);
     const slots = attempts.reduce((sum, { takes }) => sum + takes.slots, 0);
     expect(state.tasks.takenOn(session.node).slots).toBe(slots);
     expect(slots).toBeLessThanOrEqual(session.capacity.slots * tasksPerSlotMax(state.levels.level));

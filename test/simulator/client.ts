@@ -23,12 +23,10 @@ import type { Random } from '../../src-main/core/machine/random.ts';
 import { signedJobsLevel } from '../../src-main/core/levels/feature-levels.ts';
 import { rankPins } from '../../src-main/core/ranks/rank-table.ts';
 import type { Command, CommandResult } from '../../src-main/core/state-machine/command.ts';
-import { placementViewOf } from '../../src-main/core/state-machine/state.ts';
 import type { StateEvent } from '../../src-main/core/state-machine/events.ts';
 import type { AttemptKey } from '../../src-main/core/tasks/commands.ts';
 import { attemptOwner } from '../../src-main/core/tasks/job.ts';
 import type { Clock } from '../../src-main/ports/clock.ts';
-import { ownTasks } from '../../src-main/core/tasks/own-tasks.ts';
 import type { ReadIndex } from '../../src-main/runtime/read-index.ts';
 import type { Requests } from '../../src-main/runtime/requests.ts';
 import { ComingClient } from './coming-client.ts';
@@ -37,6 +35,7 @@ import { drawnKey, drawTransaction, KvFollower } from './kv-client.ts';
 import { LockClient } from './lock-client.ts';
 import { QueueClient } from './queue-client.ts';
 import type { SimNode } from './sim-node.ts';
+import { SimScheduler } from './sim-scheduler.ts';
 import type { World } from './world.ts';
 
 export const sessionTtlMs = 20_000;
@@ -89,7 +88,7 @@ export class SimClient {
   /** Busy with something else until its session is nearly over, or just over. */
   #oversleeps = false;
   readonly #follower: KvFollower;
-  #isTaking = false;
+  readonly #scheduler: SimScheduler;
 
   constructor(options: ClientOptions) {
     this.#options = options;
@@ -127,6 +126,14 @@ export class SimClient {
       ask: (command, answer) => this.#ask(command, answer, untilAnsweredMs),
       isLive: () => options.node.client === this,
       isQuiet: () => options.world.quiet,
+    });
+    this.#scheduler = new SimScheduler({
+      ...options,
+      self: options.node.id,
+      propose: (command) =>
+        command.type === 'tasks-assigned'
+          ? options.node.input({ type: 'assign', assignments: command.assignments })
+          : this.#ask(command),
     });
     this.#follower = new KvFollower(options.world, options.firstSession, options.machine);
   }
@@ -194,7 +201,7 @@ export class SimClient {
     if (event.type === 'state-replaced') this.#reread();
     if (event.type === 'state-replaced' || event.type === 'applied') this.#follower.look();
     if (event.type === 'applied') for (const change of event.events) this.#onChange(change);
-    this.#takeTasks();
+    this.#scheduler.onEvent(event);
     this.#coming.onEvent(event);
     this.#queues.onEvent(event);
   }
@@ -221,11 +228,18 @@ export class SimClient {
   /** After a snapshot events are missing: the state says what they would have. */
   #reread(): void {
     const { state } = this.#options.machine;
-    if (this.#open && state.sessions.get(this.#session) === null) return this.#reopen();
-    const live = state.tasks.attemptsOfSession(this.#session);
+    if (this.#open && state.sessions.get(this.#session) === null) this.#reopen();
+    const live = state.tasks.openOn(this.#node);
     const names = new Set(live.map(({ key }) => attemptName(key)));
     for (const name of [...this.#attempts.keys()]) if (!names.has(name)) this.#attempts.delete(name);
-    for (const { key } of live) if (!this.#attempts.has(attemptName(key))) this.#begin(key);
+    for (const { key, ...attempt } of live) {
+      const session = this.#session;
+      if (!this.#attempts.has(attemptName(key))) {
+        if (attempt.session === session) this.#begin(key);
+        else if (attempt.state === 'unknown') this.#finish(key, session, { type: 'lost' });
+      } else if (attempt.state === 'unknown')
+        this.#ask({ type: 'attempts-progressed', session, changes: [{ ...key, state: 'running' }] });
+    }
   }
 
   #every(periodMs: number, act: () => void): void {
@@ -287,6 +301,7 @@ export class SimClient {
         this.#open = result.ok;
         if (result.ok) this.#coming.onTrusted();
         else this.#later(1_000, () => this.#reopen());
+        if (result.ok) this.#reread();
       },
     );
   }
@@ -294,7 +309,7 @@ export class SimClient {
   #reopen(): void {
     this.#open = false;
     this.#renewal = 0;
-    this.#attempts.clear();
+
     this.#session = this.#options.node.nextSession();
     this.#openSession();
   }
@@ -436,19 +451,6 @@ export class SimClient {
     return isKnown && chance(this.#assigners, 0.3) ? { assign: 'decentralized' } : {};
   }
 
-  /** As `Taker` does it. */
-  #takeTasks(): void {
-    const session = this.#session;
-    if (!this.#open || this.#isTaking) return;
-    const tasks = ownTasks(placementViewOf(this.#options.machine.state), session);
-    if (tasks.length === 0) return;
-    this.#isTaking = true;
-    this.#ask({ type: 'tasks-taken', session, tasks }, () => {
-      this.#isTaking = false;
-      this.#later(100, () => this.#takeTasks());
-    });
-  }
-
   #begin(key: AttemptKey): void {
     const name = attemptName(key);
     this.#attempts.set(name, key);
@@ -473,7 +475,8 @@ export class SimClient {
   }
 
   #isMine(key: AttemptKey, session: SessionId): boolean {
-    return session === this.#session && this.#attempts.has(attemptName(key));
+    const isOrdinary = this.#options.machine.state.tasks.job(key.job)?.spec.lock === null;
+    return (isOrdinary || session === this.#session) && this.#attempts.has(attemptName(key));
   }
 
   #work(key: AttemptKey): void {

@@ -15,8 +15,15 @@ export function levelOf(command: Command): number {
   if (command.type === 'tasks-taken') return 11;
   if (command.type === 'machine-described') return command.facts.wake === undefined ? 14 : 21;
   if (command.type === 'sessions-renewed') return 28;
+  if (/^(job-numbered|job-unblocked|inputs-copied)$/.test(command.type)) return 33;
+  if (
+    command.type === 'attempts-finished' &&
+    command.results.some(({ outcome }) => /^(lost|returned)$/.test(outcome.type))
+  )
+    return 33;
   if (command.type === 'job-arranged') return 20;
   if (command.type !== 'job-submitted') return lowestLevel;
+  if ([command.number, command.attended, command.blocked].some((said) => said !== undefined)) return 33;
   if (command.taskCount > 100_000) return command.spec.outputs.length === 0 ? 23 : 27;
   const { atOnce, once, timeoutUsual, cores, memoryBytes, files } = command.spec;
   if ([cores, memoryBytes, files].some((said) => said !== undefined)) return 22;

@@ -28,8 +28,7 @@ const usage = `simulate: whole swarms in virtual time, with faults, under checke
   --drill            in each world a new quorum is forced; --alteration: the memory of a machine is altered
   --households       everyday lives instead of storms: who wakes and sleeps when; --days N (28), --seeds N lives
                      of each (1), --household NAME for one kind, --silent where nobody says goodbye
-  --unassigned       jobs without a coordinator, decentralized and balanced, --seeds N of each kind of trouble: how often programs
-                     ran again, and how long a job took
+  --jobs             ordinary jobs under each way of assigning, --seeds N of each kind of trouble: how much work was wasted
   --mutants          deliberate faults, and which checker catches each; --mutant NAME for one
   --histories DIR    what clients did and were told, a file a world
   --shipped-limits   windows and snapshot intervals as shipped; without it they are small`;
@@ -58,7 +57,7 @@ function parse() {
         days: { type: 'string' },
         household: { type: 'string' },
         silent: { type: 'boolean', default: false },
-        unassigned: { type: 'boolean', default: false },
+        jobs: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
         histories: { type: 'string' },
       },
@@ -164,10 +163,10 @@ if (values.help) {
     print: values.transcript,
   };
   if (!runHouseholds(wanted)) process.exitCode = 1;
-} else if (values.unassigned) {
-  const { runUnassigned } = await import('./unassigned/run.ts');
-  console.log(`jobs without a coordinator at commit ${commit()}`);
-  if (!(await runUnassigned(firstSeed, values.seed === undefined ? wholeNumber('seeds', 20) : 1))) process.exitCode = 1;
+} else if (values.jobs) {
+  const { runJobs } = await import('./jobs/run.ts');
+  console.log(`jobs at commit ${commit()}`);
+  if (!(await runJobs(firstSeed, values.seed === undefined ? wholeNumber('seeds', 20) : 1))) process.exitCode = 1;
 } else if (values.mutants) {
   const { runMutants } = await import('./mutants/run.ts');
   if (!runMutants(values.mutant === undefined ? [] : [values.mutant])) process.exitCode = 1;

@@ -18,8 +18,6 @@ const stepSeconds = 0.25;
 const copySeconds = 10;
 /** A running attempt logs every second. */
 const logGapSeconds = 1.5;
-/** Any three of the four machines include a majority of the voters. */
-const certainMajority = 3;
 
 export interface IdleInterval extends Interval {
   readonly machine: string;
@@ -76,10 +74,9 @@ export function idleIntervals(
   return [...closed, ...open.values()];
 }
 
-/** The job and its inputs must be reachable, and so must whoever an explicit `--assign` names. */
-function canRun({ submitter, assign }: ScheduledJob, reachable: readonly string[], isCopied: boolean): boolean {
-  if (assign === 'coordinator' && reachable.length < certainMajority) return false;
-  return reachable.includes(submitter) || (assign !== 'balanced' && isCopied && reachable.includes(alwaysOn));
+/** The job and its inputs must be reachable. */
+function canRun({ submitter }: ScheduledJob, reachable: readonly string[], isCopied: boolean): boolean {
+  return reachable.includes(submitter) || (isCopied && reachable.includes(alwaysOn));
 }
 
 function copyTime({ at, submitter }: ScheduledJob, faults: readonly Fault[]): number {

@@ -2,44 +2,46 @@ import { join } from 'node:path';
 import { contentHash, fencingToken, jobId, nodeId, sessionId, slot, wallTime } from '../../../shared/domain/ids.ts';
 import { valueOf } from '../../../shared/domain/failure.ts';
 import { openJournal } from '../../../src-main/adapters/disk/segment-journal.ts';
-import { firstBookJob } from '../../../src-main/core/book/book.ts';
-import { BookCopy } from '../../../src-main/core/book/page.ts';
+import { LogCopy } from '../../../src-main/core/job-log/log-copy.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import { firstLocalJob } from '../../../src-main/core/machine/limits.ts';
 import type { MutableJob } from '../../../src-main/core/tasks/job.ts';
 import { TaskTable } from '../../../src-main/core/tasks/task-table.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import { BookDisk } from '../../../src-main/services/jobs/log/book-disk.ts';
+import { LogDisk } from '../../../src-main/services/jobs/log/log-disk.ts';
 
 const perTable = 500;
 const tasksPerJob = 3;
 const apartMs = 60_000;
+const rules = { looksElsewhere: true, learns: false, byIndex: true, isResilient: true };
 
 /**
- * Writes jobs that are over into the book of a machine that does not run now. One machine keeps the last thousand of its own, and a
- * window shows those of all machines: here they stand in one book, so that no more than one process is needed.
+ * Writes jobs that are over into the job log of a machine that does not run now. One machine keeps the last thousand of its own, and a
+ * window shows those of all machines: here they stand in one log, so that no more than one process is needed.
  */
-export async function writeManyJobs(home: string, author: string, count: number): Promise<void> {
+export async function writeManyJobs(home: string, owner: string, count: number): Promise<void> {
   const jobs: MutableJob[] = [];
   while (jobs.length < count) {
     const size = Math.min(perTable, count - jobs.length);
-    jobs.push(...endedJobs(author, jobs.length, size, Date.now() - (count - jobs.length) * apartMs));
+    jobs.push(...endedJobs(owner, jobs.length, size, Date.now() - (count - jobs.length) * apartMs));
   }
   const state = createState();
   state.levels.begin(supportedLevel);
-  const tasks = TaskTable.restore(firstBookJob + count, jobs);
-  const copy = new BookCopy(nodeId(author), { ...state, tasks }, slot(1));
-  const { disk } = await BookDisk.open(nodeId(author), openJournal(join(home, 'book')), () => copy.page());
+  const tasks = TaskTable.restore({ nextJob: firstLocalJob + count, jobs });
+  const copy = new LogCopy(nodeId(owner), { ...state, tasks }, slot(1));
+  const disk = new LogDisk({ open: () => openJournal(join(home, 'shared-books', owner)) });
+  await disk.append(copy, { type: 'snapshot', snapshot: copy.snapshot() }, true);
   await disk.close();
 }
 
 /** One in twenty has a task that failed. */
-function endedJobs(author: string, from: number, count: number, begin: number): readonly MutableJob[] {
-  const node = nodeId(author);
-  const session = sessionId(`${author}#bench`);
-  const table = TaskTable.restore(firstBookJob + from, []);
+function endedJobs(owner: string, from: number, count: number, begin: number): readonly MutableJob[] {
+  const node = nodeId(owner);
+  const session = sessionId(`${owner}#bench`);
+  const table = TaskTable.restore({ nextJob: firstLocalJob + from, jobs: [] });
   for (let at = from; at < from + count; at++) {
     const now = wallTime(begin + (at - from) * apartMs);
-    const job = jobId(firstBookJob + at);
+    const job = jobId(firstLocalJob + at);
     const argv = ['ffmpeg', '-i', '{file}', '-vf', 'scale=1280:-2', `proxies/reel-${at}/{stem}.mp4`];
     const given = { env: {}, outputs: [`proxies/reel-${at}/{stem}.mp4`], lock: null, retries: 0, timeoutMs: null };
     const spec = { ...given, name: `Reel ${at}, proxies`, argv, on: null, slots: 1 } as const;
@@ -47,7 +49,15 @@ function endedJobs(author: string, from: number, count: number, begin: number): 
     const policy = { policy: 'least-loaded', assign: 'balanced' } as const;
     valueOf(
       table.submit(
-        { type: 'job-submitted', submitter: node, spec: { ...spec, ...policy }, taskCount: tasksPerJob, manifest },
+        {
+          type: 'job-submitted',
+          submitter: node,
+          spec: { ...spec, ...policy },
+          taskCount: tasksPerJob,
+          manifest,
+          signature: 'ab',
+        },
+        rules,
         now,
       ),
     );
@@ -55,12 +65,7 @@ function endedJobs(author: string, from: number, count: number, begin: number): 
       const token = fencingToken(at * tasksPerJob + index + 1);
       table.assign({ job, index, attempt: 1, node, session, reason: 'the freest machine' }, tasksPerJob, token, now);
       const outcome = { type: 'exited', exitCode: index === 0 && at % 20 === 0 ? 1 : 0 } as const;
-      table.finish(
-        session,
-        { job, index, attempt: 1, token, outcome, outputs: null },
-        { looksElsewhere: true, learns: false, byIndex: true },
-        now,
-      );
+      table.finish(session, { job, index, attempt: 1, token, outcome, outputs: null }, rules, now);
     }
   }
   return [...table.records()];

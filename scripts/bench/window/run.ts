@@ -1,5 +1,5 @@
 /** How quick the window stays with much to show: its frames, what a click takes, and what comes over the line. */
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { openBrowser } from '../../../test/e2e/windowed-fake/browser.ts';
@@ -138,7 +138,7 @@ async function nodeWithJobs(folder: string, options: WindowOptions): Promise<Nod
   await node.api.swarm.create({ name: 'bench' });
   const { view } = await node.api.swarm.overview();
   await node.stop();
-  await rm(join(home, 'book'), { recursive: true, force: true });
+
   await writeManyJobs(home, view.self.id, options.jobs);
   await node.start();
   await until('the jobs', 30_000, async () =>

@@ -46,8 +46,6 @@ export const consensus: Words = {
   '(since {1})': '(seit {1})',
   'Why: {1}': 'Warum: {1}',
   'Nobody coordinates': 'Niemand koordiniert',
-  'Reading, drafts and what runs already go on. New work and locks wait.':
-    'Lesen, Entwürfe und was schon läuft, gehen weiter. Neue Arbeit und Sperren warten.',
   'Go on without them…': 'Ohne sie weitermachen…',
   'Let them vote anew…': 'Neu abstimmen lassen…',
   'For voters or disks that are gone for good. Nothing happens without you.':

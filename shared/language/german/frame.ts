@@ -78,8 +78,6 @@ export const frame: Words = {
   'Not in the list? Type the address or name of a machine that is in a swarm:':
     'Nicht in der Liste? Gib Adresse oder Namen eines Rechners ein, der in einem Schwarm ist:',
   'Ask it': 'Anfragen',
-  'No majority: {1} of {2} voters reachable. What you see is last known.':
-    'Keine Mehrheit: {1} von {2} Wählern erreichbar. Du siehst, was zuletzt bekannt war.',
   'You are the only machine here. Invite another one to share work.':
     'Hier ist nur dieser Rechner. Lade einen anderen ein, um Arbeit aufzuteilen.',
   'Some machines cannot be reached.': 'Einige Rechner sind nicht erreichbar.',
@@ -164,7 +162,6 @@ export const frame: Words = {
   'Its machine cannot be reached; it may still be running there.':
     'Der Rechner ist nicht erreichbar; vielleicht läuft sie dort noch.',
   'The owner of the machine does not allow it.': 'Der Besitzer des Rechners erlaubt es nicht.',
-  'No majority is heard, so nobody can say.': 'Es ist keine Mehrheit zu hören, darum kann es niemand sagen.',
   'Home base': 'Stammrechner',
   'For a machine that is always on. It decides whenever it can; the others may all sleep. While it is off, they wait for it or vote without it.':
     'Für einen Rechner, der immer an ist. Er entscheidet, wann immer er kann; die anderen dürfen alle schlafen. Solange er aus ist, warten sie auf ihn oder stimmen ohne ihn ab.',

@@ -14,6 +14,7 @@ import { saidOfTheSwarm } from './said-of-the-swarm.ts';
 import { settings } from './settings.ts';
 import { singleWords } from './single-words.ts';
 import { typedWords } from './typed-words.ts';
+import { unreachable } from './unreachable.ts';
 
 /**
  * German, as short and plain as the English. Whoever reads is „du“, where they must be addressed at all. Buttons have a verb in its
@@ -49,5 +50,13 @@ export const german: Translation = {
     ...desktop,
   },
   typed: typedWords,
-  sentences: { ...singleWords, ...saidOfFiles, ...saidOfTasks, ...saidOfJobs, ...saidOfTheSwarm, ...saidOfMachines },
+  sentences: {
+    ...singleWords,
+    ...saidOfFiles,
+    ...saidOfTasks,
+    ...saidOfJobs,
+    ...unreachable,
+    ...saidOfTheSwarm,
+    ...saidOfMachines,
+  },
 };

@@ -2,6 +2,17 @@ import type { Words } from '../words.ts';
 
 /** The page Tasks: lists of jobs, and what one job shows. */
 export const jobs: Words = {
+  'Ordinary jobs go on. Locks, queues and values wait.':
+    'Gewöhnliche Aufträge laufen weiter. Sperren, Warteschlangen und Werte warten.',
+  'This takes a few seconds. Locks, queues and values wait for it.':
+    'Das dauert ein paar Sekunden. Sperren, Warteschlangen und Werte warten darauf.',
+  'No majority: {1} of {2} voters reachable. Locks, queues and values wait.':
+    'Keine Mehrheit: {1} von {2} Wählern erreichbar. Sperren, Warteschlangen und Werte warten.',
+  'Its machine is out of reach, and may still be running it.':
+    'Der Rechner ist nicht erreichbar und arbeitet vielleicht noch daran.',
+  'No majority now: only jobs without a lock, a queue or a limit can start.':
+    'Gerade keine Mehrheit: Nur Aufträge ohne Sperre, Warteschlange oder Obergrenze können beginnen.',
+
   '{1} of “{2}” cancelled.': '{1} von „{2}“ abgebrochen.',
   'Cancel “{1}”': '„{1}“ abbrechen',
   'Cancelling…': 'Wird abgebrochen…',

@@ -22,7 +22,6 @@ export const machines: Words = {
   'for {1}, since {2}': 'seit {1}, ab {2}',
   'Choosing a coordinator': 'Ein Koordinator wird gewählt',
   'No coordinator': 'Kein Koordinator',
-  'This takes a few seconds. New work waits for it.': 'Das dauert einige Sekunden. Neue Arbeit wartet darauf.',
   'Locks and placement wait for one. Reading, drafts and what runs already go on.':
     'Sperren und Verteilung warten auf einen. Lesen, Entwürfe und was schon läuft, gehen weiter.',
   Voters: 'Wähler',
@@ -44,7 +43,6 @@ export const machines: Words = {
   '{1} succeeded': '{1} gelungen',
   ', last known': ', zuletzt bekannt',
   'Free slots': 'Freie Plätze',
-  'the other machines are not heard': 'die anderen Rechner sind nicht zu hören',
   '{1} of {2} in use': '{1} von {2} belegt',
   Overview: 'Übersicht',
   Invite: 'Einladen',

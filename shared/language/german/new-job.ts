@@ -161,8 +161,6 @@ export const newJob: Words = {
   'Pack: fill one machine after the other': 'Packen: einen Rechner nach dem anderen füllen',
   'Decentralized: each machine takes what is nearest to it': 'Dezentral: Jeder Rechner nimmt, was ihm am nächsten ist',
   'Balanced: this machine gives the tasks out itself': 'Ausgewogen: Dieser Rechner verteilt die Aufgaben selbst',
-  'It needs no coordinator and no majority; in return, a task may run twice when a machine vanishes.':
-    'Das braucht keinen Koordinator und keine Mehrheit; dafür kann eine Aufgabe zweimal laufen, wenn ein Rechner verschwindet.',
   'It needs': 'Es braucht',
   Prefer: 'Bevorzugen',
   '(while there is room)': '(solange Platz ist)',
@@ -195,8 +193,6 @@ export const newJob: Words = {
   'The job was not submitted': 'Der Auftrag wurde nicht abgeschickt',
   'Planning…': 'Wird geplant…',
   Plan: 'Planen',
-  'No majority now: the job cannot be accepted until it is back.':
-    'Gerade keine Mehrheit: Der Auftrag kann erst angenommen werden, wenn sie zurück ist.',
   'What would happen now': 'Was jetzt geschähe',
   'Fill in the command and its folder to see the tasks and the machines that fit.':
     'Füll den Befehl und seinen Ordner aus, um die Aufgaben und passende Rechner zu sehen.',
@@ -242,8 +238,6 @@ export const newJob: Words = {
   'Job {1} is on its way: {2}.': 'Auftrag {1} ist unterwegs: {2}.',
   '{1} of input.': '{1} Eingabe.',
   'A size such as 4G or 500 MB, or nothing.': 'Eine Größe wie 4G oder 500 MB, oder nichts.',
-  'It needs no coordinator and no majority, and goes on while this machine is off; in return, files go to three machines, and a task may run twice.':
-    'Das braucht keinen Koordinator und keine Mehrheit und geht weiter, während dieser Rechner aus ist; dafür gehen Dateien an drei Rechner, und eine Aufgabe kann zweimal laufen.',
   '(at most)': '(höchstens)',
   'such as 4G': 'etwa 4G',
   'such as 2': 'etwa 2',

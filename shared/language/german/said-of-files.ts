@@ -154,8 +154,6 @@ export const saidOfFiles: Words = {
   'The submitter could not be reached to take the outputs.':
     'Der Auftraggeber war nicht erreichbar, um die Ergebnisse zu nehmen.',
   'The submitter refused the outputs: {1}': 'Der Auftraggeber hat die Ergebnisse abgelehnt: <1>',
-  'Some tasks ended while this machine was away: their results are still on other machines.':
-    'Einige Aufgaben endeten, während dieser Rechner weg war: Ihre Ergebnisse sind noch auf anderen Rechnern.',
   'The record of where the outputs go is lost; they stay in the content store.':
     'Wohin die Ergebnisse sollen, ist nicht mehr bekannt; sie bleiben im Dateispeicher.',
   'The machine asked does not have the content {1}.': 'Der gefragte Rechner hat den Inhalt {1} nicht.',

@@ -9,17 +9,9 @@ export const saidOfTasks: Words = {
   'the next in turn': 'der nächste in der Reihe',
   'the next in turn, by what each can do': 'der nächste in der Reihe, nach dem, was jeder kann',
   'the nearest': 'der nächstgelegene',
-  '{1} is not for the book of the machine that was asked':
-    '{1} gehört nicht in das Auftragsbuch des gefragten Rechners',
-  'entry {1} does not follow what is known of its book':
-    'Eintrag {1} folgt nicht auf das, was von seinem Auftragsbuch bekannt ist',
-  'job {1} is not of the machine whose book it is in':
-    'Auftrag {1} ist nicht von dem Rechner, in dessen Auftragsbuch er steht',
   'Attempt {1} is {2} on {3}: {4}.{5}': 'Versuch {1} auf {3}: <2>, <4>.<5>',
   'It {1}{2}.': 'Sie <1><2>.',
   'Before that: {1}.': 'Davor: <1>.',
-  '{1} of at most {2} attempts were lost with their machines.':
-    '{1} von höchstens {2} Versuchen gingen mit ihren Rechnern verloren.',
   'was cancelled': 'wurde abgebrochen',
   'ran out of time': 'lief zu lange',
   'has {1}': 'ist <1>',
@@ -44,10 +36,6 @@ export const saidOfTasks: Words = {
     'Sie wartet auf {1}: Dort ist sie eher fertig als auf den Rechnern, die frei sind.',
   'It waits for its turn: a machine is free, and takes it next.':
     'Sie wartet, bis sie an der Reihe ist: Ein Rechner ist frei und nimmt sie als Nächstes.',
-  'its submitter': 'ihr Auftraggeber',
-  'the coordinator': 'der Koordinator',
-  'It waits for its turn: a machine is free, {1} places it next.':
-    'Sie wartet, bis sie an der Reihe ist: Ein Rechner ist frei, <1> verteilt sie als Nächstes.',
   'has it: {1}': 'hat sie: <1>',
   'failed there before: another machine comes first ({1})':
     'dort schon gescheitert: Ein anderer Rechner kommt zuerst (<1>)',
@@ -142,15 +130,7 @@ export const saidOfTasks: Words = {
     '{1} Aufgaben dieses Auftrags sind dort gescheitert, und andere schaffen sie',
   'failed on a machine that fails what others can do; waits for another':
     'auf einem Rechner gescheitert, der nicht schafft, was andere schaffen; wartet auf einen anderen',
-  'The list of jobs that this machine gives out itself is damaged.':
-    'Die Liste der Aufträge, die dieser Rechner selbst verteilt, ist beschädigt.',
-  'This machine has not read yet what it gives out itself.':
-    'Dieser Rechner hat noch nicht gelesen, was er selbst verteilt.',
-  'The machine that submitted these tasks is away for too long.':
-    'Der Rechner, von dem diese Aufgaben kommen, ist zu lange weg.',
   'This machine is leaving its swarm, or stops.': 'Dieser Rechner verlässt gerade seinen Schwarm oder wird beendet.',
-  'The machine that submitted this job gives out its tasks itself, and is out of reach.':
-    'Der Rechner, von dem dieser Auftrag kommt, verteilt seine Aufgaben selbst und ist nicht erreichbar.',
   'Ask again when it is back.': 'Frag noch einmal, wenn er zurück ist.',
   'The list of tasks has no element {1}.': 'Die Liste der Aufgaben hat kein Element {1}.',
   'Its files cannot lie here: {1}.': 'Ihre Dateien können hier nicht liegen: <1>.',
@@ -184,20 +164,16 @@ export const saidOfTasks: Words = {
   '{1} is away: its task waits until it is back.': '{1} ist weg: Die Aufgabe wartet, bis er zurück ist.',
   'No machine may run it.': 'Kein Rechner darf es ausführen.',
   'See them with “skein peer list”.': 'Alle zeigt „skein peer list“.',
-  'this machine is stopping': 'Skein wird auf diesem Rechner beendet',
   'this machine was out of touch with the swarm for too long':
     'dieser Rechner hatte zu lange keinen Kontakt zum Schwarm',
   'it waited behind tasks that take long, while another machine was free':
     'er wartete hinter Aufgaben, die lange dauern, während ein anderer Rechner frei war',
-  'this machine was out of touch with the swarm': 'dieser Rechner hatte keinen Kontakt zum Schwarm',
   'An unforeseen error on the machine; its log has the details.':
     'Ein unerwarteter Fehler auf dem Rechner; Einzelheiten stehen in seinem Protokoll.',
   'its owner has set it to run nothing': 'sein Besitzer lässt ihn nichts ausführen',
   'the submitter is no member any more': 'der Auftraggeber ist kein Mitglied mehr',
   'the submitter may only look on': 'der Auftraggeber darf nur zusehen',
   'its owner does not run the work of this submitter': 'sein Besitzer lässt keine Arbeit dieses Auftraggebers laufen',
-  'No coordinator is heard, so nothing new is placed.':
-    'Es ist kein Koordinator zu hören, darum wird nichts Neues verteilt.',
   '{1} is away, and the others go on without it.': '{1} ist weg, und die anderen machen ohne ihn weiter.',
   'sleeps: it is woken when no other machine has room': 'schläft: Er wird geweckt, wenn kein anderer Rechner Platz hat',
   '{1} times so far': 'bisher {1}-mal',
@@ -240,11 +216,6 @@ export const saidOfTasks: Words = {
   'its signature is not one of the submitter for this job':
     'die Unterschrift für diesen Auftrag ist nicht vom Auftraggeber',
   'the submitter has signed it once, as job {1}': 'der Auftraggeber hat ihn einmal unterschrieben, als Auftrag {1}',
-  '{1} gives out its tasks itself, and is out of reach': '{1} verteilt seine Aufgaben selbst und ist nicht erreichbar',
-  '{1} is out of reach, and the others go on without it after a moment':
-    '{1} ist nicht erreichbar, und die anderen machen gleich ohne ihn weiter',
-  'no coordinator is heard: nothing new is assigned until a majority of voters is back':
-    'es ist kein Koordinator zu hören: Nichts Neues wird zugeteilt, bis eine Mehrheit der Wähler zurück ist',
   'it waits {1}': 'wartet <1>',
   'it {1}': '<1>',
   'the lock {1} is held by {2} ({3})': 'die Sperre {1} hält gerade {2} (<3>)',
@@ -386,7 +357,4 @@ export const saidOfTasks: Words = {
   'free, but others are done sooner: {1}{2}': 'frei, aber andere sind eher fertig: <1><2>',
   'free: {1}{2}{3}': 'frei: <1><2><3>',
   'has {1} of its files already': 'hat schon {1} seiner Dateien',
-  'The machine that submitted this job has just gone out of reach, and no other has taken its place yet.':
-    'Der Rechner, von dem dieser Auftrag kommt, ist gerade erst unerreichbar geworden, und noch hat keiner seinen Platz eingenommen.',
-  'Ask again in half a minute.': 'Frag in einer halben Minute noch einmal.',
 };

@@ -5,19 +5,14 @@ export const saidOfTheSwarm: Words = {
   '{1} coordinates: another machine takes over within seconds.':
     '{1} koordiniert: Ein anderer Rechner übernimmt innerhalb von Sekunden.',
   'Tasks that run there now: {1}.': 'Aufgaben, die gerade dort laufen: {1}.',
-  'Others do them again after about {1} s.': 'Andere machen sie nach etwa {1} s noch einmal.',
   'Locks that it holds: {1}.': 'Sperren, die er hält: {1}.',
   'Others may have them after about {1} s.': 'Andere können sie nach etwa {1} s haben.',
   'Nothing new can be decided until it is back: {1} of {2} voters would be left, and {3} must agree.':
     'Bis er zurück ist, kann nichts Neues entschieden werden: {1} von {2} Wählern wären noch da, und {3} müssen zustimmen.',
-  'New tasks and locks wait.': 'Neue Aufgaben und Sperren warten.',
   '{1} coordinates now': '{1} koordiniert jetzt',
-  'Nobody coordinates: new tasks and locks wait': 'Niemand koordiniert: Neue Aufgaben und Sperren warten',
   'A late result of task {1} was refused: a newer attempt counts':
     'Ein verspätetes Ergebnis der Aufgabe {1} wurde abgelehnt: Ein neuerer Versuch zählt',
   'Lock “{1}” is free for others': 'Die Sperre „{1}“ ist frei für andere',
-  '{1} is given up: others get its tasks and locks':
-    '{1} gilt als verloren: Andere bekommen seine Aufgaben und Sperren',
   'Task {1} goes to {2}': 'Aufgabe {1} geht an {2}',
   'Tasks {1} go to {2}': 'Die Aufgaben {1} gehen an {2}',
   'Tasks {1} and {2} more go to {3}': 'Die Aufgaben {1} und {2} weitere gehen an {3}',
@@ -379,8 +374,6 @@ export const saidOfTheSwarm: Words = {
   'No majority for {1} s: {2} of {3} voters can be reached, {4} are needed.':
     'Seit {1} s keine Mehrheit: {2} von {3} Wählern sind erreichbar, {4} sind nötig.',
   '{1} {2} missing.': 'Es fehlt: <1>.',
-  'New tasks and locks wait; running tasks go on.':
-    'Neue Aufgaben und Sperren warten; laufende Aufgaben laufen weiter.',
   'No coordinator for {1} s, although enough voters can be reached: their disks may have been lost or put back from a copy.':
     'Seit {1} s kein Koordinator, obwohl genug Wähler erreichbar sind: Vielleicht gingen ihre Platten verloren oder stammen aus einer Sicherung.',
   'An admin can have them vote anew, on the Consensus screen or with “skein recover”.':
@@ -391,7 +384,6 @@ export const saidOfTheSwarm: Words = {
   '{1} entries of the log are': '{1} Einträge des Protokolls liegen',
   '{1} on one disk only: no other machine has confirmed a copy yet.':
     '<1> nur auf einer Platte: Kein anderer Rechner hat bisher eine Kopie bestätigt.',
-  'one more failure stops new work': 'fällt noch einer aus, ruht neue Arbeit',
   '{1} more may fail': 'noch verkraftbar: {1}',
   '{1} cannot be reached: {2}.': 'Nicht erreichbar: <1>; <2>.',
   '{1} asks {2}: see the Consensus screen, or “skein recover”.':

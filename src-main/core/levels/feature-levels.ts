@@ -52,11 +52,13 @@
  * | 31    | voters pass signs of life on to a calm crowd, and its answers back; nothing in the log |
  * |       | changes                                                                                |
  * | 32    | those answers come as a tally; nothing in the log changes                              |
+ * | 33    | attempts outlive sessions and may overlap; ordinary jobs are stored in job logs, with  |
+ * |       | numbers from the consensus log (`job-numbered`, `job-unblocked`, `inputs-copied`)      |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.
  */
-export const supportedLevel = 32;
+export const supportedLevel = 33;
 
 /** From here on a job may have a priority. */
 export const priorityLevel = 2;
@@ -118,8 +120,8 @@ export const sharedListsLevel = 19;
 /** From here on a machine may have many quick tasks ahead. */
 export const quickTasksLevel = 19;
 
-/** What whoever follows a book understands at least. A book is at this level until the swarm has reached a higher one. */
-export const booksLevel = 19;
+/** The level of a new job log, which every version with job logs supports. It is raised with that of the swarm. */
+export const firstJobLogLevel = 19;
 
 /** From here on a machine that fails what others can do is left out of a job. */
 export const unfitLevel = 20;
@@ -147,6 +149,9 @@ export const relayLevel = 31;
 
 /** From here on every coordinator reads a tally of the answers. Nothing in the log changes. */
 export const tallyLevel = 32;
+
+/** From here on ordinary tasks survive lost contact and need no majority. */
+export const resilientJobsLevel = 33;
 
 /** What a program of before the levels is taken for, and where a swarm of such programs begins. */
 export const lowestLevel = 1;

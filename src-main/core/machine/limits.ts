@@ -63,6 +63,8 @@ export const tasksPerJobMax = 100_000;
 /** In one whose tasks are only lines or numbers (`core/tasks/long-jobs.ts`). */
 export const tasksPerLongJobMax = 1_000_000;
 export const jobsMax = 1_000;
+/** Jobs submitted without a majority are numbered from here on. The consensus log counts from 1 and stays below it. */
+export const firstLocalJob = 1_000_000_000;
 
 /** Assignments, progress notes or results in one log entry. */
 export const tasksPerCommandMax = 256;

@@ -18,7 +18,7 @@ export interface NodeTiming {
   readonly crowdFrom: number;
   /** An unanswered request is sent again after this. */
   readonly retryMs: number;
-  /** Between looks for work to place and voters to change. */
+  /** Between reviews of the voters, their ranks and the feature level. */
   readonly placementMs: number;
   /** Between looks for sessions that are overdue. */
   readonly sessionsMs: number;

@@ -1,17 +1,13 @@
-import type { NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
+import type { NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import { Attendance } from '../membership/attendance.ts';
 import type { Candidate, Departure, Seat } from '../membership/choice.ts';
 import { chooseVoters, newSeatRank } from '../membership/voter-choice.ts';
-import { tasksPerCommandMax } from '../machine/limits.ts';
 import type { Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import { voterIn, type VoterConfig } from '../paxos/voters.ts';
 import { ranked, type RankTable } from '../ranks/rank-table.ts';
 import type { Command } from '../state-machine/command.ts';
-import { placementViewOf, type SwarmState } from '../state-machine/state.ts';
-import type { AttemptKey } from '../tasks/commands.ts';
-import { Pace } from '../tasks/pace.ts';
-import { place } from '../tasks/placement.ts';
+import type { SwarmState } from '../state-machine/state.ts';
 import { SlotTimers } from './slot-timers.ts';
 
 interface WatchedSession {
@@ -24,11 +20,8 @@ interface WatchedSession {
 /** A session expiry that has not been applied after this is proposed again. */
 const expiryRepeatMs = 2_000;
 
-/** A placement whose entry has not been applied after this is thought lost. */
-const placementPatienceMs = 3_000;
-
 /**
- * What only the coordinator does: it watches the clock for overdue sessions, places waiting tasks and keeps the
+ * What only the coordinator does: it watches the clock for overdue sessions and keeps the
  * right machines among the voters. All of it ends in proposals; nothing here is truth.
  */
 export class CoordinatorDuties {
@@ -36,13 +29,11 @@ export class CoordinatorDuties {
   readonly #sessions = new Map<SessionId, WatchedSession>();
   /** Of lost locks, and of messages that rest. */
   readonly timers = new SlotTimers();
-  readonly #loads = new Map<NodeId, number>();
+
   readonly #timing: NodeTiming;
   readonly #attendance: Attendance;
-  readonly #pace = new Pace();
+
   readonly #departing = new Map<NodeId, Departure>();
-  #placedAt: Instant | null = null;
-  #roundRobinFrom = 0;
 
   constructor(self: { readonly node: NodeId; readonly incarnation: string }, timing: NodeTiming) {
     this.#self = self;
@@ -54,15 +45,10 @@ export class CoordinatorDuties {
   beginTerm(now: Instant): void {
     this.#sessions.clear();
     this.timers.beginTerm();
-    this.#pace.clear();
+
     this.#attendance.begin(now);
     // Whoever is still going says so again; who has come back since told an earlier coordinator.
     this.#departing.clear();
-    this.#placedAt = null;
-  }
-
-  noteLoad(node: NodeId, load: number): void {
-    this.#loads.set(node, load);
   }
 
   /** `pauseMs`: how much longer than a voter the machine may stay silent. */
@@ -129,33 +115,6 @@ export class CoordinatorDuties {
   leaseLeftMs(now: Instant, session: SessionId, ttlMs: number): number | null {
     const watched = this.#sessions.get(session);
     return watched === undefined ? null : Math.max(0, ttlMs - (now - watched.since));
-  }
-
-  /** The next placements, unless earlier ones are still on their way through the log. `at` is the time that entries get now. */
-  placements(now: Instant, at: WallTime, state: SwarmState): Command | null {
-    if (this.#placedAt !== null && now - this.#placedAt < placementPatienceMs) return null;
-    if (state.tasks.waitingJobs().next().done === true) return null;
-    const view = placementViewOf(state, {
-      loadOf: (node) => this.#loads.get(node) ?? null,
-      roundRobinFrom: this.#roundRobinFrom,
-      perSlot: (job, worker) => this.#pace.perSlot(job, worker),
-      at,
-    });
-    const placed = place(view, tasksPerCommandMax);
-    if (placed.assignments.length === 0) return null;
-    this.#roundRobinFrom = placed.roundRobinNext;
-    this.#placedAt = now;
-    return { type: 'tasks-assigned', assignments: placed.assignments };
-  }
-
-  /** An attempt is over in the log. */
-  noteEnded({ job, index }: AttemptKey, state: SwarmState): void {
-    this.#pace.noteEnded(state.tasks.job(job), state.tasks.task(job, index));
-  }
-
-  /** The last placements took effect: more may follow. */
-  placementsApplied(): void {
-    this.#placedAt = null;
   }
 
   /** Which voters the swarm should have, or null when it has them. */

@@ -10,6 +10,7 @@ import type { Evidence } from '../ranks/evidence.ts';
 import { ranked } from '../ranks/rank-table.ts';
 import type { LoggedRequest, Request } from '../state-machine/command.ts';
 import type { SwarmState } from '../state-machine/state.ts';
+import type { Assignment } from '../tasks/commands.ts';
 import type { Audience } from './audience.ts';
 import { groupCommitMs, patienceOf, type Patience } from './group-commit.ts';
 import type { CoordinatorDuties } from './coordinator-duties.ts';
@@ -174,7 +175,6 @@ export class CoordinatorWork {
     if (replica.phase !== 'leading') return;
     arm('placement', timing.placementMs);
     if (!replica.serving) return;
-    this.placeTasks(now);
     if (this.#calmLooks++ >= looksUntilCalm && this.#calmLooks % looksWhenCalm !== 0) return;
     this.reviewVoters(now);
     this.#reviewRanks(now);
@@ -208,11 +208,9 @@ export class CoordinatorWork {
     this.handOver(now, preferred, 'it is wanted more as coordinator');
   }
 
-  placeTasks(now: Instant): void {
-    const { duties, proposals, state, wall } = this.#options;
-    if (proposals.essentialOnly) return;
-    const command = duties.placements(now, wall(), state());
-    if (command !== null) proposals.addOwn(command);
+  assign(assignments: readonly Assignment[]): void {
+    const { replica, proposals } = this.#options;
+    if (replica.serving && !proposals.essentialOnly) proposals.addOwn({ type: 'tasks-assigned', assignments });
   }
 
   reviewVoters(now: Instant): void {

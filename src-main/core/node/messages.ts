@@ -11,6 +11,7 @@ import type { Voter, VoterConfig } from '../paxos/voters.ts';
 import type { CommandResult, LoggedRequest, Request } from '../state-machine/command.ts';
 import type { EvidenceRecord } from '../ranks/evidence-record.ts';
 import type { StateEvent } from '../state-machine/events.ts';
+import type { Assignment } from '../tasks/commands.ts';
 import type { Checkpoint, Divergence } from './checkpoints.ts';
 import type { Outdated } from './level-gate.ts';
 
@@ -124,8 +125,8 @@ export type NodeInput =
     }
   /** A person has looked through what was set aside: it need not be kept any longer. */
   | { readonly type: 'reviewed' }
-  /** How busy a machine says it is, 0 to 1 per core: a hint for placement. */
-  | { readonly type: 'load-heard'; readonly node: NodeId; readonly load: number };
+  /** As coordinator: proposes what the scheduler has decided. Without effect elsewhere. */
+  | { readonly type: 'assign'; readonly assignments: readonly Assignment[] };
 
 export type NodeRole = 'learner' | 'voter' | 'candidate' | 'coordinator';
 

@@ -249,8 +249,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'reviewed':
         this.#replica.forgetAside();
         break;
-      case 'load-heard':
-        this.#duties.noteLoad(input.node, input.load);
+      case 'assign':
+        this.#work.assign(input.assignments);
         break;
       default:
         assertNever(input);
@@ -442,11 +442,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     const applied = this.#replicated.apply(chosen);
     const { request } = applied;
     if (request !== null) this.#requesting.settle(request);
-    if (request?.command.type === 'tasks-assigned') this.#duties.placementsApplied();
     if (now !== undefined) this.#effects.emit({ type: 'applied', slot: chosen.slot, ...applied });
     if (request?.command.type === 'sessions-renewed') this.#requesting.onRenewed(this.state.sessions);
-    for (const event of applied.events)
-      if (event.type === 'attempt-ended') this.#duties.noteEnded(event.key, this.state);
     if (this.#replica.phase === 'leading') this.#askers.concern(concernedBy(applied.events, this.state));
     this.#comparing.onApplied(chosen.slot);
   }
@@ -454,10 +451,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #afterApply(now: Instant, changed: boolean, led: boolean): void {
     this.#leadership.followConfig(led);
     if (!changed) return;
-    if (this.#replica.serving) {
-      this.#requesting.sendDue(now);
-      this.#work.placeTasks(now);
-    }
+    if (this.#replica.serving) this.#requesting.sendDue(now);
     const { config } = this.#replica;
     if (config !== null && this.#replicated.snapshotDue) this.#compact(config);
   }

@@ -2,6 +2,7 @@ import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import { lowestLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import type { Session } from '../locks/sessions.ts';
+import type { SessionEnd } from '../tasks/task-table.ts';
 import { kvEvents } from './apply-kv.ts';
 import { queueEvents } from './apply-queues.ts';
 import { doneWith, endedEvents, lockEvents, refused } from './applied.ts';
@@ -10,6 +11,7 @@ import type { Capacity, CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
 import { isWithTask } from './job-messages.ts';
 import { sortedText } from './sorted-text.ts';
+import { rulesOf } from './state.ts';
 
 export function openSession(context: ApplyContext, command: CommandOf<'session-opened'>): Applied {
   const { sessions, levels } = context.state;
@@ -22,6 +24,8 @@ export function openSession(context: ApplyContext, command: CommandOf<'session-o
   if (!opened.ok) return refused(opened.failure);
   levels.note(node, name, program, (other) => sessions.ofNode(other) !== null);
   context.state.tasks.forgetLack(node);
+  // Its owner may have changed the policy while it was unreachable.
+  if (rulesOf(context.state).isResilient) context.state.tasks.forgetRejections(node);
   const ended = opened.value === null ? [] : endSession(context, opened.value, 'replaced');
   return doneWith([...ended, { type: 'session-opened', session: id, node }]);
 }
@@ -77,12 +81,8 @@ export function changeCapacity({ state }: ApplyContext, command: CommandOf<'capa
  * The session is out of the table already; now everything that hung on it ends. Only a session that was closed has
  * ended its own work: after an expiry, or a crash and a later run, somebody may still be at it.
  */
-function endSession(
-  { state, slot, at }: ApplyContext,
-  session: Session<Capacity>,
-  how: 'closed' | 'replaced' | 'expired',
-): StateEvent[] {
-  const attempts = state.tasks.loseSession(session.id, how === 'closed', at);
+function endSession({ state, slot, at }: ApplyContext, session: Session<Capacity>, how: SessionEnd): StateEvent[] {
+  const attempts = state.tasks.endSession(session, how, rulesOf(state), at);
   const locks = state.locks.endSession(session.id, how !== 'closed', { slot, at });
   const keys = state.kv.endSession(session.id, session.node, { slot, at });
   const queues = state.queues.endSession(session.id, { slot, at }, (owner) => isWithTask(state, session.id, owner));

@@ -1,28 +1,28 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
-import { fencingToken } from '../../../shared/domain/ids.ts';
+import { fencingToken, ownerOf } from '../../../shared/domain/ids.ts';
 import type { JobId, SessionId } from '../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../shared/domain/task.ts';
-import { byIndexLevel, lackingLevel, signedJobsLevel, unfitLevel } from '../levels/feature-levels.ts';
+import { signedJobsLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { reasonCharsMax, tasksPerCommandMax } from '../machine/limits.ts';
 import type { Assignment, AttemptKey } from '../tasks/commands.ts';
 import { whyNowhere } from '../tasks/lacking.ts';
 import { tasksPerSlotMax } from './tasks-per-slot.ts';
 import type { EndedAttempt, TasksChanged } from '../tasks/task-table.ts';
-import { applied, endAttemptLocks, endedEvents, refused } from './applied.ts';
+import { applied, doneWith, endAttemptLocks, endedEvents, refused } from './applied.ts';
 import type { Applied, ApplyContext } from './applied.ts';
 import type { CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
 import { bindMessages, missingMessages } from './job-messages.ts';
-import { placementViewOf } from './state.ts';
+import { placementViewOf, rulesOf } from './state.ts';
 
 export function submitJob({ state, at }: ApplyContext, command: CommandOf<'job-submitted'>): Applied {
   if (command.signature === undefined && state.levels.level >= signedJobsLevel) return refused(unsigned);
   const { messages } = command.spec;
   const missing = messages === undefined ? null : missingMessages(state, command.taskCount, messages);
   if (missing !== null) return refused(missing);
-  const submitted = state.tasks.submit(command, at);
+  const submitted = state.tasks.submit(command, rulesOf(state), at);
   if (!submitted.ok) return refused(submitted.failure);
   const { job, removed } = submitted.value;
   if (messages !== undefined) bindMessages(state, job, command.taskCount, messages);
@@ -30,6 +30,20 @@ export function submitJob({ state, at }: ApplyContext, command: CommandOf<'job-s
     ...removed.map((gone): StateEvent => ({ type: 'job-removed', job: gone })),
     { type: 'job-submitted', job, submitter: command.submitter },
   ]);
+}
+
+export const numberJob = ({ state }: ApplyContext, { above }: CommandOf<'job-numbered'>): Applied =>
+  applied({ type: 'job-accepted', job: state.tasks.reserveNumber(above) });
+
+export function unblockJob({ state }: ApplyContext, { job }: CommandOf<'job-unblocked'>): Applied {
+  state.tasks.unblock(job);
+  return doneWith();
+}
+
+export function noteCopy({ state }: ApplyContext, command: CommandOf<'inputs-copied'>): Applied {
+  const { session, job, tasks, bytesLeft, error } = command;
+  state.tasks.noteCopy(job, ownerOf(session), { tasks, bytesLeft, error });
+  return doneWith();
 }
 
 const unsigned = fail('precondition-failed', 'the job is not signed by its submitter', 'Submit it again.').failure;
@@ -64,7 +78,7 @@ export function takeTasks(context: ApplyContext, { session, tasks }: CommandOf<'
 function slotsFreeFor({ state }: ApplyContext, { session: id, node }: Assignment): number {
   const session = state.sessions.get(id);
   if (session === null || session.node !== node) return 0;
-  return session.capacity.slots * tasksPerSlotMax(state.levels.level) - state.tasks.takenInSession(id).slots;
+  return session.capacity.slots * tasksPerSlotMax(state.levels.level) - state.tasks.slotsAssignedTo(node);
 }
 
 export function noteProgress(context: ApplyContext, { session, changes }: CommandOf<'attempts-progressed'>): Applied {
@@ -74,35 +88,32 @@ export function noteProgress(context: ApplyContext, { session, changes }: Comman
   const events: StateEvent[] = [];
   let count = 0;
   for (const change of changes) {
-    if (state.tasks.progress(session, change, at)) count += 1;
+    if (state.tasks.progress(session, change, rulesOf(state), at)) count += 1;
     else events.push(...staleEvents(context, session, change));
   }
   return applied({ type: 'tasks-changed', count }, events);
 }
 
-/**
- * Accepts each result at most once (invariant T2): the token says whether it is the task's live attempt.
- * The late results of a session that has ended are all stale; they are refused and still counted, so that people see them.
- */
+/** Accepts at most one result per task (invariant T2). Stale results are refused and counted, so that people see them. */
 export function finishAttempts(context: ApplyContext, { session, results }: CommandOf<'attempts-finished'>): Applied {
   const problem = checkCount(results.length);
   if (problem !== null) return refused(problem);
   const ended: EndedAttempt[] = [];
   const stale: StateEvent[] = [];
-  const { level } = context.state.levels;
-  const looksElsewhere = level >= lackingLevel;
-  const learns = level >= unfitLevel;
-  const byIndex = level >= byIndexLevel;
+  const rules = rulesOf(context.state);
+  const { looksElsewhere, learns } = rules;
+  let count = 0;
   for (const result of results) {
-    const over = context.state.tasks.finish(session, result, { looksElsewhere, learns, byIndex }, context.at);
-    if (over === null) stale.push(...staleEvents(context, session, result));
-    else ended.push(over);
+    const over = context.state.tasks.finish(session, result, rules, context.at);
+    if (over.length === 0) stale.push(...staleEvents(context, session, result));
+    else count += 1;
+    ended.push(...over);
     // One that failed may wait for an attempt that no machine can make any more.
     if (looksElsewhere && (learns || isExclusion.has(result.outcome.type))) failWithoutProgram(context, result.job);
   }
   const events = [...endedEvents(ended), ...stale, ...endAttemptLocks(context, ended, 'itself')];
-  if (context.state.sessions.get(session) !== null)
-    return applied({ type: 'tasks-changed', count: ended.length }, events);
+  if (rules.isResilient || context.state.sessions.get(session) !== null)
+    return applied({ type: 'tasks-changed', count }, events);
   return { ...refused(sessionNotAlive(session).failure), events };
 }
 
@@ -138,12 +149,13 @@ export function cancelTasks(context: ApplyContext, command: CommandOf<'tasks-can
   return changed(context, context.state.tasks.cancel(command.job, command.indices, reason, context.at));
 }
 
-export function arrangeJob({ state }: ApplyContext, { job, held, priority }: CommandOf<'job-arranged'>): Applied {
-  const arranged = state.tasks.arrange(job, { held, priority });
+export function arrangeJob({ state, at }: ApplyContext, { job, held, priority }: CommandOf<'job-arranged'>): Applied {
+  const arranged = state.tasks.arrange(job, { held, priority }, rulesOf(state), at);
   return arranged.ok ? applied({ type: 'done' }) : refused(arranged.failure);
 }
 
-export function retryTasks(context: ApplyContext, { job, indices, by }: CommandOf<'tasks-retried'>): Applied {
+export function retryTasks(context: ApplyContext, command: CommandOf<'tasks-retried'>): Applied {
+  const { job, by } = command;
   const messages = context.state.tasks.job(job)?.spec.messages;
   if (messages !== undefined)
     return refused(
@@ -153,7 +165,10 @@ export function retryTasks(context: ApplyContext, { job, indices, by }: CommandO
         'Make a new job of them: skein submit --each-message QUEUE -- COMMAND',
       ).failure,
     );
-  return changed(context, context.state.tasks.retry(job, indices, shortened(by), context.at));
+  return changed(
+    context,
+    context.state.tasks.retry({ ...command, by: shortened(by) }, rulesOf(context.state), context.at),
+  );
 }
 
 function changed(context: ApplyContext, outcome: Result<TasksChanged>): Applied {

@@ -6,13 +6,14 @@ import {
   jobMessagesLevel,
   jointRenewalsLevel,
   lackingLevel,
+  longJobsLevel,
+  longResultsLevel,
   lowestLevel,
   noLevel,
   queuesLevel,
+  resilientJobsLevel,
   signedJobsLevel,
   ticketLevel,
-  longJobsLevel,
-  longResultsLevel,
 } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
 import { tasksPerJobMax } from '../machine/limits.ts';
@@ -71,6 +72,8 @@ const longResults: Novelty = {
 };
 const lackingPrograms: Novelty = { level: lackingLevel, what: 'A job whose program some machines lack' };
 const signedJobs: Novelty = { level: signedJobsLevel, what: 'A signed job' };
+
+const resilientJobs: Novelty = { level: resilientJobsLevel, what: 'A job that survives lost contact' };
 
 /** All that the log can be asked for. */
 export const commandTable: { readonly [Type in Command['type']]: Rule<CommandOf<Type>> } = {
@@ -273,11 +276,33 @@ export const commandTable: { readonly [Type in Command['type']]: Rule<CommandOf<
       newestOf([
         job.spec.assign === 'balanced' ? inTheLog : null,
         isLong(job) ? (job.spec.outputs.length === 0 ? longJobs : longResults) : null,
+        (job.number ?? job.attended ?? job.blocked) === undefined ? null : resilientJobs,
         job.lacking === undefined ? null : lackingPrograms,
         job.signature === undefined ? null : signedJobs,
         noveltyIn(jobSpecFields, job.spec),
       ]),
     apply: tasks.submitJob,
+  },
+  'job-numbered': {
+    right: workers('submit work'),
+    isOwn: anybody,
+    whenFull: false,
+    novelty: () => resilientJobs,
+    apply: tasks.numberJob,
+  },
+  'job-unblocked': {
+    right: workers('hold jobs and change their order'),
+    isOwn: anybody,
+    whenFull: true,
+    novelty: () => resilientJobs,
+    apply: tasks.unblockJob,
+  },
+  'inputs-copied': {
+    right: workers('take on tasks'),
+    isOwn: ofItsSession,
+    whenFull: true,
+    novelty: () => resilientJobs,
+    apply: tasks.noteCopy,
   },
   'tasks-assigned': {
     right: coordinator('assign tasks'),
@@ -302,6 +327,8 @@ export const commandTable: { readonly [Type in Command['type']]: Rule<CommandOf<
     right: everybody('report on tasks'),
     isOwn: ofItsSession,
     whenFull: true,
+    novelty: ({ results }) =>
+      results.some(({ outcome: { type } }) => type === 'returned' || type === 'lost') ? resilientJobs : null,
     apply: tasks.finishAttempts,
   },
   'tasks-cancelled': {

@@ -1,5 +1,5 @@
 import type { JobId } from '../../../shared/domain/ids.ts';
-import { missedEnd } from '../tasks/following.ts';
+import { missedEnd, missedReason } from '../tasks/following.ts';
 import { endAttemptLocks, endedEvents } from './applied.ts';
 import type { ApplyContext } from './applied.ts';
 import type { Command } from './command.ts';
@@ -19,8 +19,7 @@ export function cancelFollowers(
     for (const { id, spec } of [...tasks.waitingJobs()]) {
       const missed = spec.after === undefined ? null : missedEnd(tasks, spec);
       if (missed === null) continue;
-      const reason = `it was to follow job ${missed.id}, which has ${missed.state === 'succeeded' ? 'succeeded' : 'not succeeded'}`;
-      const stopped = tasks.cancel(id, null, reason, context.at);
+      const stopped = tasks.cancel(id, null, missedReason(missed), context.at);
       if (!stopped.ok) continue;
       isChanged = true;
       const { ended } = stopped.value;

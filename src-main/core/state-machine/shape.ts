@@ -39,7 +39,7 @@ export const pairOf =
 export const tupleOf =
   <Row extends readonly unknown[]>(...shapes: { readonly [At in keyof Row]: Shape<Row[At]> }): Shape<Row> =>
   (value): value is Row =>
-    Array.isArray(value) && value.length === shapes.length && shapes.every((shape, at) => shape(value[at]));
+    Array.isArray(value) && value.length <= shapes.length && shapes.every((shape, at) => shape(value[at]));
 
 /** An object with these fields; a field that may be missing has a shape that takes `undefined`. Further fields are let be. */
 export const objectOf =

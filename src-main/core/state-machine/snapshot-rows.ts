@@ -4,7 +4,7 @@ import type { Attempt, AttemptOutcome, TaskState } from '../../../shared/domain/
 import { tasksPerBlock } from '../tasks/job.ts';
 import type { MutableJob, MutableTask } from '../tasks/job.ts';
 import { inOrder, variantShape } from './record.ts';
-import { branded, isCount, isNumber, isText, listOf, oneOf, orNull, tupleOf } from './shape.ts';
+import { branded, isCount, isNumber, isText, listOf, oneOf, optional, orNull, tupleOf } from './shape.ts';
 import type { Shape } from './shape.ts';
 import type { TaskSnapshot } from './snapshot-shapes.ts';
 import { outcomeVariants } from './task-records.ts';
@@ -25,6 +25,8 @@ type AttemptRow = readonly [
   state: TaskState,
   outcome: AttemptOutcome | null,
   reason: string,
+  silentSince?: WallTime | null | undefined,
+  assignedAs?: number | null | undefined,
 ];
 
 type OutputsRow = readonly [manifest: ContentHash, fileCount: number, bytes: number];
@@ -40,6 +42,7 @@ type TaskRow = readonly [
   avoided: readonly NodeId[],
   outputs: OutputsRow | null,
   attempts: readonly AttemptRow[],
+  round?: number | undefined,
 ];
 
 /** The rows of all jobs as JSON text: a list per job, in the order given, each by index. */
@@ -91,7 +94,7 @@ function blockText(job: MutableJob, block: number): string {
 
 export function taskRow(job: MutableJob, task: MutableTask): TaskRow {
   const { index, state, reason, attemptCount, failures, broken, lost, avoided, outputs } = task;
-  return [
+  const row = [
     index,
     state,
     reason,
@@ -100,15 +103,29 @@ export function taskRow(job: MutableJob, task: MutableTask): TaskRow {
     broken,
     lost,
     avoided,
-    outputs === null ? null : [outputs.manifest, outputs.fileCount, outputs.bytes],
+    outputs === null ? null : ([outputs.manifest, outputs.fileCount, outputs.bytes] as const),
     task.attempts.map((attempt) => attemptRow(job, attempt)),
-  ];
+  ] as const;
+  return task.round === undefined ? row : [...row, task.round];
 }
 
 function attemptRow(job: MutableJob, attempt: Attempt): AttemptRow {
   const { number, node, session, token, assignedAt, startedAt, endedAt, state, outcome, reason } = attempt;
   const own = session.startsWith(node) ? session.slice(node.length) : session;
-  return [number, node, own, token, assignedAt, startedAt, endedAt, state, outcomeOf(job, outcome), reason];
+  const row = [
+    number,
+    node,
+    own,
+    token,
+    assignedAt,
+    startedAt,
+    endedAt,
+    state,
+    outcomeOf(job, outcome),
+    reason,
+  ] as const;
+  const { silentSince = null, assignedAs = null } = attempt;
+  return silentSince === null && assignedAs === null ? row : [...row, silentSince, assignedAs];
 }
 
 /** Equal states must give equal texts. */
@@ -134,6 +151,8 @@ const attemptRowShape = tupleOf<AttemptRow>(
   isTaskState,
   orNull(variantShape(outcomeVariants)),
   isText,
+  optional(orNull(isTime)),
+  optional(orNull(isCount)),
 );
 
 const taskRowShape = tupleOf<TaskRow>(
@@ -147,15 +166,16 @@ const taskRowShape = tupleOf<TaskRow>(
   listOf(isNode),
   orNull(tupleOf<OutputsRow>(branded<ContentHash>(isText), isCount, isCount)),
   listOf(attemptRowShape),
+  optional(isCount),
 );
 
 export const rowsShape: Shape<readonly (readonly TaskRow[])[]> = listOf(listOf(taskRowShape));
 
 /** A task from its row. */
 export function taskFromRow(row: TaskRow): TaskSnapshot {
-  const [index, state, reason, attemptCount, failures, broken, lost, avoided, outputs, attempts] = row;
+  const [index, state, reason, attemptCount, failures, broken, lost, avoided, outputs, attempts, round] = row;
   return {
-    ...{ index, state, reason, attemptCount, failures, broken, lost },
+    ...{ index, state, reason, attemptCount, failures, broken, lost, round },
     avoided: [...avoided],
     outputs: outputs === null ? null : { manifest: outputs[0], fileCount: outputs[1], bytes: outputs[2] },
     attempts: attempts.map(attemptFromRow),
@@ -163,7 +183,11 @@ export function taskFromRow(row: TaskRow): TaskSnapshot {
 }
 
 function attemptFromRow(row: AttemptRow): Attempt {
-  const [number, node, own, token, assignedAt, startedAt, endedAt, state, outcome, reason] = row;
+  const [number, node, own, token, assignedAt, startedAt, endedAt, state, outcome, reason, silentSince, assignedAs] =
+    row;
   const session = (own.startsWith('#') ? `${node}${own}` : own) as SessionId;
-  return { number, node, session, token, assignedAt, startedAt, endedAt, state, outcome, reason };
+  const attempt = { number, node, session, token, assignedAt, startedAt, endedAt, state, outcome, reason };
+  return silentSince === undefined
+    ? attempt
+    : { ...attempt, silentSince: silentSince ?? undefined, assignedAs: assignedAs ?? undefined };
 }

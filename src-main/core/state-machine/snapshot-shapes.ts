@@ -17,8 +17,8 @@ import type { LevelSnapshot, MachineProgram } from '../levels/level-table.ts';
 import type { QueueSnapshot } from '../queues/records.ts';
 import type { Lock } from '../locks/records.ts';
 import type { Session } from '../locks/sessions.ts';
-import type { Arrangement } from '../tasks/commands.ts';
-import { untouchedStates, type MutableTask, type UntouchedState } from '../tasks/job.ts';
+import type { Arrangement, InputCopy } from '../tasks/commands.ts';
+import { untouchedStates, type MutableTask, type Untouched } from '../tasks/job.ts';
 import { lockShape } from './lock-shapes.ts';
 import { rankPins, type RankRecord } from '../ranks/rank-table.ts';
 import { describedMachineShape } from './inventory-records.ts';
@@ -66,7 +66,11 @@ export interface JobSnapshot {
   readonly arranged?: Arrangement | undefined;
   /** Machines, each with the tasks that succeeded and failed there. Absent below feature level 20, too. */
   readonly tallies?: readonly (readonly [NodeId, number, number])[] | undefined;
-  readonly untouched: { readonly state: UntouchedState; readonly reason: string };
+  readonly untouched: Untouched;
+  readonly arrangedAt?: number | undefined;
+  readonly attended?: boolean | undefined;
+  readonly blocked?: boolean | undefined;
+  readonly copies?: readonly (readonly [NodeId, InputCopy])[] | undefined;
   /** In the order in which they wait. */
   readonly waiting: readonly number[];
   /** Programs up to version 2 had them here. All read this list, and the tasks stand in rows. */
@@ -85,6 +89,7 @@ export interface StateSnapshot {
   /** Absent while there is none, and below feature level 10. */
   readonly queues?: readonly QueueSnapshot[] | undefined;
   readonly nextJob: number;
+  readonly removedUpTo?: number | undefined;
   readonly jobs: readonly JobSnapshot[];
   readonly clients: readonly ClientSnapshot[];
 }
@@ -140,7 +145,15 @@ const jobShape = objectOf<JobSnapshot>({
   lacking: optional(listOf(isNode)),
   arranged: optional(objectOf<Arrangement>({ held: isFlag, priority: orNull(oneOf(jobPriorities)) })),
   tallies: optional(listOf(tallyShape)),
-  untouched: objectOf<JobSnapshot['untouched']>({ state: oneOf(untouchedStates), reason: isText }),
+  untouched: objectOf<JobSnapshot['untouched']>({
+    state: oneOf(untouchedStates),
+    reason: isText,
+    round: optional(isCount),
+  }),
+  arrangedAt: optional(isNumber),
+  attended: optional(isFlag),
+  blocked: optional(isFlag),
+  copies: optional(listOf(pairOf(isNode, objectOf<InputCopy>({ tasks: isCount, bytesLeft: isCount, error: isText })))),
   waiting: listOf(isCount),
   tasks: (value): value is [] => Array.isArray(value) && value.length === 0,
 });
@@ -192,6 +205,7 @@ export const stateShape = objectOf<Omit<StateSnapshot, 'version'>>({
   machines: optional(listOf(describedMachineShape)),
   queues: optional(listOf(queueShape)),
   nextJob: isCount,
+  removedUpTo: optional(isNumber),
   jobs: listOf(jobShape),
   clients: listOf(clientShape),
 });

@@ -2,7 +2,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { Inventory } from '../inventory/inventory.ts';
 import { KvStore } from '../kv/kv-store.ts';
-import { lowestLevel, supportedLevel } from '../levels/feature-levels.ts';
+import { lowestLevel, resilientJobsLevel, supportedLevel } from '../levels/feature-levels.ts';
 import { LevelTable } from '../levels/level-table.ts';
 import { LockTable } from '../locks/lock-table.ts';
 import { Sessions } from '../locks/sessions.ts';
@@ -30,9 +30,9 @@ const snapshotVersion = 5;
 /** The state as text. Two equal states give the same text, whatever order their records were decoded in. */
 export const takeSnapshot = (state: SwarmState): string => snapshotTexts(state).join('');
 
-/** The same in texts that follow each other. */
-export function snapshotTexts(state: SwarmState): readonly string[] {
-  const { nextJob, jobs } = state.tasks.toSnapshot();
+/** The same in consecutive pieces, optionally with only some of the jobs. */
+export function snapshotTexts(state: SwarmState, jobs = state.tasks.toSnapshot().jobs): readonly string[] {
+  const { nextJob, removedUpTo } = state.tasks.toSnapshot();
   const machines = state.inventory.toSnapshot();
   const snapshot: StateSnapshot = {
     version: snapshotVersion,
@@ -43,6 +43,7 @@ export function snapshotTexts(state: SwarmState): readonly string[] {
     levels: state.levels.toSnapshot(),
     machines: machines.length === 0 ? undefined : machines,
     nextJob,
+    removedUpTo,
     jobs: jobs.map(jobToSnapshot),
     clients: state.clients.toSnapshot(),
   };
@@ -124,8 +125,10 @@ function build(
   }
   if (sessions.size !== snapshot.sessions.length) return corrupt('a session appears twice');
   const ids = new Set(snapshot.jobs.map((job) => job.id));
+  // Jobs with reserved numbers may arrive in any order.
+  const mustAscend = snapshot.levels.level < resilientJobsLevel;
   const isOrdered = snapshot.jobs.every(
-    (job, at) => (snapshot.jobs[at - 1]?.id ?? 0) < job.id && job.id < snapshot.nextJob,
+    (job, at) => (!mustAscend || (snapshot.jobs[at - 1]?.id ?? 0) < job.id) && job.id < snapshot.nextJob,
   );
   if (ids.size !== snapshot.jobs.length || !isOrdered) return corrupt('job numbers are out of order');
   const jobs: MutableJob[] = [];
@@ -145,7 +148,7 @@ function build(
     ranks: RankTable.restore(snapshot.ranks),
     levels: LevelTable.restore(snapshot.levels),
     inventory: Inventory.restore(snapshot.machines ?? []),
-    tasks: TaskTable.restore(snapshot.nextJob, jobs),
+    tasks: TaskTable.restore({ ...snapshot, jobs }),
     clients: ClientTable.restore(snapshot.clients),
   });
 }
@@ -171,14 +174,16 @@ const isLive = ({ state }: TaskSnapshot): boolean =>
 
 export function jobToSnapshot(job: MutableJob): JobSnapshot {
   const { id, submitter, spec, taskCount, manifest, signature } = job;
-  const { submittedAt, endedAt, extraAttempts, refusedResults, untouched, arranged } = job;
+  const { submittedAt, endedAt, extraAttempts, refusedResults, untouched, arranged, arrangedAt, attended, blocked } =
+    job;
   return {
     ...{ id, submitter, spec, taskCount, manifest, signature },
     ...{ submittedAt, endedAt, extraAttempts, refusedResults, untouched },
     where: [...job.where],
     rejectedBy: [...job.rejectedBy],
     lacking: job.lacking.size === 0 ? undefined : [...job.lacking],
-    arranged,
+    ...{ arranged, arrangedAt, attended, blocked },
+    copies: job.copies.size === 0 ? undefined : [...job.copies],
     tallies:
       job.tallies.size === 0 ? undefined : [...job.tallies].map(([node, { done, failed }]) => [node, done, failed]),
     waiting: [...job.waiting],

@@ -1,12 +1,15 @@
 import type { LockName } from '../../../shared/domain/ids.ts';
 import { Inventory } from '../inventory/inventory.ts';
 import { KvStore } from '../kv/kv-store.ts';
+import { byIndexLevel, lackingLevel, resilientJobsLevel, unfitLevel } from '../levels/feature-levels.ts';
 import { LevelTable } from '../levels/level-table.ts';
 import { LockTable } from '../locks/lock-table.ts';
-import { Sessions } from '../locks/sessions.ts';
+import { Sessions, type Session } from '../locks/sessions.ts';
 import { QueueTable } from '../queues/queue-table.ts';
 import { RankTable } from '../ranks/rank-table.ts';
+import { waitingTasks } from '../tasks/job-record.ts';
 import type { PlacementView, Worker } from '../tasks/placement.ts';
+import type { Rules } from '../tasks/rules.ts';
 import { TaskTable, type Tasks } from '../tasks/task-table.ts';
 import type { Capacity } from './command.ts';
 import { ClientTable } from './dedupe.ts';
@@ -47,17 +50,26 @@ export function createState(): SwarmState {
   };
 }
 
+export const rulesOf = ({ levels: { level } }: Pick<SwarmState, 'levels'>): Rules => ({
+  looksElsewhere: level >= lackingLevel,
+  learns: level >= unfitLevel,
+  byIndex: level >= byIndexLevel,
+  isResilient: level >= resilientJobsLevel,
+});
+
 /** Machines with an open session, and what they offer. */
 export const workersIn = ({ sessions, inventory }: Pick<SwarmState, 'sessions' | 'inventory'>): readonly Worker[] =>
-  sessions.list().map(({ id, node, name, capacity }) => ({
-    session: id,
-    node,
-    name,
-    slots: capacity.slots,
-    accepts: capacity.accepts,
-    limits: capacity.limits,
-    facts: inventory.factsOf(node),
-  }));
+  sessions.list().map((session) => workerOf(session, inventory));
+
+export const workerOf = ({ id, node, name, capacity }: Session<Capacity>, inventory: Inventory): Worker => ({
+  session: id,
+  node,
+  name,
+  slots: capacity.slots,
+  accepts: capacity.accepts,
+  limits: capacity.limits,
+  facts: inventory.factsOf(node),
+});
 
 /** What whoever places tasks knows besides the log. */
 export type PlacementHints = Pick<PlacementView, 'loadOf' | 'roundRobinFrom' | 'perSlot' | 'at'>;
@@ -71,6 +83,8 @@ export function placementViewOf(
     tasks: state.tasks,
     workers: workersIn(state),
     isLockFree: (name: LockName) => state.locks.isFree(name),
+    sessionFor: (_job, { session }) => session,
+    candidates: waitingTasks,
     loadOf,
     roundRobinFrom,
     at,

@@ -118,4 +118,6 @@ export const outcomeVariants: VariantsOf<AttemptOutcome> = {
   cancelled: [4, 'Cancelled', {}],
   rejected: [5, 'Rejected', { reason }],
   broken: [6, 'Broken', { reason, retryable: required(2, flag), exitCode: added(3, number, null) }],
+  returned: [7, 'Returned', { reason }],
+  lost: [8, 'Lost', {}],
 };

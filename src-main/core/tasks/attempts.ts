@@ -1,9 +1,10 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { Attempt } from '../../../shared/domain/task.ts';
+import type { Attempt, TaskState } from '../../../shared/domain/task.ts';
 import { attemptsKeptMax } from '../machine/limits.ts';
-import type { MutableJob, MutableTask } from './job.ts';
+import { isOpen, type MutableJob, type MutableTask, type Task } from './job.ts';
 import { avoidedMachinesMax } from './retry.ts';
 import type { Verdict } from './retry.ts';
+import type { Rules } from './rules.ts';
 
 /** Notes on the task and its job what an attempt's end costs. */
 export function chargeVerdict(job: MutableJob, task: MutableTask, node: NodeId, verdict: Verdict): void {
@@ -15,15 +16,50 @@ export function chargeVerdict(job: MutableJob, task: MutableTask, node: NodeId, 
   task.avoided = [...task.avoided.filter((known) => known !== node), node].slice(-avoidedMachinesMax);
 }
 
-/** Keeps the first attempt and the latest ones. */
 export function rememberAttempt(task: MutableTask, attempt: Attempt): void {
   task.attempts.push(attempt);
   task.attemptCount = attempt.number;
-  if (task.attempts.length > attemptsKeptMax) task.attempts.splice(1, 1);
+  trimAttempts(task);
 }
 
-/** Replaces the latest attempt; a task without one stays as it is. */
-export function patchLatest(task: MutableTask, patch: (latest: Attempt) => Attempt): void {
-  const latest = task.attempts.at(-1);
-  if (latest !== undefined) task.attempts[task.attempts.length - 1] = patch(latest);
+/** Keeps the first attempt, the latest ones, and all that may still report. */
+export function trimAttempts({ attempts }: MutableTask): void {
+  while (attempts.length > attemptsKeptMax) {
+    const oldest = attempts.findIndex((attempt, at) => at > 0 && at < attempts.length - 1 && !isOpen(attempt));
+    if (oldest < 0) return;
+    attempts.splice(oldest, 1);
+  }
 }
+
+export function patchAttempt({ attempts }: MutableTask, attempt: Attempt, patch: Partial<Attempt>): Attempt {
+  return (attempts[attempts.indexOf(attempt)] = { ...attempt, ...patch });
+}
+
+/** Moves an attempt to the end of the list, where readers look for the one that counts. */
+export function makeDeciding({ attempts }: MutableTask, attempt: Attempt): void {
+  if (attempts.at(-1) !== attempt) attempts.push(...attempts.splice(attempts.indexOf(attempt), 1));
+}
+
+const stages: readonly TaskState[] = ['assigned', 'fetching', 'running', 'uploading'];
+
+/** How far an attempt has come; -1 if it has ended or is unreachable. */
+export const stageOf = ({ state }: Pick<Attempt, 'state'>): number => stages.indexOf(state);
+
+/** Makes the most advanced reachable attempt of an unfinished task the deciding one, and returns the state that follows. */
+export function electAttempt(task: MutableTask): TaskState {
+  let best: Attempt | undefined;
+  for (const attempt of task.attempts) if (stageOf(attempt) >= (best === undefined ? 0 : stageOf(best))) best = attempt;
+  if (best === undefined) return 'waiting';
+  makeDeciding(task, best);
+  task.reason = '';
+  return best.state;
+}
+
+/** The final state of an attempt whose task was finished by another one. */
+export const supersededState = ({ state }: Attempt): TaskState => (state === 'unknown' ? 'lost' : 'cancelled');
+
+/** Records that a finished task is reopened. */
+export const nextRound = (
+  { round = 0 }: Pick<Task, 'round'>,
+  { isResilient }: Pick<Rules, 'isResilient'>,
+): Pick<Task, 'round'> => (isResilient ? { round: round + 1 } : {});

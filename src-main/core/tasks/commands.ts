@@ -46,6 +46,15 @@ export interface Arrangement {
   readonly priority: JobPriority | null;
 }
 
+/** How much of a job's inputs a machine other than the submitter has. */
+export interface InputCopy {
+  /** It has everything for the tasks below this index. */
+  readonly tasks: number;
+  readonly bytesLeft: number;
+  /** Why the last try to copy more failed; empty if it did not. */
+  readonly error: string;
+}
+
 export type TaskCommand =
   | {
       readonly type: 'job-submitted';
@@ -57,7 +66,16 @@ export type TaskCommand =
       readonly signature?: string | undefined;
       /** Machines that said before that they lack its program. Understood from feature level 12 on. */
       readonly lacking?: readonly NodeId[] | undefined;
+      /** Reserved with `job-numbered`. Understood from feature level 33 on, as are the next two fields and three commands. */
+      readonly number?: JobId | undefined;
+      readonly attended?: boolean | undefined;
+      readonly blocked?: boolean | undefined;
     }
+  /** Reserves a job number. `above` is the highest that the proposer knows: a forced recovery may have lost reservations. */
+  | { readonly type: 'job-numbered'; readonly above: number }
+  /** The jobs in other logs that this one follows have ended as required. */
+  | { readonly type: 'job-unblocked'; readonly job: JobId }
+  | ({ readonly type: 'inputs-copied'; readonly session: SessionId; readonly job: JobId } & InputCopy)
   /** Each is checked on its own: the task still waits, the session is alive, the attempt number is the next. */
   | { readonly type: 'tasks-assigned'; readonly assignments: readonly Assignment[] }
   /** A machine takes tasks of jobs with decentralized assignment. Each is checked as an assignment is. Understood from feature level 11 on. */

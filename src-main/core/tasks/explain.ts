@@ -9,7 +9,6 @@ import { distanceOf, placeOfNode, placeOfTask } from './nearness.ts';
 import type { PlacementView } from './placement.ts';
 import { reckon, usageOf, waitingFor, whyNot } from './placement.ts';
 import { nowhere, type Reckoned } from './reckoning.ts';
-import { lostAttemptsMax } from './retry.ts';
 import { offerTo, seatsOf, type Seat } from './seats.ts';
 import { shareOf, shortage } from './share.ts';
 
@@ -59,9 +58,7 @@ export function explainTask(view: PlacementView, whole: Job, task: Task): Explan
   return { machines, sentence: `${waitingSentence(view, job, machines)}${before}` };
 }
 
-/** A task that may be what brings machines down says so before it has taken the last one. */
-const lossWords = ({ lost }: Task): string =>
-  lost === 0 ? '' : ` ${lost} of at most ${lostAttemptsMax} attempts were lost with their machines.`;
+const lossWords = ({ lost }: Task): string => (lost === 0 ? '' : ` Attempts lost with their machines: ${lost}.`);
 
 const endWords = (state: TaskState): string =>
   state === 'cancelled' ? 'was cancelled' : state === 'timed-out' ? 'ran out of time' : `has ${state}`;
@@ -106,9 +103,7 @@ function obstacleSentence(view: PlacementView, job: Job, machines: readonly Mach
       ? `It waits for ${job.spec.memoryBytes === undefined && job.spec.cores === undefined ? 'a free slot' : 'a machine with room for it'}.`
       : `It waits for ${soonest}, which is done with it before the machines that are free.`;
   }
-  if (job.spec.assign === 'decentralized') return 'It waits for its turn: a machine is free, and takes it next.';
-  const placer = job.spec.assign === 'balanced' ? 'its submitter' : 'the coordinator';
-  return `It waits for its turn: a machine is free, ${placer} places it next.`;
+  return 'It waits for its turn: a machine is free, and takes it next.';
 }
 
 /** The machine that the next task of a job waits for though others are free, by its name; null where it waits for none. */
@@ -131,12 +126,12 @@ interface Situation {
 
 function verdicts(view: PlacementView, job: Job, task: Task | null): readonly MachineVerdict[] {
   const { tasks, workers, loadOf } = view;
-  const seats = seatsOf(workers, (session) => tasks.takenInSession(session), loadOf);
+  const seats = seatsOf(workers, (node) => tasks.takenOn(node), loadOf);
   const able = seats.filter(({ worker }) => whyNot(job, worker) === null);
   const avoided = new Set(task?.avoided);
   const failedOnAll = able.every(({ worker }) => avoided.has(worker.node));
   const isOver = task === null ? job.counts.waiting === 0 : finalTaskStates.has(task.state);
-  const reckoned = isOver ? null : reckon(view, job, able, waitingFor(view, job.spec.assign));
+  const reckoned = isOver ? null : reckon(view, job, able, waitingFor(view));
   const situation = { view, job, task, reckoned, avoided: failedOnAll ? nowhere : avoided };
   const found = seats.map((seat) => verdictOf(situation, seat));
   return found.sort(

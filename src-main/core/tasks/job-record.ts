@@ -1,8 +1,8 @@
 import type { JobId, NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobSpec, type TaskState } from '../../../shared/domain/task.ts';
-import type { TaskCommand } from './commands.ts';
-import { emptyCounts, forgetRows, jobState, liveCount, tasksPerBlock } from './job.ts';
-import type { Job, MutableJob, MutableTask, Task, TaskCounts, UntouchedState } from './job.ts';
+import type { InputCopy, TaskCommand } from './commands.ts';
+import { emptyCounts, forgetRows, jobState, liveCount, tasksPerBlock, type Untouched } from './job.ts';
+import type { Job, MutableJob, MutableTask, Task, TaskCounts } from './job.ts';
 import { isLong } from './long-jobs.ts';
 import { isPlain, PackedTasks } from './packed-tasks.ts';
 import { whyStopped } from './stopping.ts';
@@ -12,7 +12,7 @@ export function createJob(
   command: Extract<TaskCommand, { type: 'job-submitted' }>,
   at: WallTime,
 ): MutableJob {
-  const { submitter, spec, taskCount, manifest, signature } = command;
+  const { submitter, spec, taskCount, manifest, signature, attended, blocked } = command;
   return {
     id,
     submitter,
@@ -30,6 +30,9 @@ export function createJob(
     rejectedBy: new Map(),
     lacking: new Set(command.lacking),
     tallies: new Map(),
+    attended,
+    blocked,
+    copies: new Map(),
     touched: new Map(),
     packed: new PackedTasks(),
     untouched: { state: 'waiting', reason: '' },
@@ -97,11 +100,11 @@ function packBlock(job: MutableJob, index: number): void {
 }
 
 /** Moves every untouched task at once, at the cost of one. */
-export function setUntouched(job: MutableJob, state: UntouchedState, reason: string, at: WallTime): void {
+export function setUntouched(job: MutableJob, untouched: Untouched, at: WallTime): void {
   const count = untouchedCount(job);
   job.counts[job.untouched.state] -= count;
-  job.counts[state] += count;
-  job.untouched = { state, reason };
+  job.counts[untouched.state] += count;
+  job.untouched = { ...job.untouched, ...untouched };
   settle(job, at);
 }
 
@@ -161,6 +164,7 @@ function settle(job: MutableJob, at: WallTime): void {
   const unfinished = job.counts.waiting + liveCount(job.counts);
   job.state = stateOf(job.spec, job.counts, job.taskCount);
   job.endedAt = unfinished > 0 ? null : (job.endedAt ?? at);
+  if (unfinished === 0) job.copies.clear();
 }
 
 const untouchedTask = (job: MutableJob, index: number): MutableTask => ({
@@ -175,35 +179,55 @@ const untouchedTask = (job: MutableJob, index: number): MutableTask => ({
   lost: 0,
   avoided: [],
   outputs: null,
+  round: job.untouched.round,
 });
 
-/** Tasks that wait: first those that wait again, longest first, then the untouched ones by index. */
-export function* waitingTasks(job: MutableJob): Generator<Task, undefined> {
-  for (const index of job.waiting) {
-    const task = taskOf(job, index);
-    if (task !== null) yield task;
-  }
+/** Waiting tasks with an index below `limit`: first those that wait again, longest first, then the untouched ones by index. */
+export function* waitingTasks(job: MutableJob, limit = job.taskCount): Generator<Task, undefined> {
+  yield* waitingAgain(job, limit);
   if (job.untouched.state !== 'waiting') return;
-  for (let index = job.cursor; index < job.taskCount; index++) {
-    if (!isTouched(job, index)) yield untouchedTask(job, index);
+  for (let index = job.cursor; index < limit; index++) if (!isTouched(job, index)) yield untouchedTask(job, index);
+}
+
+/** Where the last search from the end found its first untouched task, so that all searches together walk the job once. */
+const endCursors = new WeakMap<MutableJob, { readonly limit: number; readonly index: number }>();
+
+/** The same tasks, but the untouched ones from the highest index down. */
+export function* waitingTasksFromEnd(job: MutableJob, limit: number): Generator<Task, undefined> {
+  yield* waitingAgain(job, limit);
+  if (job.untouched.state !== 'waiting') return;
+  const known = endCursors.get(job);
+  let index = known?.limit === limit ? known.index : limit - 1;
+  while (index >= job.cursor && isTouched(job, index)) index--;
+  endCursors.set(job, { limit, index });
+  for (; index >= job.cursor; index--) if (!isTouched(job, index)) yield untouchedTask(job, index);
+}
+
+/** Waiting tasks that have had an attempt, or were retried. */
+export function* waitingAgain(job: MutableJob, limit = job.taskCount): Generator<Task, undefined> {
+  for (const index of job.waiting) {
+    const task = index < limit ? taskOf(job, index) : null;
+    if (task !== null) yield task;
   }
 }
 
 /** A job from its parts; everything that can be counted is counted again. */
 export function recreateJob(
-  parts: Omit<Job, 'state' | 'counts' | 'where' | 'rejectedBy' | 'lacking' | 'tallies'> & {
+  parts: Omit<Job, 'state' | 'counts' | 'where' | 'rejectedBy' | 'lacking' | 'tallies' | 'copies'> & {
+    readonly copies?: readonly (readonly [NodeId, InputCopy])[] | undefined;
+    readonly arrangedAt?: number | undefined;
     readonly where: readonly NodeId[];
     readonly rejectedBy: readonly (readonly [NodeId, string])[];
     readonly lacking?: readonly NodeId[] | undefined;
     readonly tallies?: readonly (readonly [NodeId, number, number])[] | undefined;
-    readonly untouched: { readonly state: UntouchedState; readonly reason: string };
+    readonly untouched: Untouched;
     readonly waiting: readonly number[];
     readonly tasks: readonly MutableTask[];
     readonly packed?: PackedTasks | undefined;
   },
 ): MutableJob {
   const { id, submitter, spec, taskCount, manifest, signature } = parts;
-  const { submittedAt, endedAt, extraAttempts, refusedResults, arranged } = parts;
+  const { submittedAt, endedAt, extraAttempts, refusedResults, arranged, arrangedAt, attended, blocked } = parts;
   const counts = emptyCounts();
   for (const task of parts.tasks) counts[task.state] += 1;
   const { packed = new PackedTasks() } = parts;
@@ -218,6 +242,8 @@ export function recreateJob(
     lacking: new Set(parts.lacking),
     tallies: new Map(parts.tallies?.map(([node, done, failed]) => [node, { done, failed }])),
     ...(arranged === undefined ? {} : { arranged }),
+    ...{ arrangedAt, attended, blocked },
+    copies: new Map(parts.copies),
     touched: new Map(parts.tasks.map((task) => [task.index, task])),
     packed,
     untouched: { ...parts.untouched },

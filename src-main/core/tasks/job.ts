@@ -1,7 +1,7 @@
-import type { ContentHash, FencingToken, JobId, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
+import type { ContentHash, JobId, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobPriority, JobSpec, TaskState } from '../../../shared/domain/task.ts';
 import { taskStates } from '../../../shared/domain/task.ts';
-import type { Arrangement, AttemptKey, OutputSummary } from './commands.ts';
+import type { Arrangement, AttemptKey, InputCopy, OutputSummary } from './commands.ts';
 import type { PackedTasks } from './packed-tasks.ts';
 import type { Share } from './share.ts';
 
@@ -37,7 +37,22 @@ export interface Job {
   readonly tallies: ReadonlyMap<NodeId, Tally>;
   /** Absent while nobody has said anything since it was submitted. */
   readonly arranged?: Arrangement | undefined;
+  /** A `skein run` waits for it, so it must not start where an interrupt could go unnoticed. */
+  readonly attended?: boolean | undefined;
+  /** It follows a job in another log, which has not been seen to end yet. */
+  readonly blocked?: boolean | undefined;
+  readonly copies: ReadonlyMap<NodeId, InputCopy>;
 }
+
+/** Whether the job limits how many of its programs run at a time. Only such programs are killed when contact is lost. */
+export const isExclusive = ({ lock, atOnce }: JobSpec): boolean => lock !== null || atOnce !== undefined;
+
+/**
+ * Whether its tasks start only while the submitter is reachable. `owner` is that of its job log, which has a writer in each
+ * partition: a limit on how often tasks start only holds there if a single machine starts them.
+ */
+export const needsSubmitter = ({ spec, attended }: Job, { owner }: { readonly owner: NodeId | null }): boolean =>
+  attended === true || (owner !== null && (spec.once === true || isExclusive(spec)));
 
 export const priorityOf = ({ spec, arranged }: Pick<Job, 'spec' | 'arranged'>): JobPriority | undefined =>
   arranged === undefined ? spec.priority : (arranged.priority ?? undefined);
@@ -53,9 +68,9 @@ export interface Task {
   readonly state: TaskState;
   /** Why it stands as it stands, in words; empty when there is nothing to say. */
   readonly reason: string;
-  /** The first and the latest ones, at most `attemptsKeptMax`, oldest first. */
+  /** The first and the latest ones, about `attemptsKeptMax`. The one that determines the task's state is last. */
   readonly attempts: readonly Attempt[];
-  /** The number of its latest attempt; 0 before the first. */
+  /** The highest attempt number; 0 before the first. */
   readonly attemptCount: number;
   /** Failed attempts that count against `retries`, since the last time a person asked. */
   readonly failures: number;
@@ -67,14 +82,18 @@ export interface Task {
   readonly avoided: readonly NodeId[];
   /** What the accepted successful attempt brought back. */
   readonly outputs: OutputSummary | null;
+  /** How often it was reopened after it had ended, which orders its versions in a merge. Absent for 0. */
+  readonly round?: number | undefined;
 }
 
-/** An attempt that is live in the log. */
+/** An attempt that has not ended in the log. */
 export interface LiveAttempt {
   readonly key: AttemptKey;
   readonly node: NodeId;
   readonly session: SessionId;
   readonly submitter: NodeId;
+  readonly state: TaskState;
+  /** What it occupies on its machine: nothing once its program has ended, or while it is unreachable. */
   readonly takes: Share;
 }
 
@@ -96,11 +115,17 @@ export interface MutableTask {
   lost: number;
   avoided: NodeId[];
   outputs: OutputSummary | null;
+  round?: number | undefined;
 }
 
 /** Where tasks can be that never had an attempt. */
 export const untouchedStates = ['waiting', 'cancelled', 'failed'] as const;
 export type UntouchedState = (typeof untouchedStates)[number];
+
+/** What all tasks of a job have in common that never had an attempt. */
+export interface Untouched extends Pick<Task, 'reason' | 'round'> {
+  readonly state: UntouchedState;
+}
 
 export interface MutableJob {
   readonly id: JobId;
@@ -119,12 +144,17 @@ export interface MutableJob {
   readonly rejectedBy: Map<NodeId, string>;
   readonly lacking: Set<NodeId>;
   arranged?: Arrangement | undefined;
+  /** Orders arrangements in a merge: the later one wins. */
+  arrangedAt?: number | undefined;
+  readonly attended?: boolean | undefined;
+  blocked?: boolean | undefined;
+  readonly copies: Map<NodeId, InputCopy>;
   readonly tallies: Map<NodeId, Tally>;
   /** Tasks that something has happened to. The others cost nothing: they are all in `untouched`. */
   readonly touched: Map<number, MutableTask>;
   /** Those of them in a long job that are over and done, and in `touched` no more. */
   readonly packed: PackedTasks;
-  untouched: { state: UntouchedState; reason: string };
+  untouched: Untouched;
   /** Something has happened to every task below it. */
   cursor: number;
   /** Touched tasks that wait, the one that waits longest first. */
@@ -195,18 +225,24 @@ export function liveAttemptOf(task: Task): Attempt | null {
   return liveTaskStates.has(task.state) ? (task.attempts.at(-1) ?? null) : null;
 }
 
-/** Whether a report names the live attempt: same number, same token, same session. */
-export function isCurrent(task: Task, key: AttemptKey, session: SessionId): boolean {
-  const live = liveAttemptOf(task);
-  return live !== null && live.number === key.attempt && live.token === key.token && live.session === session;
-}
+export const isOpen = ({ endedAt }: Attempt): boolean => endedAt === null;
 
-export const keyOf = (task: Task, attempt: { readonly number: number; readonly token: FencingToken }): AttemptKey => ({
+/** Whether its program is known to have started, in any attempt. */
+export const hasStarted = (task: Task | null): boolean =>
+  task?.attempts.some(({ startedAt, state }) => startedAt !== null || state === 'uploading') === true;
+
+export const keyOf = (task: Task, attempt: Pick<Attempt, 'number' | 'token' | 'assignedAs'>): AttemptKey => ({
   job: task.job,
   index: task.index,
-  attempt: attempt.number,
+  attempt: attempt.assignedAs ?? attempt.number,
   token: attempt.token,
 });
+
+export const attemptWith = (task: Task | null | undefined, key: AttemptKey): Attempt | undefined =>
+  task?.attempts.find(({ number, assignedAs = number, token }) => assignedAs === key.attempt && token === key.token);
+
+/** The number of the attempt whose result counts; 0 before the first. */
+export const decidingNumber = ({ attempts }: Pick<Task, 'attempts'>): number => attempts.at(-1)?.number ?? 0;
 
 const programCharsMax = 100;
 

@@ -24,7 +24,7 @@ export function whyNowhere(job: Asked, here: readonly Worker[]): string | null {
 }
 
 /**
- * A machine that has not said what it has may turn out to have all; in the book of a submitter none says so. One whose owner is asked
+ * A machine that has not said what it has may turn out to have all. One whose owner is asked
  * may, too.
  */
 function mayYetRun(job: Asked, worker: Worker): boolean {

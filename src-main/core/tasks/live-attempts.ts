@@ -1,89 +1,77 @@
-import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import type { LiveAttempt } from './job.ts';
-import { minus, noShare, plus, type Share } from './share.ts';
+import type { LockName, NodeId } from '../../../shared/domain/ids.ts';
+import type { Attempt } from '../../../shared/domain/task.ts';
+import { isOpen, keyOf, type Job, type LiveAttempt, type Task } from './job.ts';
+import { minus, noShare, plus, shareOf, type Share } from './share.ts';
 
-interface Running {
+interface OnMachine {
   taken: Share;
-  readonly attempts: Map<string, LiveAttempt>;
+  slotsAssigned: number;
+  readonly attempts: Set<LiveAttempt>;
 }
 
-/** The attempts that are live in the log, by session and by the lock their job asks for. */
+export const describeAttempt = (job: Job, task: Task, attempt: Attempt): LiveAttempt => ({
+  key: keyOf(task, attempt),
+  node: attempt.node,
+  session: attempt.session,
+  submitter: job.submitter,
+  state: attempt.state,
+  takes: attempt.state === 'uploading' || attempt.state === 'unknown' ? noShare : shareOf(job.spec),
+});
+
+/** An index of the attempts that have not ended, by machine, submitter and lock. */
 export class LiveAttempts {
-  readonly #bySession = new Map<SessionId, Running>();
-  readonly #byNode = new Map<NodeId, Set<SessionId>>();
+  readonly #byTask = new Map<Task, readonly LiveAttempt[]>();
+  readonly #byNode = new Map<NodeId, OnMachine>();
   readonly #byLock = new Map<LockName, number>();
-  /** Cores. */
-  readonly #bySubmitter = new Map<NodeId, number>();
+  readonly #coresBySubmitter = new Map<NodeId, number>();
 
-  add(attempt: LiveAttempt, lock: LockName | null): void {
-    const running = this.#bySession.get(attempt.session) ?? { taken: noShare, attempts: new Map() };
-    running.taken = plus(running.taken, attempt.takes);
-    this.#count(attempt.submitter, attempt.takes.cores);
-    running.attempts.set(placeOf(attempt.key), attempt);
-    this.#bySession.set(attempt.session, running);
-    const sessions = this.#byNode.get(attempt.node) ?? new Set();
-    this.#byNode.set(attempt.node, sessions.add(attempt.session));
-    if (lock !== null) this.#byLock.set(lock, this.attemptsUnder(lock) + 1);
+  /** Must be called whenever the attempts of a task have changed. */
+  update(job: Job, task: Task): void {
+    const open = task.attempts.filter(isOpen).map((attempt) => describeAttempt(job, task, attempt));
+    for (const attempt of open) this.#count(job, attempt, 1);
+    for (const attempt of this.#byTask.get(task) ?? []) this.#count(job, attempt, -1);
+    if (open.length > 0) this.#byTask.set(task, open);
+    else this.#byTask.delete(task);
   }
 
-  /** Forgets the live attempt of a task and answers it; null when that session runs none of it. */
-  remove(session: SessionId, task: { job: JobId; index: number }, lock: LockName | null): LiveAttempt | null {
-    const running = this.#bySession.get(session);
-    const attempt = running?.attempts.get(placeOf(task));
-    if (running === undefined || attempt === undefined) return null;
-    running.attempts.delete(placeOf(task));
-    running.taken = minus(running.taken, attempt.takes);
-    this.#count(attempt.submitter, -attempt.takes.cores);
-    if (running.attempts.size === 0) this.#forget(attempt);
-    if (lock !== null) {
-      const left = this.attemptsUnder(lock) - 1;
-      if (left > 0) this.#byLock.set(lock, left);
-      else this.#byLock.delete(lock);
-    }
-    return attempt;
-  }
-
-  /** Sorted by job and index: the order of insertion does not survive a snapshot. */
-  ofSession(session: SessionId): readonly LiveAttempt[] {
-    const attempts = [...(this.#bySession.get(session)?.attempts.values() ?? [])];
-    return attempts.sort((left, right) => left.key.job - right.key.job || left.key.index - right.key.index);
-  }
-
+  /** Sorted, because the order of insertion does not survive a snapshot. */
   onNode(node: NodeId): readonly LiveAttempt[] {
-    return [...(this.#byNode.get(node) ?? [])].flatMap((session) => this.ofSession(session));
-  }
-
-  takenInSession(session: SessionId): Share {
-    return this.#bySession.get(session)?.taken ?? noShare;
+    return [...(this.#byNode.get(node)?.attempts ?? [])].sort(
+      ({ key: left }, { key: right }) => left.job - right.job || left.index - right.index || left.token - right.token,
+    );
   }
 
   takenOn(node: NodeId): Share {
-    let taken = noShare;
-    for (const session of this.#byNode.get(node) ?? []) taken = plus(taken, this.takenInSession(session));
-    return taken;
+    return this.#byNode.get(node)?.taken ?? noShare;
+  }
+
+  slotsAssignedTo(node: NodeId): number {
+    return this.#byNode.get(node)?.slotsAssigned ?? 0;
   }
 
   coresFor(submitter: NodeId): number {
-    return this.#bySubmitter.get(submitter) ?? 0;
+    return this.#coresBySubmitter.get(submitter) ?? 0;
   }
 
-  /** How many live attempts belong to jobs that ask for this lock. */
   attemptsUnder(lock: LockName): number {
     return this.#byLock.get(lock) ?? 0;
   }
 
-  #count(submitter: NodeId, cores: number): void {
-    const used = this.coresFor(submitter) + cores;
-    if (used > 0) this.#bySubmitter.set(submitter, used);
-    else this.#bySubmitter.delete(submitter);
-  }
-
-  #forget({ session, node }: LiveAttempt): void {
-    this.#bySession.delete(session);
-    const sessions = this.#byNode.get(node);
-    sessions?.delete(session);
-    if (sessions?.size === 0) this.#byNode.delete(node);
+  #count({ spec }: Job, attempt: LiveAttempt, sign: 1 | -1): void {
+    const machine = this.#byNode.get(attempt.node) ?? { taken: noShare, slotsAssigned: 0, attempts: new Set() };
+    machine.taken = (sign > 0 ? plus : minus)(machine.taken, attempt.takes);
+    machine.slotsAssigned += sign * spec.slots;
+    if (sign > 0) machine.attempts.add(attempt);
+    else machine.attempts.delete(attempt);
+    if (machine.attempts.size > 0) this.#byNode.set(attempt.node, machine);
+    else this.#byNode.delete(attempt.node);
+    addTo(this.#coresBySubmitter, attempt.submitter, sign * attempt.takes.cores);
+    if (spec.lock !== null) addTo(this.#byLock, spec.lock, sign);
   }
 }
 
-const placeOf = ({ job, index }: { readonly job: JobId; readonly index: number }): string => `${job}.${index}`;
+function addTo<Key>(sums: Map<Key, number>, key: Key, amount: number): void {
+  const sum = (sums.get(key) ?? 0) + amount;
+  if (sum > 0) sums.set(key, sum);
+  else sums.delete(key);
+}

@@ -19,9 +19,6 @@ export const placeOfTask = (jobName: string, { index }: Pick<Task, 'index'>): nu
  */
 export const distanceOf = (task: number, node: number): number => (Math.imul(task ^ node, spread) >>> 0) / 2 ** 32;
 
-/** Machines that have the files of a task: the one it belongs to, and the next two. */
-export const holdersOfTask = 3;
-
 /** How far each of these machines is from a task, the nearest first. */
 export function nearestTo(
   jobName: string,

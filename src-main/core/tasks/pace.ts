@@ -38,7 +38,14 @@ export class Pace {
   noteEnded(job: Job | null, task: Task | null): void {
     const attempt = task?.attempts.at(-1);
     // One that could not start says nothing of how long the others take.
-    if (job === null || attempt === undefined || attempt.endedAt === null || attempt.outcome?.type === 'broken') return;
+    if (
+      job === null ||
+      attempt === undefined ||
+      attempt.endedAt === null ||
+      attempt.outcome?.type === 'broken' ||
+      attempt.state === 'rejected'
+    )
+      return;
     const { node, assignedAt, startedAt, endedAt } = attempt;
     const { perSlot = 1, lately = new Map<NodeId, Lately>() } = this.#jobs.get(job.id) ?? {};
     lately.set(node, withEnd(lately.get(node), endedAt));
@@ -52,9 +59,5 @@ export class Pace {
     const { perSlot = 1, lately } = this.#jobs.get(job) ?? {};
     if (perSlot < fleetingPerSlot) return perSlot;
     return Math.max(perSlot, Math.floor((lately?.get(node)?.ends ?? 0) / Math.max(1, slots)));
-  }
-
-  clear(): void {
-    this.#jobs.clear();
   }
 }

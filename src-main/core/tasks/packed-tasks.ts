@@ -109,6 +109,19 @@ export class PackedTasks {
     return this.#blocks.get(block)?.text ?? '';
   }
 
+  /** The indices of the tasks that are packed here, except in blocks that are the same in `other`. */
+  *indicesBeyond(other: PackedTasks): Generator<number, undefined> {
+    for (const [block, { text }] of this.#blocks)
+      if (text !== other.textOf(block)) yield* indicesOf(JSON.parse(text) as PackedBlock);
+  }
+
+  clone(): PackedTasks {
+    const clone = new PackedTasks();
+    for (const [block, kept] of this.#blocks) clone.#blocks.set(block, kept);
+    clone.#count = this.#count;
+    return clone;
+  }
+
   /** JSON of all blocks, in order. */
   text(): string {
     const blocks = [...this.#blocks].sort(([left], [right]) => left - right);

@@ -1,9 +1,8 @@
 import { whyLimited } from '../../../shared/domain/accept-limits.ts';
-import type { JobId, LockName, NodeId } from '../../../shared/domain/ids.ts';
+import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { roughTime } from '../../../shared/domain/rough-time.ts';
-import type { Assigner, JobSpec } from '../../../shared/domain/task.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
 import type { Assignment } from './commands.ts';
-import { waitingTasks } from './job-record.ts';
 import { awaitedEnd } from './following.ts';
 import type { Job, MutableJob, Task } from './job.ts';
 import { asksFor, hasRoom } from './job.ts';
@@ -29,10 +28,13 @@ import { whyUnfit } from './unfit.ts';
 export type { Worker } from './seats.ts';
 
 export interface PlacementView extends RunningWork {
-  readonly tasks: RunningWork['tasks'] &
-    Pick<TaskTable, 'waitingJobs' | 'attemptsUnder' | 'takenInSession' | 'coresUsedFor'>;
+  readonly tasks: RunningWork['tasks'] & Pick<TaskTable, 'waitingJobs' | 'attemptsUnder' | 'takenOn' | 'coresUsedFor'>;
   readonly workers: readonly Worker[];
   isLockFree(name: LockName): boolean;
+  /** The worker's session in the log that holds the job; null if that log can assign nothing to it now. */
+  sessionFor(job: Job, worker: Worker): SessionId | null;
+  /** The waiting tasks of a job that may be assigned now, in order. */
+  candidates(job: MutableJob): Iterator<Task>;
   /** How busy a machine says it is, 0 to 1; null when nothing was heard. */
   loadOf(node: NodeId): number | null;
   /** How many tasks of a job a machine may have for each slot: where they end soon, the next ones wait there. */
@@ -53,6 +55,7 @@ const skippedTasksMax = 256;
 interface Plan {
   /** Machines that may run the job, free or not. */
   readonly mayRun: ReadonlySet<NodeId>;
+  readonly seats: readonly Seat[];
   readonly chooser: Chooser;
   readonly reckoning: Reckoning | null;
   readonly tasks: Iterator<Task>;
@@ -65,15 +68,11 @@ interface Plan {
  *
  * While nothing but brief tasks waits, a machine gets the next ones before it is free: else it would be idle while the
  * log hears of each end, and while files come.
- *
- * `assigner`: of which jobs; by default those that are the coordinator's to give. Where machines take tasks themselves, each works
- * out this same plan and takes its own part of it.
  */
-export function place(view: PlacementView, limit: number, assigner?: Assigner): Placement {
-  const waiting = waitingFor(view, assigner);
+export function place(view: PlacementView, limit: number, waiting = waitingFor(view)): Placement {
   if (waiting.length === 0) return { assignments: [], roundRobinNext: view.roundRobinFrom };
   const perSlot = (worker: Worker): number => perSlotOf(view, waiting, worker);
-  const seats = seatsOf(view.workers, (session) => view.tasks.takenInSession(session), view.loadOf, perSlot);
+  const seats = seatsOf(view.workers, (node) => view.tasks.takenOn(node), view.loadOf, perSlot);
   let slotsFree = seats.reduce((sum, seat) => sum + freeSlots(seat), 0);
   let roundRobinNext = view.roundRobinFrom;
   const assignments: Assignment[] = [];
@@ -111,13 +110,10 @@ function perSlotOf(view: PlacementView, waiting: readonly Job[], worker: Worker)
   return least;
 }
 
-/** Jobs with tasks that could begin now, if they are this assigner's to give. */
-export const waitingFor = (
-  { tasks }: Pick<PlacementView, 'tasks'>,
-  assigner: Assigner | undefined,
-): readonly MutableJob[] =>
+/** Jobs with waiting tasks that are neither held nor waiting for other jobs. */
+export const waitingFor = ({ tasks }: Pick<PlacementView, 'tasks'>): readonly MutableJob[] =>
   [...tasks.waitingJobs()].filter(
-    ({ spec, arranged }) => spec.assign === assigner && arranged?.held !== true && awaitedEnd(tasks, spec) === null,
+    ({ spec, arranged, blocked }) => arranged?.held !== true && blocked !== true && awaitedEnd(tasks, spec) === null,
   );
 
 /** A job, or one that is yet to be submitted. */
@@ -163,14 +159,15 @@ function isLockTaken(view: PlacementView, lock: LockName | null, taken: Readonly
   return taken.has(lock) || view.tasks.attemptsUnder(lock) > 0 || !view.isLockFree(lock);
 }
 
-function planFor(view: RunningWork, job: MutableJob, seats: readonly Seat[], waiting: readonly Job[]): Plan {
-  const able = seats.filter((seat) => whyNot(job, seat.worker) === null);
+function planFor(view: PlacementView, job: MutableJob, seats: readonly Seat[], waiting: readonly Job[]): Plan {
+  const able = seats.filter(({ worker }) => view.sessionFor(job, worker) !== null && whyNot(job, worker) === null);
   const reckoned = reckon(view, job, able, waiting);
   return {
     mayRun: new Set(able.map((seat) => seat.worker.node)),
+    seats: able,
     chooser: chooserFor(job, able, reckoned),
     reckoning: reckoned?.reckoning ?? null,
-    tasks: waitingTasks(job),
+    tasks: view.candidates(job),
     skipped: 0,
   };
 }
@@ -221,14 +218,17 @@ function next(plan: Plan, roundRobinFrom: number): { readonly seat: Seat; readon
 }
 
 /** Machines the task failed on, unless it failed on every one that may run it: then it starts over. */
-function avoidedFor({ mayRun }: Plan, task: Task): ReadonlySet<NodeId> {
+function avoidedFor({ mayRun, seats }: Plan, task: Task): ReadonlySet<NodeId> {
+  // A task that was handed back must not be queued behind others again.
+  if (task.attempts.at(-1)?.outcome?.type === 'returned')
+    return new Set(seats.flatMap(({ worker, used }) => (used.slots < worker.slots ? [] : worker.node)));
   if (task.avoided.length === 0) return nowhere;
   const avoided = new Set(task.avoided);
   for (const node of mayRun) if (!avoided.has(node)) return avoided;
   return nowhere;
 }
 
-function assignmentOf({ tasks }: RunningWork, job: Job, plan: Plan, seat: Seat, task: Task): Assignment {
+function assignmentOf({ tasks, sessionFor }: PlacementView, job: Job, plan: Plan, seat: Seat, task: Task): Assignment {
   const { worker } = seat;
   const attempt = task.attemptCount + 1;
   return {
@@ -236,7 +236,7 @@ function assignmentOf({ tasks }: RunningWork, job: Job, plan: Plan, seat: Seat, 
     index: task.index,
     attempt,
     node: worker.node,
-    session: worker.session,
+    session: sessionFor(job, worker) ?? worker.session,
     reason: `${isPreferred(job.spec, worker) ? 'preferred by the job, ' : ''}${reasonFor(job, plan, seat, task)}${tasks.filesOf(job)?.words(worker.node) ?? ''}`,
   };
 }

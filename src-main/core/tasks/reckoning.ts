@@ -8,7 +8,7 @@ import type { TaskTable } from './task-table.ts';
 
 /** What is known of run times, and of what runs now. */
 export interface RunningWork {
-  readonly tasks: Pick<TaskTable, 'job' | 'task' | 'attemptsOfSession' | 'expected' | 'filesOf'>;
+  readonly tasks: Pick<TaskTable, 'job' | 'task' | 'runningOn' | 'expected' | 'filesOf'>;
   /** The time by which attempts are noted; null: whatever runs is taken to have begun this moment. */
   readonly at: WallTime | null;
 }
@@ -105,7 +105,8 @@ export class Reckoning {
     for (const seat of seats) {
       const runMs = this.#leastMs(seat.worker.node);
       if (runMs === null) continue;
-      known.push({ seat, runMs });
+      const wayMs = this.wayMs(seat.worker.node);
+      known.push({ seat, runMs: wayMs + (runMs - wayMs) / this.#expected.marginOn(seat.worker.node) });
       quickest = Math.min(quickest, runMs);
       shortest = Math.min(shortest, this.runMs(seat.worker.node));
       leastWay = Math.min(leastWay, this.wayMs(seat.worker.node));
@@ -149,7 +150,7 @@ export class Reckoning {
     const runMs = this.#expected.msOn(worker.node);
     if (runMs === null) return [];
     const running = this.#work.tasks
-      .attemptsOfSession(worker.session)
+      .runningOn(worker.node)
       .map((attempt) => ({ takes: attempt.takes, leftMs: this.leftMs(attempt) ?? Infinity }))
       .sort((left, right) => left.leftMs - right.leftMs);
     const places: Place[] = [];

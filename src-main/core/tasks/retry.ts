@@ -5,8 +5,8 @@ import { assertNever } from '../../../shared/assert.ts';
 export const brokenAttemptsMax = 20;
 
 /**
- * Attempts of one task that may be lost with their machines before it fails for good: a task that brings down whatever
- * runs it would otherwise take every machine of the swarm, one after the other, for ever.
+ * After this many crashes a task is suspected of bringing its machines down. It is then restarted with growing delays; below
+ * feature level 33 it fails.
  */
 export const lostAttemptsMax = 5;
 
@@ -75,6 +75,10 @@ function judgeFree(outcome: AttemptOutcome, past: Past): Verdict {
         reason: `refused by a machine's owner: ${outcome.reason}`,
         excludeMachine: 'refuses',
       };
+    case 'returned':
+      return { ...nothing, attempt: 'rejected', task: 'waiting', reason: outcome.reason };
+    case 'lost':
+      return { ...nothing, attempt: 'lost', ...judgeLoss(past.isOnce) };
     case 'broken':
       if (past.looksElsewhere && lacksProgram(outcome))
         return { ...nothing, attempt: 'failed', task: 'waiting', reason: '', excludeMachine: 'lacks-program' };
@@ -118,13 +122,15 @@ function broken(reason: string, retryable: boolean, past: Past): Verdict {
   };
 }
 
-/** Where a task goes whose attempt ended with its machine. `lost` counts such ends, this one included. */
-export function judgeLoss(
-  attempt: number,
-  lost: number,
-  isOnce: boolean,
-): { readonly task: 'waiting' | 'failed'; readonly reason: string } {
-  if (isOnce) return { task: 'failed', reason: mayHaveRun('its machine was lost') };
+/** Where a task goes whose attempt is known to have ended with its machine. */
+export const judgeLoss = (isOnce: boolean): Pick<Verdict, 'task' | 'reason'> =>
+  isOnce
+    ? { task: 'failed', reason: mayHaveRun('its machine was lost') }
+    : { task: 'waiting', reason: 'an attempt was lost with its machine' };
+
+/** The same below feature level 33. `lost` counts such ends, this one included. */
+export function judgeLegacyLoss(attempt: number, lost: number, isOnce: boolean): Pick<Verdict, 'task' | 'reason'> {
+  if (isOnce) return judgeLoss(isOnce);
   if (lost < lostAttemptsMax) {
     const count = lost <= 1 ? '' : ` (${lost} of at most ${lostAttemptsMax})`;
     return { task: 'waiting', reason: `attempt ${attempt} was lost with its machine${count}; waits for another` };

@@ -49,6 +49,12 @@ export class Expected {
     return null;
   }
 
+  /** By what factor the estimate for a machine may be too high: after a single task, it may just have had a long one. */
+  marginOn(node: NodeId): number {
+    const counts = [this.#known, ...this.#others].map((times) => times?.get(node)?.count ?? 1);
+    return 1 + 1 / Math.max(...counts);
+  }
+
   /** Tasks that it rests on. */
   get count(): number {
     let sum = 0;
@@ -94,6 +100,8 @@ interface Kind {
   /** The same program with the same arguments, placeholders as they were typed. */
   readonly command: string;
   readonly program: string;
+  /** Whether the command has placeholders. */
+  readonly varies: boolean;
 }
 
 /**
@@ -113,12 +121,15 @@ export class RunTimes {
     // Two coordinators may have different clocks.
     const from = latest === undefined ? 0 : beganAt(spec, latest);
     if (latest === undefined || latest.endedAt === null || latest.endedAt < from) return;
+    // Its machine may have slept, which says nothing about its speed.
+    if (latest.silentSince !== undefined) return;
     const { node } = latest;
     const ranMs = Math.max(1, latest.endedAt - from);
-    const { command, program } = this.#kindOf(spec);
+    const { command, program, varies } = this.#kindOf(spec);
     const own: Times = this.#jobs.get(id) ?? new Map();
-    const ofCommand: Times = this.#commands.get(command) ?? new Map();
-    for (const times of [own, ofCommand]) times.set(node, withOne(times.get(node), ranMs));
+    // With placeholders the same command does different work in each job, so machines are only compared within one.
+    const ofCommand: Times = varies ? own : (this.#commands.get(command) ?? new Map());
+    for (const times of new Set([own, ofCommand])) times.set(node, withOne(times.get(node), ranMs));
     this.#jobs.set(id, own);
     keep(this.#commands, command, ofCommand);
     if (own.size > 1) keep(this.#programs, program, own);
@@ -140,7 +151,11 @@ export class RunTimes {
     const known = this.#kinds.get(spec);
     if (known !== undefined) return known;
     const { slots, argv } = spec;
-    const kind = { command: digestOf([slots, argv]), program: digestOf([slots, argv[0]]) };
+    const kind = {
+      command: digestOf([slots, argv]),
+      program: digestOf([slots, argv[0]]),
+      varies: argv.some((word) => /\{\w+\}/.test(word)),
+    };
     this.#kinds.set(spec, kind);
     return kind;
   }

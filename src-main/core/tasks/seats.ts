@@ -52,14 +52,14 @@ export interface Chooser {
 
 export function seatsOf(
   workers: readonly Worker[],
-  takenIn: (session: SessionId) => Share,
+  takenOn: (node: NodeId) => Share,
   loadOf: (node: NodeId) => number | null,
   perSlot: (worker: Worker) => number = () => 1,
 ): readonly Seat[] {
   return [...workers]
     .sort((left, right) => compareText(left.node, right.node))
     .map((worker, order) => {
-      const used = takenIn(worker.session);
+      const used = takenOn(worker.node);
       const ours = worker.slots === 0 ? 1 : used.slots / worker.slots;
       const foreignLoad = Math.max(0, (loadOf(worker.node) ?? 0) - ours);
       const offer = times(offerOf(worker.slots, worker.facts), perSlot(worker));

@@ -1,23 +1,41 @@
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
-import { jobId } from '../../../shared/domain/ids.ts';
+import { jobId, ownerOf } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
-import type { TaskState } from '../../../shared/domain/task.ts';
+import type { Attempt, TaskState } from '../../../shared/domain/task.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { jobsMax } from '../machine/limits.ts';
-import { chargeVerdict, patchLatest, rememberAttempt } from './attempts.ts';
-import type { Arrangement, Assignment, AttemptProgress, AttemptResult, TaskCommand } from './commands.ts';
+import {
+  chargeVerdict,
+  electAttempt,
+  makeDeciding,
+  nextRound,
+  patchAttempt,
+  rememberAttempt,
+  stageOf,
+  supersededState,
+} from './attempts.ts';
+import type {
+  Arrangement,
+  Assignment,
+  AttemptKey,
+  AttemptProgress,
+  AttemptResult,
+  InputCopy,
+  TaskCommand,
+} from './commands.ts';
 import { awaitedEnd } from './following.ts';
-import { hasRoom, isCurrent, isFor, keyOf, liveAttemptOf, liveTaskStates } from './job.ts';
+import { attemptWith, hasRoom, isExclusive, isFor, isOpen, liveAttemptOf } from './job.ts';
 import type { Job, LiveAttempt, MutableJob, MutableTask, Task } from './job.ts';
 import { advanceCursor, createJob, moveTask, setUntouched, taskOf, tasksInState, touch } from './job-record.ts';
 import { KnownFiles, type FilesOfJob } from './known-files.ts';
-import { LiveAttempts } from './live-attempts.ts';
+import { describeAttempt, LiveAttempts } from './live-attempts.ts';
 import { isLong } from './long-jobs.ts';
 import type { TaskPortion } from './packed-tasks.ts';
-import { judge, judgeLoss } from './retry.ts';
+import { judge, judgeLegacyLoss, judgeLoss } from './retry.ts';
+import type { Rules } from './rules.ts';
 import { RunTimes, type Expected } from './run-times.ts';
-import { shareOf, type Share } from './share.ts';
+import type { Share } from './share.ts';
 import { checkJob } from './submission.ts';
 import { learnFrom } from './unfit.ts';
 
@@ -34,10 +52,20 @@ export interface EndedAttempt {
   readonly state: TaskState;
 }
 
+export type SessionEnd = 'closed' | 'replaced' | 'expired';
+
 /** Tasks a person's command changed, and the live attempts that it ended. */
 export interface TasksChanged {
   readonly count: number;
   readonly ended: readonly EndedAttempt[];
+}
+
+interface TableRecords {
+  readonly nextJob: number;
+  /** The latest submission time of a job that was removed to make room. A merge must not bring such jobs back. */
+  readonly removedUpTo?: number | undefined;
+  /** Oldest first. */
+  readonly jobs: readonly MutableJob[];
 }
 
 /** Jobs and their tasks, to be read. */
@@ -49,21 +77,21 @@ export type Tasks = Pick<
   | 'tasksPage'
   | 'begunTasks'
   | 'waitingJobs'
+  | 'record'
+  | 'records'
   | 'runningOn'
-  | 'attemptsOfSession'
+  | 'openOn'
   | 'takenOn'
-  | 'takenInSession'
+  | 'slotsAssignedTo'
   | 'coresUsedFor'
   | 'attemptsUnder'
   | 'expected'
   | 'filesOf'
 >;
 
-const progressOrder: readonly TaskState[] = ['assigned', 'fetching', 'running', 'uploading'];
-
 /**
- * Jobs, their tasks and attempts. A task has at most one live attempt; only a report that carries its token and comes
- * from its session changes it. Tasks that nothing has happened to cost nothing.
+ * Jobs, their tasks and attempts. Only a report that carries an attempt's token and comes from its machine changes it, and the
+ * first result ends the task. Tasks that nothing has happened to cost nothing.
  */
 export class TaskTable {
   readonly #jobs = new Map<JobId, MutableJob>();
@@ -71,6 +99,7 @@ export class TaskTable {
   readonly #runTimes = new RunTimes();
   readonly #files = new KnownFiles((id) => this.job(id));
   #nextJob = 1;
+  #removedUpTo: number | undefined;
 
   /** Newest first. */
   jobs(): readonly Job[] {
@@ -114,22 +143,23 @@ export class TaskTable {
     for (const job of this.#jobs.values()) if (job.counts.waiting > 0) yield job;
   }
 
-  runningOn(node: NodeId): readonly LiveAttempt[] {
+  /** Its attempts that have not ended, including those that are `unknown`. */
+  openOn(node: NodeId): readonly LiveAttempt[] {
     return this.#live.onNode(node);
   }
 
-  attemptsOfSession(session: SessionId): readonly LiveAttempt[] {
-    return this.#live.ofSession(session);
+  runningOn(node: NodeId): readonly LiveAttempt[] {
+    return this.openOn(node).filter(({ state }) => state !== 'unknown');
   }
 
-  /** What the tasks of a machine take of it, */
+  /** What its programs occupy, or are about to. */
   takenOn(node: NodeId): Share {
     return this.#live.takenOn(node);
   }
 
-  /** and those of one of its sessions. */
-  takenInSession(session: SessionId): Share {
-    return this.#live.takenInSession(session);
+  /** The slots of all its open attempts, whether or not they occupy them. */
+  slotsAssignedTo(node: NodeId): number {
+    return this.#live.slotsAssignedTo(node);
   }
 
   /** By the tasks of this submitter, on all machines. */
@@ -159,10 +189,23 @@ export class TaskTable {
     return live !== null && live.number === attempt && live.session === session;
   }
 
-  /** Numbers a new job. `removed`: finished jobs that had to go for it. Fails as `bad-input` or `limit-reached`. */
-  submit(command: Submission, at: WallTime): Result<{ readonly job: JobId; readonly removed: readonly JobId[] }> {
+  /** Hands out a number for a job that may be stored in another log. */
+  reserveNumber(above: number): JobId {
+    this.#nextJob = Math.max(this.#nextJob, above + 1) + 1;
+    return jobId(this.#nextJob - 1);
+  }
+
+  /** Adds a job. `removed`: finished jobs that had to go for it. Fails as `bad-input` or `limit-reached`. */
+  submit(
+    command: Submission,
+    rules: Rules,
+    at: WallTime,
+  ): Result<{ readonly job: JobId; readonly removed: readonly JobId[] }> {
     const problem = checkJob(command);
     if (problem !== null) return { ok: false, failure: problem };
+    const { number } = command;
+    if (number !== undefined && (number < 1 || number >= this.#nextJob || this.#jobs.has(number)))
+      return fail('precondition-failed', `job number ${number} is not available`, 'Submit it again.');
     const removed: JobId[] = [];
     while (this.#jobs.size >= jobsMax || this.#remembered() > touchedTasksMax) {
       const oldest = this.#oldestFinished();
@@ -170,12 +213,12 @@ export class TaskTable {
       this.#jobs.delete(oldest.id);
       this.#runTimes.forget(oldest.id);
       removed.push(oldest.id);
+      if (rules.isResilient) this.#removedUpTo = Math.max(this.#removedUpTo ?? 0, oldest.submittedAt);
     }
     if (this.#jobs.size >= jobsMax) {
       return fail('limit-reached', `${jobsMax} jobs are unfinished`, 'Wait until some end, or cancel some.');
     }
-    const id = this.nextJob;
-    this.#nextJob += 1;
+    const id = number ?? this.reserveNumber(0);
     this.#jobs.set(id, createJob(id, command, at));
     return ok({ job: id, removed });
   }
@@ -186,14 +229,15 @@ export class TaskTable {
     const job = this.#jobs.get(assignment.job);
     if (job === undefined || taskOf(job, assignment.index)?.state !== 'waiting') return null;
     const { lock, slots } = job.spec;
-    if (job.arranged?.held === true || !hasRoom(job)) return null;
+    if (job.arranged?.held === true || job.blocked === true || !hasRoom(job)) return null;
     if (slots > slotsFree || !isFor(job.spec, assignment.index, node) || awaitedEnd(this, job.spec) !== null)
       return null;
     if (lock !== null && this.#live.attemptsUnder(lock) > 0) return null;
     const known = job.touched.get(assignment.index);
     if (number !== (known?.attemptCount ?? 0) + 1) return null;
+    if (known?.attempts.some((other) => isOpen(other) && (job.spec.once === true || other.node === node))) return null;
     const task = touch(job, assignment.index);
-    rememberAttempt(task, {
+    const attempt: Attempt = {
       number,
       node,
       session,
@@ -204,86 +248,84 @@ export class TaskTable {
       state: 'assigned',
       outcome: null,
       reason,
-    });
-    task.reason = '';
+    };
+    rememberAttempt(task, attempt);
     this.#files.noteAssigned(job, task, node);
-    moveTask(job, task, 'assigned', at);
+    this.#settle(job, task, 'waiting', at);
     if (number > 1) job.extraAttempts += 1;
     job.where.add(node);
-    return this.#track(job, task);
+    return describeAttempt(job, task, attempt);
   }
 
-  /** Notes how far an attempt has come; going back changes nothing. False: it is not the task's live attempt. */
-  progress(session: SessionId, change: AttemptProgress, at: WallTime): boolean {
-    const job = this.#jobs.get(change.job);
-    const task = job?.touched.get(change.index);
-    if (job === undefined || task === undefined || !isCurrent(task, change, session)) return false;
-    if (progressOrder.indexOf(change.state) <= progressOrder.indexOf(task.state)) return true;
-    const starts = change.state === 'running';
-    patchLatest(task, (latest) => ({
-      ...latest,
-      state: change.state,
-      startedAt: starts ? at : latest.startedAt,
-    }));
-    if (starts) this.#files.noteBegun(job, task);
-    moveTask(job, task, change.state, at);
+  /** Records how far an attempt has come, and reinstates one that was `unknown`. False if it is not open. */
+  progress(session: SessionId, change: AttemptProgress, rules: Rules, at: WallTime): boolean {
+    const found = this.#reported(session, change, rules);
+    if (found === null) return false;
+    const { job, task, attempt } = found;
+    if (stageOf(change) <= stageOf(attempt)) return true;
+    const starts = change.state === 'running' && attempt.startedAt === null;
+    patchAttempt(task, attempt, { state: change.state, startedAt: starts ? at : attempt.startedAt });
+    this.#settle(job, task, 'waiting', at);
+    if (starts && attempt.silentSince === undefined) this.#files.noteBegun(job, task);
     return true;
   }
 
-  /**
-   * Accepts a result, once; null when it is stale: then nothing but the job's count of refused results changes.
-   * `looksElsewhere`: see `Past`. `learns`: whether machines may be left out for what they fail. `byIndex`: see `learnFrom`.
-   */
-  finish(
-    session: SessionId,
-    result: AttemptResult,
-    {
-      looksElsewhere,
-      learns,
-      byIndex,
-    }: { readonly looksElsewhere: boolean; readonly learns: boolean; readonly byIndex: boolean },
-    at: WallTime,
-  ): EndedAttempt | null {
-    const job = this.#jobs.get(result.job);
-    if (job === undefined) return null;
-    const task = job.touched.get(result.index);
-    if (task === undefined || !isCurrent(task, result, session)) {
-      job.refusedResults += 1;
-      return null;
+  /** Accepts a result once, and returns its attempt followed by those that it supersedes. A stale result is only counted. */
+  finish(session: SessionId, result: AttemptResult, rules: Rules, at: WallTime): readonly EndedAttempt[] {
+    const found = this.#reported(session, result, rules);
+    if (found === null) {
+      const known = this.#jobs.get(result.job);
+      if (known !== undefined) known.refusedResults += 1;
+      return [];
     }
+    const { job, task, attempt } = found;
+    const { outcome } = result;
     const { failures, broken } = task;
     const { retries, eachMachine: isBound = false, once: isOnce = false } = job.spec;
-    const verdict = judge(result.outcome, { failures, broken, retries, looksElsewhere, isBound, isOnce });
-    const ended = this.#end(job, task, verdict.attempt, at);
-    patchLatest(task, (latest) => ({ ...latest, outcome: result.outcome }));
-    if (ended !== null) chargeVerdict(job, task, ended.attempt.node, verdict);
+    const verdict = judge(outcome, {
+      failures,
+      broken,
+      retries,
+      looksElsewhere: rules.looksElsewhere,
+      isBound,
+      isOnce,
+    });
+    makeDeciding(task, patchAttempt(task, attempt, { state: verdict.attempt, endedAt: at, outcome }));
+    chargeVerdict(job, task, attempt.node, verdict);
+    if (outcome.type === 'lost') task.lost += 1;
     if (verdict.task === 'succeeded') {
-      // Of a long job its submitter knows what came, and nobody else has to.
+      // For long jobs only the submitter tracks results, to save memory.
       task.outputs = isLong(job) ? null : result.outputs;
       this.#noteDone(job, task);
     }
     task.reason = verdict.reason;
-    moveTask(job, task, verdict.task, at);
-    if (learns && ended !== null && (verdict.usesRetry || verdict.task === 'succeeded'))
-      learnFrom(job, { node: ended.attempt.node, state: verdict.attempt, at, byIndex });
-    return ended;
+    const superseded = this.#settle(job, task, verdict.task, at);
+    if (rules.learns && (verdict.usesRetry || verdict.task === 'succeeded'))
+      learnFrom(job, { node: attempt.node, state: verdict.attempt, at, rules });
+    return [{ attempt: describeAttempt(job, task, attempt), state: verdict.attempt }, ...superseded];
   }
 
-  /**
-   * A session is over: its attempts are lost. Their tasks wait again without using up a retry, until too many were
-   * lost. `orderly`: the machine said goodbye, which no task can be blamed for.
-   */
-  loseSession(session: SessionId, orderly: boolean, at: WallTime): readonly EndedAttempt[] {
-    return this.#live.ofSession(session).flatMap(({ key }) => {
-      const job = this.#jobs.get(key.job);
-      const task = job?.touched.get(key.index);
-      if (job === undefined || task === undefined) return [];
-      const ended = this.#end(job, task, 'lost', at);
-      if (!orderly) task.lost += 1;
-      const verdict = judgeLoss(key.attempt, task.lost, job.spec.once === true);
+  /** After an expiry, ordinary programs may still be running. Otherwise the session's attempts are lost, without using a retry. */
+  endSession(
+    { id, node }: { readonly id: SessionId; readonly node: NodeId },
+    how: SessionEnd,
+    rules: Rules,
+    at: WallTime,
+  ): readonly EndedAttempt[] {
+    return this.runningOn(node).flatMap((live) => {
+      const found = this.#reported(live.session, live.key, rules);
+      if (found === null || (!rules.isResilient && live.session !== id)) return [];
+      const { job, task, attempt } = found;
+      if (rules.isResilient && !isExclusive(job.spec) && (how === 'expired' || attempt.session !== id)) {
+        patchAttempt(task, attempt, { state: 'unknown', silentSince: at });
+        return this.#settle(job, task, 'waiting', at);
+      }
+      patchAttempt(task, attempt, { state: 'lost', endedAt: at });
+      if (rules.isResilient ? how === 'replaced' : how !== 'closed') task.lost += 1;
+      const isOnce = job.spec.once === true;
+      const verdict = rules.isResilient ? judgeLoss(isOnce) : judgeLegacyLoss(attempt.number, task.lost, isOnce);
       task.reason = verdict.reason;
-      moveTask(job, task, verdict.task, at);
-      return ended ?? [];
+      return [{ attempt: live, state: 'lost' }, ...this.#settle(job, task, verdict.task, at)];
     });
   }
 
@@ -299,17 +341,19 @@ export class TaskTable {
       const state = taskOf(job, index)?.state;
       if (state === undefined || finalTaskStates.has(state)) continue;
       const task = touch(job, index);
-      const over = this.#end(job, task, 'cancelled', at);
-      if (over !== null) ended.push(over);
       task.reason = reason;
-      moveTask(job, task, 'cancelled', at);
+      ended.push(...this.#settle(job, task, 'cancelled', at));
     }
-    if (indices === null && job.untouched.state === 'waiting') setUntouched(job, 'cancelled', reason, at);
+    if (indices === null && job.untouched.state === 'waiting') setUntouched(job, { state: 'cancelled', reason }, at);
     return ok({ count: job.counts.cancelled - before, ended });
   }
 
   /** Lets final tasks wait again with all their retries. Fails as `not-found` or `bad-input`. */
-  retry(id: JobId, indices: readonly number[] | null, by: string, at: WallTime): Result<TasksChanged> {
+  retry(
+    { job: id, indices, by }: Extract<TaskCommand, { type: 'tasks-retried' }>,
+    rules: Rules,
+    at: WallTime,
+  ): Result<TasksChanged> {
     const job = this.#jobs.get(id);
     if (job === undefined) return noSuchJob(id);
     const problem = checkIndices(job, indices);
@@ -321,23 +365,39 @@ export class TaskTable {
       if (state === undefined || !finalTaskStates.has(state)) continue;
       if (indices === null && state === 'succeeded') continue;
       const task = touch(job, index);
-      Object.assign(task, { failures: 0, broken: 0, lost: 0, avoided: [], outputs: null, reason });
+      Object.assign(
+        task,
+        { failures: 0, broken: 0, lost: 0, avoided: [], outputs: null, reason },
+        nextRound(task, rules),
+      );
       moveTask(job, task, 'waiting', at);
     }
-    if (indices === null && job.untouched.state !== 'waiting') setUntouched(job, 'waiting', reason, at);
+    if (indices === null && job.untouched.state !== 'waiting')
+      setUntouched(job, { state: 'waiting', reason, ...nextRound(job.untouched, rules) }, at);
     job.lacking.clear();
     job.tallies.clear();
     return ok({ count: job.counts.waiting - before, ended: [] });
   }
 
   /** Fails as `not-found`, or `precondition-failed` for a job that is over. */
-  arrange(id: JobId, arrangement: Arrangement): Result<null> {
+  arrange(id: JobId, arrangement: Arrangement, rules: Rules, at: WallTime): Result<null> {
     const job = this.#jobs.get(id);
     if (job === undefined) return noSuchJob(id);
     if (job.endedAt !== null)
       return fail('precondition-failed', `job ${id} has ended`, 'Run it again: skein again, or skein retry.');
     job.arranged = arrangement;
+    if (rules.isResilient) job.arrangedAt = Math.max(at, (job.arrangedAt ?? 0) + 1);
     return ok(null);
+  }
+
+  unblock(id: JobId): void {
+    const job = this.#jobs.get(id);
+    if (job !== undefined) job.blocked = undefined;
+  }
+
+  noteCopy(id: JobId, node: NodeId, copy: InputCopy): void {
+    const job = this.#jobs.get(id);
+    if (job?.endedAt === null) job.copies.set(node, copy);
   }
 
   /** Nothing will ever run what waits of a job. */
@@ -346,10 +406,11 @@ export class TaskTable {
     if (job === undefined) return;
     for (const index of [...job.waiting]) {
       const task = touch(job, index);
+      if (task.attempts.some(isOpen)) continue;
       task.reason = reason;
       moveTask(job, task, 'failed', at);
     }
-    if (job.untouched.state === 'waiting') setUntouched(job, 'failed', reason, at);
+    if (job.untouched.state === 'waiting') setUntouched(job, { state: 'failed', reason }, at);
   }
 
   /** A machine's owner changed whose work it runs: what it refused before may be asked again. */
@@ -365,24 +426,30 @@ export class TaskTable {
     for (const job of this.#jobs.values()) job.lacking.delete(node);
   }
 
+  /** A job with its tasks; not to be changed. */
+  record(id: JobId): MutableJob | undefined {
+    return this.#jobs.get(id);
+  }
+
   /** For whoever writes them down; not to be changed. */
   records(): IterableIterator<MutableJob> {
     return this.#jobs.values();
   }
 
-  toSnapshot(): { readonly nextJob: number; readonly jobs: readonly MutableJob[] } {
-    return { nextJob: this.#nextJob, jobs: [...this.#jobs.values()] };
+  toSnapshot(): TableRecords {
+    return { nextJob: this.#nextJob, removedUpTo: this.#removedUpTo, jobs: [...this.#jobs.values()] };
   }
 
-  /** Jobs in ascending order of their ids; takes them over. */
-  static restore(nextJob: number, jobs: readonly MutableJob[]): TaskTable {
+  /** Takes ownership of the jobs. */
+  static restore({ nextJob, removedUpTo, jobs }: TableRecords): TaskTable {
     const table = new TaskTable();
     table.#nextJob = nextJob;
+    table.#removedUpTo = removedUpTo;
     for (const job of jobs) {
       table.#jobs.set(job.id, job);
       advanceCursor(job);
       for (const task of job.touched.values()) {
-        if (liveTaskStates.has(task.state)) table.#track(job, task);
+        if (!finalTaskStates.has(task.state)) table.#live.update(job, task);
         else if (task.state === 'succeeded') table.#noteDone(job, task);
       }
       for (const task of job.packed.latest(job.id)) table.#noteDone(job, task);
@@ -402,22 +469,27 @@ export class TaskTable {
     return count;
   }
 
-  #track(job: MutableJob, task: MutableTask): LiveAttempt | null {
-    const latest = liveAttemptOf(task);
-    if (latest === null) return null;
-    const { node, session } = latest;
-    const live = { key: keyOf(task, latest), node, session, submitter: job.submitter, takes: shareOf(job.spec) };
-    this.#live.add(live, job.spec.lock);
-    return live;
+  /** The open attempt that a report is about. Its machine may have opened another session since the assignment. */
+  #reported(session: SessionId, key: AttemptKey, { isResilient }: Rules) {
+    const job = this.#jobs.get(key.job);
+    const task = job?.touched.get(key.index);
+    const attempt = attemptWith(task, key);
+    if (job === undefined || task === undefined || attempt === undefined || !isOpen(attempt)) return null;
+    const isOwn = attempt.session === session || (isResilient && attempt.node === ownerOf(session));
+    return isOwn ? { job, task, attempt } : null;
   }
 
-  /** Closes the live attempt of a task, if it has one. The caller moves the task on. */
-  #end(job: MutableJob, task: MutableTask, state: TaskState, at: WallTime): EndedAttempt | null {
-    const latest = liveAttemptOf(task);
-    const live = latest === null ? null : this.#live.remove(latest.session, task, job.spec.lock);
-    if (live === null) return null;
-    patchLatest(task, (attempt) => ({ ...attempt, state, endedAt: at }));
-    return { attempt: live, state };
+  /** Completes a change to a task. A final state ends its open attempts; otherwise they determine the state. */
+  #settle(job: MutableJob, task: MutableTask, state: TaskState, at: WallTime): readonly EndedAttempt[] {
+    const isFinal = finalTaskStates.has(state);
+    const ended = (isFinal ? task.attempts.filter(isOpen) : []).map((attempt) => {
+      const end = state === 'cancelled' ? state : supersededState(attempt);
+      patchAttempt(task, attempt, { state: end, endedAt: at });
+      return { attempt: describeAttempt(job, task, attempt), state: end };
+    });
+    this.#live.update(job, task);
+    moveTask(job, task, isFinal ? state : electAttempt(task), at);
+    return ended;
   }
 
   #oldestFinished(): MutableJob | null {

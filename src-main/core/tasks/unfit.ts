@@ -1,7 +1,9 @@
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
+import { nextRound } from './attempts.ts';
 import type { Job, MutableJob, MutableTask, Tally } from './job.ts';
 import { inOrder, moveTask } from './job-record.ts';
+import type { Rules } from './rules.ts';
 
 /** So many tasks have to fail on a machine, and none to succeed, */
 const failedMin = 5;
@@ -33,12 +35,11 @@ interface Ended {
   readonly node: NodeId;
   readonly state: TaskState;
   readonly at: WallTime;
-  /** The order in which tasks began is not the same on a machine that had a snapshot. */
-  readonly byIndex: boolean;
+  readonly rules: Rules;
 }
 
 /** Counts how a task ended. What failed on an unfit machine alone waits for another: the task is not to blame. */
-export function learnFrom(job: MutableJob, { node, state, at, byIndex }: Ended): void {
+export function learnFrom(job: MutableJob, { node, state, at, rules }: Ended): void {
   const isDone = state === 'succeeded';
   if (!isDone && !failedStates.has(state)) return;
   const suspects = [...job.tallies].filter(([, { done, failed }]) => done === 0 && failed >= failedMin - 1);
@@ -47,15 +48,15 @@ export function learnFrom(job: MutableJob, { node, state, at, byIndex }: Ended):
   job.tallies.set(node, { done: done + (isDone ? 1 : 0), failed: failed + (isDone ? 0 : 1) });
   for (const [suspect] of suspects)
     if ((suspect === node || !known.has(suspect)) && whyUnfit(job, suspect) !== null)
-      tryElsewhere(job, suspect, at, byIndex);
+      tryElsewhere(job, suspect, at, rules);
 }
 
-function tryElsewhere(job: MutableJob, node: NodeId, at: WallTime, byIndex: boolean): void {
+function tryElsewhere(job: MutableJob, node: NodeId, at: WallTime, rules: Rules): void {
   // Messages of failed tasks are in the queue again.
   if (job.spec.messages !== undefined || job.spec.once === true) return;
-  for (const task of byIndex ? inOrder(job) : job.touched.values())
+  for (const task of rules.byIndex ? inOrder(job) : job.touched.values())
     if (failedStates.has(task.state) && failedOnlyOn(task, node)) {
-      task.failures = 0;
+      Object.assign(task, { failures: 0 }, nextRound(task, rules));
       task.reason = 'failed on a machine that fails what others can do; waits for another';
       moveTask(job, task, 'waiting', at);
     }

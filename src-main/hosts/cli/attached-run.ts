@@ -7,6 +7,7 @@ import { missingWords, readLog } from './log-reader.ts';
 import { ProgressLine, transferWords } from './progress-line.ts';
 import { submitWatched } from './submitting.ts';
 import { feedInput, inputLeftWords } from './standard-input.ts';
+import { jobWaitWords, WaitNotice } from './wait-notice.ts';
 
 /**
  * Submits one task and stays with it: its output goes to our streams as it comes, attempt after attempt. The first Ctrl+C
@@ -42,16 +43,23 @@ export async function runAttached(context: CliContext, submission: Submission): 
     void unread.then(() => leaving.abort());
   });
   const line = new ProgressLine(context);
+  const notice = new WaitNotice((text) => line.note(text));
   const printer = new AttemptPrinter(context, id, leaving.signal);
   if (stdin === true) feedInput(context, job, leaving.signal).catch(inputBroke);
   else if (submission.stdin !== undefined) context.note(inputLeftWords);
   try {
-    for await (const frame of await client.tasks.watchOne({ selector: id }, { signal: leaving.signal })) {
+    for await (const frame of await client.tasks.watchOne(
+      { selector: id, attached: true },
+      { signal: leaving.signal },
+    )) {
       const detail = frame.view;
       const { transfer, state } = detail.job;
       line.show(transfer === undefined ? '' : `${state}: ${transferWords(transfer)}`);
       printer.follow(detail.tasks[0]?.attempts ?? []);
+      const isShown = (state === 'running' && detail.job.hint === undefined) || (line.seen && transfer !== undefined);
+      notice.update(isShown ? '' : jobWaitWords(detail.job));
       if (!isOver(detail, false) || isDelivering(detail)) continue;
+      notice.update('');
       const whole = await printer.drain();
       leaving.signal.throwIfAborted();
       const code = finish(context, detail, interrupts > 0);
@@ -67,6 +75,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
     context.note(`Left job ${id} alone. See it again: skein logs ${id} --follow`);
     return exitCodes.interrupted;
   } finally {
+    notice.update('');
     line.show('');
     unhook();
     unhookReader();
@@ -79,8 +88,12 @@ class AttemptPrinter {
   readonly #context: CliContext;
   readonly #selector: string;
   readonly #signal: AbortSignal;
-  #printed = 0;
-  #queue: Promise<boolean> = Promise.resolve(true);
+  readonly #queued = new Set<number>();
+  /** The attempts whose output was printed completely. */
+  readonly #whole = new Set<number>();
+  #attempts: readonly AttemptView[] = [];
+  #onFrame: (() => void) | null = null;
+  #queue: Promise<void> = Promise.resolve();
 
   constructor(context: CliContext, selector: string, signal: AbortSignal) {
     this.#context = context;
@@ -90,21 +103,38 @@ class AttemptPrinter {
 
   /** Starts with every attempt that has begun since the last call. */
   follow(attempts: readonly AttemptView[]): void {
+    this.#attempts = attempts;
+    this.#onFrame?.();
     for (const attempt of attempts) {
       // A short attempt can be over before anybody heard that it began.
-      if (attempt.number <= this.#printed || (attempt.startedAt === null && attempt.endedAt === null)) continue;
-      this.#printed = attempt.number;
-      this.#queue = this.#queue.then(() => {
+      if (this.#queued.has(attempt.number) || (attempt.startedAt === null && attempt.endedAt === null)) continue;
+      const overlaps = attempts.some(({ number, endedAt }) => endedAt === null && this.#queued.has(number));
+      this.#queued.add(attempt.number);
+      if (overlaps && attempt.endedAt === null)
+        this.#context.note(`It also runs on ${attempt.node.name} now. That output follows if it finishes first.`);
+      this.#queue = this.#queue.then(async () => {
+        // The earlier output may end a moment before the frame comes that says which attempt has won.
+        while (overlaps && this.#attempts.filter(({ endedAt }) => endedAt === null).length > 1)
+          await new Promise<void>((resolve) => (this.#onFrame = resolve));
+        if (this.#isSuperseded(attempt)) return;
         if (attempt.number > 1 && attempt.startedAt !== null)
           this.#context.note(`Attempt ${attempt.number}, on ${attempt.node.name}.`);
-        return this.#print(attempt);
+        if (await this.#print(attempt)) this.#whole.add(attempt.number);
       });
     }
   }
 
-  /** Waits until all is printed, however slowly it is taken. False when output of the last attempt is missing. */
-  drain(): Promise<boolean> {
-    return this.#queue;
+  /** Waits until all is printed, however slowly it is taken. False when output of the attempt that counts is missing. */
+  async drain(): Promise<boolean> {
+    await this.#queue;
+    const last = this.#attempts.at(-1);
+    return last === undefined || this.#whole.has(last.number);
+  }
+
+  #isSuperseded({ number }: AttemptView): boolean {
+    return this.#attempts
+      .slice(0, -1)
+      .some((other) => other.number === number && (other.state === 'cancelled' || other.state === 'lost'));
   }
 
   async #print(attempt: AttemptView): Promise<boolean> {

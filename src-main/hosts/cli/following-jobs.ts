@@ -7,6 +7,7 @@ import { outcomeExitCode } from './job-outcome.ts';
 import { ProgressLine } from './progress-line.ts';
 import { withInputFile } from './standard-input.ts';
 import { passesInput, type SubmissionFlags } from './submission-flags.ts';
+import { WaitNotice } from './wait-notice.ts';
 import { noteOutcome, waitForJob } from './waiting.ts';
 
 /** Has this machine submit jobs one after the other, and prints the number of the first plan. */
@@ -57,6 +58,7 @@ async function waitForSteps(context: CliContext, plans: readonly Plan[]): Promis
 async function begunRun(context: CliContext, { id }: Plan): Promise<PlanRun> {
   const leaving = new AbortController();
   const line = new ProgressLine(context);
+  const notice = new WaitNotice((text) => line.note(text));
   const { client } = await context.node();
   try {
     for await (const { view } of await client.plans.watch(undefined, { signal: leaving.signal })) {
@@ -64,9 +66,12 @@ async function begunRun(context: CliContext, { id }: Plan): Promise<PlanRun> {
       const run = plan?.runs[0];
       if (plan === undefined) return { dueAt: 0, state: 'cancelled', job: null, reason: 'It was removed.' };
       if (run !== undefined && run.state !== 'submitting') return run;
-      line.show(`${nameOf(plan)}: ${plan.step?.waits ?? ''}`);
+      const words = `${nameOf(plan)}: ${plan.step?.waits ?? ''}`;
+      if (line.seen) line.show(words);
+      else notice.update(words);
     }
   } finally {
+    notice.update('');
     line.show('');
     leaving.abort();
   }

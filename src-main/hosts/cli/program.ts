@@ -10,11 +10,12 @@ import {
   type Surroundings,
 } from './cli-context.ts';
 import type { Run } from './command-action.ts';
-import { addCommands } from './commands.ts';
+import { addCommands, mayNeedMajority } from './commands.ts';
 import { exitCodeOf, exitCodes } from './exit-codes.ts';
 import { printFailure } from './failure-output.ts';
 import { nearest } from './nearest-command.ts';
 import { choosePaint } from './style.ts';
+import { watchMajority } from './wait-notice.ts';
 
 interface GlobalFlags {
   readonly home?: string;
@@ -35,7 +36,8 @@ export async function runCli(world: Surroundings): Promise<number> {
       const owner = args.at(-1) as Command;
       context = createContext(world, { ...contextOptions(world, program.opts<GlobalFlags>()), command });
       type Action = (context: CliContext, flags: object, ...rest: unknown[]) => Promise<number>;
-      exitCode = await (action as unknown as Action)(context, owner.opts(), ...args.slice(0, -2));
+      const unwatch = mayNeedMajority(program.args[0]) ? watchMajority(context) : undefined;
+      exitCode = await (action as unknown as Action)(context, owner.opts(), ...args.slice(0, -2)).finally(unwatch);
     };
   try {
     await addCommands(program, run, program.parseOptions([...before]).operands[0]);

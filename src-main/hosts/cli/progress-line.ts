@@ -17,6 +17,14 @@ export class ProgressLine {
     return this.#context.world.stderr.isTTY === true;
   }
 
+  /** Prints a line that stays, above this one. */
+  note(text: string): void {
+    const shown = this.#shown;
+    this.show('');
+    this.#context.note(text);
+    this.show(shown);
+  }
+
   /** An empty text clears it. */
   show(text: string): void {
     if (!this.seen || text === this.#shown) return;

@@ -3,6 +3,7 @@ import { FailureError } from '../../../shared/domain/failure.ts';
 import type { CliContext } from './cli-context.ts';
 import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
 import { ProgressLine, transferWords } from './progress-line.ts';
+import { jobWaitWords, WaitNotice } from './wait-notice.ts';
 import { countWords, spanWords } from './words.ts';
 
 /** Waits until a job or task is over and its outputs are back; of the tasks it answers one. Throws `timed-out` after `timeoutMs`. */
@@ -12,11 +13,17 @@ export async function waitForJob(context: CliContext, selector: string, timeoutM
   const oneTask = selectsOneTask(selector);
   const { client } = await context.node();
   const line = new ProgressLine(context);
+  const notice = new WaitNotice((text) => line.note(text));
+  const handover = new WaitNotice((text) => line.note(text));
   let latest: JobDetail | null = null;
   try {
     for await (const frame of await client.tasks.watchOne({ selector, limit: 1 }, { signal: leaving.signal })) {
       latest = frame.view;
       line.show(progressWords(latest));
+      const { job } = latest;
+      const isStalled = job.counts.active === 0 || job.hint !== undefined || Boolean(job.delivery?.error);
+      notice.update(isStalled || !(line.seen || notice.hasSpoken) ? jobWaitWords(job) : '');
+      handover.update(job.handover?.words ?? '');
       if (isOver(latest, oneTask) && !isDelivering(latest)) return latest;
     }
   } catch (error) {
@@ -24,6 +31,8 @@ export async function waitForJob(context: CliContext, selector: string, timeoutM
   } finally {
     if (timer !== null) clearTimeout(timer);
     line.show('');
+    notice.update('');
+    handover.update('');
     leaving.abort();
   }
   if (timeoutMs !== null && leaving.signal.aborted) {

@@ -1,4 +1,4 @@
-import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { fail, valueOf, type Failure, type Result } from '../../../shared/domain/failure.ts';
 
 /** Says which file the system refused, and why. */
 export function readFailure(what: string, error: unknown): Failure {
@@ -22,3 +22,14 @@ export function readFailure(what: string, error: unknown): Failure {
       return fail('disk-failed', `${path}: ${error instanceof Error ? error.message : String(error)}`).failure;
   }
 }
+
+/** Whether the cause is this machine's own disk, so that asking another machine again would not help. */
+export const isDiskFailure = ({ code }: Failure): boolean => code === 'disk-failed' || code === 'disk-full';
+
+/** For writes to this machine's home folder, where a path that is missing or forbidden is a fault of the machine, too. */
+export const asOwnFault = (failure: Failure): Failure =>
+  failure.code === 'not-found' || failure.code === 'not-authorised' ? { ...failure, code: 'disk-failed' } : failure;
+
+/** The value of such a write. Throws a FailureError. */
+export const stored = <Value>(result: Result<Value>): Value =>
+  valueOf(result.ok ? result : { ok: false, failure: asOwnFault(result.failure) });

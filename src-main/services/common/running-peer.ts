@@ -4,12 +4,14 @@ import type { ContentStore } from '../../ports/content-store.ts';
 import type { Departure } from '../../core/membership/choice.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Signer } from '../../swarm/signature.ts';
+import type { KeptResults } from '../files/kept-results.ts';
+import type { Jobs } from '../jobs/jobs.ts';
+import type { LocalFaults } from '../jobs/run/local-faults.ts';
 import type { Activity } from '../swarm/activity.ts';
 import type { ContentExchange } from '../files/content-exchange.ts';
 import type { CoordinationRecord } from '../consensus/coordination-record.ts';
 import type { Delivery } from '../files/delivery.ts';
 import type { DiskTiming } from '../disk/disk-timing.ts';
-import type { Books } from '../jobs/log/books.ts';
 import type { Offers } from '../calls/offers.ts';
 import type { Switchboard } from '../calls/switchboard.ts';
 import type { Executor } from '../jobs/run/executor.ts';
@@ -85,10 +87,11 @@ export interface RunningPeer {
   readonly signer: Signer;
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
-  /** The log, with the jobs of books beside its own. */
+  /** The consensus log, with the jobs of all job logs beside its own. */
   readonly replica: Replica;
-  /** Jobs that their submitters give out themselves. */
-  readonly books: Books;
+  readonly jobs: Jobs;
+  readonly faults: LocalFaults;
+  readonly keptResults: KeptResults;
   readonly keeper: SessionKeeper;
   readonly description: SelfDescription;
   readonly ownLocks: OwnLocks;

@@ -2,10 +2,11 @@ import { FailureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import type { KnownState } from '../../core/state-machine/state.ts';
-import type { Job } from '../../core/tasks/job.ts';
+import { decidingNumber, isOpen, type Job } from '../../core/tasks/job.ts';
 import { isLong } from '../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore, KeptContents } from '../../ports/content-store.ts';
+import { isBrought } from '../files/delivery.ts';
 import type { PromisedCopies } from '../files/promised-copies.ts';
 import { failedMsMax } from '../common/keeping-times.ts';
 import { readManifest, readOutputList } from '../files/manifest.ts';
@@ -132,8 +133,8 @@ function isDiscarded(tasks: KnownState['tasks'] | null, job: Job | null, name: s
   const { index, number } = attemptNamed(name);
   const task = job === null ? null : (tasks?.task(job.id, index) ?? null);
   if (task === null) return false;
-  if (number < task.attemptCount) return true;
-  // One that this machine has not heard of yet has a higher number than the latest it knows.
-  const isBrought = task.state === 'succeeded' || task.state === 'failed' || task.state === 'timed-out';
-  return number === task.attemptCount && task.attempts.at(-1)?.endedAt !== null && !isBrought;
+  // An attempt that this machine has not heard of yet has a higher number than all it knows.
+  if (number > task.attemptCount || task.attempts.some((attempt) => attempt.number === number && isOpen(attempt)))
+    return false;
+  return number !== decidingNumber(task) || !isBrought(task);
 }

@@ -93,7 +93,7 @@ export class Retention {
     if (tasks === undefined) return;
     const changedMs = (await stat(home.attempts).catch(() => null))?.mtimeMs;
     if (changedMs === this.#weighedAsOfMs) return;
-    const isAtRest = tasks.runningOn(self).length === 0;
+    const isAtRest = tasks.openOn(self).length === 0;
     const isLive = (name: string): boolean => this.#isLive(name);
     await pruneTexts(home.attempts, isLive, (name) => ownerIn(tasks, name), textBytesMax);
     this.#weighedAsOfMs = isAtRest ? changedMs : undefined;
@@ -129,7 +129,7 @@ export class Retention {
   /** Whether the folder is that of an attempt that runs here. */
   #isLive(name: string): boolean {
     const { self, replica } = this.#options;
-    const live = replica()?.state().tasks.runningOn(self) ?? [];
+    const live = replica()?.state().tasks.openOn(self) ?? [];
     return live.some(({ key }) => folderName(key) === name);
   }
 

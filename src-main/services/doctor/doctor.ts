@@ -1,3 +1,4 @@
+import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
 import { nodeRef } from '../common/names.ts';
@@ -10,6 +11,8 @@ export interface DoctorOptions {
   readonly nearby: () => Facts['nearby'];
   /** What waits for machines with an earlier version, in words; empty as a rule. */
   readonly versions: (peer: RunningPeer) => string;
+  /** What is found beyond the network. */
+  readonly others: (peer: RunningPeer) => readonly Finding[];
 }
 
 /** Finds out why machines do not see or reach each other. */
@@ -18,6 +21,7 @@ export function createDoctor({
   probe,
   nearby,
   versions,
+  others,
 }: DoctorOptions): Pick<SkeinServices['swarm'], 'diagnose'> {
   return {
     diagnose: async () => {
@@ -36,7 +40,7 @@ export function createDoctor({
         nearby: nearby(),
         removal: holder.removal,
       };
-      return { findings: [...findingsOf(facts)] };
+      return { findings: [...findingsOf(facts), ...(peer === null ? [] : others(peer))] };
     },
   };
 }

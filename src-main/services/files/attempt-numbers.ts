@@ -1,7 +1,17 @@
 import { tasksPerLongJobMax } from '../../core/machine/limits.ts';
+import type { AttemptKey } from '../../core/tasks/commands.ts';
+import { attemptWith, decidingNumber, type Task } from '../../core/tasks/job.ts';
+import type { Tasks } from '../../core/tasks/task-table.ts';
 
 /** Names an attempt within its job. */
 export const attemptName = (index: number, attempt: number): string => `${index}#${attempt}`;
+
+/** The name of the attempt whose result counts. */
+export const resultName = (task: Task): string => attemptName(task.index, decidingNumber(task));
+
+/** The number under which the submitter stores what an attempt brings. After a merge it may differ from the one in its key. */
+export const numberOf = (tasks: Pick<Tasks, 'task'>, key: AttemptKey): number =>
+  attemptWith(tasks.task(key.job, key.index), key)?.number ?? key.attempt;
 
 export function attemptNamed(name: string): { readonly index: number; readonly number: number } {
   const [index, number] = name.split('#').map(Number);

@@ -1,5 +1,5 @@
 import { readableName } from '../../../shared/domain/file-names.ts';
-import { unlessFailure, valueOf } from '../../../shared/domain/failure.ts';
+import { failureIn, unlessFailure, valueOf } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry, StagedFile, TaskItem } from '../../../shared/domain/task.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
@@ -7,8 +7,10 @@ import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
+import { isDiskFailure } from '../common/file-failure.ts';
 import { outputFilesMax } from './attempt-folder.ts';
 import { askedOutputs } from './asked-outputs.ts';
+import { isBrought } from './delivery.ts';
 import { IncomingRoom } from './incoming-room.ts';
 import type { KeptTails } from './kept-tails.ts';
 import type { Manifests } from './manifests.ts';
@@ -21,20 +23,20 @@ import {
   collectService,
   deliveriesAtOnce,
   enclosedBytesMax,
+  listHash,
   onlyContentOf,
-  storeList,
   takeIn,
 } from './courier.ts';
 import { Gates } from '../common/concurrency.ts';
 import { bytesText } from '../../../shared/domain/sizes.ts';
-import type { Job } from '../../core/tasks/job.ts';
+import { attemptWith, isOpen, type Job } from '../../core/tasks/job.ts';
 import { whileComing } from '../common/still-coming.ts';
 import type { Transfers } from './transfers.ts';
 import type { ContentExchange } from './content-exchange.ts';
 import { takesTrees } from './storing.ts';
 import type { Replica } from '../log/replica.ts';
 import { isRecord, malformed, StreamReader, writeMessage } from '../common/stream-messages.ts';
-import { attemptName } from './attempt-numbers.ts';
+import { attemptName, numberOf } from './attempt-numbers.ts';
 import { itemOf } from './long-list.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 import { checkedTail, tailMessageBytesMax, tailService } from './tail-messages.ts';
@@ -72,6 +74,8 @@ export interface CollectorOptions {
   readonly takes: (bytes: number) => Promise<boolean>;
   /** Told why the results of a job are not taken in yet; empty once they are. */
   readonly waits: (job: JobId, reason: string) => void;
+  /** Called when the results of an attempt are on this disk. */
+  readonly received?: (key: AttemptKey) => void;
 }
 
 type Verdict =
@@ -81,8 +85,8 @@ type Verdict =
   | { readonly type: 'refused'; readonly reason: string };
 
 /**
- * Takes in what the attempts of this machine's own jobs bring back. Only the machine that the log names for an
- * attempt may deliver for it, and only while that attempt is the live one.
+ * Takes in what the attempts of this machine's own jobs bring back. An open attempt is delivered by its own machine; one that
+ * ended while this machine was away, by any that has the results which the log names.
  */
 export class Collector {
   readonly #options: CollectorOptions;
@@ -115,7 +119,7 @@ export class Collector {
     const offered = isRecord(offer) ? checkedEntries(offer['files'], outputFilesMax) : null;
     if (!isRecord(offer) || key === null || offered === null) throw malformed('an offer that is none');
     await this.#caughtUp(key);
-    const judged = await this.#compared(this.#judge(key, stream.peer, true), offered);
+    const judged = this.#compared(this.#judge(key, stream.peer, true), offered);
     const verdict = await this.#withItem(judged, key, stream.peer);
     if (verdict.type !== 'ours') {
       await writeMessage(stream, verdict.type === 'again' ? { again: true } : { refused: verdict.reason });
@@ -123,7 +127,7 @@ export class Collector {
       return;
     }
     const { manifest, spec, item, list } = verdict;
-    const name = attemptName(key.index, key.attempt);
+    const name = attemptName(key.index, numberOf(this.#options.replica.state().tasks, key));
     if (list !== null && (await this.#options.records.read(manifest))?.received.has(name) === true) {
       await writeMessage(stream, { wanted: [] });
       await writeMessage(stream, { manifest: list, fileCount: offered.length, bytes: bytesOf(offered) });
@@ -147,20 +151,22 @@ export class Collector {
         );
       });
       if (taken === null) this.#options.waits(key.job, waitingWords(key, files));
+      else this.#options.received?.(key);
       await writeMessage(stream, taken ?? { again: true });
       await stream.closeWrite();
+    } catch (error) {
+      const failure = failureIn(error);
+      if (isDiskFailure(failure)) this.#options.waits(key.job, failure.message);
+      throw error;
     } finally {
       hold.release();
     }
   }
 
   /** Several machines may have what a task brought while this one was away. It is what whoever ran it has said, or nothing. */
-  async #compared(verdict: Verdict, offered: readonly StagedEntry[]): Promise<Verdict> {
+  #compared(verdict: Verdict, offered: readonly StagedEntry[]): Verdict {
     if (verdict.type !== 'ours' || verdict.list === null) return verdict;
-    const { store, self } = this.#options;
-    const hold = store.hold();
-    const owner = verdict.spec.private === true ? self : null;
-    const list = await storeList(store, offered, { owner, hold }).finally(() => hold.release());
+    const list = listHash(offered, verdict.spec.private === true ? this.#options.self : null);
     return list === verdict.list ? verdict : { type: 'refused', reason: 'the task has brought something else' };
   }
 
@@ -212,7 +218,7 @@ export class Collector {
     const lengths = new Map(filesOf(files).map((file) => [file.hash, file.bytes]));
     const sources = (): readonly NodeId[] => [stream.peer];
     const fetched = await whileComing(stream, clock, (signal) =>
-      exchange.fetch(hashes, { sources, signal, arrived, lengths }),
+      exchange.fetch(hashes, { sources, signal, arrived, lengths, givesUp: isDiskFailure }),
     ).finally(() => transfer.end());
     valueOf(fetched);
   }
@@ -236,7 +242,8 @@ export class Collector {
     const tails = [message, ...more].map((said) => {
       const key = isRecord(said) ? attemptKeyOf(said['key']) : null;
       if (key === null || !isRecord(said)) throw malformed('a tail that is none');
-      return { key, tail: checkedTail(said), verdict: this.#judge(key, stream.peer, false).type };
+      const attempt = numberOf(this.#options.replica.state().tasks, key);
+      return { key: { ...key, attempt }, tail: checkedTail(said), verdict: this.#judge(key, stream.peer, false).type };
     });
     const isEarly = tails.some(({ verdict }) => verdict === 'again');
     await this.#options.tails.keep(tails.filter(({ verdict }) => verdict === 'ours'));
@@ -254,12 +261,12 @@ export class Collector {
         cancel();
         resolve();
       };
-      const unsubscribe = replica.onEvent(() => (replica.hasReached(key) ? stop() : undefined));
+      const unsubscribe = replica.onJobEvent(() => (replica.hasReached(key) ? stop() : undefined));
       const cancel = clock.setTimer(catchUpMs, stop);
     });
   }
 
-  #judge(key: AttemptKey, from: NodeId, mustLive: boolean): Verdict {
+  #judge(key: AttemptKey, from: NodeId, isResult: boolean): Verdict {
     const { replica, self } = this.#options;
     // The worker may be ahead of this machine in the log.
     if (!replica.hasReached(key)) return { type: 'again' };
@@ -267,18 +274,16 @@ export class Collector {
     const task = replica.state().tasks.task(key.job, key.index);
     if (job === null || task === null || job.submitter !== self)
       return { type: 'refused', reason: 'it is no job of this machine' };
-    const attempt = task.attempts.find((other) => other.number === key.attempt && other.token === key.token);
-    const isLatest = attempt !== undefined && attempt === task.attempts.at(-1);
-    if (isLatest && mustLive && job.spec.assign === 'decentralized') {
-      if (task.state === 'succeeded')
-        return { type: 'ours', manifest: job.manifest, spec: job.spec, list: task.outputs?.manifest ?? null };
-      // Whoever keeps a copy is ahead of whoever ran it.
-      if (attempt.endedAt === null && attempt.node !== from) return { type: 'again' };
-    }
-    if (attempt === undefined || attempt.node !== from)
-      return { type: 'refused', reason: 'the attempt is not of that machine' };
-    if (mustLive && (!isLatest || attempt.endedAt !== null)) return { type: 'refused', reason: 'the attempt is over' };
-    return { type: 'ours', manifest: job.manifest, spec: job.spec, list: null };
+    const attempt = attemptWith(task, key);
+    if (attempt === undefined) return { type: 'refused', reason: 'the attempt is not of that machine' };
+    const counts = isOpen(attempt) || (attempt === task.attempts.at(-1) && isBrought(task));
+    if (isResult && !counts) return { type: 'refused', reason: 'the attempt is over' };
+    const list = isResult ? (task.outputs?.manifest ?? null) : null;
+    if (attempt.node === from || list !== null) return { type: 'ours', manifest: job.manifest, spec: job.spec, list };
+    // A copy can only be verified once the log has the hash of the results.
+    return isResult && isOpen(attempt)
+      ? { type: 'again' }
+      : { type: 'refused', reason: 'the attempt is not of that machine' };
   }
 }
 

@@ -1,4 +1,4 @@
-import { fail, FailureError, ok, valueOf, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { fail, FailureError, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -7,6 +7,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
 import { withBackoff } from '../common/backoff.ts';
 import { Gate } from '../common/concurrency.ts';
+import { asOwnFault, isDiskFailure, readFailure, stored } from '../common/file-failure.ts';
 import { notThere, Supplier, type Answer } from './content-line.ts';
 import { ContentServer } from './content-server.ts';
 import { ContentHolders, type ContentHoldersOptions } from './content-holders.ts';
@@ -47,6 +48,8 @@ export interface FetchOptions {
   /** Who may have them, to be asked in this order. */
   readonly sources: () => readonly NodeId[];
   readonly signal: AbortSignal;
+  /** Called after each round in which no source could deliver, with the time since the last progress. True ends the retries. */
+  readonly givesUp?: (failure: Failure, stalledMs: number) => boolean;
   /** Told of bytes as they come in. */
   readonly arrived?: (bytes: number) => void;
   /** Any member may know who has them: the hash table is asked, and told of large ones. */
@@ -84,11 +87,17 @@ export class ContentExchange {
    * not got them, whoever the hash table names for public ones comes before the others.
    * Fails with the reason that the first source gave, or `cancelled`.
    */
-  async fetch(hashes: readonly ContentHash[], options: FetchOptions): Promise<Result<null>> {
-    const { signal } = options;
-    const { store } = this.#options;
+  async fetch(hashes: readonly ContentHash[], asked: FetchOptions): Promise<Result<null>> {
+    const { signal, givesUp } = asked;
+    const { store, clock } = this.#options;
+    let [bytes, mostBytes, progressAt] = [0, 0, clock.now()];
+    const arrived = (more: number): void => {
+      if ((bytes += more) > mostBytes) [mostBytes, progressAt] = [bytes, clock.now()];
+      asked.arrived?.(more);
+    };
+    const options = { ...asked, arrived };
     let last: Failure = fail('not-found', 'No reachable member has the files of the task.').failure;
-    const done = await withBackoff(this.#options.clock, retry, signal, async () => {
+    const done = await withBackoff(clock, retry, signal, async () => {
       const missing = [...(await store.missing(hashes))];
       if (missing.length === 0) return true;
       let first: Failure | null = null;
@@ -97,13 +106,14 @@ export class ContentExchange {
         const failure = await this.#fetchFrom(source, still, options);
         if (failure === null) return true;
         // The first source is the one that must have them; that the others have not is no news.
-        first ??= failure;
+        first = isDiskFailure(failure) ? failure : (first ?? failure);
         if (signal.aborted) return null;
+        if (isDiskFailure(failure)) break;
       }
       last = first ?? last;
-      return null;
+      return givesUp?.(last, clock.now() - progressAt) === true ? false : null;
     });
-    if (done !== null) return ok(null);
+    if (done === true) return ok(null);
     return signal.aborted ? fail('cancelled', 'Fetching files was given up.') : { ok: false, failure: last };
   }
 
@@ -144,6 +154,7 @@ export class ContentExchange {
       return null;
     } catch (error) {
       this.#options.logger.debug('contents could not be fetched', { source, reason: String(error) });
+      if (error instanceof Error && 'path' in error) return asOwnFault(readFailure('', error));
       return error instanceof FailureError
         ? error.failure
         : fail('peer-unreachable', `Fetching files failed: ${String(error)}`).failure;
@@ -201,7 +212,7 @@ export class ContentExchange {
       if ((of ?? bytes) > Math.max(pieceBytes, lengths?.get(hash) ?? Infinity))
         throw malformed('a content longer than was said');
       if (of === undefined && bytes > pieceBytes) {
-        valueOf(await store.putStream({ hash, bytes }, chunksOf(line, bytes)));
+        stored(await store.putStream({ hash, bytes }, chunksOf(line, bytes)));
         return null;
       }
       const taken = new Uint8Array(bytes);
@@ -216,7 +227,7 @@ export class ContentExchange {
         const asked = hash;
         const taken = await supplier.ask({ ask: 'content', hash }, (answer, line) => take(asked, answer, line));
         if (taken === null) continue;
-        valueOf(await store.putBytes(taken, undefined, hash));
+        stored(await store.putBytes(taken, undefined, hash));
         arrived?.(taken.length);
       }
     };
@@ -231,7 +242,7 @@ export class ContentExchange {
     { signal, isPublic, arrived = () => undefined }: FetchOptions,
   ): Promise<void> {
     const { store, clock, logger } = this.#options;
-    const content = valueOf(await store.receive({ hash, bytes }, digests));
+    const content = stored(await store.receive({ hash, bytes }, digests));
     const begun = clock.now();
     let [there, taken] = [0, 0];
     const count = (more: number): void => {
@@ -244,7 +255,7 @@ export class ContentExchange {
       there = download.bytesThere;
       arrived(there);
       await download.run(source);
-      valueOf(await content.finish());
+      stored(await content.finish());
       if (isPublic === true) this.holders.tell(hash);
       logger.info('a large content arrived', { hash, bytes, taken, ms: Math.round(clock.now() - begun) });
     } catch (error) {

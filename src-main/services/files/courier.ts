@@ -7,6 +7,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { ContentHold, ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
+import type { Replica } from '../log/replica.ts';
 import type { Outputs } from './attempt-folder.ts';
 import type { AttemptWork } from '../common/attempt-work.ts';
 import { withBackoff } from '../common/backoff.ts';
@@ -24,7 +25,7 @@ import {
   StreamReader,
   writeMessage,
 } from '../common/stream-messages.ts';
-import { attemptName } from './attempt-numbers.ts';
+import { attemptName, numberOf } from './attempt-numbers.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 
 export const collectService = 'collect';
@@ -35,12 +36,13 @@ export const enclosedBytesMax = 32 * 1_024;
 /** Entries of a list that is short. */
 const fewMax = 8;
 export const deliveriesAtOnce = 6;
-/** A submitter that sleeps over a week-end still gets its outputs: they are kept here and offered again. */
-const deliverRetry = { firstMs: 100, longestMs: 30_000, triesMax: 10_000 };
+/** Offers are repeated until the submitter takes the outputs or goes away, or the attempt ends. */
+const deliverRetry = { firstMs: 100, longestMs: 3_000, triesMax: Infinity };
 
 export interface CourierOptions {
   readonly self: NodeId;
   readonly store: ContentStore;
+  readonly replica: Pick<Replica, 'state'>;
   readonly records: SubmissionRecords;
   readonly streams: ByteStreams;
   readonly clock: Clock;
@@ -157,18 +159,18 @@ export class Courier {
  * their folder, whatever happens to this machine. Throws what the disk answers.
  */
 export async function takeIn(
-  { store, records }: { readonly store: ContentStore; readonly records: SubmissionRecords },
+  { store, records, replica }: Pick<CourierOptions, 'store' | 'records' | 'replica'>,
   { manifest, key, spec, submitter }: Pick<AttemptWork, 'manifest' | 'key' | 'spec' | 'submitter'>,
   { entries, remarks }: Outputs,
   hold: ContentHold,
 ): Promise<OutputSummary> {
-  const name = attemptName(key.index, key.attempt);
+  const name = attemptName(key.index, numberOf(replica.state().tasks, key));
   const summary = { fileCount: entries.length, bytes: bytesOf(entries) };
   const owner = spec.private === true ? submitter : null;
   const record = await records.read(manifest);
   if (record?.listsResults === true || (record?.listsFew === true && entries.length <= fewMax)) {
     await records.noteReceived(manifest, name, { list: entries, remarks });
-    return { manifest: hashOf(listText(entries, owner)), ...summary };
+    return { manifest: listHash(entries, owner), ...summary };
   }
   const list = await storeList(store, entries, { owner, hold });
   await records.noteReceived(manifest, name, { list, remarks });
@@ -195,7 +197,8 @@ function listText(entries: Outputs['entries'], owner: NodeId | null): Uint8Array
   return Buffer.from(owner === null ? JSON.stringify(files) : privateList(owner, { files }));
 }
 
-const hashOf = (bytes: Uint8Array): ContentHash => contentHash(createHash('sha256').update(bytes).digest('hex'));
+export const listHash = (entries: Outputs['entries'], owner: NodeId | null): ContentHash =>
+  contentHash(createHash('sha256').update(listText(entries, owner)).digest('hex'));
 
 /** What an offer may say in words. */
 const remarksMax = 20;

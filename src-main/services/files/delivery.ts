@@ -1,19 +1,26 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../shared/domain/ids.ts';
+import type { Attempt } from '../../../shared/domain/task.ts';
+import { tasksPerJobMax } from '../../core/machine/limits.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
-import type { Task } from '../../core/tasks/job.ts';
+import type { AttemptKey } from '../../core/tasks/commands.ts';
+import { decidingNumber, type Job, type Task } from '../../core/tasks/job.ts';
 import { isLong } from '../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore, KeptContents } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause } from '../common/backoff.ts';
 import { Gate } from '../common/concurrency.ts';
+import { EarliestTimer } from '../common/earliest-timer.ts';
 import { letGoSoon } from '../common/keeping-times.ts';
 import type { Replica } from '../log/replica.ts';
-import { attemptName, attemptNamed, ByAttempt } from './attempt-numbers.ts';
+import { attemptNamed, ByAttempt, resultName } from './attempt-numbers.ts';
+import { keptResultMsMax } from './kept-results.ts';
+import { readOutputList } from './manifest.ts';
 import type { Manifests } from './manifests.ts';
 import { ResultPlacer, type ResultsJob } from './result-placer.ts';
 import { placingWords } from './results-place.ts';
+import { filesOf } from './staged-entries.ts';
 import {
   remarksMax,
   type RecordedAttempt,
@@ -30,11 +37,10 @@ const placementsAtOnce = 4;
 const usualInHandMax = 100_000;
 const firstRetryMs = 1_000;
 const longestRetryMs = 60_000;
-/** Between looks whether results that lie on other machines have come. */
-const elsewhereMs = 1_000;
+/** Between checks whether results on other machines can still come. */
+const sweepMs = 15_000;
 /** How long an end waits for results that are being written. What is cut off is placed again after the next start. */
 const lastPlacementsMs = 3_000;
-const elsewhere = 'Some tasks ended while this machine was away: their results are still on other machines.';
 
 export interface DeliveryOptions {
   readonly self: NodeId;
@@ -47,6 +53,7 @@ export interface DeliveryOptions {
   /** What the store must keep, but for the results of this attempt. */
   readonly keptBesides: (attempt: RecordedAttempt) => Promise<KeptContents>;
   readonly inHandMax?: number;
+  readonly isRemoved?: (node: NodeId) => boolean;
   /** Called when what `stateOf` answers may have changed. */
   readonly changed: () => void;
   /** Called when a job is no longer remembered: its kept texts may go. */
@@ -70,6 +77,8 @@ interface JobDelivery {
   record: SubmissionHistory | null;
   /** Attempts that have brought something which does not lie in its folder yet. */
   readonly pending: ByAttempt;
+  /** Those of them that ended while this machine was away, and whose results have not arrived yet. */
+  readonly elsewhere: ByAttempt;
   readonly inHand: Set<string>;
   /** Whether some were turned away because too many were in hand. */
   hasMore: boolean;
@@ -89,7 +98,7 @@ interface Ended {
 
 /** Ends of a task after which it has something to bring. */
 const deliveredStates = ['succeeded', 'failed', 'timed-out'] as const;
-const isBrought = ({ state }: Task): boolean => deliveredStates.some((each) => each === state);
+export const isBrought = ({ state }: Task): boolean => deliveredStates.some((each) => each === state);
 
 const hasRecord = (delivery: JobDelivery): delivery is JobDelivery & ResultsJob => delivery.record !== null;
 
@@ -107,22 +116,27 @@ export class Delivery {
   readonly #inHandMax: number;
   readonly #stopping = new AbortController();
   readonly #underWay = new Set<Promise<void>>();
+  /** Jobs that a snapshot left as they were need not be scanned again. */
+  readonly #scanned = new WeakSet<Job>();
+  readonly #sweep: EarliestTimer;
   #unsubscribe: (() => void) | null = null;
 
   constructor(options: DeliveryOptions) {
     this.#options = options;
+    this.#sweep = new EarliestTimer(options.clock, () => this.#rerunLost());
     this.#inHandMax = options.inHandMax ?? usualInHandMax;
     this.#placer = new ResultPlacer(options.store, options.records, options.manifests);
   }
 
   start(): void {
-    this.#unsubscribe = this.#options.replica.onEvent((event) => this.#heard(event));
+    this.#unsubscribe = this.#options.replica.onJobEvent((event) => this.#heard(event));
     this.#scan();
   }
 
   /** No more results begin to be placed; those that have begun are finished and noted, unless they take long. */
   async stop(): Promise<void> {
     this.#stopping.abort();
+    this.#sweep.stop();
     this.#unsubscribe?.();
     const patience = new AbortController();
     const { clock, logger } = this.#options;
@@ -162,10 +176,56 @@ export class Delivery {
     this.#options.changed();
   }
 
+  /** The results of an attempt have arrived, possibly long after it ended. */
+  received({ job, index }: AttemptKey): void {
+    const task = this.#options.replica.state().tasks.task(job, index);
+    if (task !== null) this.#begin(task);
+  }
+
+  /** Finished tasks whose results are still on other machines. */
+  *awaited(job: JobId): Generator<Task, undefined> {
+    for (const name of this.#states.get(job)?.elsewhere.names() ?? []) {
+      const task = this.#endedAs(job, name);
+      if (task !== null) yield task;
+    }
+  }
+
+  /** Runs tasks again whose results can no longer come: their machine was removed, or has dropped them by now. */
+  #rerunLost(): void {
+    const { replica, clock, isRemoved, changed } = this.#options;
+    const isLost = ({ node, endedAt }: Attempt): boolean =>
+      isRemoved?.(node) === true || clock.wall() - (endedAt ?? 0) > keptResultMsMax;
+    for (const delivery of this.#states.values()) {
+      if (delivery.elsewhere.size === 0) continue;
+      this.#sweep.within(sweepMs);
+      const { id: job } = delivery;
+      const indices = [...this.awaited(job)].flatMap(({ index, attempts }) =>
+        attempts.slice(-1).some(isLost) ? index : [],
+      );
+      if (indices.length === 0) continue;
+      const { once, messages } = replica.state().tasks.job(job)?.spec ?? {};
+      if (once === true || messages !== undefined)
+        delivery.error = 'Some results were lost with the machine that made them.';
+      else void replica.propose({ type: 'tasks-retried', job, indices: indices.slice(0, tasksPerJobMax), by: 'Skein' });
+      changed();
+    }
+  }
+
+  /** The results of tasks that were reopened are no longer expected. */
+  #dropOutdated(job: JobId): void {
+    const delivery = this.#states.get(job);
+    for (const name of delivery?.elsewhere.names() ?? []) {
+      if (this.#endedAs(job, name) !== null) continue;
+      delivery?.elsewhere.delete(name);
+      delivery?.pending.delete(name);
+    }
+  }
+
   #heard(event: NodeEvent): void {
     if (event.type === 'state-replaced') this.#scan();
     if (event.type !== 'applied') return;
     const { replica, self } = this.#options;
+    if (event.request?.command.type === 'tasks-retried') this.#dropOutdated(event.request.command.job);
     for (const change of event.events) {
       if (change.type === 'attempt-ended' && change.submitter === self) {
         this.waits(change.key.job, '');
@@ -185,19 +245,26 @@ export class Delivery {
   #scan(): void {
     const { replica, self } = this.#options;
     for (const job of replica.state().tasks.jobs()) {
-      if (job.submitter !== self || job.spec.outputs.length === 0) continue;
+      if (job.submitter !== self || job.spec.outputs.length === 0 || this.#scanned.has(job)) continue;
+      this.#scanned.add(job);
+      this.#dropOutdated(job.id);
       const opening = this.#jobOf(job.id);
-      if (isLong(job)) void opening?.then((delivery) => this.#resume(delivery));
+      if (isLong(job)) void opening?.then((delivery) => this.#resume(delivery, job));
       else
         for (const state of deliveredStates)
           for (const task of replica.state().tasks.tasksPage(job.id, 0, job.taskCount, state).tasks) this.#begin(task);
     }
   }
 
-  /** Of a long job only the record tells what has come: to ask for all of its tasks would take much memory. */
-  #resume(delivery: JobDelivery): void {
+  /** The tasks of a long job are only unpacked, block by block, if the record cannot have all their results. */
+  #resume(delivery: JobDelivery, { id, counts, extraAttempts }: Job): void {
     const { received, delivered } = delivery.record ?? {};
-    if (received === undefined || received.size === delivered?.size) return;
+    if (received === undefined) return;
+    if (received.size < counts.succeeded + counts.failed + counts['timed-out'] + extraAttempts)
+      for (const portion of this.#options.replica.state().tasks.begunTasks(id))
+        for (const task of portion.tasks())
+          if (task.state === 'succeeded' && !received.has(resultName(task))) this.#await(delivery, resultName(task));
+    if (received.size === delivered?.size) return;
     for (const name of received.names())
       if (delivered?.has(name) === false && this.#endedAs(delivery.id, name) !== null) delivery.pending.set(name);
     this.#goOn(delivery);
@@ -208,7 +275,7 @@ export class Delivery {
     let room = this.#inHandMax - delivery.inHand.size;
     delivery.hasMore = false;
     for (const name of delivery.pending.names()) {
-      if (delivery.inHand.has(name)) continue;
+      if (delivery.inHand.has(name) || delivery.elsewhere.has(name)) continue;
       if (room-- <= 0) {
         delivery.hasMore = true;
         return;
@@ -223,20 +290,18 @@ export class Delivery {
   #endedAs(job: JobId, name: string): Task | null {
     const { index, number } = attemptNamed(name);
     const task = this.#options.replica.state().tasks.task(job, index);
-    return task?.attemptCount === number && isBrought(task) ? task : null;
+    return task !== null && decidingNumber(task) === number && isBrought(task) ? task : null;
   }
 
   #begin(task: Task): void {
     if (!isBrought(task)) return;
-    const delivering = this.#deliver(task.job, attemptName(task.index, task.attemptCount), task).catch(
-      (error: unknown) => {
-        this.#options.logger.error('a delivery failed in a way that was not foreseen', {
-          job: task.job,
-          index: task.index,
-          reason: String(error),
-        });
-      },
-    );
+    const delivering = this.#deliver(task.job, resultName(task), task).catch((error: unknown) => {
+      this.#options.logger.error('a delivery failed in a way that was not foreseen', {
+        job: task.job,
+        index: task.index,
+        reason: String(error),
+      });
+    });
     this.#underWay.add(delivering);
     void delivering.then(() => this.#underWay.delete(delivering));
   }
@@ -248,13 +313,15 @@ export class Delivery {
     if (job === null || opening === null) return;
     // Known at once, so that whoever waits for the job waits for its results.
     const list = task.outputs?.manifest ?? null;
-    if (list !== null || records.isWaiting(job.manifest, name)) this.#states.get(jobId)?.pending.set(name);
+    const isExpected = list !== null || (isLong(job) && task.state === 'succeeded');
+    if (isExpected || records.isWaiting(job.manifest, name)) this.#states.get(jobId)?.pending.set(name);
     const delivery = await opening;
     const { pending, inHand, record } = delivery;
-    if ((list === null && record?.received.has(name) !== true) || record?.delivered.has(name) === true) {
-      pending.delete(name);
-      return;
-    }
+    const isReceived = (): boolean => record?.received.has(name) === true;
+    const isHere = isReceived() || (isExpected && record === null) || (await this.#isInStore(list)) || isReceived();
+    delivery.elsewhere.delete(name);
+    if ((!isExpected && !isHere) || record?.delivered.has(name) === true) return pending.delete(name);
+    if (!isHere) return this.#await(delivery, name);
     pending.set(name);
     if (inHand.has(name)) return;
     if (inHand.size >= this.#inHandMax) {
@@ -274,8 +341,7 @@ export class Delivery {
     let waitMs = firstRetryMs;
     while (this.#isWanted(delivery)) {
       try {
-        const list = await this.#arrived(delivery, task);
-        if (list === null) continue;
+        const list = (await records.listOf(manifest, task.name)) ?? task.list;
         const contents = await this.#gate.run(async () =>
           this.#stopping.signal.aborted ? null : this.#place(delivery, { ...task, list }),
         );
@@ -301,31 +367,31 @@ export class Delivery {
     return !this.#stopping.signal.aborted && this.#states.has(id);
   }
 
-  /** The list of what has come. Results of a task that ended while this machine was away may still lie elsewhere: null after a while. */
-  async #arrived(delivery: JobDelivery, { name, list }: Ended): Promise<ResultList | null> {
-    const { records, store, clock } = this.#options;
-    const came = await records.listOf(delivery.manifest, name);
-    if (came !== null || (list !== null && (await store.has(list)))) {
-      if (delivery.waits === elsewhere) this.waits(delivery.id, '');
-      return came ?? list;
-    }
-    this.waits(delivery.id, elsewhere);
-    await pause(clock, elsewhereMs, this.#stopping.signal);
-    return null;
+  #await({ pending, elsewhere }: JobDelivery, name: string): void {
+    pending.set(name);
+    elsewhere.set(name);
+    this.#sweep.within(sweepMs);
+  }
+
+  /** Results may be here without being on record: early versions kept none. */
+  async #isInStore(list: ContentHash | null): Promise<boolean> {
+    const { store } = this.#options;
+    if (list === null || !(await store.has(list))) return false;
+    return (await store.missing(filesOf(await readOutputList(store, list)).map(({ hash }) => hash))).size === 0;
   }
 
   async #place(
     delivery: JobDelivery,
-    task: Pick<Ended, 'index' | 'name' | 'failed'> & { readonly list: ResultList },
+    { list, ...task }: Pick<Ended, 'index' | 'name' | 'failed'> & { readonly list: ResultList | null },
   ): Promise<readonly ContentHash[]> {
     const { record, manifest } = delivery;
-    if (record === null)
+    if (record === null || list === null)
       throw new FailureError(
         fail('not-found', 'The record of where the outputs go is lost; they stay in the content store.').failure,
       );
     const { contents, remarks } = await this.#placer.place(
       { ...delivery, record },
-      { ...task, kept: () => this.#options.keptBesides({ manifest, name: task.name }) },
+      { ...task, list, kept: () => this.#options.keptBesides({ manifest, name: task.name }) },
       [...this.#states.values()].filter(hasRecord),
     );
     await this.#options.records.noteRemarks(manifest, remarks);
@@ -344,6 +410,7 @@ export class Delivery {
       outputs: job.spec.outputs,
       record: null,
       pending: new ByAttempt(),
+      elsewhere: new ByAttempt(),
       inHand: new Set(),
       hasMore: false,
       error: '',

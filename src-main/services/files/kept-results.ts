@@ -1,8 +1,10 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FailureError, valueOf } from '../../../shared/domain/failure.ts';
+import { failureIn, valueOf } from '../../../shared/domain/failure.ts';
 import { contentHash, nodeId, type ContentHash, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { AttemptKey, OutputSummary } from '../../core/tasks/commands.ts';
+import { attemptWith } from '../../core/tasks/job.ts';
+import { isLong } from '../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentHold, ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -16,7 +18,7 @@ import { isRecord, malformed, StreamReader, writeMessage } from '../common/strea
 import type { Replica } from '../log/replica.ts';
 import { outputFilesMax, type Outputs } from './attempt-folder.ts';
 import type { ContentExchange } from './content-exchange.ts';
-import { attemptKeyOf, checkedRemarks, storeList } from './courier.ts';
+import { attemptKeyOf, checkedRemarks, deliveriesAtOnce, storeList } from './courier.ts';
 import { readOutputList } from './manifest.ts';
 import { bytesOf, checkedEntries, entriesDocument, filesOf, isHash } from './staged-entries.ts';
 import { askToKeep, whileComing } from '../common/still-coming.ts';
@@ -25,10 +27,10 @@ const service = 'keep-results';
 /** Other machines that have the results of a task, too, before it counts as done. */
 const copiesWanted = 2;
 /** Between looks whether somebody is back. */
-const lookMs = 2_000;
+const lookMs = 1_000;
 const messageBytesMax = 64 * 1_024;
 /** Whoever has not been back for so long gets them no more. */
-const keptMsMax = 30 * 24 * 3_600_000;
+export const keptResultMsMax = 30 * 24 * 3_600_000;
 
 /** What an attempt brought, while its submitter does not have it. */
 interface KeptResult {
@@ -52,6 +54,9 @@ export interface KeptResultsOptions {
   readonly takes: (bytes: number) => Promise<boolean>;
   /** Who is to have the results of a task as well, the first choice first. */
   readonly heirsOf: (key: AttemptKey) => readonly NodeId[];
+  readonly isRemoved?: (node: NodeId) => boolean;
+  /** Called when the amount that waits here has changed. */
+  readonly changed?: () => void;
   /** Whether the submitter is back and has heard how its job went on. */
   readonly isHome: (job: JobId) => boolean;
   /** Answers null when it is to be asked again. Throws `precondition-failed` when the submitter has no use for them. */
@@ -65,7 +70,12 @@ export interface KeptResultsOptions {
 /** Results of tasks that went on while their submitter was away. They stay on several disks until it has them. */
 export class KeptResults {
   readonly #options: KeptResultsOptions;
-  readonly #kept = new Map<string, { readonly result: KeptResult; readonly hold: ContentHold }>();
+  readonly #kept = new Map<
+    string,
+    { readonly result: KeptResult; readonly hold: ContentHold; readonly bytes: number }
+  >();
+  #bytes = 0;
+  #lastError = '';
   readonly #stopping = new AbortController();
   #cancel: (() => void) | null = null;
 
@@ -77,6 +87,11 @@ export class KeptResults {
         stream.abort('they were not taken over');
       }),
     );
+  }
+
+  /** What waits here, and why the last offer to a submitter that is back failed; empty if none did. */
+  get waiting(): { readonly tasks: number; readonly bytes: number; readonly lastError: string } {
+    return { tasks: this.#kept.size, bytes: this.#bytes, lastError: this.#lastError };
   }
 
   /** What an earlier run of this machine has promised to keep. Throws a FailureError of the disk. */
@@ -100,7 +115,11 @@ export class KeptResults {
   }
 
   /** Resolves once this disk has them, and those of two others where there are any. Throws a FailureError of the disk. */
-  async keep({ key, submitter, spec }: AttemptWork, outputs: Outputs, hold: ContentHold): Promise<OutputSummary> {
+  async keep(
+    { key, submitter, spec, taskCount }: AttemptWork,
+    outputs: Outputs,
+    hold: ContentHold,
+  ): Promise<OutputSummary> {
     const { remarks } = outputs;
     // As it will be read, so that the submitter finds the same list.
     const entries = checkedEntries(JSON.parse(JSON.stringify(entriesDocument(outputs.entries))), outputFilesMax) ?? [];
@@ -108,7 +127,8 @@ export class KeptResults {
     const list = await storeList(this.#options.store, entries, { owner: isPrivate ? submitter : null, hold });
     const result = { key, submitter, list, remarks, madeAt: this.#options.clock.wall() };
     await this.#note(result);
-    if (!isPrivate) await this.#copy(result);
+    // The log has no hashes of a long job's results, so its submitter could not verify a copy.
+    if (!isPrivate && !isLong({ taskCount })) await this.#copy(result);
     return { manifest: list, fileCount: entries.length, bytes: bytesOf(entries) };
   }
 
@@ -131,14 +151,11 @@ export class KeptResults {
     const result = resultIn(await new StreamReader(stream).message(messageBytesMax));
     if (result === null) throw malformed('results that are none');
     const task = replica.state().tasks.task(result.key.job, result.key.index);
-    const isTheirs = task?.attempts.some(
-      ({ number, token, node }) => number === result.key.attempt && token === result.key.token && node === stream.peer,
-    );
+    const isTheirs = attemptWith(task, result.key)?.node === stream.peer;
     const hold = store.hold();
     try {
       const isKept =
-        isTheirs === true &&
-        (await whileComing(stream, clock, (signal) => this.#fetch(result, stream.peer, hold, signal)));
+        isTheirs && (await whileComing(stream, clock, (signal) => this.#fetch(result, stream.peer, hold, signal)));
       if (isKept) await this.#note(result);
       await writeMessage(stream, { kept: isKept });
       await stream.closeWrite();
@@ -169,10 +186,20 @@ export class KeptResults {
 
   async #hold(result: KeptResult): Promise<void> {
     const { store } = this.#options;
-    const hold = store.hold();
-    hold.keep([result.list, ...filesOf(await readOutputList(store, result.list)).map(({ hash }) => hash)]);
-    this.#kept.get(nameOf(result))?.hold.release();
-    this.#kept.set(nameOf(result), { result, hold });
+    const files = filesOf(await readOutputList(store, result.list));
+    const [hold, bytes] = [store.hold(), bytesOf(files)];
+    hold.keep([result.list, ...files.map(({ hash }) => hash)]);
+    this.#release(result);
+    this.#kept.set(nameOf(result), { result, hold, bytes });
+    this.#bytes += bytes;
+    this.#options.changed?.();
+  }
+
+  #release(result: KeptResult): void {
+    const kept = this.#kept.get(nameOf(result));
+    kept?.hold.release();
+    this.#bytes -= kept?.bytes ?? 0;
+    this.#kept.delete(nameOf(result));
   }
 
   #look(): void {
@@ -186,14 +213,18 @@ export class KeptResults {
   }
 
   async #bringHome(): Promise<void> {
-    const { isHome, clock, logger } = this.#options;
-    for (const { result } of [...this.#kept.values()]) {
-      const isOver = clock.wall() - result.madeAt > keptMsMax;
-      if (isOver || (isHome(result.key.job) && (await this.#isDone(result))))
-        await this.#forget(result).catch((error: unknown) =>
-          logger.warn('results that got home leave files behind', { job: result.key.job, reason: String(error) }),
-        );
-    }
+    const { isHome, isRemoved, clock, logger } = this.#options;
+    const results = [...this.#kept.values()].values();
+    const lane = async (): Promise<void> => {
+      for (const { result } of results) {
+        const isOver = clock.wall() - result.madeAt > keptResultMsMax || isRemoved?.(result.submitter) === true;
+        if (isOver || (isHome(result.key.job) && (await this.#isDone(result))))
+          await this.#forget(result).catch((error: unknown) =>
+            logger.warn('results that got home leave files behind', { job: result.key.job, reason: String(error) }),
+          );
+      }
+    };
+    await Promise.all(Array.from({ length: deliveriesAtOnce }, lane));
   }
 
   /** Whether the submitter has the results, or wants no others than it has. */
@@ -204,14 +235,17 @@ export class KeptResults {
       return (await offer(result, { entries, remarks: result.remarks }, this.#stopping.signal)) !== null;
     } catch (error) {
       logger.debug('results did not get home yet', { job: result.key.job, reason: String(error) });
-      return error instanceof FailureError && error.failure.code === 'precondition-failed';
+      const { code, message } = failureIn(error);
+      this.#lastError = message;
+      return code === 'precondition-failed';
     }
   }
 
   async #forget(result: KeptResult): Promise<void> {
     const { store } = this.#options;
-    this.#kept.get(nameOf(result))?.hold.release();
-    this.#kept.delete(nameOf(result));
+    this.#release(result);
+    this.#lastError = '';
+    this.#options.changed?.();
     await rm(this.#pathOf(result), { force: true });
     const files = filesOf(await readOutputList(store, result.list));
     await letGoSoon(

@@ -5,7 +5,7 @@ import type { ResultFile, ResultPage, ResultRef } from '../../../shared/contract
 import { readableName } from '../../../shared/domain/file-names.ts';
 import { FailureError, fail, unlessFailure } from '../../../shared/domain/failure.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
-import type { Job } from '../../core/tasks/job.ts';
+import { decidingNumber, type Job } from '../../core/tasks/job.ts';
 import { systemPath } from '../../system-path.ts';
 import { readFailure } from '../common/file-failure.ts';
 import type { RunningPeer } from '../common/running-peer.ts';
@@ -110,7 +110,7 @@ export class JobResults {
     const { index, number } = attemptNamed(name);
     const { id, taskCount, manifest } = this.#job;
     const task = this.#parts.replica.state().tasks.task(id, index);
-    const failed = task?.state !== 'succeeded' || task.attemptCount !== number;
+    const failed = task?.state !== 'succeeded' || decidingNumber(task) !== number;
     const job = { id, taskCount, manifest, record: this.#history };
     const own = await this.#parts.delivery.ownFolder(job, { index, failed });
     return { name, index, folder: join(this.folder, own ?? '') };

@@ -4,7 +4,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
 import type { AttemptWork } from '../common/attempt-work.ts';
-import { withBackoff } from '../common/backoff.ts';
+import { pause, withBackoff } from '../common/backoff.ts';
 import { Gates } from '../common/concurrency.ts';
 import { isRecord, StreamReader, writeMessage } from '../common/stream-messages.ts';
 import type { AttemptFolder } from './attempt-folder.ts';
@@ -22,8 +22,8 @@ const batchesAtOnce = 2;
 /** Tails that wait to be sent; beyond it they are left to be read from this machine while it is there. */
 const waitingMax = 2_000;
 const retry = { firstMs: 500, longestMs: 10_000, triesMax: 5 };
-/** For a job that goes on without its submitter, who may sleep over a week-end. */
-const patientRetry = { firstMs: 100, longestMs: 30_000, triesMax: 10_000 };
+
+const awayPollMs = 2_000;
 
 export interface TailSenderOptions {
   readonly self: NodeId;
@@ -109,10 +109,11 @@ export class TailSender {
     let tails = read.filter(({ stdout, stderr }) => stdout !== null || stderr !== null);
     while (tails.length > 0) {
       const some = fitting(tails);
-      const tries = isAway(job) ? patientRetry : retry;
-      const taken = await withBackoff(clock, tries, this.#stopping.signal, () => this.#offer(submitter, some));
-      if (taken === null) return;
-      tails = tails.slice(taken);
+      const { signal } = this.#stopping;
+      const taken = await withBackoff(clock, retry, signal, () => this.#offer(submitter, some));
+      if (taken === null && (signal.aborted || !isAway(job))) return;
+      while (taken === null && isAway(job) && (await pause(clock, awayPollMs, signal)));
+      tails = tails.slice(taken ?? 0);
     }
   }
 

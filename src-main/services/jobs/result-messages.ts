@@ -15,9 +15,9 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause } from '../common/backoff.ts';
 import { labelOf } from '../common/placeholders.ts';
+import { resultName } from '../files/attempt-numbers.ts';
 import type { Manifests } from '../files/manifests.ts';
 import { JobResults, type ResultsParts } from '../files/results.ts';
-import { attemptName } from '../files/attempt-numbers.ts';
 import { exitCodeOf } from './views/jobs-view.ts';
 import { itemOf } from '../files/long-list.ts';
 
@@ -65,7 +65,7 @@ export class ResultMessages {
   }
 
   start(): void {
-    this.#unsubscribe = this.#options.replica.onEvent((event) => this.#heard(event));
+    this.#unsubscribe = this.#options.replica.onJobEvent((event) => this.#heard(event));
     this.#followAll();
   }
 
@@ -166,14 +166,14 @@ export class ResultMessages {
         : [...due].map((index) => replica.state().tasks.task(id, index));
     const open = found
       .filter((task) => task !== null)
-      .filter((task) => finalTaskStates.has(task.state) && !told.has(nameOf(task)));
-    const ready = open.filter((task) => !delivery.isPending(id, nameOf(task))).slice(0, tasksPerLook);
+      .filter((task) => finalTaskStates.has(task.state) && !told.has(resultName(task)));
+    const ready = open.filter((task) => !delivery.isPending(id, resultName(task))).slice(0, tasksPerLook);
     const results = ready.length === 0 ? null : await JobResults.of(this.#options, job);
     for (let at = 0; at < ready.length; at += tasksPerEntry) {
       const tasks = ready.slice(at, at + tasksPerEntry);
       await this.#put(queue, await Promise.all(tasks.map((task) => this.#messageOf(job, task, results))));
-      for (const task of tasks) told.add(nameOf(task));
-      await submissions.noteTold(job.manifest, tasks.map(nameOf));
+      for (const task of tasks) told.add(resultName(task));
+      await submissions.noteTold(job.manifest, tasks.map(resultName));
     }
     if (open.length > ready.length) this.#note(id, due);
     return open.length > ready.length;
@@ -188,7 +188,7 @@ export class ResultMessages {
     const manifest = await this.#options.manifests.read(job.manifest);
     const item = manifest === null ? undefined : itemOf(manifest, task.index);
     const latest = task.attempts.at(-1);
-    const brought = (await results?.placesOf(nameOf(task))) ?? { places: [], count: 0 };
+    const brought = (await results?.placesOf(resultName(task))) ?? { places: [], count: 0 };
     const body = {
       ...{ job: job.id, task: task.index },
       element: item === undefined ? null : labelOf(item).slice(0, elementCharsMax),
@@ -197,12 +197,10 @@ export class ResultMessages {
       machine: latest === undefined ? null : this.#options.nameOf(latest.node),
       ...{ files: firstOf(brought.places, filesCharsMax), fileCount: brought.count },
     };
-    const key = `result ${job.id}.${nameOf(task)} ${job.manifest.slice(0, 16)}`;
+    const key = `result ${job.id}.${resultName(task)} ${job.manifest.slice(0, 16)}`;
     return { body: JSON.stringify(body), priority: 0, key, retries, delayMs: 0 };
   }
 }
-
-const nameOf = ({ index, attemptCount }: Task): string => attemptName(index, attemptCount);
 
 function firstOf(texts: readonly string[], charsMax: number): readonly string[] {
   let chars = 0;

@@ -3,8 +3,10 @@ import type { SkeinServices } from '../../api/services.ts';
 import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId } from '../../../shared/domain/ids.ts';
 import { submissionSchema, type CheckedSubmission, type JobDetail } from '../../../shared/contract/tasks.ts';
-import { priorityOf, type Job } from '../../core/tasks/job.ts';
+import { hasStarted, priorityOf, type Job } from '../../core/tasks/job.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
+import { abandonment } from './assign/housekeeping.ts';
+import type { JobStore } from './log/job-store.ts';
 import { readOutputs } from './output/both-outputs.ts';
 import { waitingMessages } from './submit/claimed-messages.ts';
 import { attemptOf } from './output/bulk-output.ts';
@@ -16,7 +18,7 @@ import { jobDetail, jobView, jobsView, workersOf, type TaskPage } from './views/
 import type { Changes } from '../common/live-view.ts';
 import { nodeRef, readSelector } from '../common/names.ts';
 import { expandPlaceholders, labelOf } from '../common/placeholders.ts';
-import { provenanceOf, type Frame } from '../common/provenance.ts';
+import { provenanceOf, type Frame, type Provenance } from '../common/provenance.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { outlookOf, outlookWarnings } from './program-questions.ts';
 import { withList } from './submit/listed.ts';
@@ -45,7 +47,7 @@ export function createTasksService(
   const readings = new Readings(clock);
   const frame = <View>(peer: RunningPeer, view: View): Frame<View> => ({
     sequence: changes.sequence,
-    provenance: provenanceOf(peer),
+    provenance: jobsProvenance(peer),
     view,
   });
   const listed = (): Frame<ReturnType<typeof jobsView>> => {
@@ -63,7 +65,8 @@ export function createTasksService(
     let sequence = 0;
     const look = () => ({ peer: holder.current, views: holder.current === null ? [] : list.look(holder.current) });
     for await (const { peer, views } of changes.watch(look, signal))
-      for (const view of told.changes(views)) yield { sequence: (sequence += 1), provenance: provenanceOf(peer), view };
+      for (const view of told.changes(views))
+        yield { sequence: (sequence += 1), provenance: jobsProvenance(peer), view };
   }
   const shown = async (input: ShowInput): Promise<Frame<JobDetail>> => {
     const peer = requirePeer(holder);
@@ -112,7 +115,10 @@ export function createTasksService(
       const now = Date.now();
       return swarmTimelineOf(requirePeer(holder), { since: now - minutes * 60_000, now, most: timelineAttempts });
     },
-    watchOne: (input, call) => watched(input, call.signal),
+    watchOne: (input, call) => {
+      if (input.attached === true) cancelIfAbandoned(requirePeer(holder), input.selector, call.signal);
+      return watched(input, call.signal);
+    },
     cancel: async ({ selector, reason }) => {
       const peer = requirePeer(holder);
       const { job, index } = readSelector(peer.replica.state(), peer.self, selector);
@@ -182,6 +188,24 @@ interface ShowInput {
   readonly limit: number;
   readonly state?: TaskPage['state'] | undefined;
   readonly failedFirst?: boolean | undefined;
+}
+
+/** Without a coordinator, only unfinished jobs in the consensus log may be out of date. */
+function jobsProvenance(peer: RunningPeer | null): Provenance {
+  const provenance = provenanceOf(peer);
+  const isBehind = ({ writer, state }: JobStore): boolean =>
+    writer === null && state.tasks.jobs().some(({ endedAt }) => endedAt === null);
+  const isLive = provenance.consistency === 'stale' && peer?.jobs.stores.all.some(isBehind) === false;
+  return isLive ? { ...provenance, consistency: 'local', ageMs: 0 } : provenance;
+}
+
+/** A command that is killed cannot cancel its job, which would then run later with nobody watching. */
+function cancelIfAbandoned(peer: RunningPeer, selector: string, signal: AbortSignal): void {
+  const { id } = selected(peer, selector).job;
+  signal.addEventListener('abort', () => {
+    const { tasks } = peer.replica.state();
+    if (tasks.job(id)?.endedAt === null && !hasStarted(tasks.task(id, 0))) void peer.replica.propose(abandonment(id));
+  });
 }
 
 async function* wantedParts(peer: RunningPeer, job: JobId, signal: AbortSignal): AsyncGenerator<{ offset: number }> {

@@ -97,6 +97,10 @@ export class AppliedReplica implements Replica {
     return this.#options.node.delayLeftMs(this.#options.clock.now(), name, since, delayMs);
   }
 
+  onJobEvent(listener: (event: NodeEvent) => void): () => void {
+    return this.onEvent(listener);
+  }
+
   onEvent(listener: (event: NodeEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -53,6 +53,9 @@ const words: Words = {
   'attempts-progressed': ({ changes }) => `${changes.length} noted`,
   'attempts-finished': ({ results }) => `${results.length} reported`,
   'tasks-cancelled': ({ job, by, reason }) => labelled(`job ${job}, by ${by}`, reason),
+  'job-numbered': () => '',
+  'job-unblocked': ({ job }) => `job ${job}`,
+  'inputs-copied': ({ job }) => `job ${job}`,
   'tasks-retried': ({ job, by }) => `job ${job}, by ${by}`,
   'job-arranged': ({ job, by, held, priority }) =>
     labelled(`job ${job}, by ${by}`, `${held ? 'held' : 'may run'}, ${priority ?? 'normal'} priority`),

@@ -27,7 +27,7 @@ export interface Replica {
   /** The state as applied here. Never kept across an event: a snapshot may replace it whole. */
   state(): KnownState;
   /** Whether the state has what gave an attempt its token: another machine may be a moment ahead. */
-  hasReached(attempt: Pick<AttemptKey, 'job' | 'token'>): boolean;
+  hasReached(attempt: AttemptKey): boolean;
   status(): ReplicaStatus;
   /** Answers what applying the command answered, at most once however often it had to be sent. A refusal is a failure. */
   propose(command: Command, options?: ProposeOptions): Promise<Result<CommandResult>>;
@@ -45,6 +45,8 @@ export interface Replica {
   delayLeftMs(name: LockName, since: Slot, delayMs: number): number | null;
   /** Tells every later event in the order of the log, after it took effect on the state. Returns the end of it. */
   onEvent(listener: (event: NodeEvent) => void): () => void;
+  /** The same for every log that holds jobs. Slots and sessions in these events may belong to a job log. */
+  onJobEvent(listener: (event: NodeEvent) => void): () => void;
 }
 
 export interface ReplicaStatus {

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { quorumOf, voterIn } from '../../core/paxos/voters.ts';
+import { withoutMajority } from '../common/level-view.ts';
 import { nodeRef } from '../common/names.ts';
 import type { RunningPeer } from '../common/running-peer.ts';
 
@@ -12,7 +13,7 @@ export function effectsOf(
 ): { readonly stops: string | null; readonly effects: readonly string[] } {
   const state = peer.replica.state();
   const session = state.sessions.ofNode(node);
-  const tasks = session === null ? 0 : state.tasks.attemptsOfSession(session.id).length;
+  const tasks = state.tasks.runningOn(node).length;
   const locks = state.locks.list().filter(({ holders }) => holders.some((holder) => holder.node === node));
   const named = locks.slice(0, locksNamedMax).map((lock) => `“${lock.name}”`);
   const ttlMs = session?.ttlMs ?? 0;
@@ -26,7 +27,10 @@ export function effectsOf(
       : [],
     tasks === 0
       ? []
-      : [`Tasks that run there now: ${tasks}.`, ...then(`Others do them again after about ${seconds(ttlMs)} s.`)],
+      : [
+          `Tasks that run there now: ${tasks}.`,
+          `They keep running, and others start them too after ${seconds(1.5 * ttlMs)} s at the earliest.`,
+        ],
     locks.length === 0
       ? []
       : [
@@ -46,5 +50,5 @@ function whatStops({ self, network, replica }: RunningPeer, node: NodeId): strin
   const left = config.voters.filter((voter) => voter.node !== node && here.has(voter.node)).length;
   const needed = quorumOf(config);
   if (left >= needed) return null;
-  return `Nothing new can be decided until it is back: ${left} of ${config.voters.length} voters would be left, and ${needed} must agree. New tasks and locks wait.`;
+  return `Nothing new can be decided until it is back: ${left} of ${config.voters.length} voters would be left, and ${needed} must agree. ${withoutMajority(replica.state())}`;
 }

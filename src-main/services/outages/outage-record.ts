@@ -4,6 +4,7 @@ import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { StateEvent } from '../../core/state-machine/events.ts';
 import type { KnownState } from '../../core/state-machine/state.ts';
+import type { AttemptKey } from '../../core/tasks/commands.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NodeRef } from '../common/names.ts';
 import { progressOf, taskName, verdictOf } from './verdict.ts';
@@ -48,8 +49,7 @@ export class OutageRecord {
   readonly #steps: Step[] = [];
   /** That had not ended when it began, or came since. */
   readonly #jobs: Set<JobId>;
-  /** Tasks that it had, and has no more. */
-  readonly #lost = new Set<string>();
+
   readonly #delayed = new Set<LockName>();
   /** Tasks that others were given just now. */
   readonly #moved = new Map<NodeId, Moved>();
@@ -115,7 +115,7 @@ export class OutageRecord {
     // Who takes over has noticed, and may be heard of before anything is missed here.
     if (before === this.#outage.machine) this.#notice(node ?? this.#outage.seenBy);
     if (node !== null) this.#say('coordinator', `${name} coordinates now`);
-    else if (before !== this.#outage.machine) this.#say('silence', 'Nobody coordinates: new tasks and locks wait');
+    else if (before !== this.#outage.machine) this.#say('silence', 'Nobody coordinates: locks, queues and values wait');
     this.#coordinator = node;
   }
 
@@ -123,9 +123,7 @@ export class OutageRecord {
     const { machine } = this.#outage;
     const { nameOf } = this.#options;
     if (change.type === 'job-submitted') this.#jobs.add(change.job);
-    if (change.type === 'attempt-ended' && change.node === machine && change.state === 'lost')
-      this.#lost.add(this.#nameOfTask(change.key));
-    if (change.type === 'attempt-assigned' && this.#lost.has(this.#nameOfTask(change.key)))
+    if (change.type === 'attempt-assigned' && this.#wasOnMachine(change.key))
       this.#move(change.node, this.#nameOfTask(change.key));
     if (change.type === 'result-refused' && ownerOf(change.session) === machine)
       this.#say('refused', `A late result of task ${this.#nameOfTask(change.key)} was refused: a newer attempt counts`);
@@ -136,7 +134,12 @@ export class OutageRecord {
     if (change.type === 'lock-delay-ended' && this.#delayed.delete(change.name))
       this.#say('lock', `Lock “${change.name}” is free for others`);
     if (change.type === 'session-ended' && change.node === machine && change.expired)
-      this.#say('given-up', `${nameOf(machine).name} is given up: others get its tasks and locks`);
+      this.#say('given-up', `${nameOf(machine).name} is given up: others get its locks`);
+  }
+
+  #wasOnMachine({ job, index }: AttemptKey): boolean {
+    const attempts = this.#options.state().tasks.task(job, index)?.attempts ?? [];
+    return attempts.some(({ node, state }) => node === this.machine && (state === 'lost' || state === 'unknown'));
   }
 
   /** Tasks go one by one: those that go to one machine at about the same time are one step. */

@@ -11,6 +11,7 @@ import {
 import { wallTime, type ContentHash, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { MissedRuns } from '../../../shared/domain/plan.ts';
 import { shellWords } from '../../../shared/domain/shell-words.ts';
+import { rulesOf } from '../../core/state-machine/state.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
@@ -96,7 +97,7 @@ export class Plans {
       const run = shown.runs.find(({ state }) => state === 'submitting');
       if (run !== undefined) void this.#bring(shown.id, wallTime(run.dueAt), tries.triesMax);
     }
-    this.#stopHearing = this.#options.replica.onEvent(() => this.#lookSoon());
+    this.#stopHearing = this.#options.replica.onJobEvent(() => this.#lookSoon());
     this.#look();
   }
 
@@ -369,7 +370,11 @@ export class Plans {
   async #knownJob({ manifest, submission }: KeptPlan): Promise<JobId | null> {
     if (manifest === null) return null;
     const { replica, self } = this.#options;
-    if (submission.assign !== 'balanced') valueOf(await replica.readIndex(this.#end.signal));
+    const { assign, lock, atOnce, once, each } = submission;
+    const isOrdinary = (lock ?? atOnce) === undefined && once !== true && each.type !== 'messages';
+    // This machine's own job log is always up to date. Only the consensus log may hold more than is known here.
+    if (assign !== 'balanced' && !(isOrdinary && rulesOf(replica.state()).isResilient))
+      valueOf(await replica.readIndex(this.#end.signal));
     const jobs = replica.state().tasks.jobs();
     return jobs.find((job) => job.submitter === self && job.manifest === manifest)?.id ?? null;
   }

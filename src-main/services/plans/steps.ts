@@ -5,7 +5,8 @@ import { jobId, type JobId, type NodeId, type WallTime } from '../../../shared/d
 import type { Awaited } from '../../../shared/domain/plan.ts';
 import { shellWords } from '../../../shared/domain/shell-words.ts';
 import { afterLevel } from '../../../shared/domain/task.ts';
-import { isOfBook } from '../../core/book/book.ts';
+import { resilientJobsLevel } from '../../core/levels/feature-levels.ts';
+import { firstLocalJob } from '../../core/machine/limits.ts';
 import { readSelector } from '../common/names.ts';
 import type { Replica } from '../log/replica.ts';
 import type { KeptPlan, KeptPlans } from './kept-plans.ts';
@@ -109,7 +110,7 @@ export class Steps {
     const { tasks, levels } = this.#options.replica.state();
     const known = jobs.filter(({ job }) => {
       const found = job === null ? null : tasks.job(jobId(job));
-      return found !== null && !isOfBook(found.id);
+      return found !== null && (found.id < firstLocalJob || levels.level >= resilientJobsLevel);
     });
     const after = known.map(({ job, end }) => `${job ?? ''}:${end}`);
     return {

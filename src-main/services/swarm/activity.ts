@@ -100,13 +100,6 @@ export class Activity {
     }
   }
 
-  /** Of a book: who comes and goes is told by the log. */
-  heardOfJobs(event: NodeEvent): void {
-    if (event.type !== 'applied') return;
-    const events = event.events.filter(({ type }) => type !== 'session-opened' && type !== 'session-ended');
-    this.heard({ ...event, events });
-  }
-
   #ofChange(change: StateEvent): Said | null {
     switch (change.type) {
       case 'session-opened':

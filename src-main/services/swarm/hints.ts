@@ -61,7 +61,7 @@ export interface HintsOptions {
   readonly committed: () => number;
   readonly sync: () => { readonly p50Ms: number; readonly p99Ms: number } | null;
   readonly ping: (node: NodeId) => Promise<number | null>;
-  readonly loadHeard: (node: NodeId, load: number) => void;
+
   readonly sessions: () => SwarmState['sessions'];
   /** The log says that this machine has renewed its session. */
   readonly renewed: (node: NodeId) => void;
@@ -204,10 +204,10 @@ export class Hints {
 
   /** Measures this machine, and tells the others when that is news. */
   #look(): void {
-    const { clock, connected, running, self, loadHeard, committed, members } = this.#options;
+    const { clock, connected, running, self, committed, members } = this.#options;
     const load = this.#options.ownLoad();
     this.#loads.set(self, { load, running: running(), heardAt: clock.now() });
-    loadHeard(self, load);
+
     this.#options.looked(load);
     const listeners = connected().length;
     // What is told stands until the next message: the longer that is, the less a moment counts.
@@ -238,14 +238,14 @@ export class Hints {
   }
 
   #heard(from: NodeId, bytes: Uint8Array): void {
-    const { clock, isMember, loadHeard, membersHeard } = this.#options;
+    const { clock, isMember, membersHeard } = this.#options;
     if (bytes.length > messageBytesMax || !isMember(from)) return;
     const message = parseJson(Buffer.from(bytes).toString('utf8'));
     if (!isRecord(message) || typeof message['load'] !== 'number' || typeof message['running'] !== 'number') return;
     this.seen(from);
     const load = Math.min(1, Math.max(0, message['load']));
     this.#loads.set(from, { load, running: Math.max(0, Math.floor(message['running'])), heardAt: clock.now() });
-    loadHeard(from, load);
+
     const { slot, sync50, sync99, members, away } = message;
     if (isAbsence(away)) this.#absences.set(from, away);
     else this.#absences.delete(from);

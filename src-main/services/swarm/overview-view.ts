@@ -1,9 +1,12 @@
+import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { Kept } from '../../../shared/contract/disk.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import type { Rest } from '../../../shared/domain/lending.ts';
 import { showBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import { liveCount } from '../../core/tasks/job.ts';
+import { withoutMajority } from '../common/level-view.ts';
+import { faultNotice } from '../jobs/views/job-findings.ts';
 import { jobView, whyWaiting, workersOf } from '../jobs/views/jobs-view.ts';
 import { divergenceReason, divergenceText, isRecent } from '../consensus/divergence-words.ts';
 import { waitersOf } from '../locks/locks-view.ts';
@@ -83,7 +86,7 @@ function withSwarm(peer: RunningPeer, facts: SelfFacts): MachineView {
   const connected = new Set([peer.self, ...peer.network.peers().flatMap((link) => (link.connected ? [link.id] : []))]);
   const quorum = quorumView(peer, connected);
   const reachable = members.filter((member) => connected.has(member.id)).length;
-  const { state, message } = withDisk(facts, stateOf(peer, quorum, members.length), status.role);
+  const { state, message } = withDisk(facts, faultNotice(peer), stateOf(peer, quorum, members.length), status.role);
   return {
     version: facts.version,
     self: {
@@ -158,7 +161,7 @@ function stateOf(
     const gone = quorum.voters.filter((voter) => !voter.reachable).map((voter) => voter.node.name);
     return {
       state: 'no-quorum',
-      message: `No majority for ${seconds} s: ${quorum.reachable} of ${quorum.voters.length} voters can be reached, ${quorum.needed} are needed. ${gone.join(' and ')} ${gone.length === 1 ? 'is' : 'are'} missing. New tasks and locks wait; running tasks go on.${askedText(peer)}`,
+      message: `No majority for ${seconds} s: ${quorum.reachable} of ${quorum.voters.length} voters can be reached, ${quorum.needed} are needed. ${gone.join(' and ')} ${gone.length === 1 ? 'is' : 'are'} missing. ${withoutMajority(peer.replica.state())}${askedText(peer)}`,
     };
   }
   if (coordinator === null && seconds * 1_000 >= longElectionMs)
@@ -178,7 +181,8 @@ function stateOf(
   }
   const missing = quorum.voters.filter((voter) => !voter.reachable);
   if (missing.length > 0) {
-    const spare = quorum.mayFail === 0 ? 'one more failure stops new work' : `${quorum.mayFail} more may fail`;
+    const spare =
+      quorum.mayFail === 0 ? 'one more failure stops locks, queues and values' : `${quorum.mayFail} more may fail`;
     return {
       state: 'degraded',
       message: `${missing.map((voter) => voter.node.name).join(' and ')} cannot be reached: ${spare}.`,
@@ -207,10 +211,11 @@ function disputeText(peer: RunningPeer): string | null {
 /** The machine's own trouble goes first: it is what this person can mend. */
 function withDisk(
   facts: SelfFacts,
+  fault: string,
   shown: { readonly state: Overview['state']; readonly message: string },
   role: Overview['self']['role'],
 ): { state: Overview['state']; message: string } {
-  const notice = facts.diskNotice(role !== 'learner');
+  const notice = facts.diskNotice(role !== 'learner') || fault;
   if (notice === '') return shown;
   if (facts.diskHalted()) return { state: 'degraded', message: notice };
   const state = shown.state === 'healthy' || shown.state === 'alone' ? 'degraded' : shown.state;
@@ -270,3 +275,16 @@ function insightOf(peer: RunningPeer): string {
   }
   return '';
 }
+
+/** For `skein doctor`. */
+export const majorityFindings = ({ state, message }: Pick<Overview, 'state' | 'message'>): readonly Finding[] =>
+  state === 'no-quorum'
+    ? [
+        {
+          about: 'swarm',
+          state: 'bad',
+          text: message,
+          next: 'Turn on the missing machines. If they are gone for good: skein recover',
+        },
+      ]
+    : [];

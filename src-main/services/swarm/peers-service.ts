@@ -126,7 +126,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
   const announce = (what: string): void => {
     changes.changed();
     void holder.current?.keeper.announceCapacity();
-    holder.current?.books.announceCapacity();
+    holder.current?.jobs.logs.announce();
     holder.current?.activity.note('policy', what);
   };
   lending.onChange((rest) => {

@@ -43,10 +43,10 @@ export interface SwarmHome {
   readonly sending: string;
   /** What programs send each other, until it is read or the other machine has it. */
   readonly mail: string;
-  /** The jobs that this machine gives out itself. */
-  readonly book: string;
-  /** What it has written of jobs that nobody gives out, by whose they are. */
-  readonly sharedBooks: string;
+  /** Balanced jobs from before feature level 33. */
+  readonly legacyJobLog: string;
+  /** A folder for each owner. */
+  readonly jobLogs: string;
   /** Results of jobs whose submitters are away. */
   readonly keptResults: string;
   /** Jobs that it submits when their time comes. They may name machines of this swarm, and no other should get their files. */
@@ -63,8 +63,8 @@ export const swarmHome = (root: string): SwarmHome => ({
   copies: join(root, 'copies'),
   sending: join(root, 'sending'),
   mail: join(root, 'mail'),
-  book: join(root, 'book'),
-  sharedBooks: join(root, 'shared-books'),
+  legacyJobLog: join(root, 'book'),
+  jobLogs: join(root, 'shared-books'),
   keptResults: join(root, 'kept-results'),
   plans: join(root, 'plans'),
 });

@@ -8,7 +8,8 @@ import type { NetworkProbe } from '../../ports/network-probe.ts';
 import type { Comparison } from '../../swarm/pairing.ts';
 import type { Changes } from '../common/live-view.ts';
 import { memberNamed } from '../common/names.ts';
-import { overviewOf, type SelfFacts } from './overview-view.ts';
+import { jobFindings } from '../jobs/views/job-findings.ts';
+import { majorityFindings, overviewOf, type SelfFacts } from './overview-view.ts';
 import { questionsOf } from './owner-questions.ts';
 import type { PairingRequests } from './pairing-requests.ts';
 import type { PolicyFile } from './policy.ts';
@@ -111,6 +112,7 @@ export function createSwarmService({
       probe,
       nearby: () => neighbours.list(),
       versions: (peer) => versionsView(peer)?.words ?? '',
+      others: (peer) => [...majorityFindings(overview().view), ...jobFindings(peer)],
     }),
     overview: async () => overview(),
     watch: (call) => changes.watch(overview, call.signal),

@@ -1,6 +1,5 @@
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { isOfBook } from '../../core/book/book.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import { awaitedEnd } from '../../core/tasks/following.ts';
 import { whyHeldBack, type Job } from '../../core/tasks/job.ts';
@@ -20,7 +19,7 @@ export interface WakeWatchOptions {
   readonly logger: Logger;
 }
 
-/** Has machines woken that work waits for. Whoever gives out the tasks of a job looks after it: the coordinator, or its submitter. */
+/** Has machines woken that work waits for. The writer of a job's log looks after it. */
 export class WakeWatch {
   readonly #options: WakeWatchOptions;
   /** Since when a job waits for room on machines that are awake. */
@@ -79,8 +78,7 @@ export class WakeWatch {
   }
 }
 
-const isOurs = (peer: RunningPeer, { id }: Job): boolean =>
-  isOfBook(id) ? peer.books.writes(id) : peer.replica.status().coordinator === peer.self;
+const isOurs = (peer: RunningPeer, job: Job): boolean => peer.jobs.view.assigners(job)?.writer === peer.self;
 
 function mayBegin(peer: RunningPeer, job: Job): boolean {
   const { tasks, locks } = peer.replica.state();

@@ -76,7 +76,7 @@
         </p>
         {#if lead.reason !== ''}<p class="hint">{t`Why: ${translated(lead.reason)}`}</p>{/if}
       {:else}<p><strong>{t`Nobody coordinates`}</strong></p>
-        <p class="hint">{t`Reading, drafts and what runs already go on. New work and locks wait.`}</p>{/if}
+        <p class="hint">{t`Ordinary jobs go on. Locks, queues and values wait.`}</p>{/if}
     </div>
     {#if !works && voters.length > 0 && !asked}
       <p class="flex flex-wrap items-center gap-x-3 gap-y-2">

@@ -43,7 +43,7 @@
           <strong>{overview.state === 'electing' ? t`Choosing a coordinator` : t`No coordinator`}</strong>
           <p class="soft">
             {overview.state === 'electing'
-              ? t`This takes a few seconds. New work waits for it.`
+              ? t`This takes a few seconds. Locks, queues and values wait for it.`
               : t`Locks and placement wait for one. Reading, drafts and what runs already go on.`}
           </p>
         </div>

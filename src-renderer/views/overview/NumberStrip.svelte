@@ -29,10 +29,8 @@
     },
     {
       label: t`Free slots`,
-      value: unheard ? '—' : formatNumber(free),
-      note: unheard
-        ? t`the other machines are not heard`
-        : t`${formatNumber(tasks.slotsUsed)} of ${formatNumber(tasks.slotsTotal)} in use`,
+      value: formatNumber(free),
+      note: t`${formatNumber(tasks.slotsUsed)} of ${formatNumber(tasks.slotsTotal)} in use`,
     },
   ]);
 </script>

@@ -23,7 +23,7 @@
     overview.message !== ''
       ? translated(overview.message)
       : kind === 'serious'
-        ? t`No majority: ${overview.quorum.reachable} of ${overview.quorum.voters.length} voters reachable. What you see is last known.`
+        ? t`No majority: ${overview.quorum.reachable} of ${overview.quorum.voters.length} voters reachable. Locks, queues and values wait.`
         : kind === 'plain'
           ? t`You are the only machine here. Invite another one to share work.`
           : t`Some machines cannot be reached.`,

@@ -33,7 +33,11 @@ export const taskVocabulary: Readonly<Record<TaskState, { icon: Icon; tone: Tone
   'timed-out': { icon: AlarmClockOff, tone: 'bad', meaning: t`It ran longer than it was allowed to.` },
   lost: { icon: Unplug, tone: 'warn', meaning: t`Its machine cannot be reached; it may still be running there.` },
   rejected: { icon: ShieldX, tone: 'warn', meaning: t`The owner of the machine does not allow it.` },
-  unknown: { icon: CircleQuestionMark, tone: 'quiet', meaning: t`No majority is heard, so nobody can say.` },
+  unknown: {
+    icon: CircleQuestionMark,
+    tone: 'quiet',
+    meaning: t`Its machine is out of reach, and may still be running it.`,
+  },
 };
 
 /** What people ask of a machine as the one that decides for all. */

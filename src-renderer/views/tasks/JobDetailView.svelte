@@ -24,6 +24,7 @@
   import JobDefinition from './JobDefinition.svelte';
   import JobTimeline from './JobTimeline.svelte';
   import JobTurn from './JobTurn.svelte';
+  import HandoverNote from './HandoverNote.svelte';
   import OwnerSwitch from './OwnerSwitch.svelte';
   import ResultList from './ResultList.svelte';
   import TaskOutputPane from './TaskOutputPane.svelte';
@@ -153,8 +154,10 @@
             : t`took ${formatDuration(job.endedAt - job.submittedAt)}, ended ${formatClock(job.endedAt, app.clock.wallTime)}`}</span
         >
       </div>
-      {#if detail.owner !== undefined}<OwnerSwitch {detail} owner={detail.owner} />{/if}
+      {#if detail.owner !== undefined}<OwnerSwitch {detail} owner={detail.owner} />
+      {:else if job.hint !== undefined}<p class="hint">{translated(job.hint)}</p>{/if}
       <SegmentedBar segments={jobSegments(job.counts)} total={job.taskCount} />
+      {#if job.handover !== undefined}<HandoverNote handover={job.handover} />{/if}
       {#if again > 0 && ended}
         <div class="again">
           <span

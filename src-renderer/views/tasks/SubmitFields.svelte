@@ -262,13 +262,7 @@
         </select>
       </label>
     </div>
-    {#if draft.policy === 'decentralized'}<p class="hint">
-        {t`It needs no coordinator and no majority, and goes on while this machine is off; in return, files go to three
-        machines, and a task may run twice.`}
-      </p>{/if}
-    {#if draft.policy === 'balanced'}<p class="hint">
-        {t`It needs no coordinator and no majority; in return, a task may run twice when a machine vanishes.`}
-      </p>{/if}
+
     <label
       ><span class="label">{t`It needs`}</span><input
         class="field mono"

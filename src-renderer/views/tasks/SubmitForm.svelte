@@ -145,7 +145,7 @@
           >{/if}
         <span class="hint"><kbd class="kbd">{t`Ctrl`}</kbd> <kbd class="kbd">Enter</kbd></span>
         {#if app.overview.view?.state === 'no-quorum'}<span class="waits"
-            >{t`No majority now: the job cannot be accepted until it is back.`}</span
+            >{t`No majority now: only jobs without a lock, a queue or a limit can start.`}</span
           >{/if}
       </div>
       {#if app.trial.job && draft.steps === null}<TrialCard

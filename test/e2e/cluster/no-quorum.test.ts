@@ -28,6 +28,7 @@ describe('one of three node processes, alone', () => {
       env: { BEATS: join(folder, 'beats') },
       cwd: folder,
       on: survivor.name,
+      atOnce: 1,
     });
     await eventually('the task runs', 20_000, async () => ((await beats()) > 3 ? true : null));
     const holding = await survivor.line.client.locks.hold({ name: 'store' });

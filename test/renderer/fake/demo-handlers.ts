@@ -169,11 +169,11 @@ export function demoHandlers(shown: Variant | Asked | Sending, now: () => number
     'outages.preview': () => ({
       stops:
         variant === 'unpinned'
-          ? 'Nothing new can be decided until it is back: 0 of 1 voters would be left, and 1 must agree. New tasks and locks wait.'
+          ? 'Nothing new can be decided until it is back: 0 of 1 voters would be left, and 1 must agree. Jobs go on with the machines that are here; locks, queues and values wait.'
           : null,
       effects: [
         'render-box coordinates: another machine takes over within seconds.',
-        'Tasks that run there now: 24. Others do them again after about 20 s.',
+        'Tasks that run there now: 24. They keep running, and others start them too after 30 s at the earliest.',
         'Locks that it holds: “nightly-backup”. Others may have them after about 35 s.',
       ],
     }),

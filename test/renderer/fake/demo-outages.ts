@@ -16,7 +16,7 @@ export function demoOutages(shown: Unplugged | null, now: number): OutagesView {
         steps: [
           { afterMs: 1_620, kind: 'noticed', text: 'ada-desk notices that render-box is silent' },
           { afterMs: 2_050, kind: 'coordinator', text: 'studio-mac coordinates now' },
-          { afterMs: 21_300, kind: 'given-up', text: 'render-box is given up: others get its tasks and locks' },
+          { afterMs: 21_300, kind: 'given-up', text: 'render-box is given up: others get its locks' },
           { afterMs: 21_400, kind: 'lock', text: 'Lock “nightly-backup” is free for others' },
           {
             afterMs: 22_700,

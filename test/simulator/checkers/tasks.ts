@@ -6,13 +6,15 @@ const taskOf = ({ job, index }: AttemptKey): string => `${job}.${index}`;
 const attemptWords = (key: AttemptKey): string => `${taskOf(key)}#${key.attempt} ${key.token}`;
 
 /**
- * T2: at most one accepted completion per task, by the attempt that is live; T3: no second attempt while one lives;
+ * T2: at most one accepted completion per task, by an open attempt; T3: no second attempt while the session of the first lives;
  * T1: no accepted job is lost.
  */
 export class Tasks implements Checker {
   readonly name = 'tasks';
   readonly #broken: Broken;
-  readonly #live = new Map<string, number>();
+  /** The session of each open attempt, by task and token. */
+  readonly #live = new Map<string, Map<number, string>>();
+  readonly #expired = new Set<string>();
   readonly #attempts = new Map<string, number>();
   readonly #succeeded = new Map<string, number>();
   readonly #accepted = new Set<JobId>();
@@ -45,7 +47,8 @@ export class Tasks implements Checker {
         if (this.#accepted.has(event.job)) this.#broken('job numbers', `slot ${slot} numbers job ${event.job} again`);
         this.#accepted.add(event.job);
       } else if (event.type === 'job-removed') this.#accepted.delete(event.job);
-      else if (event.type === 'attempt-assigned') this.#assign(event.key, slot);
+      else if (event.type === 'session-ended' && event.expired) this.#expired.add(event.session);
+      else if (event.type === 'attempt-assigned') this.#assign(event.key, event.session, slot);
       else if (event.type === 'attempt-ended') this.#end(event.key, event.state, slot);
       if (event.type === 'attempt-ended') this.#changes += 1;
     }
@@ -70,12 +73,13 @@ export class Tasks implements Checker {
   }
 
   #isLive(key: AttemptKey): boolean {
-    return this.#live.get(taskOf(key)) === key.token && this.#attempts.get(taskOf(key)) === key.attempt;
+    return this.#live.get(taskOf(key))?.has(key.token) === true;
   }
 
-  #assign(key: AttemptKey, slot: number): void {
+  #assign(key: AttemptKey, session: string, slot: number): void {
     const task = taskOf(key);
-    const live = this.#live.get(task);
+    const open = this.#live.get(task) ?? new Map<number, string>();
+    const [live] = [...open].find(([, other]) => !this.#expired.has(other)) ?? [];
     if (live !== undefined)
       this.#broken('one live attempt', `slot ${slot} assigns ${task} while attempt with token ${live} lives`);
     if (key.token !== slot) this.#broken('token growth', `slot ${slot} assigns ${task} with token ${key.token}`);
@@ -84,15 +88,15 @@ export class Tasks implements Checker {
       this.#broken('attempt numbers', `slot ${slot} starts attempt ${key.attempt} of ${task} after ${attempt}`);
     if (this.#succeeded.has(task) && !this.#retried.has(key.job))
       this.#broken('completion', `slot ${slot} assigns ${task}, which has succeeded`);
-    this.#live.set(task, key.token);
+    this.#live.set(task, open.set(key.token, session));
     this.#attempts.set(task, key.attempt);
   }
 
   #end(key: AttemptKey, state: string, slot: number): void {
     const task = taskOf(key);
-    if (this.#live.get(task) !== key.token)
+    if (!this.#isLive(key))
       this.#broken('completion', `slot ${slot} ends ${task} for token ${key.token}, which is not live`);
-    this.#live.delete(task);
+    this.#live.get(task)?.delete(key.token);
     if (state !== 'succeeded') return;
     if (this.#succeeded.has(task) && !this.#retried.has(key.job))
       this.#broken('completion', `slot ${slot} completes ${task} again`);

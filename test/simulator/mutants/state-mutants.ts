@@ -93,9 +93,9 @@ export const stateMutants: readonly Mutant[] = [
   {
     name: 'stale-result-accepted',
     fault: 'a result counts without the token of the live attempt',
-    file: 'src-main/core/tasks/job.ts',
-    original: 'live.number === key.attempt && live.token === key.token && live.session === session',
-    mutated: 'live.session !== undefined && (live.number === key.attempt || session !== key.job.toString())',
+    file: 'src-main/core/tasks/task-table.ts',
+    original: 'const attempt = attemptWith(task, key);',
+    mutated: 'const attempt = task?.attempts.at(-1);',
     seedsMax: 300,
   },
   {

@@ -94,11 +94,10 @@ describe('a slot counts as idle', () => {
     expect(idle('boris', [asleep('anna', 15)])).toEqual(['0-100']);
   });
 
-  it('only while an explicitly chosen assigner is reachable', () => {
+  it('whichever way of assigning was chosen', () => {
     const faults = [asleep('anna', 15), asleep('chloe', 30)];
-    expect(idle('boris', faults, [], 'balanced')).toEqual(['0-15']);
-    expect(idle('boris', faults, [], 'coordinator')).toEqual(['0-30']);
-    expect(idle('boris', faults, [], 'decentralized')).toEqual(['0-100']);
+    expect(idle('boris', faults, [], 'coordinator')).toEqual(['0-100']);
+    expect(idle('boris', faults, [], 'balanced')).toEqual(['0-100']);
   });
 
   it('after an attempt was killed, and only on request while it is suspended', () => {

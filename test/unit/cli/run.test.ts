@@ -194,8 +194,19 @@ describe('skein run', () => {
     expect(await cli.skein(['run', '--', 'x'])).toEqual({ code: 125, out: '', err: 'skein: no majority\n' });
   });
 
-  it('prints the output of each attempt in order', async () => {
-    const two = jobWith({ state: 'succeeded' }, [attempt({ exitCode: 1 }), attempt({ number: 2, exitCode: 0 })]);
+  it.each([
+    {
+      what: 'each attempt in order',
+      attempts: [attempt({ exitCode: 1, endedAt: 2 }), attempt({ number: 2, exitCode: 0 })],
+      out: '1\n2\n',
+    },
+    {
+      what: 'the winner of two',
+      attempts: [attempt({ number: 2, state: 'cancelled', endedAt: 2 }), attempt({ exitCode: 0 })],
+      out: '1\n',
+    },
+  ])('prints the output of $what', async ({ attempts, out }) => {
+    const two = jobWith({ state: 'succeeded' }, attempts);
     cli = await cliHarness({
       tasks: {
         ...once(two).tasks,
@@ -210,7 +221,7 @@ describe('skein run', () => {
         }),
       },
     });
-    expect((await cli.skein(['run', '--', 'x'])).out).toBe('1\n2\n');
+    expect((await cli.skein(['run', '--', 'x'])).out).toBe(out);
   });
 
   it('waits until outputs are back', async () => {

@@ -130,6 +130,7 @@ describe('giving work', () => {
     await cli.skein(['submit', ...flags, '--', 'gzip', '--best', '--json', '{index}']);
     expect(submitted).toEqual({
       name: 'squeeze',
+      ticket: expect.any(String),
       argv: ['gzip', '--best', '--json', '{index}'],
       env: { A: '1', B: 'x=y' },
       cwd: cli.home,

@@ -91,7 +91,7 @@ class Machine {
 
   /** In a real program any other input may come first, and make the node give the answer that it owes. */
   #hear(): void {
-    if (this.#renewal % 2 === 0) this.#driver.input({ type: 'load-heard', node: this.#id, load: 0 });
+    if (this.#renewal % 2 === 0) this.#driver.input({ type: 'read-requested', ids: [] });
     this.#keep(2_500);
   }
 

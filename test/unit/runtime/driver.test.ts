@@ -100,7 +100,7 @@ describe('the driver', () => {
     const { driver, inputs, clock } = start((input) => {
       if (input.type === 'started') return [{ type: 'set-timer', timer: 'suspect', afterMs: 100 }];
       if (input.type === 'members-changed') return [{ type: 'set-timer', timer: 'suspect', afterMs: 300 }];
-      if (input.type === 'load-heard') return [{ type: 'cancel-timer', timer: 'suspect' }];
+      if (input.type === 'assign') return [{ type: 'cancel-timer', timer: 'suspect' }];
       return [];
     });
     driver.input({ type: 'members-changed', members: [] });
@@ -109,7 +109,7 @@ describe('the driver', () => {
     clock.pass(2);
     expect(typesOf(inputs).filter((type) => type === 'timer')).toEqual(['timer']);
     driver.input({ type: 'members-changed', members: [] });
-    driver.input({ type: 'load-heard', node: peer, load: 0 });
+    driver.input({ type: 'assign', assignments: [] });
     clock.pass(2_000);
     expect(typesOf(inputs).filter((type) => type === 'timer')).toEqual(['timer']);
   });
@@ -131,7 +131,7 @@ describe('the driver', () => {
     }
     driver.input({ type: 'members-changed', members: [] });
     clock.at += 250;
-    driver.input({ type: 'load-heard', node: peer, load: 0 });
+    driver.input({ type: 'assign', assignments: [] });
     expect(fires.at(-1)).toBe(clock.at);
   });
 

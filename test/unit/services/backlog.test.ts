@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { fencingToken, jobId, nodeId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { workersIn } from '../../../src-main/core/state-machine/state.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
 import { Backlog } from '../../../src-main/services/jobs/run/backlog.ts';
 import { roomElsewhere } from '../../../src-main/services/jobs/run/room-elsewhere.ts';
@@ -75,6 +76,9 @@ it('room elsewhere is that of machines that are there and may run the job, each 
   const log = new Log();
   for (const name of ['free', 'absent', 'kept-off']) log.open(name, 2);
   log.submit(3, { notOn: [nodeId('kept-off')] });
-  const hasRoom = roomElsewhere(log.state, [nodeId('free'), nodeId('kept-off')]);
+  const hasRoom = roomElsewhere(
+    log.state.tasks,
+    workersIn(log.state).filter(({ name }) => name !== 'absent'),
+  );
   expect([0, 1, 2].map((index) => hasRoom(keyOf(index)))).toEqual([true, true, false]);
 });

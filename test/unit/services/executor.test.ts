@@ -25,10 +25,12 @@ import { Courier } from '../../../src-main/services/files/courier.ts';
 import { Executor } from '../../../src-main/services/jobs/run/executor.ts';
 import { signJob, type Submission } from '../../../src-main/services/jobs/job-signature.ts';
 import { lackingLevel, ownDelaysLevel, supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import { LocalFaults } from '../../../src-main/services/jobs/run/local-faults.ts';
 import { LostLocks } from '../../../src-main/services/locks/lost-locks.ts';
 import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
+import { jobsOver } from './fake-jobs.ts';
 import { FakePrograms, none } from './fake-programs.ts';
 import { emptyTable, LocalReplica, ManualClock, settled, plainJob, silentLogger, quietTransfers } from './fakes.ts';
 import { createSigner } from '../swarm/signers.ts';
@@ -45,6 +47,7 @@ describe('the executor', () => {
   let programs: FakePrograms;
   let keeper: SessionKeeper;
   let executor: Executor;
+
   let lostLocks: LostLocks;
   let accepts: AcceptPolicy;
   let limits: AcceptLimits;
@@ -83,14 +86,14 @@ describe('the executor', () => {
       nextRecord: async () => ({ incarnation: 'aa', boot: 2 }),
     });
     lostLocks = new LostLocks({ ...common, keeper, earlierTasksEnded: true });
+
     executor = new Executor({
-      bookSession: sessionId('self#books'),
-      isAway: () => false,
+      ...jobsOver(replica, { clock, keeper, connected: () => [nodeId('other')] }),
+      faults: new LocalFaults(clock, () => undefined),
       ...common,
       swarm,
       lostLocks,
       attemptsHome: join(root, 'attempts'),
-      keeper,
       exchange: new ContentExchange({
         ...{ ...common, ...emptyTable },
         lines,
@@ -440,8 +443,8 @@ describe('the executor', () => {
     expect(task().state).toBe('cancelled');
   });
 
-  it('kills everything when its session is uncertain, before the lease is over, and reports it once it can', async () => {
-    const task = await assign();
+  it('kills an exclusive program when its session is uncertain, before the lease is over, and reports it once it can', async () => {
+    const task = await assign({ atOnce: 1 });
     await until('it is known to run', () => task().state === 'running');
     replica.held = true;
     await clock.advance(0.76 * ttlMs);

@@ -164,6 +164,10 @@ export class LocalReplica implements Replica {
     return null;
   }
 
+  onJobEvent(listener: (event: NodeEvent) => void): () => void {
+    return this.onEvent(listener);
+  }
+
   onEvent(listener: (event: NodeEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -24,7 +24,6 @@ function tenMinutesAmong(
     committed: () => (slot += entries),
     sync: () => null,
     ping: () => Promise.resolve(++pings),
-    loadHeard: () => undefined,
     looked: () => undefined,
     members: () => '',
     sessions: () => createState().sessions,
@@ -47,7 +46,6 @@ test('a machine that sleeps or is switched off says so, and others know until it
     ...{ isMember: () => true, running: () => 0, committed: () => 1, sync: () => null, members: () => '' },
     ...{
       ping: () => Promise.resolve(1),
-      loadHeard: () => undefined,
       ownLoad: () => 0,
       looked: () => undefined,
       sessions: () => createState().sessions,

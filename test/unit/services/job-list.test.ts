@@ -5,16 +5,17 @@ import { keptJobs } from '../../../src-renderer/state/kept-jobs.ts';
 import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
 import { JobList, ToldJobs, type JobChanges } from '../../../src-main/services/jobs/views/job-list.ts';
 import { jobsView } from '../../../src-main/services/jobs/views/jobs-view.ts';
+import { jobsOver } from './fake-jobs.ts';
 import { LocalReplica } from './fakes.ts';
 
 const jobsInAll = 700;
 
 describe('the list of jobs that a window keeps', () => {
   const replica = new LocalReplica();
-  const unknown = { of: () => null, endOf: () => null, wordsOf: () => '', stateOf: () => null };
+  const unknown = { of: () => null, endOf: () => null, wordsOf: () => '', stateOf: () => null, awaited: () => [] };
   // The parts of a peer that say how jobs are.
   const peer = {
-    ...{ replica, membership: { member: () => ({ name: 'me' }) } },
+    ...{ replica, jobs: jobsOver(replica), membership: { member: () => ({ name: 'me' }) } },
     ...{ transfers: unknown, timesLeft: unknown, delivery: unknown, progress: unknown },
   } as unknown as RunningPeer;
   const submit = async (name: string): Promise<void> => {

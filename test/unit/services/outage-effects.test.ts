@@ -41,12 +41,12 @@ it('tasks and locks of the machine are named, with the time after which others h
   log.assignAll();
   log.lock('deploy', 'berta');
   expect(effectsOf(seen(log, ['anna']), machine('berta')).effects).toEqual([
-    'Tasks that run there now: 2. Others do them again after about 20 s.',
+    'Tasks that run there now: 2. They keep running, and others start them too after 30 s at the earliest.',
     'Locks that it holds: “deploy”. Others may have them after about 35 s.',
   ]);
   // Nobody can give them to others then.
   expect(effectsOf(seen(log, ['berta']), machine('berta')).effects).toEqual([
-    'Tasks that run there now: 2.',
+    expect.stringContaining('They keep running'),
     'Locks that it holds: “deploy”.',
   ]);
 });

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { lockName, slot, type NodeId } from '../../../shared/domain/ids.ts';
+import { lockName, nodeId, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Applied } from '../../../src-main/core/state-machine/applied.ts';
 import { OutageRecord } from '../../../src-main/services/outages/outage-record.ts';
 import { verdictOf } from '../../../src-main/services/outages/verdict.ts';
@@ -57,12 +57,12 @@ it('tells who noticed when, who took over, where tasks and locks went, and that 
   connected.add(machine('berta'));
   await clock.advance(500);
   expect(record.shown()).toMatchObject({ state: 'back', result: { text: '0 of 2 tasks are done so far.' } });
-  for (const { key } of log.state.tasks.attemptsOfSession(run('anna'))) log.finish('anna', key);
+  for (const { key } of log.state.tasks.runningOn(nodeId('anna'))) log.finish('anna', key);
   await clock.advance(500);
   expect(said(record)).toEqual([
     '1.5 anna notices that berta is silent',
     '2 anna coordinates now',
-    '20 berta is given up: others get its tasks and locks',
+    '20 berta is given up: others get its locks',
     '20 Tasks 1.0, 1.1 go to anna',
     '31 Lock “deploy” is free for others',
     '32.25 berta is back',
@@ -104,7 +104,7 @@ it('a machine that does not come back ends the account, and is named', async () 
 
 it('the verdict says which tasks failed and why, which are missing, and which count twice', () => {
   const { tasks } = log.state;
-  const [first, second] = tasks.attemptsOfSession(run('berta')).map(({ key }) => key);
+  const [first, second] = tasks.runningOn(nodeId('berta')).map(({ key }) => key);
   if (first === undefined || second === undefined) throw new Error('two tasks run');
   log.finish('berta', first);
   expect(verdictOf(tasks, [first.job])).toEqual({

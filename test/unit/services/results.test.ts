@@ -120,7 +120,7 @@ describe('results', () => {
       if (token === undefined) throw new Error('the attempt was not assigned');
       const key = { job, index, attempt: 1, token };
       const brought = await takeIn(
-        { store, records },
+        { store, records, replica: new LocalReplica() },
         { manifest, key, spec: plainJob, submitter: replica.self },
         { entries, remarks: [] },
         store.hold(),

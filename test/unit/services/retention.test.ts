@@ -147,7 +147,7 @@ describe('on a full disk', () => {
     const key = assigned(submitted(manifest));
     const hold = store.hold();
     const outputs = await takeIn(
-      { store, records },
+      { store, records, replica: new LocalReplica() },
       { manifest, key, spec: plainJob, submitter: replica.self },
       { entries: [await fileOf('result')], remarks: [] },
       hold,
@@ -194,7 +194,7 @@ describe('on a full disk', () => {
     const key = assigned(submitted(done));
     const hold = store.hold();
     const outputs = await takeIn(
-      { store, records },
+      { store, records, replica: new LocalReplica() },
       { manifest: done, key, spec: plainJob, submitter: replica.self },
       { entries: [await fileOf('result')], remarks: [] },
       hold,
@@ -220,7 +220,7 @@ describe('on a full disk', () => {
     const key = assigned(job);
     const hold = store.hold();
     await takeIn(
-      { store, records },
+      { store, records, replica: new LocalReplica() },
       { manifest, key, spec: plainJob, submitter: replica.self },
       { entries: [await fileOf('late')], remarks: [] },
       hold,

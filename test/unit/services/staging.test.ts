@@ -99,6 +99,7 @@ describe('files between submitter and worker', () => {
     });
   const courier = (): Courier =>
     new Courier({
+      replica: new LocalReplica(),
       self: worker,
       store: theirs,
       records,
@@ -192,7 +193,12 @@ describe('files between submitter and worker', () => {
       const stranger = nodeId('stranger');
       replica.apply({ type: 'job-submitted', submitter: stranger, spec: plainJob, taskCount: 1, manifest: list });
       const brought = { entries: await filesOf(own, { a: 'a' }), remarks: [] };
-      const { manifest: results } = await takeIn({ store: own, records }, work, brought, own.hold());
+      const { manifest: results } = await takeIn(
+        { store: own, records, replica: new LocalReplica() },
+        work,
+        brought,
+        own.hold(),
+      );
       expect([await ask(stranger, list), await ask(stranger, results)]).toEqual([false, false]);
       expect(await ask(worker, list)).toBe(true);
       expect((await readOutputList(own, results)).map(({ path }) => path)).toEqual(['a']);
@@ -265,10 +271,11 @@ describe('files between submitter and worker', () => {
     expect(remarks).toHaveLength(remarksMax);
   });
 
-  it('are refused from a machine that the log does not name, and for an attempt that is over', async () => {
+  it('are not taken from a machine that the log does not name, nor for an attempt that is over', async () => {
     collector();
     const entries = await filesOf(theirs, { 'a.txt': 'a' });
     const stranger = new Courier({
+      replica: new LocalReplica(),
       self: nodeId('stranger'),
       store: theirs,
       records,
@@ -276,9 +283,7 @@ describe('files between submitter and worker', () => {
       clock: systemClock,
       logger: silentLogger,
     });
-    await expect(stranger.deliver(work, { entries, remarks: [] }, theirs.hold(), never)).rejects.toMatchObject({
-      failure: { code: 'precondition-failed' },
-    });
+    expect(await stranger.offer(work, { entries, remarks: [] }, never)).toBeNull();
     replica.apply({ type: 'tasks-cancelled', job: work.key.job, indices: null, by: 'me', reason: '' });
     await expect(courier().deliver(work, { entries, remarks: [] }, theirs.hold(), never)).rejects.toMatchObject({
       failure: { message: expect.stringContaining('the attempt is over') },
@@ -335,7 +340,7 @@ describe('files between submitter and worker', () => {
     const offered = await offer(worker);
     const answer = new StreamReader(offered).message(1_000);
     const stranger = new StreamReader(await offer(nodeId('stranger')));
-    expect(await stranger.message(1_000)).toMatchObject({ refused: 'the attempt is not of that machine' });
+    expect(await stranger.message(1_000)).toMatchObject({ again: true });
     expect(await Promise.race([answer, settled()])).toBeUndefined();
     silent[0]?.abort('it broke off');
     expect(await answer).toHaveProperty('wanted');

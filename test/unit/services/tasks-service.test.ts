@@ -18,6 +18,7 @@ import { Uploads } from '../../../src-main/services/files/uploads.ts';
 import { signJob } from '../../../src-main/services/jobs/job-signature.ts';
 import { createTasksService } from '../../../src-main/services/jobs/tasks-service.ts';
 import { createSigner } from '../swarm/signers.ts';
+import { jobsOver } from './fake-jobs.ts';
 import { holderOf, LocalReplica, ManualClock, silentLogger, nothingKept } from './fakes.ts';
 
 const signer = createSigner();
@@ -60,7 +61,14 @@ describe('a submission', () => {
     });
     // The parts of a peer that submitting needs.
     const kept = { store, manifests, submissions, jobUploads, programs: { ask: async () => new Map() } };
-    const peer = { self: replica.self, signer, replica, ...kept, membership } as unknown as RunningPeer;
+    const peer = {
+      self: replica.self,
+      signer,
+      replica,
+      jobs: jobsOver(replica),
+      ...kept,
+      membership,
+    } as unknown as RunningPeer;
     const folders = await RecentFolders.open(root, silentLogger);
     tasks = createTasksService(holderOf(peer), new Changes(clock), folders, clock);
   });

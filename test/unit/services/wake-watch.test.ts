@@ -3,10 +3,11 @@ import { contentHash, jobId, nodeId, sessionId, type NodeId } from '../../../sha
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
 import { WakeWatch } from '../../../src-main/services/swarm/wake-watch.ts';
+import { jobsOver } from './fake-jobs.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';
 
 const ben = nodeId('ben');
-const session = sessionId('self#books');
+const session = sessionId('self#1.1');
 const minuteMs = 60_000;
 
 /** This machine has one slot, and ben sleeps. */
@@ -22,7 +23,7 @@ function household() {
     mayCall: () => woken.length === 0,
     wake: async (node: NodeId) => void woken.push(node),
   };
-  const peer = { self: replica.self, replica, waker } as unknown as RunningPeer;
+  const peer = { self: replica.self, replica, waker, jobs: jobsOver(replica) } as unknown as RunningPeer;
   new WakeWatch({ peer: () => peer, clock, logger: silentLogger }).start();
   const submit = (taskCount: number, change: Partial<JobSpec> = {}): void => {
     const manifest = contentHash('00');

@@ -14,7 +14,7 @@ import type { Run } from '../command-action.ts';
 import { addEachFlags } from '../each-flags.ts';
 import { followJobs } from '../following-jobs.ts';
 import { askedJobs } from '../job-file.ts';
-import { submitWatched, type Submitted } from '../submitting.ts';
+import { noteHandover, submitWatched, type Submitted } from '../submitting.ts';
 import { stateWords } from '../style.ts';
 import { addTaskFlags, passesInput, type SubmissionFlags } from '../submission-flags.ts';
 import { parseSize } from '../size.ts';
@@ -178,6 +178,7 @@ async function follow(context: CliContext, submitted: Submitted | null, flags: W
   context.note(
     `${countWords(taskCount, 'task')}, ${bytesWords(inputBytes)} of input. Next: skein wait ${job}, skein show ${job}`,
   );
+  await noteHandover(context, job);
   return exitCodes.done;
 }
 
@@ -262,6 +263,8 @@ function printDetail(context: CliContext, detail: JobDetail): void {
       `${job.assign ?? job.policy}${job.priority === undefined ? '' : `, ${job.priority} priority`}${job.lock === null ? '' : `, holds the lock ${job.lock}`}, retries ${detail.retries}`,
     ],
   ];
+  if (job.hint !== undefined) facts.splice(2, 0, ['', job.hint]);
+  if (job.handover !== undefined) facts.push(['this machine', job.handover.words]);
   if (detail.needs !== undefined) facts.push(['needs', detail.needs]);
   const { memoryBytes, cores } = detail;
   const takes = [

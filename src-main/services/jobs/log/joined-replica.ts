@@ -1,26 +1,25 @@
-import { ok, type Failure, type Result } from '../../../../shared/domain/failure.ts';
-import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import { isOfBook } from '../../../core/book/book.ts';
-import { isOnItsOwn } from '../../../core/book/page.ts';
+import { fail, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
-import type { Command, CommandOf, CommandResult } from '../../../core/state-machine/command.ts';
+import type { Command, CommandResult } from '../../../core/state-machine/command.ts';
 import { isEssential } from '../../../core/state-machine/command-table.ts';
-import type { KnownState } from '../../../core/state-machine/state.ts';
+import { rulesOf, type KnownState } from '../../../core/state-machine/state.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import { attemptWith } from '../../../core/tasks/job.ts';
 import type { ProposeOptions, Replica, ReplicaStatus } from '../../log/replica.ts';
-import type { Books, KnownBook } from './books.ts';
+import type { JobStores } from './job-store.ts';
 import { JoinedTasks } from './joined-tasks.ts';
 
 export interface JoinedReplicaOptions {
   readonly log: Replica;
-  readonly books: Books;
-  /** Why nothing but what is essential may be asked for now; null when all may. */
+  readonly stores: JobStores;
+  readonly knowsOwnJobs: () => boolean;
+  /** Why only essential commands may be proposed now; null if all may. */
   readonly refusal: () => Failure | null;
 }
 
-type Report = CommandOf<'attempts-progressed' | 'attempts-finished'>;
-
-/** The log with the jobs of books beside its own, so that whoever works with jobs need not tell them apart. */
+/** The consensus log together with the jobs of all job logs, so that readers need not know where a job is stored. */
 export class JoinedReplica implements Replica {
   readonly #options: JoinedReplicaOptions;
 
@@ -34,41 +33,35 @@ export class JoinedReplica implements Replica {
 
   state(): KnownState {
     const state = this.#options.log.state();
-    const tables = this.#options.books.list().flatMap(({ copy }) => {
-      const tasks = copy?.state.tasks;
-      return tasks === undefined || tasks.records().next().done === true ? [] : [tasks];
-    });
-    return tables.length === 0 ? state : { ...state, tasks: new JoinedTasks([state.tasks, ...tables]) };
+    return { ...state, tasks: new JoinedTasks(this.#options.stores.all.map((store) => store.state.tasks)) };
   }
 
   status(): ReplicaStatus {
     return this.#options.log.status();
   }
 
-  hasReached({ job, token }: Pick<AttemptKey, 'job' | 'token'>): boolean {
-    const { log, books } = this.#options;
-    if (!isOfBook(job)) return log.hasReached({ job, token });
-    // While its own book is closed this machine does not know what it has promised.
-    return books.knowsOwnJobs && (books.of(job)?.copy?.slot ?? Number.POSITIVE_INFINITY) >= token;
+  hasReached(key: AttemptKey): boolean {
+    const { log, stores, knowsOwnJobs } = this.#options;
+    const store = stores.of(key.job);
+    if (store === null) return knowsOwnJobs() && log.hasReached(key);
+    if (store.owner === null) return log.hasReached(key);
+    // The attempt may be in a branch that has not been merged yet. That no longer matters once the task has ended.
+    const task = store.state.tasks.task(key.job, key.index);
+    return task === null || finalTaskStates.has(task.state) || attemptWith(task, key) !== undefined;
   }
 
+  /** A command about a job goes to the log that holds it. */
   propose(command: Command, options?: ProposeOptions): Promise<Result<CommandResult>> {
-    const { log, books } = this.#options;
-    switch (command.type) {
-      case 'job-submitted':
-        return this.#submit(command, options);
-      case 'tasks-cancelled':
-      case 'tasks-retried':
-      case 'job-arranged':
-        return isOfBook(command.job)
-          ? this.#write(books.of(command.job), command, options)
-          : log.propose(command, options);
-      case 'attempts-progressed':
-      case 'attempts-finished':
-        return this.#report(command, options);
-      default:
-        return log.propose(command, options);
-    }
+    const { log, stores, refusal } = this.#options;
+    const store = 'job' in command ? stores.of(command.job) : null;
+    if (store === null || store.owner === null) return log.propose(command, options);
+    const failure = isEssential(command) ? null : refusal();
+    if (failure !== null) return Promise.resolve({ ok: false, failure });
+    // From feature level 33 on a deputy takes over within seconds, so it is worth waiting.
+    if (store.writer !== null || rulesOf(store.state).isResilient) return store.propose(command, options);
+    return Promise.resolve(
+      fail('peer-unreachable', 'The machine that submitted this job is out of reach.', 'Ask again when it is back.'),
+    );
   }
 
   readIndex(signal?: AbortSignal): ReturnType<Replica['readIndex']> {
@@ -88,38 +81,10 @@ export class JoinedReplica implements Replica {
   }
 
   onEvent(listener: (event: NodeEvent) => void): () => void {
-    const ends = [this.#options.log.onEvent(listener), this.#options.books.onEvent(listener)];
-    return () => ends.forEach((end) => end());
+    return this.#options.log.onEvent(listener);
   }
 
-  /** Jobs of machines that take their tasks themselves go to the log where they need the agreement of the swarm. */
-  #submit(command: CommandOf<'job-submitted'>, options?: ProposeOptions): Promise<Result<CommandResult>> {
-    const { log, books } = this.#options;
-    if (!isOnItsOwn(command.spec)) return log.propose(command, options);
-    return this.#write(command.spec.assign === 'balanced' ? books.own : books.ownShared, command, options);
+  onJobEvent(listener: (event: NodeEvent) => void): () => void {
+    return this.#options.stores.onEvent((event) => (event.type === 'contact-changed' ? undefined : listener(event)));
   }
-
-  #write(book: KnownBook | null, command: Command, options?: ProposeOptions): Promise<Result<CommandResult>> {
-    const failure = isEssential(command) ? null : this.#options.refusal();
-    if (failure !== null) return Promise.resolve({ ok: false, failure });
-    // Nobody asks any more for what became of it.
-    return book?.propose(command, options) ?? Promise.resolve(ok({ type: 'tasks-changed', count: 0 }));
-  }
-
-  /** One report may be about the work of several machines. */
-  async #report(report: Report, options?: ProposeOptions): Promise<Result<CommandResult>> {
-    const { log, books } = this.#options;
-    const answers = await Promise.all(
-      partsOf(report, (job) => (isOfBook(job) ? books.of(job) : 'log')).map(([to, part]) =>
-        to === 'log' ? log.propose(part, options) : this.#write(to, part, options),
-      ),
-    );
-    return answers.find(({ ok: isTaken }) => !isTaken) ?? answers[0] ?? ok({ type: 'tasks-changed', count: 0 });
-  }
-}
-
-function partsOf<Place>(report: Report, placeOf: (job: JobId) => Place): readonly (readonly [Place, Report])[] {
-  return report.type === 'attempts-progressed'
-    ? [...Map.groupBy(report.changes, ({ job }) => placeOf(job))].map(([to, changes]) => [to, { ...report, changes }])
-    : [...Map.groupBy(report.results, ({ job }) => placeOf(job))].map(([to, results]) => [to, { ...report, results }]);
 }

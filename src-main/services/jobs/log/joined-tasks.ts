@@ -1,10 +1,11 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { firstLocalJob } from '../../../core/machine/limits.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { Expected } from '../../../core/tasks/run-times.ts';
 import { noShare, plus, type Share } from '../../../core/tasks/share.ts';
 import type { Tasks } from '../../../core/tasks/task-table.ts';
 
-/** The jobs of the log and those of books, as one list. No two have the same number. */
+/** The jobs of several logs as one table. */
 export class JoinedTasks implements Tasks {
   readonly #tables: readonly Tasks[];
 
@@ -12,10 +13,19 @@ export class JoinedTasks implements Tasks {
     this.#tables = tables;
   }
 
-  /** Newest first. */
+  /** Newest first. Numbers from the consensus log give the order where there are any, since clocks may differ. */
   jobs(): readonly Job[] {
-    const jobs = this.#tables.flatMap((table) => table.jobs());
-    return jobs.sort((left, right) => right.submittedAt - left.submittedAt);
+    const all = this.#tables.flatMap((table) => table.jobs());
+    const numbered = all.filter(({ id }) => id < firstLocalJob).sort((left, right) => right.id - left.id);
+    const local = all
+      .filter(({ id }) => id >= firstLocalJob)
+      .sort((left, right) => right.submittedAt - left.submittedAt);
+    const jobs: Job[] = [];
+    for (const job of numbered) {
+      while ((local[0]?.submittedAt ?? 0) > job.submittedAt) jobs.push(...local.splice(0, 1));
+      jobs.push(job);
+    }
+    return [...jobs, ...local];
   }
 
   job(...[id]: Parameters<Tasks['job']>): ReturnType<Tasks['job']> {
@@ -34,6 +44,14 @@ export class JoinedTasks implements Tasks {
     return this.#with(id)?.begunTasks(id) ?? [];
   }
 
+  record(id: Job['id']): ReturnType<Tasks['record']> {
+    return this.#with(id)?.record(id);
+  }
+
+  *records(): ReturnType<Tasks['records']> {
+    for (const table of this.#tables) yield* table.records();
+  }
+
   *waitingJobs(): ReturnType<Tasks['waitingJobs']> {
     for (const table of this.#tables) yield* table.waitingJobs();
   }
@@ -42,16 +60,16 @@ export class JoinedTasks implements Tasks {
     return this.#tables.flatMap((table) => table.runningOn(node));
   }
 
-  attemptsOfSession(...[session]: Parameters<Tasks['attemptsOfSession']>): ReturnType<Tasks['attemptsOfSession']> {
-    return this.#tables.flatMap((table) => table.attemptsOfSession(session));
+  openOn(node: NodeId): ReturnType<Tasks['openOn']> {
+    return this.#tables.flatMap((table) => table.openOn(node));
   }
 
   takenOn(node: NodeId): Share {
     return this.#tables.reduce((taken, table) => plus(taken, table.takenOn(node)), noShare);
   }
 
-  takenInSession(...[session]: Parameters<Tasks['takenInSession']>): Share {
-    return this.#tables.reduce((taken, table) => plus(taken, table.takenInSession(session)), noShare);
+  slotsAssignedTo(node: NodeId): number {
+    return this.#sum((table) => table.slotsAssignedTo(node));
   }
 
   coresUsedFor(...[submitter]: Parameters<Tasks['coresUsedFor']>): number {
@@ -59,7 +77,11 @@ export class JoinedTasks implements Tasks {
   }
 
   expected(...[job]: Parameters<Tasks['expected']>): ReturnType<Tasks['expected']> {
-    return this.#with(job.id)?.expected(job) ?? new Expected();
+    const own = this.#with(job.id)?.expected(job) ?? new Expected();
+    // Another machine may have submitted the same command before.
+    return own.isCertain
+      ? own
+      : (this.#tables.map((table) => table.expected(job)).find(({ isCertain }) => isCertain) ?? own);
   }
 
   filesOf(...[job]: Parameters<Tasks['filesOf']>): ReturnType<Tasks['filesOf']> {

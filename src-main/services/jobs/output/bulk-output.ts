@@ -35,7 +35,10 @@ export function attemptOf(peer: RunningPeer, { job, index }: Selection, number: 
   const task = tasks.task(job, index ?? 0);
   const attempt = task?.attempts.findLast((other) => number === undefined || other.number === number);
   if (attempt !== undefined)
-    return { node: attempt.node, key: { job, index: index ?? 0, attempt: attempt.number, token: attempt.token } };
+    return {
+      node: attempt.node,
+      key: { job, index: index ?? 0, attempt: attempt.assignedAs ?? attempt.number, token: attempt.token },
+    };
   if (number === undefined) return null;
   throw new FailureError(fail('not-found', `Task ${job}.${index ?? 0} has no attempt ${number}.`).failure);
 }

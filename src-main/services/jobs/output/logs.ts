@@ -2,7 +2,7 @@ import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
-import { mayRead } from '../../../core/tasks/job.ts';
+import { attemptWith, mayRead } from '../../../core/tasks/job.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { ProcessRunner } from '../../../ports/process-runner.ts';
 import type { ByteStream, ByteStreams } from '../../../ports/streams.ts';
@@ -89,7 +89,7 @@ export class Logs {
       return { piece: await this.readPiece(key, node, bounded, signal), source: 'worker' };
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
-      const tail = (await this.#options.tails.of(key))?.[bounded.stream] ?? null;
+      const tail = (await this.#tailOf(key))?.[bounded.stream] ?? null;
       if (tail !== null) return { piece: tailPiece(tail, bounded), source: 'tail' };
       // While the attempt runs the machine may come back; afterwards its output is gone with it.
       return { piece: nothingAt(bounded.offset, this.#attempt(key)?.endedAt !== null), source: 'none' };
@@ -98,7 +98,7 @@ export class Logs {
 
   /** The end of what an attempt wrote to standard error, from here if it is kept here. */
   async errorEnd(key: AttemptKey, node: NodeId, signal: AbortSignal): Promise<Uint8Array> {
-    const tail = (await this.#options.tails.of(key))?.stderr ?? null;
+    const tail = (await this.#tailOf(key))?.stderr ?? null;
     if (tail !== null) return Buffer.from(tail.base64, 'base64').subarray(-errorEndBytes);
     const place = { stream: 'stderr', offset: 0, bytesMax: errorEndBytes, waitMs: 0, hold: false } as const;
     const first = await this.readPiece(key, node, place, signal);
@@ -124,7 +124,7 @@ export class Logs {
     const endedBefore = this.#ended(key);
     const over = new AbortController();
     // A program that wrote nothing more must not keep its reader waiting.
-    const unsubscribe = this.#options.replica.onEvent(() => (this.#ended(key) ? over.abort() : undefined));
+    const unsubscribe = this.#options.replica.onJobEvent(() => (this.#ended(key) ? over.abort() : undefined));
     const path = pathOf(folder, request.stream);
     const { outputFiles, runner } = this.#options;
     if (request.hold && !endedBefore) runner.heed(path, request.offset);
@@ -187,7 +187,11 @@ export class Logs {
 
   #attempt(key: AttemptKey): Attempt | null {
     const task = this.#options.replica.state().tasks.task(key.job, key.index);
-    return task?.attempts.find((attempt) => attempt.number === key.attempt) ?? null;
+    return attemptWith(task, key) ?? null;
+  }
+
+  #tailOf(key: AttemptKey): ReturnType<KeptTails['of']> {
+    return this.#options.tails.of({ ...key, attempt: this.#attempt(key)?.number ?? key.attempt });
   }
 
   #ended(key: AttemptKey): boolean {

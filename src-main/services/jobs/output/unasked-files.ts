@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { TaskItem } from '../../../../shared/domain/task.ts';
-import type { Job } from '../../../core/tasks/job.ts';
+import { decidingNumber, type Job } from '../../../core/tasks/job.ts';
 import { wordsInBraces } from '../../common/placeholders.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
 import { tasksAsked } from '../../files/left-files.ts';
@@ -16,8 +16,8 @@ export async function unaskedFiles(peer: RunningPeer, job: Job): Promise<{ files
   const isNumbered = wordsInBraces(job.spec.argv).includes('index');
   const aboutOf = (item: TaskItem | undefined) => ({ ...item, ...(isNumbered && item ? { number: item.index } : {}) });
   const left = await Promise.all(
-    tasks.map(async ({ index, attemptCount }) => {
-      const paths = await peer.logs.leftFiles({ job: job.id, index, attempt: attemptCount });
+    tasks.map(async ({ index, attempts }) => {
+      const paths = await peer.logs.leftFiles({ job: job.id, index, attempt: decidingNumber({ attempts }) });
       return paths.map((path) => ({
         path,
         pattern: patternFor(path, aboutOf(manifest === null ? undefined : itemOf(manifest, index))),

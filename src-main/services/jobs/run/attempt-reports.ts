@@ -5,6 +5,7 @@ import type { Command } from '../../../core/state-machine/command.ts';
 import type { AttemptKey, AttemptProgress, AttemptResult } from '../../../core/tasks/commands.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
+import { EarliestTimer } from '../../common/earliest-timer.ts';
 
 /** Reports that come within this time share one log entry, */
 const windowMs = 5;
@@ -37,14 +38,14 @@ export class AttemptReports {
   #results: AttemptResult[] = [];
   /** When the first of these came. */
   #resultsSince = 0;
-  #flush: { readonly at: number; readonly cancel: () => void } | null = null;
+  readonly #timer: EarliestTimer;
   /** One of these is to go to another machine. */
   #isPressing = false;
   #unanswered = 0;
-  #stopped = false;
 
   constructor(options: AttemptReportsOptions) {
     this.#options = options;
+    this.#timer = new EarliestTimer(options.clock, () => this.#sendDue(false));
   }
 
   progressed(key: AttemptKey, state: AttemptProgress['state']): void {
@@ -55,7 +56,7 @@ export class AttemptReports {
       ...this.#progress.filter(({ change }) => !isSame(change, key)),
       { change: { ...keyOf(key), state }, due },
     ];
-    this.#flushSoon(afterMs);
+    this.#timer.within(afterMs);
   }
 
   /** `isLast`: no other is under way that it could wait for. */
@@ -73,12 +74,11 @@ export class AttemptReports {
   }
 
   stop(): void {
-    this.#stopped = true;
-    this.#flush?.cancel();
+    this.#timer.stop();
   }
 
   #flushResultsSoon(): void {
-    if (this.#results.length > 0) this.#flushSoon(Math.max(windowMs, this.#patienceMs()));
+    if (this.#results.length > 0) this.#timer.within(Math.max(windowMs, this.#patienceMs()));
   }
 
   /** For how much longer results may wait for others. */
@@ -94,22 +94,11 @@ export class AttemptReports {
     return this.#options.next() > 0 ? patientProgressMs : progressWindowMs;
   }
 
-  /** An earlier wish moves the flush forward, never back. */
-  #flushSoon(afterMs: number): void {
-    const { clock } = this.#options;
-    const at = clock.now() + afterMs;
-    if (this.#stopped || (this.#flush !== null && this.#flush.at <= at)) return;
-    this.#flush?.cancel();
-    const cancel = clock.setTimer(afterMs, () => this.#sendDue(false));
-    this.#flush = { at, cancel };
-  }
-
   #sendDue(withAllResults: boolean): void {
-    this.#flush?.cancel();
-    this.#flush = null;
+    this.#timer.cancel();
     const session = this.#options.session();
     if (session === null) {
-      if (this.#results.length > 0) this.#flushSoon(resendMs);
+      if (this.#results.length > 0) this.#timer.within(resendMs);
       return;
     }
     const now = this.#options.clock.now();
@@ -117,7 +106,7 @@ export class AttemptReports {
     this.#progress = this.#progress.filter(({ due }) => due > now);
     // Not each at its own time: that would be an entry for each.
     const restMs = changes.length === 0 ? 0 : this.#progressMs();
-    for (const { due } of this.#progress) this.#flushSoon(Math.max(restMs, due - now));
+    for (const { due } of this.#progress) this.#timer.within(Math.max(restMs, due - now));
     for (let offset = 0; offset < changes.length; offset += tasksPerCommandMax) {
       void this.#options.propose({
         type: 'attempts-progressed',
@@ -144,7 +133,7 @@ export class AttemptReports {
       reason: answer.failure.message,
     });
     this.#results.push(...results.filter((result) => this.#options.live(result)));
-    if (this.#results.length > 0) this.#flushSoon(resendMs);
+    if (this.#results.length > 0) this.#timer.within(resendMs);
   }
 }
 

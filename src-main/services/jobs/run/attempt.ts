@@ -8,7 +8,6 @@ import {
   type StagedEntry,
   type TaskItem,
 } from '../../../../shared/domain/task.ts';
-import { isOfBook } from '../../../core/book/book.ts';
 import { lackingLevel } from '../../../core/levels/feature-levels.ts';
 import type { AttemptProgress, OutputSummary } from '../../../core/tasks/commands.ts';
 import { programOf } from '../../../core/tasks/job.ts';
@@ -42,6 +41,8 @@ export interface AttemptSurroundings {
   readonly self: NodeId;
   readonly folder: AttemptFolder;
   readonly killGraceMs: number;
+  /** The process helper kills the program when this machine's lease runs out. */
+  readonly isLeased: boolean;
   /** Why the owner of this machine does not let the work run, as of now, on what its task is given; null when it may. */
   refusal(manifest: JobManifest, item: TaskItem): string | null;
   /** Why it has to wait, because the machine does not work for others just now; null when it may begin. */
@@ -94,6 +95,8 @@ export interface AttemptEnd {
   readonly outputs: OutputSummary | null;
   /** Its program is known to have printed nothing, and left no files that nobody asked for. */
   readonly isQuiet?: boolean;
+  /** What kept it from starting or delivering. */
+  readonly failure?: Failure;
 }
 
 /** Runs one attempt from its files to its delivered outputs. Never throws for what the world does; `signal` ends it early. */
@@ -134,7 +137,8 @@ export async function runAttempt(
     return { ...end, isQuiet: exit.isSilent === true && !hasLeft };
   } catch (error) {
     if (signal.aborted) return broken(`The attempt was stopped: ${String(signal.reason)}`, true);
-    if (error instanceof FailureError) return broken(error.failure.message, mayWorkElsewhere(error.failure));
+    if (error instanceof FailureError)
+      return { ...broken(error.failure.message, mayWorkElsewhere(error.failure)), failure: error.failure };
     throw error;
   } finally {
     hold.release();
@@ -169,7 +173,7 @@ async function runProgram(
     timeoutMs: around.timeLimit(work),
     memoryBytes: spec.memoryBytes,
     cores: spec.cores,
-    outlivesLease: isOfBook(work.key.job),
+    outlivesLease: !around.isLeased,
     yields: work.submitter !== around.self,
   });
   if (!started.ok) return notStarted(started.failure, work, item, around);
@@ -204,11 +208,11 @@ async function bringBack(
   const outcome = outcomeOf(ended.exit, work.spec, signal, around.level());
   const good = outcome.type === 'exited' && outcome.exitCode === 0;
   if (outcome.type === 'broken' || work.spec.outputs.length === 0) return { outcome, outputs: null };
+  around.progressed('uploading');
   if (!good) {
     await bringRemains(work, ended, around, signal);
     return { outcome, outputs: null };
   }
-  around.progressed('uploading');
   const outputs = await outputsOf(work, ended, around, true);
   if (!outputs.ok) {
     const { code, message } = outputs.failure;

@@ -8,8 +8,10 @@ const patienceMs = 2_000;
 const lookMs = 250;
 /** Just after some were given back: they may be short, and their machine free again. */
 const lookAgainMs = 25;
-/** To be given back counts among the attempts that could not start, and must not be what makes a task fail. */
+/** Below feature level 33, to be given back counts among the attempts that could not start, and must not be what makes a task fail. */
 const attemptsMax = 3;
+
+export const queuedTooLong = 'it waited behind tasks that take long, while another machine was free';
 
 export interface BacklogOptions {
   readonly clock: Clock;
@@ -38,10 +40,10 @@ export class Backlog {
   }
 
   /** Answers what to call when it waits no more. */
-  add({ key, spec }: AttemptWork, leave: (reason: string) => void): () => void {
+  add({ key, spec }: AttemptWork, leave: (reason: string) => void, isResilient = false): () => void {
     const waiting: Waiting = { key, since: this.#options.clock.now(), leave };
-    // One that is to run once has no second attempt.
-    if (spec.once !== true && key.attempt <= attemptsMax) this.#waiting.add(waiting);
+    // Below feature level 33, a task that is to run once would fail.
+    if (isResilient || (spec.once !== true && key.attempt <= attemptsMax)) this.#waiting.add(waiting);
     this.#lookSoon();
     return () => void this.#waiting.delete(waiting);
   }
@@ -71,7 +73,7 @@ export class Backlog {
       if (!hasRoom(key)) continue;
       this.#given.push(key);
       this.#givenAt = clock.now();
-      leave('it waited behind tasks that take long, while another machine was free');
+      leave(queuedTooLong);
     }
   }
 }

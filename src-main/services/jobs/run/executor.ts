@@ -7,14 +7,12 @@ import {
   type GivenToTask,
 } from '../../../../shared/domain/accept-limits.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
-import type { JobId, NodeId, SessionId, SwarmId } from '../../../../shared/domain/ids.ts';
+import type { JobId, NodeId, SwarmId } from '../../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../../shared/domain/member.ts';
 import type { Rest } from '../../../../shared/domain/lending.ts';
-import type { JobSpec, StagedFile } from '../../../../shared/domain/task.ts';
-import { isOfBook } from '../../../core/book/book.ts';
-import type { NodeEvent } from '../../../core/node/messages.ts';
+import type { AttemptOutcome, JobSpec, StagedFile } from '../../../../shared/domain/task.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
-import { attemptOwner, type LiveAttempt } from '../../../core/tasks/job.ts';
+import { attemptOwner } from '../../../core/tasks/job.ts';
 import { lentOf, offerOf, shareOf } from '../../../core/tasks/share.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
@@ -22,30 +20,34 @@ import type { Logger } from '../../../ports/logger.ts';
 import type { ProcessRunner, SharedPart } from '../../../ports/process-runner.ts';
 import type { ProgramPath, ProgramSearch } from '../../../ports/program-search.ts';
 import type { ProgramVersion } from '../../../ports/program-version.ts';
+import { asOwnFault, isDiskFailure } from '../../common/file-failure.ts';
 import { attemptFolder, folderName, type AttemptFolder } from '../../files/attempt-folder.ts';
 import { EndedFolders, ownerIn } from '../../files/ended-folders.ts';
+import type { SwarmView } from '../assign/swarm-view.ts';
+import { inputSources } from '../input-copies.ts';
+import type { JobStores } from '../log/job-store.ts';
+import type { LocalFaults } from './local-faults.ts';
 import { ownPrograms } from './own-programs.ts';
-import { AttemptReports } from './attempt-reports.ts';
 import { Backlog } from './backlog.ts';
 import { givenToTask } from './given-to-task.ts';
 import { Guests } from './guests.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { runAttempt, type AttemptEnd, type AttemptSurroundings } from './attempt.ts';
-import type { ContentExchange } from '../../files/content-exchange.ts';
+import type { ContentExchange, FetchOptions } from '../../files/content-exchange.ts';
 import type { Courier } from '../../files/courier.ts';
 import type { Manifests } from '../../files/manifests.ts';
 import { bytesOf, filesOf } from '../../files/staged-entries.ts';
 import type { TailSender } from '../../files/tail-sender.ts';
 import type { Transfers } from '../../files/transfers.ts';
 import { WorkFolders } from '../../files/work-folders.ts';
-import { untilAnsweredMs, type Replica } from '../../log/replica.ts';
+import type { Replica } from '../../log/replica.ts';
 import type { Inputs } from '../inputs.ts';
 import { JobSignatures } from '../job-signature.ts';
 import type { Confinement } from './confinement.ts';
-import { roomElsewhere } from './room-elsewhere.ts';
+import { roomElsewhere, roomForQueued } from './room-elsewhere.ts';
 import { Room } from './room.ts';
-import type { SessionKeeper } from '../../log/session-keeper.ts';
 import type { LostLocks } from '../../locks/lost-locks.ts';
+import { isOpenIn, Supervisor, type Supervised } from './supervisor.ts';
 import { timeLimitOf } from './time-limit.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
 import { acquireLock } from '../../locks/task-locks.ts';
@@ -56,9 +58,9 @@ export interface ExecutorOptions {
   readonly swarm: SwarmId;
   readonly attemptsHome: string;
   readonly replica: Replica;
-  readonly keeper: SessionKeeper;
-  /** As which this machine works for those who give out their tasks themselves. It needs no majority, and lasts as long as it runs. */
-  readonly bookSession: SessionId;
+  readonly stores: JobStores;
+  readonly view: SwarmView;
+  readonly faults: LocalFaults;
   readonly lostLocks: LostLocks;
   readonly store: ContentStore;
   readonly exchange: ContentExchange;
@@ -84,26 +86,18 @@ export interface ExecutorOptions {
   readonly lookAtRest: () => Promise<Rest | null>;
   /** The submitter's role now; null for a machine that is no member any more. */
   readonly roleOf: (node: NodeId) => Role | null;
-  /** Whether a job goes on without its submitter. */
-  readonly isAway: (job: JobId) => boolean;
+
   /** Members that are connected, to ask for files when the submitter cannot give them. */
   readonly connected: () => readonly NodeId[];
 }
 
-interface Running {
-  readonly work: AttemptWork;
-  readonly stop: AbortController;
-  readonly done: Promise<void>;
-}
+/** How long a download may fail without progress before its task is handed on. */
+const fetchPatienceMs = 4_000;
 
-/** Runs the attempts that the log, or the book of a submitter, assigns to this run of this machine, and nothing else. */
+/** Runs the attempts that are assigned to this machine, as its owner's policy allows. */
 export class Executor {
   readonly #options: ExecutorOptions;
-  readonly #running = new Map<string, Running>();
-  /** Attempts that are over here while the log still waits to hear of it: they must not begin a second time. */
-  readonly #over = new Set<string>();
-  readonly #reports: AttemptReports;
-  readonly #bookReports: AttemptReports;
+  readonly #supervisor: Supervisor;
   readonly #room: Room;
   readonly #guests: Guests;
   readonly #backlog: Backlog;
@@ -113,10 +107,9 @@ export class Executor {
   readonly #jobsWithProgram = new WeakSet<JobSpec>();
   /** Tasks of each job that have ended well here: the log hears of them later. */
   readonly #succeeded = new WeakMap<JobSpec, number>();
-  #unsubscribe: (() => void)[] = [];
 
   constructor(options: ExecutorOptions) {
-    const { replica, keeper, bookSession, clock, logger } = options;
+    const { replica, clock } = options;
     this.#options = options;
     this.#folders = new WorkFolders(options);
     this.#room = new Room(() => {
@@ -130,40 +123,31 @@ export class Executor {
     });
     this.#backlog = new Backlog({
       clock,
-      isLive: (key) => this.#isLive(key),
-      roomElsewhere: () => {
-        const hasRoom = this.#roomElsewhere();
-        return (key) => !this.#hasWaiting(key.job) && hasRoom(key);
-      },
+      isLive: (key) => isOpenIn({ state: replica.state() }, key),
+      roomElsewhere: () => roomForQueued(options.view, options.self),
     });
     this.#signatures = new JobSignatures(options.swarm, () => replica.state().tasks.jobs());
     this.#ended = new EndedFolders(
       options.attemptsHome,
-      (name) => [...this.#running.values()].some(({ work: { key } }) => folderName(key) === name),
+      (name) => this.#supervisor.running.some(({ work: { key } }) => folderName(key) === name),
       (name) => ownerIn(replica.state().tasks, name),
     );
-    const reportsAs = (session: () => SessionId | null): AttemptReports =>
-      new AttemptReports({
-        clock,
-        logger,
-        session,
-        propose: (command) => replica.propose(command, { timeoutMs: untilAnsweredMs }),
-        live: (key) => this.#isLive(key),
-        next: () => Math.max(this.#room.waiting, this.#running.size - options.policy().slots),
-        hasWaiting: (job) => this.#hasWaiting(job),
-      });
-    this.#reports = reportsAs(() => keeper.session);
-    this.#bookReports = reportsAs(() => bookSession);
+    this.#supervisor = new Supervisor({
+      ...options,
+      run: (attempt) => this.#run(attempt),
+      cleanUp: (work, end) => this.#cleanUp(work, end),
+      queued: () => Math.max(this.#room.waiting, this.#supervisor.count - options.policy().slots),
+    });
   }
 
-  /** Attempts under way here, in whatever phase. */
+  /** Attempts whose programs run here, or are about to. */
   get running(): number {
-    return this.#running.size;
+    return this.#supervisor.running.filter(({ state }) => state !== 'uploading').length;
   }
 
   /** Something runs here for others, or is about to. */
   get isLent(): boolean {
-    return [...this.#running.values()].some(({ work }) => work.submitter !== this.#options.self);
+    return this.#supervisor.running.some(({ work }) => work.submitter !== this.#options.self);
   }
 
   /** Slots of programs that stand still. */
@@ -177,120 +161,57 @@ export class Executor {
   }
 
   start(): void {
-    const { replica, keeper } = this.#options;
-    this.#unsubscribe = [
-      replica.onEvent((event) => this.#heard(event)),
-      keeper.onState((state) => {
-        if (state === 'held') this.#reconcile();
-        else if (state === 'closed') this.#stopAll('this machine is stopping');
-        else
-          this.#stopAll('this machine was out of touch with the swarm for too long', ({ key }) => !isOfBook(key.job));
-      }),
-    ];
-    this.#reconcile();
+    this.#supervisor.start();
   }
 
   /** Ends every attempt and its process tree before it resolves. */
   async stop(): Promise<void> {
-    for (const end of this.#unsubscribe) end();
-    // What has ended by itself need not be done again elsewhere.
-    for (const reports of [this.#reports, this.#bookReports]) reports.flush();
-    this.#stopAll('this machine is stopping');
-    await Promise.all([...this.#running.values()].map((running) => running.done));
+    await this.#supervisor.stop();
     this.#options.tailSender.flush();
-    this.#reports.stop();
-    this.#bookReports.stop();
+    this.#options.faults.stop();
     this.#guests.stop();
     this.#backlog.stop();
     await this.#folders.stop();
   }
 
-  #heard(event: NodeEvent): void {
-    if (event.type === 'state-replaced') this.#reconcile();
-    if (event.type !== 'applied') return;
-    for (const change of event.events) {
-      if (change.type === 'attempt-assigned' && this.#sessions().has(change.session) && this.#isLive(change.key))
-        this.#begin(change);
-      if (change.type === 'attempt-ended') {
-        this.#over.delete(nameOf(change.key));
-        this.#running.get(nameOf(change.key))?.stop.abort(`it is ${change.state} in the log`);
-      }
+  async #run(attempt: Supervised): Promise<AttemptEnd> {
+    const { work, stop, isResilient } = attempt;
+    const { logger, faults, rest } = this.#options;
+    const endWith = (outcome: AttemptOutcome): AttemptEnd => ({ outcome, outputs: null });
+    const fault = (reason: string): void => {
+      logger.error('a fault of this machine ended an attempt', { attempt: folderName(work.key), reason });
+      faults.record(reason);
+    };
+    const refusal = this.#refusalOf(work);
+    if (refusal !== null) return endWith({ type: 'rejected', reason: refusal });
+    const obstacle = this.#whyNotNow(work, rest());
+    if (obstacle !== null) return endWith({ type: 'broken', reason: obstacle, retryable: true });
+    try {
+      const end = await runAttempt(work, this.#surroundings(attempt), stop.signal);
+      const { outcome, failure } = end;
+      if (outcome.type === 'exited') faults.clear();
+      if (outcome.type === 'exited' && outcome.exitCode === 0)
+        this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
+      if (failure !== undefined && isDiskFailure(failure)) fault(failure.message);
+      else if (failure !== undefined && isResilient && work.spec.once !== true && this.#isSubmitterAway(work))
+        return endWith({ type: 'returned', reason: 'its files were out of reach' });
+      return end;
+    } catch (error) {
+      fault(String(error));
+      return endWith({
+        type: 'broken',
+        reason: 'An unforeseen error on the machine; its log has the details.',
+        retryable: true,
+      });
     }
   }
 
-  /** Begins what the state says is ours and ends what it no longer does. */
-  #reconcile(): void {
-    const live = this.#live();
-    const names = new Set(live.map(({ key }) => nameOf(key)));
-    for (const [name, running] of this.#running)
-      if (!names.has(name)) running.stop.abort('it is no longer assigned to this machine');
-    for (const name of this.#over) if (!names.has(name)) this.#over.delete(name);
-    for (const attempt of live) this.#begin(attempt);
-  }
-
-  #sessions(): ReadonlySet<SessionId> {
-    const { keeper, bookSession } = this.#options;
-    return new Set(keeper.session === null ? [bookSession] : [keeper.session, bookSession]);
-  }
-
-  #live(): readonly LiveAttempt[] {
-    const { tasks } = this.#options.replica.state();
-    return [...this.#sessions()].flatMap((session) => tasks.attemptsOfSession(session));
-  }
-
-  #begin(attempt: Pick<LiveAttempt, 'key' | 'session'>): void {
-    const name = nameOf(attempt.key);
-    const { replica, keeper } = this.#options;
-    const job = replica.state().tasks.job(attempt.key.job);
-    if (job === null || this.#running.has(name) || this.#over.has(name)) return;
-    const { key, session } = attempt;
-    const { submitter, spec, taskCount, manifest, signature } = job;
-    const work: AttemptWork = { key, session, submitter, spec, taskCount, manifest, signature };
-    const stop = new AbortController();
-    const refusal = this.#refusalOf(work);
-    const obstacle =
-      keeper.held === attempt.session || isOfBook(key.job)
-        ? this.#whyNotNow(work, this.#options.rest())
-        : 'this machine was out of touch with the swarm';
-    const ending =
-      refusal !== null
-        ? Promise.resolve<AttemptEnd>({ outcome: { type: 'rejected', reason: refusal }, outputs: null })
-        : obstacle === null
-          ? runAttempt(work, this.#surroundings(work, stop), stop.signal)
-          : Promise.resolve<AttemptEnd>({
-              outcome: { type: 'broken', reason: obstacle, retryable: true },
-              outputs: null,
-            });
-    this.#running.set(name, { work, stop, done: this.#see(name, work, ending) });
-  }
-
-  async #see(name: string, work: AttemptWork, ending: Promise<AttemptEnd>): Promise<void> {
+  async #cleanUp(work: AttemptWork, { outcome, isQuiet }: AttemptEnd): Promise<void> {
     const { logger, tailSender, attemptsHome } = this.#options;
     const folder = attemptFolder(attemptsHome, work.key);
-    let [hasExited, wasQuiet] = [false, false];
-    try {
-      const { isQuiet = false, ...end } = await ending;
-      [hasExited, wasQuiet] = [end.outcome.type === 'exited', isQuiet];
-      if (end.outcome.type === 'exited' && end.outcome.exitCode === 0)
-        this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
-      const isLast = hasExited && this.#running.size === 1;
-      if (this.#isLive(work.key)) this.#reportsOn(work).finished({ ...work.key, ...end }, isLast);
-    } catch (error) {
-      logger.error('an attempt failed in a way that was not foreseen', { attempt: name, reason: String(error) });
-      const reason = 'An unforeseen error on the machine; its log has the details.';
-      if (this.#isLive(work.key))
-        this.#reportsOn(work).finished({
-          ...work.key,
-          outcome: { type: 'broken', reason, retryable: true },
-          outputs: null,
-        });
-    } finally {
-      this.#running.delete(name);
-      if (this.#isLive(work.key)) this.#over.add(name);
-    }
     const moreFollow = this.#room.waiting > 0 || this.#hasWaiting(work.key.job);
-    tailSender.send(work, wasQuiet ? null : folder, moreFollow);
-    if (!(await this.#folders.release(folder, hasExited, moreFollow))) return;
+    tailSender.send(work, isQuiet === true ? null : folder, moreFollow);
+    if (!(await this.#folders.release(folder, outcome.type === 'exited', moreFollow))) return;
     await this.#ended
       .ended(folderName(work.key))
       .catch((error: unknown) => logger.warn('folders of old attempts stay', { reason: String(error) }));
@@ -327,7 +248,8 @@ export class Executor {
     return rest === null || submitter === self ? null : notNow(rest, clock.wall());
   }
 
-  #surroundings(work: AttemptWork, stop: AbortController): AttemptSurroundings {
+  #surroundings(attempt: Supervised): AttemptSurroundings {
+    const { work, stop, progressed, isLeased } = attempt;
     const {
       self,
       store,
@@ -347,11 +269,9 @@ export class Executor {
     } = this.#options;
     const folder = attemptFolder(attemptsHome, work.key);
     const isOwn = work.submitter === self;
-    const progressed: AttemptSurroundings['progressed'] = (state) => {
-      if (this.#isLive(work.key)) this.#reportsOn(work).progressed(work.key, state);
-    };
     return {
       self,
+      isLeased,
       folder,
       refusal: (manifest, item) => this.#refusalOf(work, isOwn ? undefined : givenToTask(work.spec, manifest, item)),
       rest: async () => (work.submitter === self ? null : this.#whyNotNow(work, await this.#options.lookAtRest())),
@@ -383,10 +303,13 @@ export class Executor {
         const here = await manifests.read(manifest);
         if (here !== null) return here;
         progressed('fetching');
-        return manifests.fetch(manifest, exchange, { sources: () => this.#sources(work), signal });
+        return manifests.fetch(manifest, exchange, this.#fetchOptions(attempt, signal));
       },
-      fetchFiles: (of, files, signal) => this.#fetchFiles(of, filesOf(files), () => progressed('fetching'), signal),
-      prepareFolder: (inputs) => this.#folders.prepare(folder, inputs),
+      fetchFiles: (_work, files, signal) => this.#fetchFiles(attempt, filesOf(files), signal),
+      prepareFolder: (inputs) =>
+        this.#folders.prepare(folder, inputs).catch((error: unknown) => {
+          throw error instanceof FailureError ? new FailureError(asOwnFault(error.failure), { cause: error }) : error;
+        }),
       underLock: async ({ key, session, spec }, name, signal, program) => {
         const owner = attemptOwner(key.job, key.index, key.attempt);
         const wish = { name, session, owner, label: spec.name, wait: true };
@@ -395,7 +318,7 @@ export class Executor {
         return program(held).finally(endUse);
       },
       whenRoom: (of, signal, program) => {
-        const endWait = this.#backlog.add(of, (reason) => stop.abort(reason));
+        const endWait = this.#backlog.add(of, (reason) => stop.abort(reason), attempt.isResilient);
         const begin = (): ReturnType<typeof program> => {
           endWait();
           return program();
@@ -408,55 +331,43 @@ export class Executor {
     };
   }
 
-  async #fetchFiles(
-    work: AttemptWork,
-    files: readonly StagedFile[],
-    begins: () => void,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { store, exchange, transfers, isAway } = this.#options;
+  async #fetchFiles(attempt: Supervised, files: readonly StagedFile[], signal: AbortSignal): Promise<void> {
+    const { store, exchange, transfers } = this.#options;
+    const { work } = attempt;
     const missing = await store.missing(files.map((file) => file.hash));
     if (missing.size === 0) return;
-    begins();
+    attempt.progressed('fetching');
     const transfer = transfers.begin(work.key, bytesOf(files.filter((file) => missing.has(file.hash))));
     const { arrived } = transfer;
     const isPublic = work.spec.private !== true;
-    const fetching = { sources: () => this.#sources(work), signal, arrived, isPublic };
-    let fetched = await exchange.fetch([...missing], fetching);
-    // The submitter has them, and the task is nobody's fault while that is away.
-    while (!fetched.ok && !signal.aborted && isAway(work.key.job))
-      fetched = await exchange.fetch([...missing], fetching);
-    transfer.end();
+    const fetched = await exchange
+      .fetch([...missing], { ...this.#fetchOptions(attempt, signal), arrived, isPublic })
+      .finally(() => transfer.end());
     if (!fetched.ok) throw new FailureError(fetched.failure);
   }
 
   #roomElsewhere(): (key: AttemptKey) => boolean {
-    const { replica, connected, self } = this.#options;
-    const others = connected().filter((node) => node !== self);
-    return roomElsewhere(replica.state(), others);
+    const { replica, view, self } = this.#options;
+    return roomElsewhere(
+      replica.state().tasks,
+      view.workers().filter(({ node }) => node !== self),
+    );
   }
 
-  #sources(work: AttemptWork): readonly NodeId[] {
-    const { self, connected, isAway } = this.#options;
-    const others = connected().filter((node) => node !== work.submitter);
-    return (isAway(work.key.job) ? others : [work.submitter, ...others]).filter((node) => node !== self);
+  #fetchOptions({ work, isResilient }: Supervised, signal: AbortSignal): FetchOptions {
+    const { replica, connected } = this.#options;
+    return {
+      signal,
+      sources: () => inputSources(replica.state().tasks.job(work.key.job), connected()),
+      // Below feature level 33 every hand-over counts against the task, so it waits here for a submitter that is away.
+      givesUp: (failure, stalledMs) => isDiskFailure(failure) || (isResilient && stalledMs >= fetchPatienceMs),
+    };
   }
 
-  #reportsOn({ key }: AttemptWork): AttemptReports {
-    return isOfBook(key.job) ? this.#bookReports : this.#reports;
-  }
-
-  #stopAll(reason: string, which: (work: AttemptWork) => boolean = () => true): void {
-    for (const { work, stop } of this.#running.values()) if (which(work)) stop.abort(reason);
-  }
-
-  #isLive(key: AttemptKey): boolean {
-    const task = this.#options.replica.state().tasks.task(key.job, key.index);
-    return task !== null && task.attempts.at(-1)?.token === key.token && task.attempts.at(-1)?.endedAt === null;
+  #isSubmitterAway({ key, submitter }: AttemptWork): boolean {
+    return !this.#options.view.isSubmitterPresent({ id: key.job, submitter });
   }
 }
-
-const nameOf = (key: AttemptKey): string => `${key.job}.${key.index}#${key.token}`;
 
 /** Programs of others share a part of this machine, however much their jobs say that they take. */
 const lendingPart = (

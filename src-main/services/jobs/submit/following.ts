@@ -2,7 +2,8 @@ import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { afterText, splitAfter } from '../../../../shared/domain/after-jobs.ts';
 import { fail, FailureError, valueOf } from '../../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
-import { isOfBook } from '../../../core/book/book.ts';
+import { firstLocalJob } from '../../../core/machine/limits.ts';
+import { rulesOf } from '../../../core/state-machine/state.ts';
 import { missedEnd } from '../../../core/tasks/following.ts';
 import { readSelector } from '../../common/names.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
@@ -21,7 +22,7 @@ export function following(
     const { job, index } = readSelector(state, self, selector);
     if (index !== null)
       throw new FailureError(fail('bad-input', `${selector} is a task.`, 'A job can follow whole jobs.').failure);
-    if (isOfBook(job))
+    if (job >= firstLocalJob && !rulesOf(state).isResilient)
       throw new FailureError(
         fail(
           'bad-input',

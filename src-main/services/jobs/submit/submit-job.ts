@@ -3,19 +3,11 @@ import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail, type FailureCode, valueOf } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-names.ts';
 import { eitherLevel, hasAlternatives } from '../../../../shared/domain/needs.ts';
-import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
-import { isOnItsOwn } from '../../../core/book/page.ts';
-import {
-  inputLevel,
-  longJobsLevel,
-  longResultsLevel,
-  namesLevel,
-  signedJobsLevel,
-} from '../../../core/levels/feature-levels.ts';
+import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import { inputLevel, longJobsLevel, longResultsLevel, namesLevel } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes, tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { tooEarlyFor } from '../../../core/node/level-gate.ts';
 import { commandTable } from '../../../core/state-machine/command-table.ts';
-import type { Command } from '../../../core/state-machine/command.ts';
 import { notAllowed } from '../../../core/state-machine/rights.ts';
 import { isLong } from '../../../core/tasks/long-jobs.ts';
 import type { StagingOptions } from '../../../ports/content-store.ts';
@@ -39,7 +31,7 @@ import { forEachMachine, withAll, withTheirMachines } from './each-machine.ts';
 import { filesOfJob } from './files-of-job.ts';
 import { checkFirst, firstAlone } from './first-only.ts';
 import { following } from './following.ts';
-import { signJob, type Submission } from '../job-signature.ts';
+import { signJob } from '../job-signature.ts';
 import { outlookOf, outlookWarnings, passedOver } from '../program-questions.ts';
 import { gatheredResults, withResults } from './gathered.ts';
 import { withList } from './listed.ts';
@@ -114,7 +106,12 @@ async function submit(
   const job = { submitter: peer.self, spec, taskCount: plan.taskCount, manifest, lacking };
   if (plan.resultsTo !== undefined) peer.resultMessages.expect(manifest);
   await recorded?.(manifest);
-  const proposed = await proposeJob(peer, job, { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) });
+  const signature = signJob(peer.signer, peer.membership.swarm, job);
+  const attended = plan.isFollowed || undefined;
+  const proposed = await peer.jobs.submit(
+    { type: 'job-submitted', ...job, signature, attended },
+    { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) },
+  );
   // Its files may go: on a full disk they would be in the way of whatever makes room.
   if (!proposed.ok && !mayStillHappen.has(proposed.failure.code)) await peer.submissions.forget(manifest);
   const answer = valueOf(proposed);
@@ -133,24 +130,6 @@ async function submit(
       ...restless.slice(0, warningsShown).map(restlessWords),
     ],
   };
-}
-
-/**
- * Signed where every machine that gets to see it understands that. The last one may have been updated while an unsigned job was on
- * its way.
- */
-async function proposeJob(
-  peer: RunningPeer,
-  job: Submission & { readonly lacking: readonly NodeId[] | undefined },
-  options: ProposeOptions,
-): ReturnType<RunningPeer['replica']['propose']> {
-  const { replica, signer, membership } = peer;
-  const isSigned = (): boolean => isOnItsOwn(job.spec) || replica.state().levels.level >= signedJobsLevel;
-  const signed = (): Command => ({ type: 'job-submitted', ...job, signature: signJob(signer, membership.swarm, job) });
-  if (isSigned()) return replica.propose(signed(), options);
-  const proposed = await replica.propose({ type: 'job-submitted', ...job }, options);
-  const cameLate = !proposed.ok && proposed.failure.code === 'precondition-failed' && isSigned();
-  return cameLate ? replica.propose(signed(), options) : proposed;
 }
 
 const restlessWords = (path: string): string =>

@@ -1,14 +1,14 @@
 import type { SkeinServices } from '../../../api/services.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { roughTime } from '../../../../shared/domain/rough-time.ts';
-import { isOfBook } from '../../../core/book/book.ts';
 import { explainJob, explainTask } from '../../../core/tasks/explain.ts';
 import { forTask, type Job, type Task } from '../../../core/tasks/job.ts';
 import { whyNot } from '../../../core/tasks/placement.ts';
 import { nodeRef } from '../../common/names.ts';
 import { wordsInBraces } from '../../common/placeholders.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
-import { asFirstWaiting, placementOf, silentWords, workersOf } from './jobs-view.ts';
+import { absenceOf } from './absence.ts';
+import { asFirstWaiting, placementOf, workersOf } from './jobs-view.ts';
 import { outlookOf } from '../program-questions.ts';
 import { prospectOf, sentenceOf } from './prospects.ts';
 import { outcomeWords } from './task-words.ts';
@@ -28,14 +28,18 @@ export async function explain(peer: RunningPeer, known: Job, index: number | nul
   const asking = single ? forTask(job, task.index) : asFirstWaiting(peer, job);
   const { sentence, machines } = single ? explainTask(view, job, task) : explainJob(view, asking);
   const prospect = job.counts.waiting === 0 ? null : prospectOf(peer, job);
-  const why = prospect === null ? sentence : `${sentenceOf(prospect.words)} ${sentence}`;
+  const absence = absenceOf(peer, job, single ? task : null);
+  const why =
+    absence !== null
+      ? `It waits: ${absence.reason}. ${absence.hint}`.trimEnd()
+      : `${deputyWords(peer, job)}${prospect === null ? '' : `${sentenceOf(prospect.words)} `}${sentence}`;
   const restOfMachine = (node: NodeId): string | null => {
     const worker = view.workers.find((each) => each.node === node);
     return worker === undefined ? null : whyNotNow(asking, worker, peer.hints.restOf(node));
   };
   const standstill = single ? standstillWords(peer, job, task) : '';
   return {
-    sentence: `${silenceWords(peer, job)}${why}${standstill === '' ? '' : ` It ${standstill}.`}`,
+    sentence: `${why}${standstill === '' ? '' : ` It ${standstill}.`}`,
     machines: [
       ...machines.map((machine) => ({
         node: nodeRef(peer.membership, machine.node),
@@ -53,15 +57,10 @@ export async function explain(peer: RunningPeer, known: Job, index: number | nul
   };
 }
 
-/** Whoever gives out the tasks of a job may be silent. */
-function silenceWords(peer: RunningPeer, job: Job): string {
-  if (job.endedAt !== null) return '';
-  if (!isOfBook(job.id))
-    return peer.replica.status().coordinator === null ? 'No coordinator is heard, so nothing new is placed. ' : '';
-  const { name } = nodeRef(peer.membership, job.submitter);
-  if (peer.books.isAway(job.id)) return `${name} is away, and the others go on without it. `;
-  return peer.books.isHere(job.id) ? '' : `${silentWords(job, name)}. `;
-}
+const deputyWords = (peer: RunningPeer, job: Job): string =>
+  job.endedAt !== null || peer.jobs.view.isSubmitterPresent(job)
+    ? ''
+    : `${nodeRef(peer.membership, job.submitter).name} is away, and the others go on without it. `;
 
 /** Machines that could run it once they are awake, and what was done about that. */
 function sleepers(peer: RunningPeer, job: Job): Explanation['machines'] {
@@ -82,14 +81,16 @@ function sleepWords(peer: RunningPeer, node: NodeId): string {
 }
 
 /** They work for the coordinator only, until they are updated. */
-function olderMachines(peer: RunningPeer, { id, spec, submitter }: Job): Explanation['machines'] {
-  if (!isOfBook(id) || submitter !== peer.self) return [];
-  const { own, ownShared } = peer.books;
-  return (spec.assign === 'balanced' ? own : ownShared).olderMachines().map((node) => ({
-    node: nodeRef(peer.membership, node),
-    verdict: 'waits for its update: its version of Skein takes tasks from the coordinator only',
-    eligible: false,
-  }));
+function olderMachines(peer: RunningPeer, { id }: Job): Explanation['machines'] {
+  const log = peer.jobs.logs.all.find(({ state }) => state.tasks.job(id) !== null);
+  return peer.membership
+    .members()
+    .filter((member) => log?.isOutdated(member.id))
+    .map(({ id: node }) => ({
+      node: nodeRef(peer.membership, node),
+      verdict: 'waits for its update: its version of Skein takes tasks from the coordinator only',
+      eligible: false,
+    }));
 }
 
 /** While tasks wait, machines are asked for its program: the log knows only of those that were tried. */

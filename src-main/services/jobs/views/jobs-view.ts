@@ -1,9 +1,6 @@
 import type { AttemptView, Job as JobView, JobDetail, Task as TaskView } from '../../../../shared/contract/tasks.ts';
-import { wallTime } from '../../../../shared/domain/ids.ts';
 import { shellWords } from '../../../../shared/domain/shell-words.ts';
 import type { Attempt, AttemptOutcome, JobManifest, TaskState } from '../../../../shared/domain/task.ts';
-import { isOfBook } from '../../../core/book/book.ts';
-import { placementViewOf, workersIn } from '../../../core/state-machine/state.ts';
 import { soonerThanFree } from '../../../core/tasks/explain.ts';
 import { awaitedEnd } from '../../../core/tasks/following.ts';
 import { forTask, liveCount, priorityOf, whyHeldBack, type Job, type Task } from '../../../core/tasks/job.ts';
@@ -14,7 +11,9 @@ import { nodeRef } from '../../common/names.ts';
 import { labelOf } from '../../common/placeholders.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
 import { demandsView } from '../submit/demands.ts';
+import { absenceOf } from './absence.ts';
 import { failedFirst } from './failed-first.ts';
+import { handoverOf } from './handover.ts';
 import { boundTo, obstacleOf } from './obstacle.ts';
 import { prospectOf } from './prospects.ts';
 import { jobWords, outcomeWords, taskWords } from './task-words.ts';
@@ -40,6 +39,7 @@ export const jobsView = (peer: RunningPeer): { jobs: JobView[] } => ({
 
 export function jobView(peer: RunningPeer, job: Job): JobView {
   const { counts } = job;
+  const absence = absenceOf(peer, job);
   return {
     id: job.id,
     name: job.spec.name,
@@ -70,7 +70,9 @@ export function jobView(peer: RunningPeer, job: Job): JobView {
     after: job.spec.after === undefined ? undefined : [...job.spec.after],
     lock: job.spec.lock,
     where: [...job.where].map((node) => nodeRef(peer.membership, node)),
-    reason: reasonOf(peer, job),
+    reason: absence !== null && counts.waiting === 0 ? absence.reason : reasonOf(peer, job),
+    hint: (absence?.hint ?? hintFor(peer, job)) || undefined,
+    handover: handoverOf(peer, job),
     transfer: peer.transfers.of(job.id, null) ?? undefined,
     endsAt: peer.timesLeft.endOf(job) ?? undefined,
     delivery: peer.delivery.stateOf(job.id),
@@ -134,19 +136,30 @@ function ownerOf(peer: RunningPeer, job: Job): JobDetail['owner'] {
   return owner === null ? undefined : nodeRef(peer.membership, owner);
 }
 
-/** What whoever gives out the tasks of a job goes by. */
-export const placementOf = (peer: RunningPeer, { id }: Pick<Job, 'id'>): PlacementView =>
-  peer.books.viewOf(id) ??
-  placementViewOf(peer.replica.state(), {
-    loadOf: (node) => peer.hints.load(node)?.load ?? null,
-    at: wallTime(Date.now()),
-  });
+/** What would let a job start of which nothing runs. */
+function hintFor(peer: RunningPeer, job: Job): string {
+  if (job.state !== 'waiting') return '';
+  const [first] = peer.replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks;
+  const { outcome, node: last } = first?.attempts.at(-1) ?? {};
+  if (outcome?.type === 'broken' && last !== undefined)
+    return `Last error, on ${nodeRef(peer.membership, last).name}: ${outcome.reason}`;
+  const owner = ownerOf(peer, job);
+  if (owner !== undefined) return `The owner of ${owner.name} can allow it with “skein accept”.`;
+  const asked = boundTo(asFirstWaiting(peer, job).spec) ?? [];
+  if (asked[0] === undefined || workersFor(peer, job).some(({ node }) => asked.includes(node))) return '';
+  return `Turn on ${nodeRef(peer.membership, asked[0]).name}.`;
+}
+
+/** What the scheduler goes by for this job. */
+export const placementOf = ({ jobs: { view } }: RunningPeer, job: Job): PlacementView => ({
+  ...view.placement(),
+  workers: view.workers(job),
+});
 
 /** The machines among which is chosen who runs a job. */
-export const workersFor = (peer: RunningPeer, { id }: Job): readonly Worker[] =>
-  isOfBook(id) ? (peer.books.viewOf(id)?.workers ?? []) : workersOf(peer);
+export const workersFor = (peer: RunningPeer, job: Job): readonly Worker[] => peer.jobs.view.workers(job);
 
-export const workersOf = (peer: RunningPeer): readonly Worker[] => workersIn(peer.replica.state());
+export const workersOf = (peer: RunningPeer): readonly Worker[] => peer.jobs.view.workers();
 
 /** The tasks of a job for each machine wait for different ones: the first speaks for all. */
 export function asFirstWaiting({ replica }: RunningPeer, job: Job): Job {
@@ -154,21 +167,13 @@ export function asFirstWaiting({ replica }: RunningPeer, job: Job): Job {
   return first === undefined ? job : forTask(job, first.index);
 }
 
-/** Nobody writes down what becomes of a job. */
-export const silentWords = ({ spec }: Pick<Job, 'spec'>, submitter: string): string =>
-  spec.assign === 'balanced'
-    ? `${submitter} gives out its tasks itself, and is out of reach`
-    : `${submitter} is out of reach, and the others go on without it after a moment`;
-
 /** Why the waiting tasks of a job have no machine yet, in one sentence; empty when none waits. */
 export function whyWaiting(peer: RunningPeer, whole: Job): string {
   if (whole.counts.waiting === 0) return '';
   const job = asFirstWaiting(peer, whole);
   const state = peer.replica.state();
-  if (isOfBook(job.id)) {
-    if (!peer.books.isHere(job.id)) return silentWords(job, nodeRef(peer.membership, job.submitter).name);
-  } else if (peer.replica.status().coordinator === null)
-    return 'no coordinator is heard: nothing new is assigned until a majority of voters is back';
+  const absence = absenceOf(peer, whole);
+  if (absence !== null) return absence.reason;
   const awaited = awaitedEnd(state.tasks, job.spec);
   if (awaited !== null) return `it waits ${awaited}`;
   const held = whyHeldBack(job);
@@ -218,9 +223,10 @@ function taskView(peer: RunningPeer, job: Job, task: Task, manifest: JobManifest
     state: task.state,
     label: item === undefined ? null : labelOf(item),
     reason:
-      task.state === 'waiting' && task.reason === ''
+      (task.state === 'waiting' ? absenceOf(peer, job, task)?.reason : undefined) ??
+      (task.state === 'waiting' && task.reason === ''
         ? whyWaiting(peer, forTask(job, task.index)) || 'about to be assigned'
-        : standstillWords(peer, job, task) || taskWords(task, name, peer.transfers.of(job.id, task.index), progress),
+        : standstillWords(peer, job, task) || taskWords(task, name, peer.transfers.of(job.id, task.index), progress)),
     progress: task.state === 'running' ? (progress ?? undefined) : undefined,
     attempts: task.attempts.map((attempt) => attemptView(peer, attempt)),
   };

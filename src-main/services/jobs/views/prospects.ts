@@ -22,7 +22,8 @@ export function prospectOf(peer: RunningPeer, job: Pick<Job, 'spec' | 'lacking'>
   const { spec } = job;
   const { needs, notOn, cores, memoryBytes } = spec;
   if ([needs, notOn, cores, memoryBytes].every((asked) => asked === undefined)) return null;
-  const { sessions, inventory } = peer.replica.state();
+  const { inventory } = peer.replica.state();
+  const here = new Set(peer.jobs.view.workers().map(({ node }) => node));
   const candidates = peer.membership
     .members()
     .filter(({ id, role }) => asksFor(spec, id) && role !== 'observer')
@@ -31,7 +32,7 @@ export function prospectOf(peer: RunningPeer, job: Pick<Job, 'spec' | 'lacking'>
       const programs = job.lacking.has(id) ? [lackWords(spec)] : [];
       return {
         name: nodeRef(peer.membership, id).name,
-        isHere: sessions.ofNode(id) !== null,
+        isHere: here.has(id),
         lacks: facts === null ? null : [...lacksFor(spec, facts), ...programs],
       };
     });

@@ -34,6 +34,9 @@ export function outcomeWords(outcome: AttemptOutcome | null): string {
       return 'cancelled';
     case 'rejected':
       return `refused: ${outcome.reason}`;
+    case 'lost':
+      return 'its machine was lost';
+    case 'returned':
     case 'broken':
       return outcome.reason;
     default:

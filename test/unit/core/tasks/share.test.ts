@@ -36,7 +36,7 @@ it.each<Partial<JobSpec>>([
 ])('a machine gets only as many tasks as its memory has room for: %o', (change) => {
   const log = swarm({ large: [8, 32], small: [8, 8] });
   log.submit(20, { ...change, memoryBytes: 4 * gibibyte });
-  const { assignments } = place(placementViewOf(log.state), 256, change.assign);
+  const { assignments } = place(placementViewOf(log.state), 256);
   const places = assignments.map(({ node }) => node).sort();
   // A tenth stays for the system: 28.8 and 7.2 GiB.
   expect(places).toEqual([...Array.from({ length: 7 }, () => 'large'), 'small']);

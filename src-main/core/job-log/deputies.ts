@@ -1,0 +1,19 @@
+import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
+import { distanceOf, placeOfNode } from '../tasks/nearness.ts';
+import type { LogCopy } from './log-copy.ts';
+import { leaseMs } from './writer-duties.ts';
+
+/** The order in which machines may write a job log: its owner, then the others by their hash distance from it. */
+export function outranks(owner: NodeId, left: NodeId, right: NodeId): boolean {
+  if (left === owner || right === owner) return left === owner && right !== owner;
+  const distance = (node: NodeId): number => distanceOf(placeOfNode(owner), placeOfNode(node));
+  return (distance(left) - distance(right) || compareText(left, right)) < 0;
+}
+
+/** How long a log must have had no writer before `self` takes over. Machines that outrank it get their chance first. */
+export function takeoverDelayMs({ owner, isResilient }: LogCopy, self: NodeId, connected: readonly NodeId[]): number {
+  const ahead = connected.filter((node) => node !== owner && outranks(owner, node, self)).length;
+  if (!isResilient) return leaseMs + ahead * 5_000;
+  // An owner that is connected is most likely about to open its stream again.
+  return (connected.includes(owner) ? 5_000 : 1_000) + ahead * 1_000;
+}

@@ -1,0 +1,106 @@
+import { valueOf } from '../../../shared/domain/failure.ts';
+import { slot, type WallTime } from '../../../shared/domain/ids.ts';
+import { clientsMax } from '../machine/limits.ts';
+import { ClientTable } from '../state-machine/dedupe.ts';
+import { jobToSnapshot, restoreSnapshot, snapshotTexts } from '../state-machine/snapshot.ts';
+import { rulesOf, type SwarmState } from '../state-machine/state.ts';
+import { moveTask, recreateJob, setUntouched, taskOf, touch } from '../tasks/job-record.ts';
+import type { Job, MutableJob } from '../tasks/job.ts';
+import { TaskTable } from '../tasks/task-table.ts';
+import type { LogCopy } from './log-copy.ts';
+import { cloneTask, mergeTasks, type MergeContext } from './merge-tasks.ts';
+
+/**
+ * Merges what another writer of the same log has recorded into this machine's copy. `other` may leave out jobs that are the same
+ * on both sides. `own` is not changed, but shares such jobs with the result.
+ */
+export function mergeLogs(own: LogCopy, other: LogCopy, at: WallTime, isOwner: boolean): SwarmState {
+  const state = valueOf(restoreSnapshot(snapshotTexts(own.state, []).join('')));
+  state.levels.begin(Math.max(state.levels.level, other.state.levels.level));
+  const rules = rulesOf(state);
+  if (!rules.isResilient) adoptSessions(state, other.state);
+  const tasks = mergeTables(own.state.tasks, other.state.tasks, { at, isOwner, isResilient: rules.isResilient });
+  for (const node of new Set(tasks.jobs().flatMap(({ where }) => [...where]))) {
+    const current = state.sessions.ofNode(node)?.id;
+    for (const id of new Set(tasks.runningOn(node).map(({ session }) => session)))
+      if (rules.isResilient ? current === undefined : current !== id)
+        tasks.endSession({ id, node }, 'expired', rules, at);
+  }
+  return { ...state, tasks, clients: mergeClients(state.clients, other.state.clients) };
+}
+
+/** Below feature level 33 an attempt only survives together with its session. */
+function adoptSessions({ sessions, levels }: SwarmState, other: SwarmState): void {
+  for (const session of other.sessions.list()) {
+    const program = other.levels.programOf(session.node);
+    if (sessions.open(session).ok && program !== null) levels.note(session.node, session.name, program, () => true);
+  }
+}
+
+/** A request that either side has applied must not be applied again. */
+function mergeClients(own: ClientTable, other: ClientTable): ClientTable {
+  const clients = new Map(other.toSnapshot().map((client) => [client.client, client]));
+  for (const here of own.toSnapshot()) {
+    const there = clients.get(here.client) ?? here;
+    const answeredBelow = Math.max(here.answeredBelow, there.answeredBelow);
+    clients.set(here.client, {
+      client: here.client,
+      lastSlot: slot(Math.max(here.lastSlot, there.lastSlot)),
+      answeredBelow,
+      results: [...new Map([...there.results, ...here.results])].filter(([sequence]) => sequence >= answeredBelow),
+    });
+  }
+  const latest = [...clients.values()].sort((left, right) => right.lastSlot - left.lastSlot).slice(0, clientsMax);
+  return ClientTable.restore(latest);
+}
+
+function mergeTables(own: TaskTable, other: TaskTable, context: MergeContext): TaskTable {
+  const [ours, theirs] = [own.toSnapshot(), other.toSnapshot()];
+  const twins = new Map(theirs.jobs.map((job) => [job.id, job]));
+  const known = ours.jobs.map((job) => {
+    const twin = twins.get(job.id);
+    if (twin?.manifest === job.manifest) return mergeJobs(job, twin, context);
+    return context.isResilient ? job : cloneJob(job);
+  });
+  // Even the owner may lack jobs, after its disk was damaged or restored from a backup.
+  const isNew = ({ id, submittedAt }: Job): boolean =>
+    context.isResilient
+      ? own.job(id) === null && submittedAt > (ours.removedUpTo ?? 0)
+      : !context.isOwner && id >= ours.nextJob;
+  const added = theirs.jobs.filter(isNew);
+  const jobs = [...known, ...added];
+  if (added.length > 0 && context.isResilient) jobs.sort((left, right) => left.submittedAt - right.submittedAt);
+  return TaskTable.restore({ ...ours, nextJob: Math.max(ours.nextJob, theirs.nextJob), jobs });
+}
+
+const cloneJob = (job: MutableJob): MutableJob =>
+  recreateJob({ ...jobToSnapshot(job), packed: job.packed.clone(), tasks: [...job.touched.values()].map(cloneTask) });
+
+function mergeJobs(own: MutableJob, other: MutableJob, context: MergeContext): MutableJob {
+  const job = cloneJob(own);
+  const indices = new Set([...own.touched.keys(), ...other.touched.keys(), ...other.packed.indicesBeyond(own.packed)]);
+  for (const index of [...indices].sort((left, right) => left - right)) {
+    const [here, there] = [taskOf(own, index), taskOf(other, index)];
+    if (here === null || there === null) continue;
+    const { state, ...merged } = mergeTasks(here, there, context);
+    // Unpacking a block only to extend the history of a success would cost too much.
+    if (state === 'succeeded' && here.state === state && job.packed.covers(index)) continue;
+    job.extraAttempts += Math.max(1, merged.attemptCount) - Math.max(1, here.attemptCount);
+    moveTask(job, Object.assign(touch(job, index), merged), state, context.at);
+  }
+  const roundsAhead = (other.untouched.round ?? 0) - (own.untouched.round ?? 0);
+  if (roundsAhead > 0 || (roundsAhead === 0 && own.untouched.state === 'waiting'))
+    setUntouched(job, other.untouched, context.at);
+  if (job.endedAt !== null && own.endedAt === null) job.endedAt = other.endedAt ?? job.endedAt;
+  if (own.arranged === undefined || (other.arrangedAt ?? 0) > (own.arrangedAt ?? 0))
+    Object.assign(job, { arranged: other.arranged, arrangedAt: other.arrangedAt });
+  if (other.blocked !== true) job.blocked = undefined;
+  job.refusedResults = Math.max(own.refusedResults, other.refusedResults);
+  for (const node of other.where) job.where.add(node);
+  // Either side may have lifted an exclusion. One that still holds is found again at the cost of an attempt.
+  if (job.endedAt === null) {
+    for (const node of own.lacking) if (!other.lacking.has(node)) job.lacking.delete(node);
+    for (const node of own.rejectedBy.keys()) if (!other.rejectedBy.has(node)) job.rejectedBy.delete(node);
+  }
+  return job;
+}

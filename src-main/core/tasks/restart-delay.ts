@@ -1,0 +1,34 @@
+import type { WallTime } from '../../../shared/domain/ids.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+import { isOpen, type Task } from './job.ts';
+import { lostAttemptsMax } from './retry.ts';
+
+const delayMsMax = 3_600_000;
+/** For an attempt whose program is not known to have started. */
+const unstartedMs = 5_000;
+/** Attempts that could not start are repeated at once this often, so that a task moves past a broken machine without delay. */
+const promptRestarts = 3;
+
+/**
+ * How much longer a waiting task is held back; 0 if it may start now. An attempt on an unreachable machine is probably still
+ * running, and the longer it has run, the more a duplicate would waste. `patienceMs` is the least that such a machine is given.
+ */
+export function restartDelayMs({ once }: JobSpec, task: Task, now: WallTime, patienceMs: number): number {
+  // The absolute value keeps a clock that is far behind the writer's from holding a task back for long.
+  const left = (since: number, delayMs: number): number => Math.min(delayMs, delayMsMax) - Math.abs(now - since);
+  const delays = task.attempts.filter(isOpen).map(({ startedAt, silentSince = now }) => {
+    if (once === true) return Infinity;
+    return left(
+      silentSince,
+      startedAt === null ? Math.min(unstartedMs, patienceMs) : patienceMs + 4 * Math.max(0, silentSince - startedAt),
+    );
+  });
+  const { endedAt = null, state, outcome } = task.attempts.at(-1) ?? {};
+  if (endedAt !== null && state === 'lost' && task.lost >= lostAttemptsMax)
+    delays.push(left(endedAt, patienceMs * 2 ** (task.lost - lostAttemptsMax)));
+  if (endedAt !== null && outcome?.type === 'broken' && task.broken > promptRestarts)
+    delays.push(left(endedAt, Math.min(2 * patienceMs, 500 * 2 ** (task.broken - promptRestarts))));
+  if (endedAt !== null && outcome?.type === 'returned' && task.attemptCount > promptRestarts)
+    delays.push(left(endedAt, patienceMs / 15));
+  return Math.max(0, ...delays);
+}

@@ -1,0 +1,36 @@
+import type { Clock } from '../../ports/clock.ts';
+
+/** One timer for many requests: it fires at the earliest time that was asked for since it last fired. */
+export class EarliestTimer {
+  readonly #clock: Clock;
+  readonly #fire: () => void;
+  #next: { readonly at: number; readonly cancel: () => void } | null = null;
+  #isStopped = false;
+
+  constructor(clock: Clock, fire: () => void) {
+    this.#clock = clock;
+    this.#fire = fire;
+  }
+
+  within(ms: number): void {
+    const at = this.#clock.now() + ms;
+    if (this.#isStopped || (this.#next !== null && this.#next.at <= at)) return;
+    this.cancel();
+    const cancel = this.#clock.setTimer(ms, () => {
+      this.#next = null;
+      this.#fire();
+    });
+    this.#next = { at, cancel };
+  }
+
+  cancel(): void {
+    this.#next?.cancel();
+    this.#next = null;
+  }
+
+  /** Cancels it for good. */
+  stop(): void {
+    this.#isStopped = true;
+    this.cancel();
+  }
+}

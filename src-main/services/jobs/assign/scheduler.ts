@@ -1,0 +1,143 @@
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { tasksPerCommandMax } from '../../../core/machine/limits.ts';
+import type { Instant } from '../../../core/machine/time.ts';
+import type { Command } from '../../../core/state-machine/command.ts';
+import type { Assignment } from '../../../core/tasks/commands.ts';
+import type { Job, MutableJob } from '../../../core/tasks/job.ts';
+import { Pace } from '../../../core/tasks/pace.ts';
+import { place, waitingFor, type PlacementView } from '../../../core/tasks/placement.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import { EarliestTimer } from '../../common/earliest-timer.ts';
+import type { JobStore, JobStores, StoreEvent } from '../log/job-store.ts';
+import type { CatchUp } from './catch-up.ts';
+import { strategyOf } from './strategies.ts';
+import type { SwarmView } from './swarm-view.ts';
+
+const tickMs = 1_000;
+/** How long planning waits for a log to answer before it goes on without that log. */
+const answerMs = 500;
+/** After a proposal that assigned nothing: the log knows something that this machine does not know yet. */
+const retryMs = 100;
+
+/** With several proposers, each waits this long for events that the others may have seen first, so that their plans agree. */
+const alignMs = 25;
+
+interface SchedulerOptions {
+  readonly self: NodeId;
+  readonly stores: JobStores;
+  readonly view: SwarmView;
+  readonly catchUp: Pick<CatchUp, 'observe' | 'holds'>;
+  readonly clock: Clock;
+}
+
+/** Runs on every machine. It plans over the waiting tasks of all logs, and proposes what the jobs' strategies leave to this machine. */
+export class Scheduler {
+  readonly #options: SchedulerOptions;
+  readonly #pace = new Pace();
+  /** Logs with an unanswered proposal, and when it was made. */
+  readonly #proposedAt = new Map<JobStore, Instant>();
+  /** Since when the plan has given all free slots to other proposers, without any of them acting. */
+  #yieldedAt: Instant | null = null;
+  #roundRobinFrom = 0;
+  #isShared = false;
+  readonly #timer: EarliestTimer;
+  #unsubscribe: (() => void) | null = null;
+
+  constructor(options: SchedulerOptions) {
+    this.#options = options;
+    this.#timer = new EarliestTimer(options.clock, () => this.#assign());
+  }
+
+  start(): void {
+    this.#unsubscribe = this.#options.stores.onEvent((event, { state: { tasks } }) => {
+      for (const change of event.type === 'applied' ? event.events : []) {
+        if (change.type === 'attempt-assigned') this.#yieldedAt = null;
+        if (change.type === 'attempt-ended')
+          this.#pace.noteEnded(tasks.job(change.key.job), tasks.task(change.key.job, change.key.index));
+      }
+      if (mayMatter(event)) this.#planSoon();
+    });
+    this.#timer.within(0);
+  }
+
+  stop(): void {
+    this.#unsubscribe?.();
+    this.#timer.stop();
+  }
+
+  #planSoon(): void {
+    this.#timer.within(this.#isShared ? alignMs : 0);
+  }
+
+  #assign(): void {
+    const { self, stores, catchUp, clock } = this.#options;
+    this.#timer.within(tickMs);
+    catchUp.observe();
+    if ([...this.#proposedAt.values()].some((at) => clock.now() - at < answerMs)) return this.#timer.within(answerMs);
+    const ready = stores.all.filter((store) => store.writer !== null && !this.#proposedAt.has(store));
+    const jobs = ready.flatMap((store) =>
+      waitingFor(store.state).filter((job) => stores.of(job.id) === store && !catchUp.holds(job)),
+    );
+    const own = jobs.filter((job) => this.#proposes(job, self));
+    this.#isShared =
+      own.length > 0 && (own.length < jobs.length || new Set(jobs.map(({ spec }) => strategyOf(spec))).size > 1);
+    if (own.length === 0) return;
+    // Machines plan with different hints, so each may believe that it is another's turn.
+    const isStalled = this.#yieldedAt !== null && clock.now() - this.#yieldedAt >= tickMs;
+    const planned = this.#plan(isStalled ? own : jobs, !isStalled);
+    this.#yieldedAt = planned.length === 0 || isStalled ? null : (this.#yieldedAt ?? clock.now());
+    const byJob = Map.groupBy(planned, ({ job }) => job);
+    for (const [store, ofStore] of Map.groupBy(own, ({ id }) => stores.of(id))) {
+      const commands = [...Map.groupBy(ofStore, ({ spec }) => strategyOf(spec))].flatMap(([strategy, alike]) => {
+        const assignments = alike.flatMap((job) =>
+          (byJob.get(job.id) ?? []).filter(({ node }) => this.#proposes(job, node)),
+        );
+        return assignments.length === 0 ? [] : strategy.commands(assignments);
+      });
+      if (store !== null && commands.length > 0) void this.#propose(store, commands);
+    }
+  }
+
+  #plan(jobs: readonly MutableJob[], mayDuplicate: boolean): readonly Assignment[] {
+    const { view } = this.#options;
+    const placeWith = (placement: PlacementView): readonly Assignment[] => {
+      const { assignments, roundRobinNext } = place(
+        placement,
+        tasksPerCommandMax,
+        jobs.filter((job) => placement.candidates(job).next().done !== true),
+      );
+      this.#roundRobinFrom = roundRobinNext;
+      return assignments;
+    };
+    const placement = view.placement({
+      roundRobinFrom: this.#roundRobinFrom,
+      perSlot: (job, worker) => this.#pace.perSlot(job, worker),
+    });
+    const assignments = placeWith(placement);
+    if (assignments.length > 0 || !mayDuplicate) return assignments;
+    // Second attempts only get slots that no waiting task can use.
+    return placeWith({ ...placement, perSlot: () => 1, candidates: (job) => view.overdue(job) });
+  }
+
+  #proposes(job: Job, worker: NodeId): boolean {
+    const assigners = this.#options.view.assigners(job);
+    return assigners !== null && strategyOf(job.spec).proposer(assigners, worker) === this.#options.self;
+  }
+
+  async #propose(store: JobStore, commands: readonly Command[]): Promise<void> {
+    const { clock } = this.#options;
+    this.#proposedAt.set(store, clock.now());
+    const answers = await Promise.all(commands.map((command) => store.propose(command)));
+    const resume = (): void => {
+      this.#proposedAt.delete(store);
+      this.#planSoon();
+    };
+    if (answers.some((answer) => answer.ok && answer.value.type === 'tasks-changed' && answer.value.count > 0))
+      resume();
+    else clock.setTimer(retryMs, resume);
+  }
+}
+
+/** Values, queues and renewals make up most of the consensus log, and never let a task start. */
+const mayMatter = (event: StoreEvent): boolean =>
+  event.type !== 'applied' || !/^(kv-|message|sessions?-renewed)/.test(event.request?.command.type ?? '');

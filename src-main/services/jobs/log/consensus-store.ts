@@ -1,0 +1,56 @@
+import { ok } from '../../../../shared/domain/failure.ts';
+import type { CommandResult } from '../../../core/state-machine/command.ts';
+import type { Assignment } from '../../../core/tasks/commands.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { Replica, ReplicaStatus } from '../../log/replica.ts';
+import type { SessionKeeper } from '../../log/session-keeper.ts';
+import type { JobStore, JobStores } from './job-store.ts';
+
+/** Assignments are not resent: if they have not been applied after this time, the scheduler plans again. */
+const assignMs = 3_000;
+
+interface ConsensusStoreOptions {
+  readonly stores: JobStores;
+  readonly log: Pick<Replica, 'state' | 'propose' | 'onEvent'> & { status(): Pick<ReplicaStatus, 'coordinator'> };
+  readonly keeper: Pick<SessionKeeper, 'session' | 'held' | 'onState'>;
+  /** Proposes assignments in the coordinator's own name. */
+  readonly assign: (assignments: readonly Assignment[]) => void;
+  readonly clock: Clock;
+}
+
+/** Adds the consensus log to the stores. */
+export function addConsensusStore({ stores, log, keeper, assign, clock }: ConsensusStoreOptions): JobStore {
+  let answer: ((result: CommandResult) => void) | null = null;
+  const store: JobStore = {
+    owner: null,
+    get state() {
+      return log.state();
+    },
+    get writer() {
+      return log.status().coordinator;
+    },
+    get session() {
+      return keeper.session;
+    },
+    holdsLease: (session) => keeper.held === session,
+    propose: (command, options) => {
+      if (command.type !== 'tasks-assigned') return log.propose(command, options);
+      return new Promise((resolve) => {
+        const cancel = clock.setTimer(assignMs, () => resolve(ok({ type: 'tasks-changed', count: 0 })));
+        answer = (result) => {
+          cancel();
+          resolve(ok(result));
+        };
+        assign(command.assignments);
+      });
+    },
+  };
+  stores.add(store);
+  keeper.onState(() => stores.emit({ type: 'contact-changed' }, store));
+  log.onEvent((event) => {
+    if (event.type === 'coordinator-changed') stores.emit({ type: 'contact-changed' }, store);
+    if (event.type === 'applied' || event.type === 'state-replaced') stores.emit(event, store);
+    if (event.type === 'applied' && event.request?.command.type === 'tasks-assigned') answer?.(event.result);
+  });
+  return store;
+}

@@ -1,0 +1,295 @@
+import { fail, failureIn, valueOf, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
+import { outranks, takeoverDelayMs } from '../../../core/job-log/deputies.ts';
+import { LogCopy, type LogUpdate } from '../../../core/job-log/log-copy.ts';
+import type { Instant } from '../../../core/machine/time.ts';
+import type { Command, CommandResult, Request } from '../../../core/state-machine/command.ts';
+import type { SwarmState } from '../../../core/state-machine/state.ts';
+import { inBatches } from '../../../runtime/batches.ts';
+import { Requests } from '../../../runtime/requests.ts';
+import { malformed } from '../../common/stream-messages.ts';
+import type { ProposeOptions } from '../../log/replica.ts';
+import type { JobStore, StoreEvent } from './job-store.ts';
+import { mayWriteLogs, type LogContext } from './log-context.ts';
+import { LogDisk, type LogFolder } from './log-disk.ts';
+import { jobLogService } from './log-protocol.ts';
+import { LogWriter } from './log-writer.ts';
+import type { Upstream } from './upstream.ts';
+
+/** How long a disk that has failed is left alone. */
+const diskRetryMs = 3_000;
+
+interface JobLogOptions extends LogContext {
+  readonly owner: NodeId;
+  readonly service: string;
+  /** Null for a log that is only followed in memory. */
+  readonly folder: LogFolder | null;
+  readonly emit: (event: StoreEvent) => void;
+}
+
+/** The jobs of one machine. This machine writes the log if it is the owner or the best reachable deputy, and otherwise follows it. */
+export class JobLog implements JobStore {
+  readonly owner: NodeId;
+  readonly session: SessionId;
+  readonly #options: JobLogOptions;
+  readonly #disk: LogDisk | null;
+  readonly #requests: Requests;
+  /** Own requests by sequence. They are repeated to each new writer until the log shows their result. */
+  readonly #unanswered = new Map<number, Request>();
+  #copy: LogCopy;
+  /** The epoch that the copy belongs to; empty while there is nothing in it. */
+  #epoch = '';
+  #epochs = 0;
+  #loading: 'due' | 'running' | 'done' = 'due';
+  #storedAt = 0;
+  #writer: LogWriter | null = null;
+  /** Resolves when the last write of the previous writer has taken effect. */
+  #steppedDown: Promise<void> = Promise.resolve();
+  #upstream: Upstream | null = null;
+  #isInSync = false;
+  #silentSince: Instant;
+  #fault: { readonly failure: Failure; readonly at: Instant } | null = null;
+  #isStopped = false;
+
+  constructor(options: JobLogOptions) {
+    const { owner, run, clock, folder } = options;
+    this.owner = owner;
+    this.session = run;
+    this.#options = options;
+    this.#disk = folder && new LogDisk(folder);
+    this.#copy = LogCopy.empty(owner, options.random());
+    this.#silentSince = clock.now();
+    const send = inBatches<Request>((requests) => this.#send(requests));
+    const submit = (request: Request): void => {
+      this.#unanswered.set(request.sequence, request);
+      send(request);
+    };
+    this.#requests = new Requests({ client: run, clock, submit, hasCoordinator: () => true });
+  }
+
+  get state(): SwarmState {
+    return this.#copy.state;
+  }
+
+  get writer(): NodeId | null {
+    if (this.#writer !== null) return this.#options.self;
+    return this.#isInSync ? (this.#upstream?.peer ?? null) : null;
+  }
+
+  get isLoaded(): boolean {
+    return this.#loading === 'done';
+  }
+
+  /** The time of the last entry that an earlier run stored; 0 if there is none. */
+  get storedAt(): number {
+    return this.#storedAt;
+  }
+
+  /** Why the log could not be read or written, until it can be again. */
+  get failure(): Failure | null {
+    return this.#fault?.failure ?? null;
+  }
+
+  holdsLease(): boolean {
+    return this.writer === this.owner;
+  }
+
+  /** Whether a connected machine cannot follow this log until it is updated. Only the writer knows. */
+  isOutdated(node: NodeId): boolean {
+    return this.#writer?.followers.isOutdated(node) === true;
+  }
+
+  propose(command: Command, options?: ProposeOptions): Promise<Result<CommandResult>> {
+    return this.#requests.propose(command, options);
+  }
+
+  /** Reads the log from disk. After a failure, `tick` tries again. */
+  async load(): Promise<void> {
+    const { self, run, folder } = this.#options;
+    if (this.#loading !== 'due') return;
+    this.#loading = 'running';
+    try {
+      const stored = await this.#disk?.load(this.owner);
+      if (stored) [this.#copy, this.#storedAt, this.#epoch] = [stored.copy, stored.updatedAt, `${run}/stored`];
+      this.#loading = 'done';
+      this.#fault = null;
+      this.#options.emit({ type: 'state-replaced', slot: this.#copy.slot });
+      this.tick();
+    } catch (error) {
+      const failure = failureIn(error);
+      this.#noteFault(failure);
+      await this.#disk?.close();
+      // The other members' copies restore what was in it.
+      if (failure.code === 'corrupt' || failure.code === 'malformed')
+        await folder?.setAside().catch((cause: unknown) => this.#noteFault(failureIn(cause)));
+      this.#loading = this.owner === self ? 'due' : 'done';
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#requests.end(fail('not-running', 'This machine is leaving its swarm, or stops.').failure);
+    this.#upstream?.close();
+    await this.#writer?.followers.drain();
+    await this.#stepDown();
+    await this.#disk?.close();
+  }
+
+  /** Called twice a second. */
+  tick(): void {
+    if (this.#isStopped || this.#upstream !== null || this.#isDiskResting) return;
+    if (!this.isLoaded) return void this.load();
+    if (this.#writer === null && this.#isOwnTurn()) this.#startWriting();
+    if (this.state.tasks.records().next().done !== true) this.#writer?.followers.dial();
+    void this.#writer?.tick();
+  }
+
+  /** Before a submission: brings the log to the swarm's feature level, and lets all reachable machines join it. */
+  async prepare(): Promise<void> {
+    this.#writer?.followers.dial();
+    await this.#writer?.followers.gathered();
+    if (this.state.levels.level < this.#options.consensus.state.levels.level) await this.#writer?.tick();
+  }
+
+  /** Follows another writer until its stream ends, unless the current writer outranks it. */
+  async follow(upstream: Upstream): Promise<void> {
+    const { self, service, clock, emit } = this.#options;
+    await this.load();
+    if (this.#isStopped || !this.isLoaded) return upstream.decline();
+    const current = this.owner === self || this.#writer !== null ? self : this.#upstream?.peer;
+    if (current !== undefined && outranks(this.owner, current, upstream.peer)) {
+      // A deputy is calling, so there are jobs, even if this machine has lost them.
+      this.#writer?.followers.dial();
+      return upstream.decline();
+    }
+    this.#upstream?.close();
+    [this.#upstream, this.#isInSync] = [upstream, false];
+    try {
+      await this.#stepDown();
+      await upstream.handshake(this.#copy, this.#epoch, service === jobLogService && this.#epoch !== '');
+      while (this.#upstream === upstream) {
+        if (!this.#isInSync && this.#epoch === upstream.hello.epoch) {
+          this.#isInSync = true;
+          this.#resume();
+        }
+        const update = await upstream.next();
+        if (update === null) break;
+        this.#receive(update, upstream.hello.epoch);
+      }
+    } finally {
+      upstream.close();
+      if (this.#upstream === upstream) {
+        [this.#upstream, this.#isInSync, this.#silentSince] = [null, false, clock.now()];
+        emit({ type: 'contact-changed' });
+      }
+    }
+  }
+
+  get #isDiskResting(): boolean {
+    return this.#fault !== null && this.#options.clock.now() - this.#fault.at < diskRetryMs;
+  }
+
+  #isOwnTurn(): boolean {
+    const { self, clock, connected, roleOf } = this.#options;
+    if (self === this.owner) return true;
+    const isNeeded = this.state.tasks.jobs().some(({ endedAt }) => this.#copy.isResilient || endedAt === null);
+    return (
+      isNeeded &&
+      mayWriteLogs(roleOf(self)) &&
+      clock.now() - this.#silentSince >= takeoverDelayMs(this.#copy, self, connected())
+    );
+  }
+
+  #startWriting(): void {
+    const { self, run, logger, emit } = this.#options;
+    if (this.#disk === null) return;
+    if (self !== this.owner) logger.info('taking over the job log of an unreachable machine', { owner: this.owner });
+    const base = { epoch: this.#epoch, slot: this.#copy.slot };
+    const epoch = (this.#epoch = `${run}/${++this.#epochs}`);
+    this.#writer = new LogWriter({
+      ...this.#options,
+      epoch,
+      base,
+      disk: this.#disk,
+      copy: () => this.#copy,
+      commit: (update) => {
+        this.#fault = null;
+        this.#apply(update, epoch);
+      },
+      failed: (failure) => {
+        this.#noteFault(failure);
+        void this.#stepDown();
+        emit({ type: 'contact-changed' });
+      },
+    });
+    this.#resume();
+  }
+
+  #stepDown(): Promise<void> {
+    if (this.#writer !== null) this.#steppedDown = this.#writer.stop();
+    this.#writer = null;
+    return this.#steppedDown;
+  }
+
+  #resume(): void {
+    this.#send([...this.#unanswered.values()]);
+    this.#options.emit({ type: 'contact-changed' });
+  }
+
+  #send(requests: readonly Request[]): void {
+    if (this.#isInSync) this.#upstream?.send(requests);
+    else for (const request of requests) this.#writer?.accept(this.#options.self, request);
+  }
+
+  /** A follower does not wait for its disk, and carries on in memory while that fails. */
+  #receive(update: LogUpdate, epoch: string): void {
+    const sync =
+      update.type === 'snapshot' ||
+      update.entries.some(({ logged }) => logged.request.command.type === 'job-submitted');
+    if (!this.#isDiskResting)
+      this.#disk?.append(this.#copy, update, sync).then(
+        () => (this.#fault = null),
+        (error: unknown) => this.#noteFault(failureIn(error)),
+      );
+    try {
+      this.#apply(update, epoch);
+    } catch (error) {
+      // The invalid update is on disk: closing makes the next write replace it.
+      void this.#disk?.close();
+      throw error;
+    }
+  }
+
+  #apply(update: LogUpdate, epoch: string): void {
+    const { emit } = this.#options;
+    if (update.type === 'snapshot') {
+      this.#copy = valueOf(LogCopy.restore(this.owner, update.snapshot, this.#copy));
+      this.#epoch = epoch;
+      emit({ type: 'state-replaced', slot: this.#copy.slot });
+      for (const request of [...this.#unanswered.values()])
+        this.#answer(request, this.state.clients.resultOf(request.client, request.sequence));
+      return;
+    }
+    // All entries are applied before any is announced, so that a task which was assigned and then cancelled never starts.
+    const events = update.entries.map((entry) => {
+      const applied = this.#copy.apply(entry);
+      if (applied === null) throw malformed('an entry that does not continue its job log');
+      return { type: 'applied', slot: entry.slot, request: entry.logged.request, ...applied } as const;
+    });
+    for (const event of events) {
+      emit(event);
+      this.#answer(event.request, event.result);
+    }
+  }
+
+  #answer(request: Request, result: CommandResult | null): void {
+    if (result !== null && request.client === this.session && this.#unanswered.delete(request.sequence))
+      this.#requests.onEvent({ type: 'request-answered', request, result });
+  }
+
+  #noteFault(failure: Failure): void {
+    const { clock, logger } = this.#options;
+    if (this.#fault === null) logger.error('a job log cannot be read or written', { owner: this.owner, ...failure });
+    this.#fault = { failure, at: clock.now() };
+  }
+}

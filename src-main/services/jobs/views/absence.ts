@@ -1,0 +1,104 @@
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { roughTime } from '../../../../shared/domain/rough-time.ts';
+import { waitingTasks } from '../../../core/tasks/job-record.ts';
+import { forTask, isOpen, type Job, type Task } from '../../../core/tasks/job.ts';
+import { whyNot } from '../../../core/tasks/placement.ts';
+import { nodeRef } from '../../common/names.ts';
+import type { RunningPeer } from '../../common/running-peer.ts';
+
+/** Why something waits, and what would end the wait. */
+interface Hindrance {
+  readonly reason: string;
+  readonly hint: string;
+}
+
+const nameOf = ({ membership }: RunningPeer, node: NodeId): string => nodeRef(membership, node).name;
+
+/** What keeps a job, or one of its tasks, waiting because a machine is unreachable; null if nothing does. */
+export function absenceOf(peer: RunningPeer, job: Job, task: Task | null = null): Hindrance | null {
+  if (job.endedAt !== null) return missingResults(peer, job);
+  return missingWriter(peer, job) ?? (job.counts.waiting === 0 ? null : missingMachine(peer, job, task));
+}
+
+function missingWriter(peer: RunningPeer, job: Job): Hindrance | null {
+  const store = peer.jobs.stores.of(job.id);
+  if (store === null || store.writer !== null) return null;
+  if (store.owner === null)
+    return {
+      reason: 'this job needs a majority of the voters, and no coordinator is heard',
+      hint: 'Turn on the voters that “skein status” names.',
+    };
+  const failure = job.submitter === peer.self ? peer.jobs.logs.own.failure : null;
+  if (failure !== null) return { reason: failure.message, hint: 'See “skein doctor”.' };
+  return {
+    reason: `${nameOf(peer, job.submitter)} is out of reach, and no other machine has taken over its jobs yet`,
+    hint: '',
+  };
+}
+
+function missingMachine(peer: RunningPeer, job: Job, asked: Task | null): Hindrance | null {
+  const { view, catchUp } = peer.jobs;
+  const record = peer.jobs.stores.of(job.id)?.state.tasks.record(job.id);
+  if (record === undefined || (asked !== null && asked.state !== 'waiting')) return null;
+  const startable = view.startableTasks(job);
+  const isReady = (task: Task): boolean =>
+    task.index < startable && !task.attempts.some(isOpen) && view.delayMs(job, task) === 0;
+  let first: Task | null = null;
+  for (const task of asked === null ? waitingTasks(record) : [asked]) {
+    if (isReady(task))
+      return catchUp.holds(job)
+        ? { reason: 'this machine was out of touch, and waits to hear what the others have done', hint: '' }
+        : null;
+    first ??= task;
+    if (task.attempts.length === 0) break;
+  }
+  if (first === null) return null;
+  const silent = first.attempts.findLast(isOpen);
+  if (silent !== undefined) return silentWorker(peer, job, first, silent.node);
+  if (first.index < startable)
+    return {
+      reason: `it is tried again in ${roughTime(view.delayMs(job, first))}; last time: ${first.reason}`,
+      hint: '',
+    };
+  const name = nameOf(peer, job.submitter);
+  return {
+    reason: view.needsSubmitter(job)
+      ? `only ${name} may start its tasks, and is out of reach`
+      : `its remaining inputs are on ${name}, which is out of reach`,
+    hint: `Turn on ${name}.`,
+  };
+}
+
+function silentWorker(peer: RunningPeer, job: Job, task: Task, node: NodeId): Hindrance {
+  const { view, catchUp } = peer.jobs;
+  const name = nameOf(peer, node);
+  const silence = `${name} is out of reach, and may still be running it`;
+  const id = `${job.id}.${task.index}`;
+  const mayMove =
+    task.index < view.startableTasks(job) &&
+    view.workers(job).some((worker) => whyNot(forTask(job, task.index), worker) === null);
+  if (!mayMove || catchUp.holds(job)) return { reason: silence, hint: `Turn on ${name}.` };
+  if (job.spec.once === true)
+    return {
+      reason: silence,
+      hint: `Turn on ${name}, or start the task again with “skein cancel ${id}” and “skein retry ${id}”.`,
+    };
+  const delayMs = view.delayMs(job, task);
+  if (delayMs === Infinity) return { reason: `${name} is back, and about to report`, hint: '' };
+  const next =
+    delayMs === 0 ? 'a second attempt starts when a slot is idle' : `a second attempt starts in ${roughTime(delayMs)}`;
+  return { reason: `${silence}; ${next}`, hint: `Turn on ${name}, or wait.` };
+}
+
+function missingResults(peer: RunningPeer, job: Job): Hindrance | null {
+  const [task] = peer.delivery.awaited(job.id);
+  const node = task?.attempts.at(-1)?.node;
+  if (task === undefined || node === undefined) return null;
+  const name = nameOf(peer, node);
+  if (peer.jobs.view.workers().some((worker) => worker.node === node))
+    return { reason: `results are on their way from ${name}`, hint: '' };
+  return {
+    reason: `results are still on ${name}, which is out of reach`,
+    hint: `Turn on ${name}, or run the task again with “skein retry ${job.id}.${task.index}”.`,
+  };
+}

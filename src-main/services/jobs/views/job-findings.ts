@@ -1,0 +1,30 @@
+import type { Finding } from '../../../../shared/contract/diagnosis.ts';
+import { bytesText } from '../../../../shared/domain/sizes.ts';
+import type { RunningPeer } from '../../common/running-peer.ts';
+
+/** What is wrong with this machine as a worker or submitter, in a sentence; empty if nothing is. */
+export function faultNotice({ faults, jobs }: RunningPeer): string {
+  if (faults.message !== null) return `A fault on this machine keeps tasks from running here: ${faults.message}`;
+  const failure = jobs.logs.all.find((log) => log.failure !== null)?.failure;
+  return failure ? `This machine cannot store its list of jobs: ${failure.message}` : '';
+}
+
+/** The part of `skein doctor` that is about jobs. */
+export function* jobFindings(peer: RunningPeer): Generator<Finding> {
+  const fault = faultNotice(peer);
+  if (fault !== '')
+    yield {
+      about: 'swarm',
+      state: 'bad',
+      text: fault,
+      next: 'Check the free space and the permissions of its home folder. Skein tries again by itself.',
+    };
+  const { tasks, bytes, lastError } = peer.keptResults.waiting;
+  if (tasks > 0)
+    yield {
+      about: 'swarm',
+      state: 'notice',
+      text: `Results wait here for the machines that asked for them: ${bytesText(bytes)}.`,
+      next: lastError === '' ? '' : `The last delivery failed: ${lastError}`,
+    };
+}

@@ -1,0 +1,42 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { FailureError } from '../../shared/domain/failure.ts';
+import { nodeId } from '../../shared/domain/ids.ts';
+import { StreamReader, writeMessage } from '../../src-main/services/common/stream-messages.ts';
+import {
+  readHello,
+  readReply,
+  readRequests,
+  readUpdate,
+  readWanted,
+} from '../../src-main/services/jobs/log/log-protocol.ts';
+import { streamPair } from '../unit/services/paired-streams.ts';
+
+const peer = nodeId('peer');
+const fields =
+  'edition author level known branch slot elsewhere digests wanted except from entries page bytes jobs requests'.split(
+    ' ',
+  );
+const { message } = fc.letrec((tie) => ({
+  message: fc.dictionary(fc.constantFrom(...fields), tie('value')),
+  value: fc.oneof(
+    { maxDepth: 3 },
+    fc.nat(40),
+    fc.base64String(),
+    fc.jsonValue({ maxDepth: 0 }),
+    fc.array(tie('value'), { maxLength: 3 }),
+    tie('message'),
+  ),
+}));
+
+it('reads any message on a job log stream, or refuses it with a failure', async () => {
+  const readers = [(reader: StreamReader) => readHello(reader, peer), readReply, readWanted, readUpdate, readRequests];
+  await fc.assert(
+    fc.asyncProperty(message, fc.constantFrom(...readers), async (sent, read) => {
+      const { atLeft, atRight } = streamPair(peer, peer);
+      void writeMessage(atLeft, sent).then(() => atLeft.closeWrite());
+      await read(new StreamReader(atRight)).catch((error: unknown) => expect(error).toBeInstanceOf(FailureError));
+    }),
+    { seed: 1, numRuns: 2_000 },
+  );
+});

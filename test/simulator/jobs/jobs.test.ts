@@ -1,0 +1,217 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { JobId } from '../../../shared/domain/ids.ts';
+import { assigners, type JobSpec } from '../../../shared/domain/task.ts';
+import type { CommandOf } from '../../../src-main/core/state-machine/command.ts';
+import { abandonment } from '../../../src-main/services/jobs/assign/housekeeping.ts';
+import { simulateHousehold } from './household.ts';
+import { simulateJobs, ways, weathers } from './run.ts';
+import type { SimMachine } from './sim-machine.ts';
+import { JobWorld, names } from './world.ts';
+
+const storm = weathers['all of it, and crashes']!;
+
+describe('random trouble', { timeout: 60_000 }, () => {
+  it.each(ways.flatMap((way, at) => [1, 2].map((seed) => ({ way, seed: 2 * at + seed }))))(
+    'breaks no rule: $way, seed $seed',
+    async ({ way, seed }) => {
+      expect((await simulateJobs(seed, way, storm)).violations).toEqual([]);
+    },
+  );
+
+  it.each(assigners)('lets %s jobs end once in a swarm that is not fully updated', async (way) => {
+    expect((await simulateJobs(3, way, storm, 32)).violations).toEqual([]);
+  });
+
+  it('meets the limits of the household bench for an hour', async () => {
+    expect((await simulateHousehold(1)).violations).toEqual([]);
+  });
+
+  it('takes the same course for the same seed', async () => {
+    expect(await simulateJobs(5, 'coordinator', storm)).toEqual(await simulateJobs(5, 'coordinator', storm));
+  });
+});
+
+describe.each(ways)('with %s assignment', (way) => {
+  let world: JobWorld;
+  let ada: SimMachine, ben: SimMachine, cleo: SimMachine;
+  const pass = (seconds: number) => world.pass(1_000 * seconds);
+  const places = (job: JobId) => world.runsOf(job).map(({ node, end }) => `${node} ${end ?? 'runs'}`);
+
+  /** Three machines with one slot each. Cleo coordinates. */
+  async function begin(): Promise<void> {
+    world = new JobWorld(1, names.slice(0, 3), 1);
+    [ada, ben, cleo] = world.machines as [SimMachine, SimMachine, SimMachine];
+    await pass(1);
+  }
+
+  async function submit(
+    from: SimMachine,
+    count: number,
+    seconds: number,
+    change: Partial<JobSpec> = {},
+    attended?: true,
+  ): Promise<JobId> {
+    const submitted = from.submit(
+      count,
+      seconds,
+      { ...(way === 'coordinator' ? {} : { assign: way }), ...change },
+      attended,
+    );
+    await pass(2);
+    return (await submitted)!;
+  }
+
+  /** A task that runs on ben, and could run on cleo. */
+  const onBen = (seconds: number) => submit(ada, 1, seconds, { prefer: [ben.node], notOn: [ada.node] });
+
+  beforeEach(begin);
+
+  afterEach(() => {
+    world.end();
+    expect(world.violations).toEqual([]);
+  });
+
+  it('the strategy decides who assigns', async () => {
+    const job = await onBen(5);
+    expect([job, ...world.assigners.get(job)!]).toEqual([
+      1,
+      { coordinator: 'cleo', balanced: 'ada', decentralized: 'ben' }[way],
+    ]);
+  });
+
+  it('a task outlives five Wi-Fi drops and a router reboot', async () => {
+    const job = await onBen(200);
+    for (const machine of world.machines) machine.dropWifi(30_000);
+    await pass(40);
+    for (let drop = 0; drop < 5; drop++) {
+      ben.dropWifi(20_000);
+      await pass(30);
+      expect(ada.job(job)?.state).toMatch(/running|succeeded/);
+    }
+    await pass(40);
+    expect([places(job), world.isSettled]).toEqual([['ben succeeded'], true]);
+  });
+
+  it('a result made offline counts, also after a restart', async () => {
+    const job = await onBen(10);
+    ben.dropWifi(25_000);
+    await pass(20);
+    ben.crash();
+    ben.start();
+    await pass(15);
+    expect([places(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
+  });
+
+  it.each([
+    { leave: 'dropWifi', runs: ['ben succeeded', 'cleo killed'], winner: 'ben' },
+    { leave: 'sleep', runs: ['ben killed', 'cleo succeeded'], winner: 'cleo' },
+  ] as const)('of two attempts the first to finish wins: $winner', async ({ leave, runs, winner }) => {
+    const job = await onBen(150);
+    ben[leave](100_000);
+    await pass(110);
+    expect(places(job)).toEqual(['ben runs', 'cleo runs']);
+    await pass(120);
+    expect([places(job), ada.task(job)?.attempts.at(-1)?.node]).toEqual([runs, winner]);
+  });
+
+  it('a task that has run longer is duplicated later', async () => {
+    const job = await onBen(1_000);
+    await pass(100);
+    ben.sleep(1e6);
+    await pass(400);
+    expect(places(job)).toHaveLength(1);
+    await pass(80);
+    expect(places(job)).toHaveLength(2);
+  });
+
+  it('a duplicate takes no slot from waiting work, even of another machine', async () => {
+    const job = await onBen(100);
+    const other = await submit(cleo, 10, 10, { on: cleo.node });
+    ben.sleep(1e6);
+    await pass(130);
+    expect(world.runs.map(({ key }) => key.job)).toEqual([job, ...Array<JobId>(10).fill(other), job]);
+  });
+
+  it('a job ends while its submitter sleeps, on the last machine left', async () => {
+    const job = await submit(ada, 6, 5, { on: ben.node });
+    for (const machine of [ada, cleo]) machine.sleep(60_000);
+    await pass(55);
+    expect(ben.job(job)?.state).toBe('succeeded');
+    await pass(15);
+    expect([world.runs.length, world.isSettled]).toEqual([6, true]);
+  });
+
+  it('tasks whose inputs were not copied wait for the submitter without taking a slot', async () => {
+    for (const machine of world.machines) machine.copiesInputs = false;
+    const job = await submit(ada, 3, 5, { on: ben.node });
+    ada.sleep(60_000);
+    await pass(55);
+    expect(ben.job(job)?.counts).toMatchObject({ succeeded: 1, waiting: 2 });
+    await pass(30);
+    expect(world.isSettled).toBe(true);
+  });
+
+  it('a machine alone starts jobs, and all list them afterwards', async () => {
+    for (const machine of [ada, cleo]) machine.crash();
+    const jobs = [await submit(ben, 2, 1), await submit(ben, 1, 1, { once: true })];
+    await pass(5);
+    for (const machine of [ada, cleo]) machine.start();
+    await pass(3);
+    expect(jobs.map((job) => ada.job(job)?.state)).toEqual(['succeeded', 'succeeded']);
+  });
+
+  it('a run that is interrupted while offline starts nowhere', async () => {
+    await submit(cleo, 1, 20, { on: ben.node });
+    const job = await submit(ada, 1, 1, { on: ben.node }, true);
+    ada.dropWifi(60_000);
+    ada.propose(abandonment(job) as CommandOf<'tasks-cancelled'>);
+    await pass(70);
+    expect([places(job), ben.job(job)?.state]).toEqual([[], 'cancelled']);
+  });
+
+  it('a job follows one of another machine, or is cancelled', async () => {
+    const first = await submit(ben, 1, 20);
+    const [next, never] = [
+      await submit(ada, 1, 1, { after: [`${first}:succeeded`] }),
+      await submit(ada, 1, 1, { after: [`${first}:failed`] }),
+    ];
+    await pass(8);
+    expect(world.runs).toHaveLength(1);
+    await pass(15);
+    expect([ada.job(next)?.state, ada.job(never)?.state]).toEqual(['succeeded', 'cancelled']);
+  });
+
+  it('nothing waits for a removed machine', async () => {
+    const jobs = [
+      await onBen(15),
+      await submit(ada, 1, 1, { on: ben.node }),
+      await submit(ben, 1, 500, { on: ada.node }),
+    ];
+    ben.crash();
+    world.removed.add(ben.node);
+    await pass(25);
+    expect(jobs.map((job) => cleo.job(job)?.state)).toEqual(['succeeded', 'cancelled', 'cancelled']);
+  });
+
+  it('a task that keeps crashing its machine slows down, but does not fail', async () => {
+    const job = await submit(ada, 1, 30, { on: ben.node });
+    for (let crash = 0; crash < 6; crash++) {
+      await world.pass(100_000, () => ben.programs.size > 0);
+      ben.crash();
+      ben.start();
+    }
+    await pass(50);
+    expect(places(job)).toHaveLength(6);
+    await pass(60);
+    expect(ada.job(job)?.state).toBe('succeeded');
+  });
+
+  it('a submitter that has lost its job log gets it back from the others', async () => {
+    const job = await onBen(30);
+    ada.crash();
+    ada.disks.clear();
+    ada.start();
+    await pass(40);
+    expect([places(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
+  });
+});

@@ -1,0 +1,226 @@
+import { ok, unlessFailure } from '../../../shared/domain/failure.ts';
+import { contentHash, sessionId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+import type { Command } from '../../../src-main/core/state-machine/command.ts';
+import { rulesOf } from '../../../src-main/core/state-machine/state.ts';
+import type { AttemptKey } from '../../../src-main/core/tasks/commands.ts';
+import type { Job, Task } from '../../../src-main/core/tasks/job.ts';
+import { offerOf, shareOf } from '../../../src-main/core/tasks/share.ts';
+import type { Clock } from '../../../src-main/ports/clock.ts';
+import type { Journal } from '../../../src-main/ports/journal.ts';
+import { pause } from '../../../src-main/services/common/backoff.ts';
+import { Jobs } from '../../../src-main/services/jobs/jobs.ts';
+import { JobStores, type JobStore } from '../../../src-main/services/jobs/log/job-store.ts';
+import type { AttemptEnd } from '../../../src-main/services/jobs/run/attempt.ts';
+import { Backlog } from '../../../src-main/services/jobs/run/backlog.ts';
+import { roomForQueued } from '../../../src-main/services/jobs/run/room-elsewhere.ts';
+import { Room } from '../../../src-main/services/jobs/run/room.ts';
+import { isOpenIn, Supervisor, type Supervised } from '../../../src-main/services/jobs/run/supervisor.ts';
+import { capacity, spec } from '../../unit/core/state-machine/harness.ts';
+import { silentLogger } from '../../unit/services/fakes.ts';
+import { SimDisk } from '../disk.ts';
+import { between, chance } from '../forks.ts';
+import { SimClock } from '../sim-clock.ts';
+import type { JobWorld, ProgramRun } from './world.ts';
+
+const stopped: AttemptEnd = { outcome: { type: 'broken', reason: 'stopped', retryable: true }, outputs: null };
+
+/** A machine with the shipped job logs, scheduler and supervisor. Its programs only take time, and it has no files. */
+export class SimMachine {
+  readonly node: NodeId;
+  readonly disks = new Map<NodeId, SimDisk>();
+  readonly programs = new Set<ProgramRun>();
+  /** Null while it is off. */
+  jobs: Jobs | null = null;
+  #outages = 0;
+  copiesInputs = true;
+  readonly #world: JobWorld;
+  readonly #clock: SimClock;
+  #boot = 0;
+
+  constructor(node: NodeId, world: JobWorld) {
+    this.node = node;
+    this.#world = world;
+    this.#clock = new SimClock(world.queue, { drift: 0, stopsInSleep: true });
+  }
+
+  get isOnline(): boolean {
+    return this.#outages === 0;
+  }
+
+  get isAwake(): boolean {
+    return this.jobs !== null && !this.#clock.asleep;
+  }
+
+  start(): void {
+    const { node: self } = this;
+    const world = this.#world;
+    const isAlive = (): boolean => this.jobs === jobs;
+    const clock = this.#clock.forProcess(isAlive);
+    const logger = {
+      ...silentLogger,
+      error: (what: string, details?: object) => world.violate(`${what}: ${JSON.stringify(details)}`),
+    };
+    const stores = new JobStores(logger);
+    const consensus = world.consensusFor(self);
+    stores.add(consensus);
+    const jobs: Jobs = new Jobs({
+      ...{ self, stores, consensus, clock, logger },
+      run: sessionId(`${self}#1.${++this.#boot}`),
+      name: () => self,
+      nameOf: (node) => node,
+      capacity: () => capacity(world.slots),
+      sessionTtlMs: 20_000,
+      loadOf: () => null,
+      random: () => world.random.next(),
+      streams: world.streams.join(self),
+      connected: () => world.streams.connected(self),
+      roleOf: (node) => (world.removed.has(node) ? null : 'worker'),
+      isRemoved: (node) => world.removed.has(node),
+      isOnline: () => this.isOnline,
+      isOnlyMember: () => false,
+      hasMajority: () => consensus.writer !== null,
+      refusal: () => null,
+      folders: {
+        owners: async () => [...this.disks.keys()],
+        of: (owner) => ({
+          open: () => this.#open(owner, isAlive),
+          setAside: async () => void this.disks.delete(owner),
+        }),
+        legacy: async () => null,
+      },
+    });
+    this.jobs = jobs;
+    const room = new Room(() => ({ all: offerOf(world.slots, null), lent: offerOf(world.slots, null) }));
+    const isLive = (key: AttemptKey): boolean => stores.all.some((store) => isOpenIn(store, key));
+    const backlog = new Backlog({ clock, isLive, roomElsewhere: () => roomForQueued(jobs.view, self) });
+    const run = (attempt: Supervised): Promise<AttemptEnd> => {
+      const { work, stop, isResilient } = attempt;
+      const leaveQueue = backlog.add(work, (reason) => stop.abort(reason), isResilient);
+      const begin = (): Promise<AttemptEnd> => {
+        leaveQueue();
+        return this.#run(attempt, clock, isAlive);
+      };
+      return room.use(shareOf(work.spec), false, stop.signal, begin).catch(unlessFailure(stopped)).finally(leaveQueue);
+    };
+    const supervisor = new Supervisor({
+      self,
+      stores,
+      clock,
+      logger,
+      run,
+      cleanUp: async () => undefined,
+      queued: () => 0,
+    });
+    stores.onEvent((event, store) => {
+      if (!isAlive()) return;
+      world.observe(this, event, store);
+      if (event.type !== 'applied' || event.request?.command.type === 'job-submitted') this.#copyInputs(store);
+    });
+    void jobs.logs.start().then(() => {
+      jobs.start();
+      supervisor.start();
+    });
+  }
+
+  crash(): void {
+    const dead = this.jobs;
+    this.jobs = null;
+    for (const run of this.programs) run.end = 'crashed';
+    this.programs.clear();
+    for (const disk of this.disks.values()) disk.crash();
+    this.#world.streams.leave(this.node);
+    // This reaches neither a disk nor the network. It only ends what would wait in vain.
+    void dead?.logs.stop();
+  }
+
+  /** The lid is closed: nothing runs, and nobody is told. */
+  sleep(forMs: number): void {
+    this.#clock.sleep(forMs);
+    this.dropWifi(forMs);
+  }
+
+  dropWifi(forMs: number): void {
+    const { streams, queue } = this.#world;
+    this.#outages += 1;
+    streams.sleep(this.node);
+    queue.after(forMs, () => (this.#outages -= 1));
+    queue.after(forMs + 2_000, () => this.isOnline && streams.wake(this.node));
+  }
+
+  /** Each task takes about `seconds`, unless the variable `SECONDS` lists a time for each. Resolves to the job's number, or null if it was not accepted. */
+  async submit(
+    taskCount: number,
+    seconds: number,
+    change: Partial<JobSpec> = {},
+    attended?: true,
+  ): Promise<JobId | null> {
+    const answer = await this.jobs?.submit({
+      ...{ type: 'job-submitted', submitter: this.node, taskCount, attended, signature: 'ab'.repeat(64) },
+      spec: spec({ argv: ['work', String(seconds)], ...change }),
+      manifest: contentHash('0'.repeat(64)),
+    });
+    return answer?.ok === true && answer.value.type === 'job-accepted' ? answer.value.job : null;
+  }
+
+  job(id: JobId): Job | null {
+    return this.jobs?.stores.of(id)?.state.tasks.job(id) ?? null;
+  }
+
+  task(id: JobId, index = 0): Task | null {
+    return this.jobs?.stores.of(id)?.state.tasks.task(id, index) ?? null;
+  }
+
+  propose(command: Command & { readonly job: JobId }): void {
+    void this.jobs?.stores.of(command.job)?.propose(command);
+  }
+
+  #copyInputs(store: JobStore): void {
+    const { session, state } = store;
+    if (!this.copiesInputs || session === null || !rulesOf(state).isResilient) return;
+    for (const { id, endedAt, copies, taskCount, submitter } of state.tasks.jobs())
+      if (endedAt === null && submitter !== this.node && !copies.has(this.node))
+        void store.propose({ type: 'inputs-copied', session, job: id, tasks: taskCount, bytesLeft: 0, error: '' });
+  }
+
+  async #run(
+    { work, stop: { signal }, progressed }: Supervised,
+    clock: Clock,
+    isAlive: () => boolean,
+  ): Promise<AttemptEnd> {
+    if (signal.aborted || !isAlive()) return stopped;
+    const { random, queue } = this.#world;
+    const from = queue.now / 1_000;
+    const run: ProgramRun = { ...work, from, to: from, node: this.node, seconds: 0, end: null };
+    this.#world.began(run);
+    this.programs.add(run);
+    progressed('running');
+    // Second by second, so that sleep does not count as work.
+    const seconds = Number(
+      work.spec.env['SECONDS']?.split(',')[work.key.index] ?? Number(work.spec.argv[1]) * between(random, 0.9, 1.1),
+    );
+    while (run.seconds < seconds && (await pause(clock, 1_000, signal))) run.seconds += 1;
+    this.programs.delete(run);
+    run.to = queue.now / 1_000;
+    if (run.seconds < seconds) {
+      if (isAlive()) this.#world.killed(this, run);
+      return stopped;
+    }
+    run.end = work.spec.retries > 0 && chance(random, 0.02) ? 'failed' : 'succeeded';
+    return { outcome: { type: 'exited', exitCode: run.end === 'failed' ? 1 : 0 }, outputs: null };
+  }
+
+  #open(owner: NodeId, isAlive: () => boolean) {
+    const { queue, random } = this.#world;
+    const created = !this.disks.has(owner);
+    const disk = this.disks.get(owner) ?? new SimDisk(queue, random, { syncMs: 2, tearShare: 0.2 });
+    this.disks.set(owner, disk);
+    const opened = disk.open();
+    const journal: Journal = {
+      ...opened,
+      append: (...how) => (isAlive() ? opened.append(...how) : undefined),
+      replaceHead: (...how) => (isAlive() ? opened.replaceHead(...how) : undefined),
+    };
+    return Promise.resolve(ok({ journal, records: disk.records, tornBytes: 0, created }));
+  }
+}

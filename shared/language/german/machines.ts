@@ -33,7 +33,7 @@ export const machines: Words = {
   'All jobs': 'Alle Aufträge',
   'for {1}': 'seit {1}',
   Running: 'Läuft',
-  'on this machine, as far as it knows': 'auf diesem Rechner, soweit er weiß',
+  'on the reachable machines': 'auf den erreichbaren Rechnern',
   'nothing runs now': 'gerade läuft nichts',
   'in the whole swarm': 'im ganzen Schwarm',
   'last known': 'zuletzt bekannt',

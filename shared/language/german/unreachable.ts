@@ -45,7 +45,7 @@ export const unreachable: Words = {
   '{1} is out of reach, and may still be running it': '{1} ist nicht erreichbar und arbeitet vielleicht noch daran',
   '{1} is back, and about to report': '{1} ist zurück und meldet sich gleich',
   'a second attempt starts when a slot is idle': 'ein zweiter Versuch beginnt, sobald ein Platz ungenutzt ist',
-  'a second attempt starts in {1}': 'ein zweiter Versuch beginnt in {1}',
+  'a second attempt may start in {1}': 'ein zweiter Versuch beginnt frühestens in {1}',
   'results are on their way from {1}': 'Ergebnisse sind von {1} unterwegs',
   'results are still on {1}, which is out of reach': 'Ergebnisse liegen noch auf {1}, und der ist nicht erreichbar',
   'It waits: {1}.': 'Wartet: {1}.',

@@ -78,8 +78,10 @@ const groups: readonly Group[] = [
 ];
 
 /** Commands that may wait for the consensus log. Those that wait for a job explain that themselves. */
-export const mayNeedMajority = (name: string | undefined): boolean =>
-  /^(lock|barrier|kv|queue|consensus|save|saved|unsave|plan|cancel|retry|hold|release|priority)$/.test(name ?? '');
+export const mayNeedMajority = (words: readonly string[]): boolean =>
+  /^(lock|barrier|kv|queue|consensus|save|saved|unsave|plan|cancel|retry|hold|release|priority|peer pin|topic pub\w*)\b/.test(
+    words.join(' '),
+  );
 
 /** These tell of all the others. */
 const needAll = ['help', 'completion'];

@@ -36,7 +36,7 @@ export async function runCli(world: Surroundings): Promise<number> {
       const owner = args.at(-1) as Command;
       context = createContext(world, { ...contextOptions(world, program.opts<GlobalFlags>()), command });
       type Action = (context: CliContext, flags: object, ...rest: unknown[]) => Promise<number>;
-      const unwatch = mayNeedMajority(program.args[0]) ? watchMajority(context) : undefined;
+      const unwatch = mayNeedMajority(program.args) ? watchMajority(context) : undefined;
       exitCode = await (action as unknown as Action)(context, owner.opts(), ...args.slice(0, -2)).finally(unwatch);
     };
   try {

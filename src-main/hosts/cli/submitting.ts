@@ -45,7 +45,8 @@ const handoverMs = 1_000;
 export async function noteHandover(context: CliContext, job: number): Promise<void> {
   const { client } = await context.node();
   for (const until = performance.now() + handoverMs; ; await new Promise((resolve) => setTimeout(resolve, 25))) {
-    const { handover } = (await client.tasks.show({ selector: String(job), limit: 1 })).view.job;
+    const { handover, reason, hint } = (await client.tasks.show({ selector: String(job), limit: 1 })).view.job;
+    if (hint !== undefined) return context.note(`It waits: ${reason}. ${hint}`);
     if (handover === undefined) return;
     if (handover.state !== 'copying' || handover.bytesLeft !== undefined || performance.now() > until)
       return context.note(handover.words);

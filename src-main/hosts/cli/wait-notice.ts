@@ -36,6 +36,24 @@ export class WaitNotice {
   }
 }
 
+/** Passes items on, and says `text` if the first takes more than two seconds. */
+export async function* notingWait<Item>(
+  context: CliContext,
+  text: string,
+  items: AsyncIterable<Item>,
+): AsyncGenerator<Item> {
+  const notice = new WaitNotice((words) => context.note(words));
+  notice.update(text);
+  try {
+    for await (const item of items) {
+      notice.update('');
+      yield item;
+    }
+  } finally {
+    notice.update('');
+  }
+}
+
 export const jobWaitWords = ({ id, reason, hint, delivery }: Job): string =>
   `Waiting for job ${id}: ${(delivery?.error || reason).replace(/\.$/, '')}. ${hint ?? `More: skein explain ${id}`}`;
 

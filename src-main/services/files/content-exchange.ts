@@ -60,6 +60,13 @@ export interface FetchOptions {
   readonly lengths?: ReadonlyMap<ContentHash, number>;
 }
 
+/** A content that is being fetched. Everybody who waits for it hears of its progress. */
+interface Underway {
+  readonly done: Promise<Failure | null>;
+  readonly waiting: FetchOptions[];
+  bytes: number;
+}
+
 /** Gets contents by hash from members that have them, and hands out this machine's own. */
 export class ContentExchange {
   /** Who has which large content. */
@@ -68,7 +75,7 @@ export class ContentExchange {
   readonly #earlier: EarlierExchange;
   readonly #suppliers: Readonly<Record<keyof typeof keptMs, KeptSuppliers>>;
   readonly #gate = new Gate(linesAtOnce);
-  readonly #underway = new Map<ContentHash, Promise<Failure | null>>();
+  readonly #underway = new Map<ContentHash, Underway>();
 
   constructor(options: ContentExchangeOptions) {
     this.#options = options;
@@ -130,20 +137,31 @@ export class ContentExchange {
   async #fetchFrom(source: NodeId, hashes: readonly ContentHash[], options: FetchOptions): Promise<Failure | null> {
     // Tasks that start together often need the same file: one of them fetches it, the others wait for that.
     const others = hashes.flatMap((hash) => this.#underway.get(hash) ?? []);
+    for (const { waiting, bytes } of others) {
+      waiting.push(options);
+      if (bytes > 0) options.arrived?.(bytes);
+    }
     const mine = hashes.filter((hash) => !this.#underway.has(hash));
     const fetching: Promise<Failure | null>[] = [];
     for (let offset = 0; offset < mine.length; offset += contentsPerLine) {
       const part = mine.slice(offset, offset + contentsPerLine);
       const exchange = this.#gate.run(() => this.#exchange(source, part, options));
-      for (const hash of part) this.#underway.set(hash, exchange);
+      for (const hash of part) this.#underway.set(hash, { done: exchange, waiting: [options], bytes: 0 });
       fetching.push(
         exchange.finally(() => {
           for (const hash of part) this.#underway.delete(hash);
         }),
       );
     }
-    const failures = await Promise.all([...fetching, ...others]);
+    const failures = await Promise.all([...fetching, ...others.map(({ done }) => done)]);
     return failures.find((failure) => failure !== null) ?? null;
+  }
+
+  #arrived(hash: ContentHash, bytes: number): void {
+    const underway = this.#underway.get(hash);
+    if (underway === undefined) return;
+    underway.bytes += bytes;
+    for (const { arrived } of underway.waiting) arrived?.(bytes);
   }
 
   async #exchange(source: NodeId, hashes: readonly ContentHash[], options: FetchOptions): Promise<Failure | null> {
@@ -201,7 +219,7 @@ export class ContentExchange {
   async #takeSmall(
     supplier: Supplier,
     hashes: readonly ContentHash[],
-    { arrived, lengths }: FetchOptions,
+    { lengths }: FetchOptions,
   ): Promise<ReadonlyMap<ContentHash, Announced>> {
     const large = new Map<ContentHash, Announced>();
     const { store } = this.#options;
@@ -228,7 +246,7 @@ export class ContentExchange {
         const taken = await supplier.ask({ ask: 'content', hash }, (answer, line) => take(asked, answer, line));
         if (taken === null) continue;
         stored(await store.putBytes(taken, undefined, hash));
-        arrived?.(taken.length);
+        this.#arrived(hash, taken.length);
       }
     };
     await Promise.all(Array.from({ length: Math.min(askedAhead, hashes.length) }, lane));
@@ -239,10 +257,11 @@ export class ContentExchange {
     source: NodeId,
     hash: ContentHash,
     { bytes, digests }: Announced,
-    { signal, isPublic, arrived = () => undefined }: FetchOptions,
+    { signal, isPublic }: FetchOptions,
   ): Promise<void> {
     const { store, clock, logger } = this.#options;
     const content = stored(await store.receive({ hash, bytes }, digests));
+    const arrived = (more: number): void => this.#arrived(hash, more);
     const begun = clock.now();
     let [there, taken] = [0, 0];
     const count = (more: number): void => {

@@ -11,11 +11,7 @@
     {
       label: t`Running`,
       value: formatNumber(tasks.running),
-      note: unheard
-        ? t`on this machine, as far as it knows`
-        : tasks.running === 0
-          ? t`nothing runs now`
-          : t`in the whole swarm`,
+      note: unheard ? t`on the reachable machines` : tasks.running === 0 ? t`nothing runs now` : t`in the whole swarm`,
     },
     {
       label: t`Waiting`,

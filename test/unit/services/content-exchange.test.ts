@@ -121,6 +121,20 @@ describe('a large content', () => {
     expect(came.reduce((sum, bytes) => sum + bytes, 0)).toBe(content.length);
   }, 30_000);
 
+  it('reports its progress to all that wait for it', async () => {
+    const { exchange } = await machine(nodeId('ada'));
+    const fetch = async (): Promise<number> => {
+      let sum = 0;
+      await exchange.fetch([staged.hash], {
+        sources: () => [submitter],
+        signal: never,
+        arrived: (bytes) => (sum += bytes),
+      });
+      return sum;
+    };
+    expect(await Promise.all([fetch(), fetch()])).toEqual([content.length, content.length]);
+  }, 30_000);
+
   it('is not taken when it is longer than was said', async () => {
     const { exchange, store } = await machine(nodeId('ada'));
     const lengths = new Map([[staged.hash, content.length - 1]]);

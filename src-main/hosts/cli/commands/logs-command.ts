@@ -7,6 +7,7 @@ import { exitCodeOf, exitCodes } from '../exit-codes.ts';
 import { selectsOneTask } from '../job-outcome.ts';
 import { keptHelp, missingWords, readLog } from '../log-reader.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
+import { notingWait } from '../wait-notice.ts';
 
 const tasksPerPage = 1_000;
 const failedStates: ReadonlySet<TaskState> = new Set(['failed', 'timed-out', 'lost']);
@@ -100,7 +101,9 @@ async function printLog(context: CliContext, flags: LogFlags, { task, attempt, m
   const marked = new MarkedLines(mark);
   const { signal } = new AbortController();
   const how = { follow: flags.follow === true, hold: false, encoding: asJson ? 'text' : 'base64', signal } as const;
-  for await (const { bytes, chunk } of readLog(node, { selector, attempt, stream, ...how })) {
+  const parts = readLog(node, { selector, attempt, stream, ...how });
+  const waiting = task.state === 'waiting' ? `Waiting for output of ${selector}. Why: skein explain ${selector}` : '';
+  for await (const { bytes, chunk } of notingWait(context, waiting, parts)) {
     const missing = missingWords(chunk, stream);
     if (missing !== '') context.note(`${mark}${missing}`);
     if (!context.outJson('LogChunk', { task: selector, stream, ...chunk }))

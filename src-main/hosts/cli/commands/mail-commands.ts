@@ -122,9 +122,12 @@ async function readOn(
   client: SkeinClient,
   { box, isFollowing, onDone, signal }: Reading,
 ): Promise<boolean> {
+  let hasWaited = false;
   for await (const next of await client.mail.read({ box }, { signal })) {
     if (next.type === 'behind') context.note(`Another program reads “${box}”: this one is next.`);
     if (next.type === 'empty' && !isFollowing) return false;
+    if (next.type === 'empty' && !hasWaited) context.note(`Waiting for messages in “${box}”. Ctrl+C ends it.`);
+    hasWaited ||= next.type === 'empty';
     if (next.type !== 'message') continue;
     const { id, from, at, body } = next;
     if (context.command !== null) {

@@ -3,6 +3,7 @@ import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import { pour, usage, type CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { runForMessage } from '../message-command.ts';
+import { notingWait } from '../wait-notice.ts';
 import { spanWords } from '../words.ts';
 import { untilInterrupted } from '../until-interrupted.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
@@ -25,17 +26,25 @@ export async function takeFromQueue(context: CliContext, flags: TakeFlags, queue
   const ending = new AbortController();
   await untilInterrupted(context, async (interrupted) => {
     const signal = AbortSignal.any([interrupted, ending.signal]);
-    const programs = Array.from({ length: jobs }, () => takeInTurn(context, client, { queue, limitMs }, signal));
+    const programs = Array.from({ length: jobs }, (_, at) =>
+      takeInTurn(context, client, { queue, limitMs, isFirst: at === 0 }, signal),
+    );
     if (flags.untilEmpty === true) programs.push(untilEmpty(client, queue, signal).finally(() => ending.abort()));
     await Promise.all(programs);
   });
   return ending.signal.aborted ? exitCodes.done : exitCodes.interrupted;
 }
 
+const emptyWords = (queue: string): string => `Waiting for a message in “${queue}”. Add one with: skein queue put`;
+
 async function takeOne(context: CliContext, client: SkeinClient, queue: string): Promise<number> {
   let code: number = exitCodes.interrupted;
   await untilInterrupted(context, async (signal) => {
-    for await (const { id, token, body, file } of await client.queues.take({ queue }, { signal })) {
+    for await (const { id, token, body, file } of notingWait(
+      context,
+      emptyWords(queue),
+      await client.queues.take({ queue }, { signal }),
+    )) {
       if (file === undefined) {
         if (!context.outJson('QueueMessage', { id, body })) context.outRaw(body);
       } else if (!context.outJson('QueueMessage', { id, body, file })) {
@@ -54,6 +63,8 @@ async function takeOne(context: CliContext, client: SkeinClient, queue: string):
 
 interface Work {
   readonly queue: string;
+  /** One of the programs speaks for all. */
+  readonly isFirst: boolean;
   /** For one message; null for as long as it takes. */
   readonly limitMs: number | null;
 }
@@ -61,11 +72,16 @@ interface Work {
 async function takeInTurn(
   context: CliContext,
   client: SkeinClient,
-  { queue, limitMs }: Work,
+  { queue, limitMs, isFirst }: Work,
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    for await (const { id, token, body, file, tries } of await client.queues.take({ queue }, { signal })) {
+    const messages = await client.queues.take({ queue }, { signal });
+    for await (const { id, token, body, file, tries } of notingWait(
+      context,
+      isFirst ? emptyWords(queue) : '',
+      messages,
+    )) {
       const told = { SKEIN_QUEUE: queue, SKEIN_MESSAGE: String(id), SKEIN_TRY: String(tries) };
       const message = file === undefined ? body : createReadStream(file);
       const limit = limitMs === null ? signal : AbortSignal.any([signal, AbortSignal.timeout(limitMs)]);

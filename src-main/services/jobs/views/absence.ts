@@ -86,7 +86,9 @@ function silentWorker(peer: RunningPeer, job: Job, task: Task, node: NodeId): Hi
   const delayMs = view.delayMs(job, task);
   if (delayMs === Infinity) return { reason: `${name} is back, and about to report`, hint: '' };
   const next =
-    delayMs === 0 ? 'a second attempt starts when a slot is idle' : `a second attempt starts in ${roughTime(delayMs)}`;
+    delayMs === 0
+      ? 'a second attempt starts when a slot is idle'
+      : `a second attempt may start in ${roughTime(delayMs)}`;
   return { reason: `${silence}; ${next}`, hint: `Turn on ${name}, or wait.` };
 }
 

@@ -35,11 +35,13 @@ export function handoverOf(peer: RunningPeer, job: Job): JobView['handover'] {
   const [copy] = view.copiesOf(job);
   if (copy?.tasks === job.taskCount) return done;
   const { name } = nodeRef(peer.membership, copy?.node ?? keeper);
-  if (copy === undefined)
+  const { files } = job.spec;
+  const bytesLeft = copy?.bytesLeft ?? (files && files.sharedBytes + files.ownBytes * job.taskCount);
+  if (bytesLeft === undefined)
     return { state: 'copying', words: `Keep this machine on: the inputs are still to copy to ${name}.` };
-  if (copy.error !== '')
+  if (copy?.error)
     return { state: 'needed', words: `Keep this machine on: the inputs could not be copied to ${name}. ${copy.error}` };
-  const { bytesLeft } = copy;
+
   return {
     state: 'copying',
     bytesLeft,

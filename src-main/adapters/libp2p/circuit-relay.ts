@@ -10,7 +10,7 @@ import type { Connection, Stream, Transport } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
-import { bestOf, overriding, peerOf } from './connections.ts';
+import { bestOf, internalsOf, overriding, peerOf } from './connections.ts';
 import { dialTimeoutMs } from './limits.ts';
 import { saveWindowUpdates } from './window-updates.ts';
 
@@ -53,7 +53,10 @@ export function relayService(components: Components): RelayService {
   })(overriding(components, { connectionManager: directOnly(components.connectionManager) }));
   boundBuffers(server as unknown as ServerInternals);
   const nothing = (): void => undefined;
-  components.events.addEventListener('connection:open', ({ detail: { remotePeer, remoteAddr } }) => {
+  components.events.addEventListener('connection:open', ({ detail: connection }) => {
+    const { remotePeer, remoteAddr } = connection;
+    const { stream } = internalsOf(connection).maConn;
+    if (stream !== undefined) saveWindowUpdates(stream);
     const signal = Object.assign(new AbortController().signal, { reset: nothing, clear: nothing });
     server.reservations.set(remotePeer, { addr: remoteAddr, expiry: new Date('9999'), signal });
   });

@@ -1,6 +1,6 @@
 /** Choosing among a peer's connections, and reading what libp2p's `Connection` interface hides. */
 import type { Socket } from 'node:net';
-import type { Connection, MultiaddrConnection } from '@libp2p/interface';
+import type { Connection, MultiaddrConnection, Stream } from '@libp2p/interface';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 
 export const peerOf = (connection: Connection): NodeId => nodeId(connection.remotePeer.toString());
@@ -18,8 +18,8 @@ export function relayOf(connection: Connection | undefined): NodeId | null {
 }
 
 interface Internals {
-  /** Below encryption. Only a direct connection has a socket. */
-  readonly maConn: MultiaddrConnection & { readonly socket?: Socket };
+  /** Below encryption. A direct connection runs on a socket, a relayed one on a stream. */
+  readonly maConn: MultiaddrConnection & { readonly socket?: Socket; readonly stream?: Stream };
   readonly muxer: { ping(): Promise<unknown> };
 }
 

@@ -68,7 +68,7 @@ export class DialSchedule {
     // After a long outage it is enough that the machine which was cut off keeps trying often.
     const baseMs = target.attempts < recentAttempts || isIsolated() ? intervalMs.recent : intervalMs.longGone;
     const capMs = Math.min(intervalMs.max, Math.max(baseMs, this.#targets.size * intervalMs.perMissingPeer));
-    const waitMs = Math.min(capMs, intervalMs.first * 3 ** target.attempts);
+    const waitMs = Math.min(capMs, intervalMs.first * this.#targets.size * 3 ** target.attempts);
     target.attempts += 1;
     target.attemptedAt = performance.now();
     // Jitter keeps machines that lost power together from retrying in step.

@@ -283,7 +283,6 @@ class Libp2pNetwork implements SkeinNetwork {
             id,
             found.map(({ address }) => address),
           );
-          if (!this.transport.isConnected(id)) this.#dialler?.retry(id);
         }
       },
       known: () => this.transport.connected().length,

@@ -1,10 +1,17 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { bestOf, peerOf, relayOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
-import { dialsAtOnceMax } from './limits.ts';
 
+const attemptsAtOnce = 2;
+/**
+ * After an attempt comes a pause of its duration for every so many waiting targets. When a whole swarm connects through one
+ * slow relay, that keeps handshakes from timing out and being retried without end.
+ */
+const waitingPerPause = 4;
+const pauseMsMax = 20_000;
 const relaysPerAttempt = 3;
 /** When a machine returns to the network, its other direct connections follow the first within this time. */
 const settleMs = 600;
@@ -41,11 +48,15 @@ export class RelayDialler {
   async dial(target: NodeId): Promise<void> {
     if (this.#dialling.has(target)) return;
     this.#waiting.add(target);
-    if (this.#dialling.size >= dialsAtOnceMax) return;
+    if (this.#dialling.size >= attemptsAtOnce) return;
     for (const next of this.#waiting) {
       this.#waiting.delete(next);
       this.#dialling.add(next);
-      await this.#attempt(next).finally(() => this.#dialling.delete(next));
+      const startedAt = performance.now();
+      await this.#attempt(next);
+      const pauseMs = (performance.now() - startedAt) * Math.floor(this.#waiting.size / waitingPerPause);
+      await sleep(Math.min(pauseMs, pauseMsMax), undefined, { ref: false });
+      this.#dialling.delete(next);
     }
   }
 

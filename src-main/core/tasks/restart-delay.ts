@@ -6,6 +6,8 @@ import { lostAttemptsMax } from './retry.ts';
 const delayMsMax = 3_600_000;
 /** For an attempt whose program is not known to have started. */
 const unstartedMs = 5_000;
+/** About how long it takes to notice that a machine is gone. */
+const detectionMs = 5_000;
 /** Attempts that could not start are repeated at once this often, so that a task moves past a broken machine without delay. */
 const promptRestarts = 3;
 
@@ -20,7 +22,9 @@ export function restartDelayMs({ once }: JobSpec, task: Task, now: WallTime, pat
     if (once === true) return Infinity;
     return left(
       silentSince,
-      startedAt === null ? Math.min(unstartedMs, patienceMs) : patienceMs + 4 * Math.max(0, silentSince - startedAt),
+      startedAt === null
+        ? Math.min(unstartedMs, patienceMs)
+        : patienceMs + 4 * Math.max(0, silentSince - startedAt - detectionMs),
     );
   });
   const { endedAt = null, state, outcome } = task.attempts.at(-1) ?? {};

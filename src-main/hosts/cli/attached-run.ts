@@ -1,9 +1,9 @@
 import { constants } from 'node:os';
-import type { AttemptView, JobDetail, Submission } from '../../../shared/contract/tasks.ts';
-import { pour, type CliContext } from './cli-context.ts';
+import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
+import { AttemptPrinter } from './attempt-printer.ts';
+import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { isDelivering, isOver } from './job-outcome.ts';
-import { missingWords, readLog } from './log-reader.ts';
 import { ProgressLine, transferWords } from './progress-line.ts';
 import { submitWatched } from './submitting.ts';
 import { feedInput, inputLeftWords } from './standard-input.ts';
@@ -80,91 +80,6 @@ export async function runAttached(context: CliContext, submission: Submission): 
     unhook();
     unhookReader();
     leaving.abort();
-  }
-}
-
-/** Prints the output of each attempt whole, one attempt after the other, both streams at once. */
-class AttemptPrinter {
-  readonly #context: CliContext;
-  readonly #selector: string;
-  readonly #signal: AbortSignal;
-  readonly #queued = new Set<number>();
-  /** The attempts whose output was printed completely. */
-  readonly #whole = new Set<number>();
-  #attempts: readonly AttemptView[] = [];
-  #onFrame: (() => void) | null = null;
-  #queue: Promise<void> = Promise.resolve();
-
-  constructor(context: CliContext, selector: string, signal: AbortSignal) {
-    this.#context = context;
-    this.#selector = selector;
-    this.#signal = signal;
-  }
-
-  /** Starts with every attempt that has begun since the last call. */
-  follow(attempts: readonly AttemptView[]): void {
-    this.#attempts = attempts;
-    this.#onFrame?.();
-    for (const attempt of attempts) {
-      // A short attempt can be over before anybody heard that it began.
-      if (this.#queued.has(attempt.number) || (attempt.startedAt === null && attempt.endedAt === null)) continue;
-      const overlaps = attempts.some(({ number, endedAt }) => endedAt === null && this.#queued.has(number));
-      this.#queued.add(attempt.number);
-      if (overlaps && attempt.endedAt === null)
-        this.#context.note(`It also runs on ${attempt.node.name} now. That output follows if it finishes first.`);
-      this.#queue = this.#queue.then(async () => {
-        // The earlier output may end a moment before the frame comes that says which attempt has won.
-        while (overlaps && this.#attempts.filter(({ endedAt }) => endedAt === null).length > 1)
-          await new Promise<void>((resolve) => (this.#onFrame = resolve));
-        if (this.#isSuperseded(attempt)) return;
-        if (attempt.number > 1 && attempt.startedAt !== null)
-          this.#context.note(`Attempt ${attempt.number}, on ${attempt.node.name}.`);
-        if (await this.#print(attempt)) this.#whole.add(attempt.number);
-      });
-    }
-  }
-
-  /** Waits until all is printed, however slowly it is taken. False when output of the attempt that counts is missing. */
-  async drain(): Promise<boolean> {
-    await this.#queue;
-    const last = this.#attempts.at(-1);
-    return last === undefined || this.#whole.has(last.number);
-  }
-
-  #isSuperseded({ number }: AttemptView): boolean {
-    return this.#attempts
-      .slice(0, -1)
-      .some((other) => other.number === number && (other.state === 'cancelled' || other.state === 'lost'));
-  }
-
-  async #print(attempt: AttemptView): Promise<boolean> {
-    const whole = await Promise.all([this.#printStream(attempt, 'stdout'), this.#printStream(attempt, 'stderr')]);
-    return !whole.includes(false);
-  }
-
-  async #printStream(attempt: AttemptView, stream: 'stdout' | 'stderr'): Promise<boolean> {
-    const node = await this.#context.node();
-    const place = { selector: this.#selector, attempt: attempt.number, stream };
-    let whole = true;
-    try {
-      for await (const { bytes, chunk } of readLog(node, {
-        ...place,
-        follow: true,
-        hold: true,
-        encoding: 'base64',
-        signal: this.#signal,
-      })) {
-        await pour(this.#context.world[stream], bytes);
-        const missing = missingWords(chunk, stream);
-        if (missing === '') continue;
-        whole = false;
-        this.#context.note(missing);
-      }
-    } catch (error) {
-      if (!this.#signal.aborted) this.#context.note(`skein: ${this.#context.failureOf(error).message}`);
-      return false;
-    }
-    return whole;
   }
 }
 

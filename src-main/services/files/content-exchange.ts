@@ -31,7 +31,7 @@ const openMs = 10_000;
 /** How long a line waits for the next question. The next job mostly comes at once, or not soon; the next of its short tasks at once. */
 const keptMs = { documents: 30_000, files: 1_000 };
 /** About ten minutes: a submitter that restarts or sleeps for a moment must not cost its tasks an attempt. */
-const retry = { firstMs: 100, longestMs: 10_000, triesMax: 65 };
+const retry = { firstMs: 100, longestMs: 3_000, triesMax: 200 };
 /** The bytes of a content are handed on in buffers of this size. */
 const chunkBytes = 256 * 1_024;
 

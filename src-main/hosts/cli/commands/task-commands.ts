@@ -302,7 +302,7 @@ function printDetail(context: CliContext, detail: JobDetail): void {
       String(attempt.number),
       ...memory(attempt.peakBytes === undefined ? '—' : bytesWords(attempt.peakBytes)),
       at === 0 ? (task.label ?? '—') : '',
-      attempt.outcome === '' ? task.reason : attempt.outcome,
+      attempt.outcome === '' && at === task.attempts.length - 1 ? task.reason : attempt.outcome,
     ]);
   });
   context.table(['TASK', 'STATE', 'MACHINE', 'ATTEMPT', ...memory('MEMORY'), 'ABOUT', 'REASON'], rows);

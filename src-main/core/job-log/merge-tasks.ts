@@ -19,9 +19,11 @@ export const cloneTask = (task: Task): MutableTask => ({
 });
 
 /** Merges two versions of a task. One of them decides whether and how it has ended; the attempts of both are kept. */
-export function mergeTasks(here: Task, there: Task, { at, isOwner, isResilient }: MergeContext): MutableTask {
-  if (!isResilient) return cloneTask(replacesInLegacyLog(there, here) ? there : here);
+export function mergeTasks(here: Task, there: Task, { at, isOwner, isResilient }: MergeContext): Task {
+  if (!isResilient) return replacesInLegacyLog(there, here) ? there : here;
   const [winner, loser] = replaces(there, here, isOwner) ? [there, here] : [here, there];
+  // Nearly always one side has nothing to add.
+  if (loser.attempts.every((attempt) => isSettledAlike(attempt, versionIn(winner, attempt)))) return winner;
   const task = cloneTask(winner);
   task.attemptCount = Math.max(here.attemptCount, there.attemptCount);
   task.attempts = [
@@ -44,6 +46,9 @@ const isFinal = ({ state }: Task): boolean => finalTaskStates.has(state);
 
 const versionIn = ({ attempts }: Task, attempt: Attempt | undefined): Attempt | undefined =>
   attempts.find(({ token, node }) => token === attempt?.token && node === attempt.node);
+
+const isSettledAlike = (attempt: Attempt, twin: Attempt | undefined): boolean =>
+  twin !== undefined && !isOpen(twin) && twin.number === attempt.number && twin.silentSince === attempt.silentSince;
 
 function replaces(there: Task, here: Task, isOwner: boolean): boolean {
   const roundsAhead = (there.round ?? 0) - (here.round ?? 0);

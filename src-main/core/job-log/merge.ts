@@ -1,5 +1,6 @@
 import { valueOf } from '../../../shared/domain/failure.ts';
 import { slot, type WallTime } from '../../../shared/domain/ids.ts';
+import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { clientsMax } from '../machine/limits.ts';
 import { ClientTable } from '../state-machine/dedupe.ts';
 import { jobToSnapshot, restoreSnapshot, snapshotTexts } from '../state-machine/snapshot.ts';
@@ -73,8 +74,11 @@ function mergeTables(own: TaskTable, other: TaskTable, context: MergeContext): T
   return TaskTable.restore({ ...ours, nextJob: Math.max(ours.nextJob, theirs.nextJob), jobs });
 }
 
-const cloneJob = (job: MutableJob): MutableJob =>
-  recreateJob({ ...jobToSnapshot(job), packed: job.packed.clone(), tasks: [...job.touched.values()].map(cloneTask) });
+/** Finished tasks and their snapshot rows are shared until they change: they are most of a large job. */
+function cloneJob(job: MutableJob): MutableJob {
+  const tasks = [...job.touched.values()].map((task) => (finalTaskStates.has(task.state) ? task : cloneTask(task)));
+  return { ...recreateJob({ ...jobToSnapshot(job), packed: job.packed.clone(), tasks }), rows: [...job.rows] };
+}
 
 function mergeJobs(own: MutableJob, other: MutableJob, context: MergeContext): MutableJob {
   const job = cloneJob(own);
@@ -82,11 +86,16 @@ function mergeJobs(own: MutableJob, other: MutableJob, context: MergeContext): M
   for (const index of [...indices].sort((left, right) => left - right)) {
     const [here, there] = [taskOf(own, index), taskOf(other, index)];
     if (here === null || there === null) continue;
-    const { state, ...merged } = mergeTasks(here, there, context);
+    const merged = mergeTasks(here, there, context);
+    const { state } = merged;
+    if (merged === here) continue;
     // Unpacking a block only to extend the history of a success would cost too much.
     if (state === 'succeeded' && here.state === state && job.packed.covers(index)) continue;
     job.extraAttempts += Math.max(1, merged.attemptCount) - Math.max(1, here.attemptCount);
-    moveTask(job, Object.assign(touch(job, index), merged), state, context.at);
+    const task = cloneTask(merged);
+    task.state = touch(job, index).state;
+    job.touched.set(index, task);
+    moveTask(job, task, state, context.at);
   }
   const roundsAhead = (other.untouched.round ?? 0) - (own.untouched.round ?? 0);
   if (roundsAhead > 0 || (roundsAhead === 0 && own.untouched.state === 'waiting'))

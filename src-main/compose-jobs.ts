@@ -55,7 +55,8 @@ export function createJobs(
       owners: async () =>
         (await keptIn(home.jobLogs)).filter((owner) => /^\w+$/.test(owner)).map((owner) => nodeId(owner)),
       of: (owner) => folderAt(join(home.jobLogs, owner)),
-      legacy: async () => ((await keptIn(home.legacyJobLog)).length > 0 ? folderAt(home.legacyJobLog) : null),
+      legacy: folderAt(home.legacyJobLog),
+      hasLegacy: async () => (await keptIn(home.legacyJobLog)).length > 0,
     },
     streams: network.streams,
     clock: systemClock,

@@ -234,7 +234,7 @@ export type AttemptOutcome =
   | { readonly type: 'timed-out' }
   | { readonly type: 'cancelled' }
   | { readonly type: 'rejected'; readonly reason: string }
-  /** Handed back before its program started, at no cost to the task. From feature level 33 on, as is the next. */
+  /** Handed back by its machine, at no cost to the task. From feature level 33 on, as is the next. */
   | { readonly type: 'returned'; readonly reason: string }
   /** Its machine restarted while it was unreachable. */
   | { readonly type: 'lost' }
@@ -248,6 +248,8 @@ export type AttemptOutcome =
       readonly reason: string;
       readonly retryable: boolean;
       readonly exitCode?: number | undefined;
+      /** Its program never started, so even a task that is to run once may go elsewhere. From feature level 33 on. */
+      readonly unstarted?: boolean | undefined;
     };
 
 /** One run of a task on one machine. `number` counts from 1 within its task. */

@@ -29,6 +29,9 @@ export const unreachable: Words = {
   'The machine that submitted this job is out of reach.':
     'Der Rechner, von dem dieser Auftrag stammt, ist nicht erreichbar.',
   'A job log is damaged.': 'Ein Auftragsprotokoll ist beschädigt.',
+  'the command that waits for it was out of reach': 'der Befehl, der darauf wartet, war nicht erreichbar',
+  'results were lost with {1}, which was removed': 'Ergebnisse gingen mit {1} verloren, der entfernt wurde',
+  'Run the task again with “skein retry {1}.{2}”.': 'Wiederhole die Aufgabe mit „skein retry {1}.{2}“.',
   'its files were out of reach': 'ihre Dateien waren nicht erreichbar',
   'another job has the same number': 'ein anderer Auftrag hat dieselbe Nummer',
   'another attempt has taken its place': 'ein anderer Versuch hat ihn ersetzt',

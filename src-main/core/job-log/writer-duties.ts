@@ -1,13 +1,11 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Instant } from '../machine/time.ts';
 import type { Command } from '../state-machine/command.ts';
-import { isExclusive } from '../tasks/job.ts';
 import type { LogCopy } from './log-copy.ts';
 
 /** How long a session in a job log outlives its stream below feature level 33, where expiry ends attempts. */
 export const leaseMs = 20_000;
-/** The same for one with exclusive attempts. Its machine kills them when the stream ends, at the latest after a minute of silence. */
-const exclusiveLeaseMs = 65_000;
+
 /** Otherwise expiry is harmless, and only a machine that is still connected gets some time to reopen its stream. */
 const reopenMs = 3_000;
 
@@ -40,11 +38,9 @@ export class WriterDuties {
     return commands;
   }
 
-  #graceMs({ owner, isResilient, state: { tasks } }: LogCopy, node: NodeId, contact: Contact): number {
+  #graceMs({ owner, isResilient }: LogCopy, node: NodeId, contact: Contact): number {
     if (!isResilient) return node === owner ? 0 : leaseMs;
-    const jobs = tasks.runningOn(node).flatMap(({ key }) => tasks.job(key.job) ?? []);
-    // An exclusive attempt runs for as long as its machine follows the owner, which a deputy cannot see.
-    if (jobs.some(({ spec }) => isExclusive(spec))) return this.#self === owner ? exclusiveLeaseMs : Infinity;
+
     return contact === 'connected' ? reopenMs : 0;
   }
 }

@@ -7,6 +7,7 @@ import { signedJobsLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { reasonCharsMax, tasksPerCommandMax } from '../machine/limits.ts';
 import type { Assignment, AttemptKey } from '../tasks/commands.ts';
+import { asksFor } from '../tasks/job.ts';
 import { whyNowhere } from '../tasks/lacking.ts';
 import { tasksPerSlotMax } from './tasks-per-slot.ts';
 import type { EndedAttempt, TasksChanged } from '../tasks/task-table.ts';
@@ -15,7 +16,7 @@ import type { Applied, ApplyContext } from './applied.ts';
 import type { CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
 import { bindMessages, missingMessages } from './job-messages.ts';
-import { placementViewOf, rulesOf } from './state.ts';
+import { rulesOf, workersIn } from './state.ts';
 
 export function submitJob({ state, at }: ApplyContext, command: CommandOf<'job-submitted'>): Applied {
   if (command.signature === undefined && state.levels.level >= signedJobsLevel) return refused(unsigned);
@@ -123,7 +124,13 @@ const isExclusion: ReadonlySet<AttemptOutcome['type']> = new Set(['broken', 'rej
 function failWithoutProgram({ state, at }: ApplyContext, id: JobId): void {
   const job = state.tasks.job(id);
   if (job === null || job.lacking.size === 0) return;
-  const reason = whyNowhere(job, placementViewOf(state).workers);
+  // Machines that took part in the job may only be cut off for a moment.
+  const involved = rulesOf(state).isResilient ? [job.submitter, ...job.copies.keys()] : [];
+  const reason = whyNowhere(
+    job,
+    workersIn(state),
+    involved.filter((node) => asksFor(job.spec, node)),
+  );
   if (reason !== null) state.tasks.failWaiting(id, reason, at);
 }
 

@@ -328,7 +328,13 @@ export const commandTable: { readonly [Type in Command['type']]: Rule<CommandOf<
     isOwn: ofItsSession,
     whenFull: true,
     novelty: ({ results }) =>
-      results.some(({ outcome: { type } }) => type === 'returned' || type === 'lost') ? resilientJobs : null,
+      results.some(({ outcome }) =>
+        outcome.type === 'broken'
+          ? outcome.unstarted !== undefined
+          : outcome.type === 'returned' || outcome.type === 'lost',
+      )
+        ? resilientJobs
+        : null,
     apply: tasks.finishAttempts,
   },
   'tasks-cancelled': {

@@ -117,7 +117,11 @@ export const outcomeVariants: VariantsOf<AttemptOutcome> = {
   'timed-out': [3, 'TimedOut', {}],
   cancelled: [4, 'Cancelled', {}],
   rejected: [5, 'Rejected', { reason }],
-  broken: [6, 'Broken', { reason, retryable: required(2, flag), exitCode: added(3, number, null) }],
+  broken: [
+    6,
+    'Broken',
+    { reason, retryable: required(2, flag), exitCode: added(3, number, null), unstarted: added(4, flag, null) },
+  ],
   returned: [7, 'Returned', { reason }],
   lost: [8, 'Lost', {}],
 };

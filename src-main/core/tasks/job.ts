@@ -47,6 +47,9 @@ export interface Job {
 /** Whether the job limits how many of its programs run at a time. Only such programs are killed when contact is lost. */
 export const isExclusive = ({ lock, atOnce }: JobSpec): boolean => lock !== null || atOnce !== undefined;
 
+/** Whether its attempts end with their sessions in the consensus log. A balanced job has one assigner, which keeps the limit itself. */
+export const isLeased = (spec: JobSpec): boolean => isExclusive(spec) && spec.assign !== 'balanced';
+
 /**
  * Whether its tasks start only while the submitter is reachable. `owner` is that of its job log, which has a writer in each
  * partition: a limit on how often tasks start only holds there if a single machine starts them.

@@ -11,13 +11,13 @@ const namedMax = 5;
 type Asked = Pick<Job, 'spec' | 'submitter' | 'rejectedBy' | 'lacking' | 'where'>;
 
 /** Why nothing will run what waits of a job: its program is nowhere. Null while a machine may have it, be it away. */
-export function whyNowhere(job: Asked, here: readonly Worker[]): string | null {
+export function whyNowhere(job: Asked, here: readonly Worker[], alsoAwaited: readonly NodeId[] = []): string | null {
   const without = here.filter(({ node }) => job.lacking.has(node));
   if (without.length === 0 || here.some((worker) => mayYetRun(job, worker))) return null;
   const present = new Set(here.map(({ node }) => node));
   const isAwaited = (node: NodeId): boolean =>
     !present.has(node) && !job.lacking.has(node) && !job.rejectedBy.has(node);
-  if ([...job.where, ...(job.spec.among ?? [])].some(isAwaited)) return null;
+  if ([...job.where, ...alsoAwaited, ...(job.spec.among ?? [])].some(isAwaited)) return null;
   return without.length === 1
     ? `${named(without)} ${lackWords(job.spec)}`
     : `none of ${named(without)} has ${programsOf(job.spec).join(' and ')}`;

@@ -1,6 +1,7 @@
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import { isOpen, type Task } from './job.ts';
+import { waitingAgain } from './job-record.ts';
+import { isExclusive, isOpen, type MutableJob, type Task } from './job.ts';
 import { lostAttemptsMax } from './retry.ts';
 
 const delayMsMax = 3_600_000;
@@ -10,6 +11,16 @@ const unstartedMs = 5_000;
 const detectionMs = 5_000;
 /** Attempts that could not start are repeated at once this often, so that a task moves past a broken machine without delay. */
 const promptRestarts = 3;
+
+/** An exclusive program of a job log is killed when its machine's stream ends, which it does after a minute of silence at the latest. */
+const exclusiveLeaseMs = 65_000;
+
+/** Whether an exclusive program may still be running on an unreachable machine, so that no other may start. */
+export const awaitsLeaseEnd = (job: MutableJob, now: WallTime): boolean =>
+  isExclusive(job.spec) &&
+  [...waitingAgain(job)].some(({ attempts }) =>
+    attempts.filter(isOpen).some(({ silentSince = now }) => now - silentSince < exclusiveLeaseMs),
+  );
 
 /**
  * How much longer a waiting task is held back; 0 if it may start now. An attempt on an unreachable machine is probably still

@@ -46,7 +46,9 @@ const nothing = { usesRetry: false, isBroken: false, avoidMachine: false, exclud
 
 export function judge(outcome: AttemptOutcome, past: Past): Verdict {
   const verdict = judgeFree(outcome, past);
-  if (past.isOnce && verdict.isBroken) return { ...verdict, task: 'failed', reason: mayHaveRun(reasonIn(outcome)) };
+  const mayHaveStarted = outcome.type === 'broken' && outcome.unstarted !== true;
+  if (past.isOnce && verdict.isBroken && mayHaveStarted)
+    return { ...verdict, task: 'failed', reason: mayHaveRun(reasonIn(outcome)) };
   if (!past.isBound || verdict.excludeMachine === null) return verdict;
   return { ...verdict, task: 'failed', reason: reasonIn(outcome) || verdict.reason, excludeMachine: null };
 }

@@ -25,7 +25,7 @@ import type {
   TaskCommand,
 } from './commands.ts';
 import { awaitedEnd } from './following.ts';
-import { attemptWith, hasRoom, isExclusive, isFor, isOpen, liveAttemptOf } from './job.ts';
+import { attemptWith, hasRoom, isFor, isLeased, isOpen, liveAttemptOf } from './job.ts';
 import type { Job, LiveAttempt, MutableJob, MutableTask, Task } from './job.ts';
 import { advanceCursor, createJob, moveTask, setUntouched, taskOf, tasksInState, touch } from './job-record.ts';
 import { KnownFiles, type FilesOfJob } from './known-files.ts';
@@ -299,7 +299,9 @@ export class TaskTable {
       this.#noteDone(job, task);
     }
     task.reason = verdict.reason;
-    const superseded = this.#settle(job, task, verdict.task, at);
+    // An attempt that could not even start says nothing about one that is still running.
+    const next = verdict.isBroken && task.attempts.some(isOpen) ? 'waiting' : verdict.task;
+    const superseded = this.#settle(job, task, next, at);
     if (rules.learns && (verdict.usesRetry || verdict.task === 'succeeded'))
       learnFrom(job, { node: attempt.node, state: verdict.attempt, at, rules });
     return [{ attempt: describeAttempt(job, task, attempt), state: verdict.attempt }, ...superseded];
@@ -316,7 +318,7 @@ export class TaskTable {
       const found = this.#reported(live.session, live.key, rules);
       if (found === null || (!rules.isResilient && live.session !== id)) return [];
       const { job, task, attempt } = found;
-      if (rules.isResilient && !isExclusive(job.spec) && (how === 'expired' || attempt.session !== id)) {
+      if (rules.isResilient && !isLeased(job.spec) && (how === 'expired' || attempt.session !== id)) {
         patchAttempt(task, attempt, { state: 'unknown', silentSince: at });
         return this.#settle(job, task, 'waiting', at);
       }

@@ -11,7 +11,7 @@ import type { PromisedCopies } from '../files/promised-copies.ts';
 import { failedMsMax } from '../common/keeping-times.ts';
 import { readManifest, readOutputList } from '../files/manifest.ts';
 import { attemptNamed } from '../files/attempt-numbers.ts';
-import type { RecordedAttempt, ResultList, SubmissionRecords } from '../files/submission-records.ts';
+import type { RecordedAttempt, ResultList, SubmissionHistory, SubmissionRecords } from '../files/submission-records.ts';
 
 /** Contents that stay for the same reason, and how many jobs give it. */
 export interface Group {
@@ -68,7 +68,7 @@ export async function reasonsToKeep(parts: Keeping, besides: RecordedAttempt | n
   for (const manifest of new Set([...(await records.all()), ...jobs.keys()])) {
     const record = await records.read(manifest);
     const job = jobs.get(manifest) ?? null;
-    const ended = job === null ? record?.ended === true : job.endedAt !== null;
+    const ended = job === null ? record?.ended === true : job.endedAt !== null && !awaitsResults(job, record);
     lists.add(manifest);
     if (record?.sharedIn !== undefined) lists.add(record.sharedIn);
     if (!ended) join(unfinished, [manifest, ...(await inputsOf(store, manifest))]);
@@ -92,6 +92,12 @@ export async function reasonsToKeep(parts: Keeping, besides: RecordedAttempt | n
   const messages = new Set((await copies.all()).map(({ hash }) => hash));
   return { unfinished, results, messages, again, lists };
 }
+
+/** Results that are still on other machines may get lost there, and their tasks then need their inputs again. */
+const awaitsResults = ({ spec, counts }: Job, record: SubmissionHistory | null): boolean =>
+  record !== null &&
+  spec.outputs.length > 0 &&
+  Math.max(record.received.size, record.delivered.size) < counts.succeeded;
 
 const newGroup = (): Group => ({ jobs: 0, contents: new Set() });
 

@@ -6,6 +6,7 @@ import { firstLocalJob } from '../../core/machine/limits.ts';
 import type { Command, CommandOf, CommandResult } from '../../core/state-machine/command.ts';
 import { rulesOf } from '../../core/state-machine/state.ts';
 import { awaitedEnd } from '../../core/tasks/following.ts';
+import { isLeased } from '../../core/tasks/job.ts';
 import { checkJob } from '../../core/tasks/submission.ts';
 import { untilAnsweredMs, type ProposeOptions } from '../log/replica.ts';
 import { CatchUp } from './assign/catch-up.ts';
@@ -131,8 +132,9 @@ export class Jobs {
       assign === 'balanced' ||
       (assign !== undefined && !needsConsensus(job.spec) && once !== true && after === undefined)
     ) {
-      await this.logs.own.prepare();
-      return propose(this.logs.own, job);
+      const log = assign === 'balanced' ? await this.logs.legacy() : this.logs.own;
+      await log.prepare();
+      return propose(log, job);
     }
     const isSigned = (): boolean => consensus.state.levels.level >= signedJobsLevel;
     if (isSigned()) return propose(consensus, job);
@@ -142,9 +144,7 @@ export class Jobs {
   }
 }
 
-/** A balanced job has a single assigner, which can keep to `atOnce` by itself. */
-const needsConsensus = ({ lock, messages, atOnce, assign }: JobSpec): boolean =>
-  lock !== null || messages !== undefined || (atOnce !== undefined && assign !== 'balanced');
+const needsConsensus = (spec: JobSpec): boolean => isLeased(spec) || spec.messages !== undefined;
 
 /** A proposal cannot be withdrawn, so a job whose caller has left in the meantime is cancelled as soon as it is accepted. */
 async function submitAttended(

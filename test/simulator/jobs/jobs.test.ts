@@ -169,6 +169,40 @@ describe.each(ways)('with %s assignment', (way) => {
     expect([places(job), ben.job(job)?.state]).toEqual([[], 'cancelled']);
   });
 
+  it('an interrupted run does not start on a machine that wakes up later', async () => {
+    await submit(ada, 1, 1);
+    ben.sleep(60_000);
+    const job = await submit(ada, 1, 1, { on: ben.node }, true);
+    ada.dropWifi(120_000);
+    ada.propose(abandonment(job) as CommandOf<'tasks-cancelled'>);
+    await pass(130);
+    expect([places(job), ben.job(job)?.state]).toEqual([[], 'cancelled']);
+  });
+
+  it('a job whose program only the submitter has waits for it', async () => {
+    await submit(ada, 3, 20);
+    ben.fault = cleo.fault = { type: 'broken', reason: 'no such program', retryable: true, exitCode: 127 };
+    const job = await submit(ada, 5, 1);
+    ada.sleep(40_000);
+    await pass(90);
+    expect(ada.job(job)?.state).toBe('succeeded');
+  });
+
+  it('second attempts that cannot start leave the first alone', async () => {
+    const job = await onBen(100);
+    cleo.fault = { type: 'broken', reason: 'unreadable', retryable: false };
+    ben.dropWifi(80_000);
+    await pass(120);
+    expect([places(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
+  });
+
+  it('a task that is to run once moves past a machine where it cannot start', async () => {
+    ben.fault = { type: 'broken', reason: 'no room', retryable: true };
+    const job = await submit(ada, 1, 1, { once: true, prefer: [ben.node] }, true);
+    await pass(3);
+    expect(ada.task(job)).toMatchObject({ state: 'succeeded', attemptCount: 2 });
+  });
+
   it('a job follows one of another machine, or is cancelled', async () => {
     const first = await submit(ben, 1, 20);
     const [next, never] = [

@@ -1,6 +1,6 @@
 import { ok, unlessFailure } from '../../../shared/domain/failure.ts';
-import { contentHash, sessionId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
-import type { JobSpec } from '../../../shared/domain/task.ts';
+import { contentHash, nodeId, sessionId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
+import type { AttemptOutcome, JobSpec } from '../../../shared/domain/task.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
 import { rulesOf } from '../../../src-main/core/state-machine/state.ts';
 import type { AttemptKey } from '../../../src-main/core/tasks/commands.ts';
@@ -11,6 +11,7 @@ import type { Journal } from '../../../src-main/ports/journal.ts';
 import { pause } from '../../../src-main/services/common/backoff.ts';
 import { Jobs } from '../../../src-main/services/jobs/jobs.ts';
 import { JobStores, type JobStore } from '../../../src-main/services/jobs/log/job-store.ts';
+import type { LogFolder } from '../../../src-main/services/jobs/log/log-disk.ts';
 import type { AttemptEnd } from '../../../src-main/services/jobs/run/attempt.ts';
 import { Backlog } from '../../../src-main/services/jobs/run/backlog.ts';
 import { roomForQueued } from '../../../src-main/services/jobs/run/room-elsewhere.ts';
@@ -34,6 +35,8 @@ export class SimMachine {
   jobs: Jobs | null = null;
   #outages = 0;
   copiesInputs = true;
+  /** How every attempt ends here before its program starts; null on a healthy machine. */
+  fault: AttemptOutcome | null = null;
   readonly #world: JobWorld;
   readonly #clock: SimClock;
   #boot = 0;
@@ -64,6 +67,11 @@ export class SimMachine {
     const stores = new JobStores(logger);
     const consensus = world.consensusFor(self);
     stores.add(consensus);
+    const legacy = nodeId('legacy');
+    const folderOf = (owner: NodeId): LogFolder => ({
+      open: () => this.#open(owner, isAlive),
+      setAside: async () => void this.disks.delete(owner),
+    });
     const jobs: Jobs = new Jobs({
       ...{ self, stores, consensus, clock, logger },
       run: sessionId(`${self}#1.${++this.#boot}`),
@@ -82,12 +90,10 @@ export class SimMachine {
       hasMajority: () => consensus.writer !== null,
       refusal: () => null,
       folders: {
-        owners: async () => [...this.disks.keys()],
-        of: (owner) => ({
-          open: () => this.#open(owner, isAlive),
-          setAside: async () => void this.disks.delete(owner),
-        }),
-        legacy: async () => null,
+        owners: async () => [...this.disks.keys()].filter((owner) => owner !== legacy),
+        of: folderOf,
+        legacy: folderOf(legacy),
+        hasLegacy: async () => this.disks.has(legacy),
       },
     });
     this.jobs = jobs;
@@ -189,6 +195,7 @@ export class SimMachine {
     isAlive: () => boolean,
   ): Promise<AttemptEnd> {
     if (signal.aborted || !isAlive()) return stopped;
+    if (this.fault !== null) return { outcome: this.fault, outputs: null };
     const { random, queue } = this.#world;
     const from = queue.now / 1_000;
     const run: ProgramRun = { ...work, from, to: from, node: this.node, seconds: 0, end: null };

@@ -40,6 +40,11 @@ export function jobsOver(log: LocalReplica, options: Options = {}) {
     ...{ run: sessionId('self#jobs'), random: () => 0, streams: new StreamSwitch().of(log.self) },
     ...{ isOnline: () => true, hasMajority: () => true, isRemoved: () => false, isOnlyMember: () => false },
     ...{ loadOf: () => null, refusal: () => null, name: unused, nameOf: unused, roleOf: unused, capacity: unused },
-    folders: { owners: unused, legacy: unused, of: () => ({ open: unused, setAside: unused }) },
+    folders: {
+      owners: unused,
+      hasLegacy: unused,
+      legacy: { open: unused, setAside: unused },
+      of: () => ({ open: unused, setAside: unused }),
+    },
   });
 }

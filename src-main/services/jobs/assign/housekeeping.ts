@@ -31,8 +31,13 @@ export class Housekeeping {
     const { self, stores } = this.#options;
     // The commands that waited for these jobs ended with the previous run of the node.
     for (const store of stores.all)
-      for (const job of store.state.tasks.waitingJobs())
-        if (job.submitter === self && job.attended === true && !hasStarted(store.state.tasks.task(job.id, 0)))
+      for (const job of store.state.tasks.records())
+        if (
+          job.endedAt === null &&
+          job.submitter === self &&
+          job.attended === true &&
+          !hasStarted(store.state.tasks.task(job.id, 0))
+        )
           this.#propose(store, job, abandonment(job.id));
     this.#tick();
   }

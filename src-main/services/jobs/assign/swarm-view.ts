@@ -8,7 +8,7 @@ import type { InputCopy } from '../../../core/tasks/commands.ts';
 import { waitingAgain, waitingTasks, waitingTasksFromEnd } from '../../../core/tasks/job-record.ts';
 import { isOpen, needsSubmitter, type Job, type MutableJob, type Task } from '../../../core/tasks/job.ts';
 import type { PlacementView } from '../../../core/tasks/placement.ts';
-import { restartDelayMs } from '../../../core/tasks/restart-delay.ts';
+import { awaitsLeaseEnd, restartDelayMs } from '../../../core/tasks/restart-delay.ts';
 import type { Worker } from '../../../core/tasks/seats.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { JobStore, JobStores } from '../log/job-store.ts';
@@ -107,6 +107,9 @@ export class SwarmView {
 
   /** Tasks below this index can start with the machines that are reachable now. */
   startableTasks(job: Job): number {
+    const { stores, clock } = this.#options;
+    const record = stores.of(job.id)?.state.tasks.record(job.id);
+    if (record !== undefined && awaitsLeaseEnd(record, clock.wall())) return 0;
     if (!this.isResilient(job) || this.isSubmitterPresent(job)) return job.taskCount;
     return this.needsSubmitter(job) ? 0 : Math.min(job.taskCount, this.copiesOf(job)[0]?.tasks ?? 0);
   }

@@ -30,8 +30,8 @@ export interface JobLogsOptions extends LogContext {
     /** The owners of all logs on this disk. */
     owners(): Promise<readonly NodeId[]>;
     of(owner: NodeId): LogFolder;
-    /** This machine's log of balanced jobs from before feature level 33, if it has one. */
-    legacy(): Promise<LogFolder | null>;
+    readonly legacy: LogFolder;
+    hasLegacy(): Promise<boolean>;
   };
 }
 
@@ -69,13 +69,19 @@ export class JobLogs {
   }
 
   async start(): Promise<void> {
-    const { self, folders } = this.#options;
-    const legacy = await folders.legacy();
-    if (legacy !== null) this.#open(legacyLogService, self, legacy);
+    const { folders } = this.#options;
+    if (await folders.hasLegacy()) await this.legacy();
     for (const owner of await folders.owners()) this.#open(jobLogService, owner, folders.of(owner));
     for (const log of this.all) await log.load();
     this.#isStarted = true;
     this.#tick();
+  }
+
+  /** This machine's log for balanced jobs below feature level 33. Older deputies would not keep to their limits, so it has none. */
+  async legacy(): Promise<JobLog> {
+    const log = this.#open(legacyLogService, this.#options.self, this.#options.folders.legacy);
+    await log.load();
+    return log;
   }
 
   /** Closes this machine's sessions, so that its tasks move on at once. */

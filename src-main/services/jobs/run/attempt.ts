@@ -16,6 +16,7 @@ import type { Logger } from '../../../ports/logger.ts';
 import type { ProcessExit, ProcessRunner, RunningProcess } from '../../../ports/process-runner.ts';
 import type { ProgramSearch } from '../../../ports/program-search.ts';
 import type { ProgramVersion } from '../../../ports/program-version.ts';
+import { isDiskFailure } from '../../common/file-failure.ts';
 import { whyNotHeld } from '../../files/foreign-names.ts';
 import { filesOf } from '../../files/staged-entries.ts';
 import { isAmongFirst, noteLeft } from '../../files/left-files.ts';
@@ -216,7 +217,8 @@ async function bringBack(
   const outputs = await outputsOf(work, ended, around, true);
   if (!outputs.ok) {
     const { code, message } = outputs.failure;
-    // A program that ended well without its results does so everywhere; a full disk is this machine's own trouble.
+    if (isDiskFailure(outputs.failure)) throw new FailureError(outputs.failure);
+    // A program that ended well without its results does so everywhere.
     const isItsOwn = code === 'not-found' || code === 'limit-reached' || code === 'not-authorised';
     if (isItsOwn) await bringRemains(work, ended, around, signal);
     return broken(message, !isItsOwn && mayWorkElsewhere(outputs.failure));

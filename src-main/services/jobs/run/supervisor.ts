@@ -3,7 +3,7 @@ import type { Attempt, AttemptOutcome } from '../../../../shared/domain/task.ts'
 import { rulesOf } from '../../../core/state-machine/state.ts';
 import { stageOf } from '../../../core/tasks/attempts.ts';
 import type { AttemptKey, AttemptProgress } from '../../../core/tasks/commands.ts';
-import { attemptWith, isExclusive, isOpen } from '../../../core/tasks/job.ts';
+import { attemptWith, isExclusive, isLeased, isOpen } from '../../../core/tasks/job.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
@@ -43,6 +43,7 @@ interface Running {
   state: AttemptProgress['state'];
 }
 
+const callerAway = 'the command that waits for it was out of reach';
 const leaseLost = 'this machine was out of touch with the swarm for too long';
 
 /**
@@ -107,6 +108,7 @@ export class Supervisor {
       if (running.store !== store) continue;
       if (!isOpenIn(store, work.key)) stop.abort('it is no longer assigned to this machine');
       else if (running.state !== 'uploading' && lacksLease(store, work)) stop.abort(leaseLost);
+      else if (running.state === 'fetching' && mayBeInterrupted(store, work)) stop.abort(callerAway);
     }
     for (const [name, ended] of this.#ended)
       if (ended.store === store && !isOpenIn(store, ended.key)) this.#ended.delete(name);
@@ -135,6 +137,7 @@ export class Supervisor {
     const work = { key, session: attempt.session, submitter, spec, taskCount, manifest, signature };
     if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: 'another job has the same number' });
     if (lacksLease(store, work)) return decline(handedBack(leaseLost, isResilient));
+    if (mayBeInterrupted(store, work)) return decline(handedBack(callerAway, isResilient));
     const isRival = (other: Attempt): boolean =>
       other !== attempt &&
       isOpen(other) &&
@@ -156,18 +159,14 @@ export class Supervisor {
       work,
       stop,
       isResilient,
-      isLeased: isExclusive(spec) && store.owner === null,
+      isLeased: isLeased(spec),
       progressed: (state) => {
         running.state = state;
         if (isOpenIn(store, key)) reports.progressed(key, state);
       },
     });
     this.#running.delete(nameOf(key));
-    const { outcome } = end;
-    const isBlameless = stop.signal.reason === leaseLost || stop.signal.reason === queuedTooLong;
-    const mayRestart = spec.once === true ? running.state === 'fetching' : isBlameless;
-    const isHandedBack = mayRestart && outcome.type === 'broken' && outcome.retryable && outcome.exitCode === undefined;
-    this.#report(store, key, isHandedBack ? { ...end, outcome: handedBack(outcome.reason, isResilient) } : end);
+    this.#report(store, key, isResilient ? { ...end, outcome: refined(end.outcome, running) } : end);
     await this.#options.cleanUp(work, end);
   }
 
@@ -202,6 +201,19 @@ const nameOf = ({ job, index, token }: AttemptKey): string => `${job}.${index}#$
 
 const lacksLease = (store: JobStore, { spec, session }: AttemptWork): boolean =>
   isExclusive(spec) && !store.holdsLease(session);
+
+/** Whether a `skein run` could have been interrupted without this machine hearing of it. */
+const mayBeInterrupted = ({ state, owner, writer }: JobStore, { key }: AttemptWork): boolean =>
+  state.tasks.job(key.job)?.attended === true && (writer === null || (owner !== null && writer !== owner));
+
+/** Adds what only the supervisor knows: whether the program ever started, and whether the task is to blame for being stopped. */
+function refined(outcome: AttemptOutcome, { state, stop, work }: Running): AttemptOutcome {
+  const isOnce = work.spec.once === true;
+  if (outcome.type !== 'broken' || (isOnce && state !== 'fetching')) return outcome;
+  if ([leaseLost, queuedTooLong, callerAway].includes(String(stop.signal.reason)))
+    return handedBack(outcome.reason, true);
+  return isOnce ? { ...outcome, unstarted: true } : outcome;
+}
 
 export const isOpenIn = ({ state }: Pick<JobStore, 'state'>, key: AttemptKey): boolean =>
   attemptWith(state.tasks.task(key.job, key.index), key)?.endedAt === null;

@@ -97,6 +97,11 @@ function missingResults(peer: RunningPeer, job: Job): Hindrance | null {
   const node = task?.attempts.at(-1)?.node;
   if (task === undefined || node === undefined) return null;
   const name = nameOf(peer, node);
+  if (!peer.membership.isMember(node))
+    return {
+      reason: `results were lost with ${name}, which was removed`,
+      hint: `Run the task again with “skein retry ${job.id}.${task.index}”.`,
+    };
   if (peer.jobs.view.workers().some((worker) => worker.node === node))
     return { reason: `results are on their way from ${name}`, hint: '' };
   return {

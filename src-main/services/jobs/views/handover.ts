@@ -1,14 +1,15 @@
 import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
-import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { bytesText } from '../../../../shared/domain/sizes.ts';
 import { quorumOf, voterIn } from '../../../core/paxos/voters.ts';
+import { followedJobs } from '../../../core/tasks/following.ts';
 import { isExclusive, type Job } from '../../../core/tasks/job.ts';
 import { nodeRef } from '../../common/names.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
 import { keepersOf } from '../input-copies.ts';
 
 /** For an unfinished job of this machine: whether it would go on if this machine were closed now. */
-export function handoverOf(peer: RunningPeer, job: Job): JobView['handover'] {
+export function handoverOf(peer: RunningPeer, job: Job, seen = new Set<JobId>()): JobView['handover'] {
   if (
     job.submitter !== peer.self ||
     job.endedAt !== null ||
@@ -24,6 +25,11 @@ export function handoverOf(peer: RunningPeer, job: Job): JobView['handover'] {
   const isAgreed = stores.of(job.id)?.owner === null;
   if (isAgreed && !hasMajorityWithout(peer, peer.self))
     return needed('this job needs a majority, and the others have none without it');
+  for (const { job: id } of followedJobs(job.spec)) {
+    const before = state.tasks.job(id);
+    const handover = before === null || seen.has(id) ? undefined : handoverOf(peer, before, seen.add(id));
+    if (handover && handover.state !== 'done') return handover;
+  }
   const runsHere = state.tasks.openOn(peer.self).some(({ key }) => key.job === job.id);
   const hasAllStarted = job.counts.waiting + job.counts.assigned + job.counts.fetching === 0;
   if (hasAllStarted && !runsHere && (isAgreed || !isExclusive(job.spec))) return done;

@@ -63,10 +63,12 @@ export class Manifests {
 
   /** Has it come where it is not here: once for all who ask at the same time. Throws a FailureError. */
   async fetch(hash: ContentHash, exchange: ContentExchange, options: FetchOptions): Promise<JobManifest> {
-    const known = await this.#known.get(hash)?.catch(() => null);
-    // Whoever asked first may have given it up, which says nothing about this one.
-    const manifest = known ?? (await this.#coming.get(hash)?.catch(() => null));
-    if (manifest !== null && manifest !== undefined) return manifest;
+    const pending = (): Promise<JobManifest | null> | undefined => this.#coming.get(hash) ?? this.#known.get(hash);
+    // An earlier caller may have been cancelled; then exactly one of those waiting takes over.
+    for (let earlier = pending(); earlier !== undefined; earlier = pending()) {
+      const manifest = await earlier.catch(() => null);
+      if (manifest !== null) return manifest;
+    }
     const coming = this.#fetch(hash, exchange, options);
     this.#coming.set(hash, coming);
     try {

@@ -64,6 +64,15 @@ describe('jobs with the same many files', () => {
     expect(again.shared).toBe(first.shared);
   });
 
+  it('are fetched and parsed once for all tasks that start together', async () => {
+    const hash = await new Manifests(store).write(await jobOver(10, 'one'), staging());
+    const theirs = new Manifests(await machine(ben));
+    const exchange = exchanges.get(ben) ?? expect.unreachable('it is there');
+    const options = { sources: () => [ada], signal: new AbortController().signal };
+    const fetched = await Promise.all(Array.from({ length: 20 }, () => theirs.fetch(hash, exchange, options)));
+    expect(new Set(fetched).size).toBe(1);
+  });
+
   it('cannot be run again when the list had to make room', async () => {
     const manifests = new Manifests(store);
     const { hold, ...options } = staging();

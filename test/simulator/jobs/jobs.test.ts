@@ -18,6 +18,10 @@ describe('random trouble', { timeout: 60_000 }, () => {
     },
   );
 
+  it('keeps to --at-once when a machine learns of an assignment only after its lease has ended', async () => {
+    expect((await simulateJobs(118, 'balanced', storm)).violations).toEqual([]);
+  });
+
   it.each(assigners)('lets %s jobs end once in a swarm that is not fully updated', async (way) => {
     expect((await simulateJobs(3, way, storm, 32)).violations).toEqual([]);
   });

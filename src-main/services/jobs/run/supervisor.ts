@@ -136,7 +136,9 @@ export class Supervisor {
     const { submitter, spec, taskCount, manifest, signature } = job;
     const work = { key, session: attempt.session, submitter, spec, taskCount, manifest, signature };
     if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: 'another job has the same number' });
-    if (lacksLease(store, work)) return decline(handedBack(leaseLost, isResilient));
+    // An attempt that was out of contact no longer counts towards `atOnce`, so its place may be taken.
+    if (lacksLease(store, work) || (isExclusive(spec) && attempt.state === 'unknown'))
+      return decline(handedBack(leaseLost, isResilient));
     if (mayBeInterrupted(store, work)) return decline(handedBack(callerAway, isResilient));
     const isRival = (other: Attempt): boolean =>
       other !== attempt &&

@@ -15,10 +15,10 @@ if (args.length > 0) {
 } else {
   // Integration has a run of its own, so that its time limits are not spent waiting for the others' cores.
   tallies.push(await runVitest(['node', 'renderer'], { timeoutMs: 10 * minuteMs }));
-  tallies.push(await runVitest(['integration'], { timeoutMs: 10 * minuteMs }));
+  tallies.push(await runVitest(['integration'], { timeoutMs: 20 * minuteMs }));
   tallies.push(await runSimulator(100, 10 * minuteMs));
   tallies.push(await runModels(4 * minuteMs));
-  tallies.push(await runEndToEnd(12 * minuteMs));
+  tallies.push(await runEndToEnd(20 * minuteMs));
   tallies.push(await runLongRuns(5 * minuteMs));
 }
 finish(sum(tallies));

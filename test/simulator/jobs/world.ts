@@ -137,6 +137,7 @@ export class JobWorld {
       .filter(({ node }) => !this.removed.has(node))
       .map(({ jobs }) => jobs?.stores.all.flatMap(({ state }) => [...state.tasks.records()]) ?? []);
     return (
+      this.machines.some(({ jobs }) => jobs !== null) &&
       known.flat().every(({ endedAt }) => endedAt !== null) &&
       new Set(known.map((jobs) => jobs.map(jobDigest).sort().join())).size === 1
     );

@@ -54,11 +54,12 @@
  * | 32    | those answers come as a tally; nothing in the log changes                              |
  * | 33    | attempts outlive sessions and may overlap; ordinary jobs are stored in job logs, with  |
  * |       | numbers from the consensus log (`job-numbered`, `job-unblocked`, `inputs-copied`)      |
+ * | 34    | created files come back by default; placeholders are quoted for shells                  |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.
  */
-export const supportedLevel = 33;
+export const supportedLevel = 34;
 
 /** From here on a job may have a priority. */
 export const priorityLevel = 2;
@@ -152,6 +153,9 @@ export const tallyLevel = 32;
 
 /** From here on ordinary tasks survive lost contact and need no majority. */
 export const resilientJobsLevel = 33;
+
+/** From here on workers return the files that a task created, and quote placeholders for shells. */
+export const safeDefaultsLevel = 34;
 
 /** What a program of before the levels is taken for, and where a swarm of such programs begins. */
 export const lowestLevel = 1;

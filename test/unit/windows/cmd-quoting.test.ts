@@ -3,7 +3,7 @@ import { taskCommand } from '../../../src-main/services/jobs/run/task-command.ts
 import { batchLine } from '../../../src-main/windows/cmd-quoting.ts';
 import { programFileNames, shebangCommand } from '../../../src-main/windows/launch.ts';
 import fc from '../../seeded-check.ts';
-import { withResults } from '../../../src-main/services/jobs/submit/gathered.ts';
+import { withResults } from '../../../src-main/services/jobs/submit/results-placeholder.ts';
 
 const hostile = fc.string({ unit: fc.constantFrom(...'ab1 \t&|<>^%!"()\\,;=ü'), maxLength: 12 });
 

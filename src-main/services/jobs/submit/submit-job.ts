@@ -33,9 +33,10 @@ import { checkFirst, firstAlone } from './first-only.ts';
 import { following } from './following.ts';
 import { signJob } from '../job-signature.ts';
 import { outlookOf, outlookWarnings, passedOver } from '../program-questions.ts';
-import { gatheredResults, withResults } from './gathered.ts';
+import { gatheredResults } from './gathered.ts';
 import { withList } from './listed.ts';
 import type { Readings } from './readings.ts';
+import { withResults } from './results-placeholder.ts';
 import { checkAssigner, planSubmission, storePlan, type SubmissionPlan } from './submission.ts';
 import { withPolicy } from './usual-policy.ts';
 

@@ -71,7 +71,7 @@ export interface CliContext {
   list<View>(kind: string, frame: ViewFrame<View>, items: readonly object[], listing: Listing): void;
   /** A table, with its headers where they are wanted; nothing where it has no rows. Lines are cut at so many columns. */
   table(headers: readonly string[], rows: readonly (readonly string[])[], columns?: number | null): void;
-  /** The line to the node, opened at the first call. */
+  /** The connection to the node: opened at the first call, and again after it was lost. */
   node(): Promise<NodeConnection>;
   failureOf(error: unknown): Failure;
   close(): void;
@@ -120,7 +120,8 @@ export function createContext(world: Surroundings, options: ContextOptions): Cli
     },
     async node() {
       // Loaded only here: a command that asks no node is over before that would be.
-      connection ??= await (await import('./connection.ts')).connectToNode(options.home);
+      if (connection === null || connection.lost.aborted)
+        connection = await (await import('./connection.ts')).connectToNode(options.home);
       return connection;
     },
     failureOf(error) {

@@ -10,6 +10,8 @@ export interface NodeConnection {
   readonly client: SkeinClient;
   /** Resolves when the line is gone, whoever closed it. */
   readonly closed: Promise<void>;
+  /** Aborts at the same moment. */
+  readonly lost: AbortSignal;
   /** The output that lies ready at a place, named as `tasks.readLog` takes it, without a word about it. */
   output(place: OutputPlace, signal: AbortSignal): AsyncIterable<Uint8Array>;
   /** What went wrong with a call, also when the line broke under it. */
@@ -20,10 +22,8 @@ export interface NodeConnection {
 /** Opens a line to the node that runs on `home`. Throws `not-running` when none answers, `unsupported-version` when it is too different. */
 export async function connectToNode(home: string): Promise<NodeConnection> {
   const line = await openLine(home);
-  let open = true;
-  void line.closed.then(() => {
-    open = false;
-  });
+  const lost = new AbortController();
+  void line.closed.then(() => lost.abort());
   if (line.contract !== contractVersion) {
     line.close();
     throw new FailureError({
@@ -35,12 +35,13 @@ export async function connectToNode(home: string): Promise<NodeConnection> {
   return {
     client: createSkeinClient(line.link),
     closed: line.closed,
+    lost: lost.signal,
     output: async function* (place, signal) {
       yield* (await import('./bulk-output.ts')).readOutput(home, place, signal);
     },
     failureOf(error) {
       const failure = failureOf(error);
-      if (failure.code !== 'not-running' || open) return failure;
+      if (failure.code !== 'not-running' || !lost.signal.aborted) return failure;
       return {
         code: 'not-running',
         message: 'the node stopped while it was asked',

@@ -32,6 +32,8 @@ export interface CliHarness {
   skein(argv: readonly string[], stdin?: string | Buffer): Promise<CliResult>;
   /** `desktop`: in a terminal with these variables, too. */
   start(argv: readonly string[], stdin?: string | Buffer, desktop?: Readonly<Record<string, string>>): RunningCli;
+  /** Stops the node, if one runs, and starts another on the same home (null: none). */
+  replaceNode(fakes: Fakes | null): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -44,17 +46,9 @@ export const openSocket = Buffer.alloc(0);
 export async function cliHarness(fakes: Fakes | null): Promise<CliHarness> {
   const home = await mkdtemp(join(tmpdir(), 'skein-cli-'));
   const log = { debug: silent, info: silent, warn: silent, error: silent };
-  const host =
-    fakes === null
-      ? null
-      : await startNodeHost({
-          home,
-          services: fakeServices(fakes),
-          webPort: 0,
-          uiFolder: null,
-          requestStop: silent,
-          log,
-        });
+  const startHost = (services: Fakes): Promise<NodeHost> =>
+    startNodeHost({ home, services: fakeServices(services), webPort: 0, uiFolder: null, requestStop: silent, log });
+  let host = fakes === null ? null : await startHost(fakes);
   const start: CliHarness['start'] = (argv, stdin, desktop) => {
     const out: Buffer[] = [];
     const err: Buffer[] = [];
@@ -96,7 +90,13 @@ export async function cliHarness(fakes: Fakes | null): Promise<CliHarness> {
   };
   return {
     home,
-    host,
+    get host() {
+      return host;
+    },
+    async replaceNode(next) {
+      await host?.stop();
+      host = next === null ? null : await startHost(next);
+    },
     start,
     skein: (argv, stdin) => start(argv, stdin).result,
     async stop() {

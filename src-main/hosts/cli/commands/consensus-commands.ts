@@ -3,6 +3,7 @@ import type { ConsensusView, ReplicaView } from '../../../../shared/contract/con
 import { noteProvenance, type CliContext } from '../cli-context.ts';
 import type { Run } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { followUntilInterrupted } from '../reconnect.ts';
 import { provenanceFields } from '../json-output.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
 import { tableLines } from '../table.ts';
@@ -140,23 +141,16 @@ function entryRow(context: CliContext, entry: Entry): string[] {
 
 /** One line an entry, as they take effect, until Ctrl+C. */
 async function followLog(context: CliContext): Promise<number> {
-  const { client } = await context.node();
-  const leaving = new AbortController();
-  const unhook = context.world.onInterrupt(() => leaving.abort());
   let shown = 0;
-  try {
-    for await (const frame of await client.consensus.watchLog({ limit: 200 }, { signal: leaving.signal })) {
+  await followUntilInterrupted(context, async (client, signal) => {
+    for await (const frame of await client.consensus.watchLog({ limit: 200 }, { signal })) {
       const fresh = frame.view.entries.filter((entry) => entry.slot > shown).reverse();
       for (const entry of fresh)
         if (!context.outJson('LogEntry', entry)) context.out(entryRow(context, entry).join('  '));
       shown = fresh.at(-1)?.slot ?? shown;
     }
-  } catch (error) {
-    if (!leaving.signal.aborted) throw error;
-  } finally {
-    unhook();
-  }
-  return leaving.signal.aborted ? exitCodes.interrupted : exitCodes.unavailable;
+  });
+  return exitCodes.interrupted;
 }
 
 /** Disks answer within fractions of a millisecond. */

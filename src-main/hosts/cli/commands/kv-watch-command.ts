@@ -1,7 +1,7 @@
 import type { KvChange } from '../../../../shared/contract/kv.ts';
 import type { CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { untilInterrupted } from '../until-interrupted.ts';
+import { followUntilInterrupted } from '../reconnect.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
 
 export interface WatchFlags {
@@ -11,9 +11,9 @@ export interface WatchFlags {
 
 /** Prints changes until it is interrupted: one a line, as JSON where that is wanted. */
 export async function watchKeys(context: CliContext, flags: WatchFlags, prefix: string | undefined): Promise<number> {
-  const fromRevision = wholeNumber('--from-revision', flags.fromRevision, 1, Number.MAX_SAFE_INTEGER);
-  await untilInterrupted(context, async (signal) => {
-    const { client } = await context.node();
+  let fromRevision = wholeNumber('--from-revision', flags.fromRevision, 1, Number.MAX_SAFE_INTEGER);
+  let told = false;
+  await followUntilInterrupted(context, async (client, signal) => {
     const frames = await client.kv.watch(
       {
         ...(prefix === undefined ? {} : { prefix }),
@@ -22,11 +22,11 @@ export async function watchKeys(context: CliContext, flags: WatchFlags, prefix: 
       },
       { signal },
     );
-    let told = false;
     for await (const { through, changes } of frames) {
       if (!told) context.note(`Watching from revision ${fromRevision ?? through + 1} on. Ctrl+C ends it.`);
       told = true;
       for (const change of changes) if (!context.outJson('KvChange', change)) context.outRaw(lineOf(change));
+      fromRevision = Math.max(fromRevision ?? 0, through + 1);
     }
   });
   return exitCodes.interrupted;

@@ -9,7 +9,7 @@ import { serveCommand } from '../command-server.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { callService } from '../service-call.ts';
-import { untilInterrupted } from '../until-interrupted.ts';
+import { followUntilInterrupted } from '../reconnect.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
 
 interface ChoiceFlags {
@@ -124,8 +124,7 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
   const { cwd, env } = context.world;
   const server = command === null ? null : await serveCommand({ argv: command, cwd, env, slots });
   try {
-    await untilInterrupted(context, async (signal) => {
-      const { client } = await context.node();
+    await followUntilInterrupted(context, async (client, signal) => {
       const states = await client.services.offer(
         {
           name: name.toLowerCase(),
@@ -149,13 +148,16 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
 }
 
 async function forward(context: CliContext, flags: ChoiceFlags, name: string, typed?: string): Promise<number> {
-  const port = wholeNumber('the port', typed, 1, 65_535);
-  await untilInterrupted(context, async (signal) => {
-    const { client } = await context.node();
+  let port = wholeNumber('the port', typed, 1, 65_535);
+  let isAnnounced = false;
+  await followUntilInterrupted(context, async (client, signal) => {
     const wanted = { name: name.toLowerCase(), ...choiceOf(flags), ...(port === undefined ? {} : { port }) };
     for await (const news of await client.services.forward(wanted, { signal })) {
-      if (news.type === 'listening') {
-        if (!context.outJson('Forward', { port: news.port })) context.outRaw(`127.0.0.1:${news.port}`);
+      if (news.type === 'listening' && !isAnnounced) {
+        // Clients have been given this port, so it is opened again after a restart.
+        port = news.port;
+        isAnnounced = true;
+        if (!context.outJson('Forward', { port })) context.outRaw(`127.0.0.1:${port}`);
         context.note(`This port leads to “${wanted.name}”. Ctrl+C closes it.`);
       } else if (news.type === 'failed') context.note(`A connection found nobody: ${news.failure.message}`);
     }

@@ -3,6 +3,7 @@ import type { Kept } from '../../../../shared/contract/disk.ts';
 import type { Overview } from '../../../../shared/contract/swarm.ts';
 import { noteProvenance, type CliContext, type ViewFrame } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { followUntilInterrupted } from '../reconnect.ts';
 import { provenanceFields } from '../json-output.ts';
 import type { Run } from '../command-action.ts';
 import { questionWords } from './accept-command.ts';
@@ -27,13 +28,10 @@ async function once(context: CliContext): Promise<number> {
 }
 
 async function watch(context: CliContext): Promise<number> {
-  const { client } = await context.node();
-  const leaving = new AbortController();
-  const unhook = context.world.onInterrupt(() => leaving.abort());
   const redraw = context.world.stdout.isTTY === true && context.format === 'table';
   let before = '';
-  try {
-    for await (const frame of await client.swarm.watch(undefined, { signal: leaving.signal })) {
+  await followUntilInterrupted(context, async (client, signal) => {
+    for await (const frame of await client.swarm.watch(undefined, { signal })) {
       const lines = statusLines(context, frame.view);
       const text = lines.join('\n');
       if (text === before && context.format !== 'json') continue;
@@ -41,12 +39,8 @@ async function watch(context: CliContext): Promise<number> {
       if (redraw) context.world.stdout.write('\u001B[H\u001B[2J');
       print(context, frame);
     }
-  } catch (error) {
-    if (!leaving.signal.aborted) throw error;
-  } finally {
-    unhook();
-  }
-  return leaving.signal.aborted ? exitCodes.interrupted : exitCodes.unavailable;
+  });
+  return exitCodes.interrupted;
 }
 
 function print(context: CliContext, frame: ViewFrame<Overview>): void {

@@ -26,6 +26,12 @@ export const submissionSchema = z.object({
   cwd: text(4_096),
   /** Files or folders placed into every attempt's folder under their path relative to `cwd`. */
   inputs: z._default(z.array(text(4_096)), []),
+  /** Also sends the regular files under `cwd` that the command names. The command line and the window set this. */
+  namedFiles: z.optional(z.boolean()),
+  /** Patterns in the syntax of `.gitignore`: what they match is left out of folders and globs, as is what `.skeinignore` files match. */
+  exclude: z.optional(z.array(text(4_096)).check(z.maxLength(1_000))),
+  /** Also leaves out what git ignores, and `.git`. */
+  gitignore: z.optional(z.boolean()),
   /**
    * One task per element, for which `{}` stands; nothing means one task. Globs are expanded here, on the submitting machine.
    * A command over files or lines that holds no placeholder gets the element as its last argument. More than 100,000 tasks can
@@ -63,6 +69,12 @@ export const submissionSchema = z.object({
   list: z.optional(z.object({ type: z.enum(['lines', 'rows']), path: text(4_096), encoding: z.optional(text(100)) })),
   /** Globs, relative to the attempt's folder, of what to bring back; may hold placeholders. */
   outputs: z._default(z.array(text(4_096)), []),
+  /**
+   * Without `outputs` or `noOutput`, brings back the files that tasks created or changed. The command line and the window set this.
+   * Needs feature level 34; below it nothing comes back, with a warning.
+   */
+  createdFiles: z.optional(z.boolean()),
+  noOutput: z.optional(z.boolean()),
   /** Where outputs go on this machine; default `cwd`. */
   outputFolder: z.optional(text(4_096)),
   /**

@@ -32,11 +32,18 @@ export const jobFields = {
     help: 'file or folder that every task needs, under the same path; one from outside of this folder under its own name, /data/a.csv as a.csv; may be repeated',
     kind: { type: 'texts' },
   },
-  outputs: {
-    flag: '--output <glob...>',
-    help: 'files to bring back, relative to the task’s folder; may hold placeholders; may be repeated. An input that the program changed takes the place of yours, unless you have changed that meanwhile',
+  exclude: {
+    flag: '--exclude <pattern>',
+    help: 'leave these out of folders and globs, written as in .gitignore; may be repeated. A .skeinignore file does the same',
     kind: { type: 'texts' },
   },
+  gitignore: { flag: '--gitignore', help: 'leave out what git ignores, and .git', kind: { type: 'switch' } },
+  outputs: {
+    flag: '--output <glob...>',
+    help: 'bring back only these files, instead of all that a task created; relative to the task’s folder; may hold placeholders; may be repeated. An input that the program changed takes the place of yours, unless you have changed that meanwhile',
+    kind: { type: 'texts' },
+  },
+  noOutput: { flag: '--no-output', help: 'bring back no files', kind: { type: 'switch' } },
   outputFolder: { flag: '--into <dir>', help: 'where outputs go on this machine', kind: { type: 'folder' } },
   overwrite: {
     flag: '--overwrite',
@@ -160,3 +167,6 @@ export type JobFieldName = keyof typeof jobFields;
 
 /** The flag alone, such as `--name`. */
 export const flagOf = ({ flag }: Pick<JobField, 'flag'>): string => flag.split(' ', 1)[0] ?? flag;
+
+/** What the command line and the window add to a submission. For API calls and older plans these are off. */
+export const fileDefaults = { namedFiles: true, createdFiles: true } as const;

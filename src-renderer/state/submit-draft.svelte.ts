@@ -4,7 +4,7 @@ import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import { numbersOf } from '../../shared/contract/typed-each.ts';
 import type { Later, MissedRuns } from '../../shared/domain/plan.ts';
 import { arrayText } from '../../shared/domain/typed-fields.ts';
-import { jobFields } from '../../shared/domain/job-fields.ts';
+import { fileDefaults, jobFields } from '../../shared/domain/job-fields.ts';
 import { taskMemoryMin, type PlacementPolicy } from '../../shared/domain/task.ts';
 import { shellWords } from '../../shared/domain/shell-words.ts';
 import { bytesIn, typedSize } from '../../shared/domain/sizes.ts';
@@ -42,7 +42,10 @@ export class SubmitDraft {
   /** As on the command line, such as `1-100` or `1,3,5`. */
   numbers = $state('1-10');
   inputs = $state('');
+  exclude = $state('');
+  gitignore = $state(false);
   outputs = $state('');
+  noOutput = $state(false);
   outputFolder = $state('');
   overwrite = $state(false);
   resultsTo = $state('');
@@ -149,7 +152,10 @@ export class SubmitDraft {
     this.env = envText(env);
     this.cwd = cwd;
     this.inputs = (asked.inputs ?? []).join('\n');
+    this.exclude = (asked.exclude ?? []).join('\n');
+    this.gitignore = asked.gitignore === true;
     this.outputs = (asked.outputs ?? []).join('\n');
+    this.noOutput = asked.noOutput === true;
     this.outputFolder = asked.outputFolder ?? '';
     this.resultsTo = asked.resultsTo ?? '';
     this.overwrite = asked.overwrite === true;
@@ -246,7 +252,7 @@ export class SubmitDraft {
     this.files.clear();
     this.steps = null;
     this.name = this.command = this.globs = this.lines = this.rows = this.queue = this.inputs = this.outputs = '';
-    this.needs = this.notOn = this.prefer = this.stopAfter = this.after = this.gather = '';
+    this.exclude = this.needs = this.notOn = this.prefer = this.stopAfter = this.after = this.gather = '';
     this.outputFolder = this.resultsTo = this.env = this.on = this.lock = this.timeoutMinutes = '';
     this.each = 'once';
     this.when = 'now';
@@ -254,7 +260,7 @@ export class SubmitDraft {
     this.skipMissed = this.overlap = false;
     this.policy = 'fastest';
     this.priority = '';
-    this.private = this.newOnly = this.firstOnly = this.overwrite = false;
+    this.private = this.newOnly = this.firstOnly = this.overwrite = this.gitignore = this.noOutput = false;
     this.retries = 0;
     this.slots = 1;
     this.atOnce = this.timeoutUsual = this.cores = null;
@@ -364,8 +370,12 @@ function toSubmission(draft: SubmitDraft): Submission {
     env,
     cwd: draft.cwd,
     inputs: listOf(draft.inputs),
+    ...fileDefaults,
+    ...(listOf(draft.exclude).length === 0 ? {} : { exclude: listOf(draft.exclude) }),
+    ...(draft.gitignore ? { gitignore: true } : {}),
     each: eachOf(draft),
-    outputs: listOf(draft.outputs),
+    outputs: draft.noOutput ? [] : listOf(draft.outputs),
+    ...(draft.noOutput ? { noOutput: true } : {}),
     ...given('outputFolder', draft.outputFolder.trim()),
     ...(draft.overwrite ? { overwrite: true } : {}),
     ...given('resultsTo', draft.resultsTo.trim()),

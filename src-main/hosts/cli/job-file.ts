@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import type { Submission } from '../../../shared/contract/tasks.ts';
+import { fileDefaults } from '../../../shared/domain/job-fields.ts';
 import { areFollowing, laterOf, type Later } from '../../../shared/domain/plan.ts';
 import { listBytesMax, listText, readListFile } from '../../list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
@@ -138,7 +139,7 @@ async function textOf(context: CliContext, file: string): Promise<string> {
 
 /** Files named by flags lie where those were typed, and results of such files come there. */
 function merged(read: Submission, said: Partial<Submission>, here: string): Submission {
-  const submission = { ...read, ...said, env: { ...read.env, ...said.env } };
+  const submission = { ...read, ...fileDefaults, ...said, env: { ...read.env, ...said.env } };
   if (resolve(submission.cwd) === here || said.cwd !== undefined) return submission;
   const { each, inputs } = said;
   const absolute = (paths: readonly string[]): string[] => paths.map((path) => resolve(here, path));

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { eachOf, type EachTyped, type TypedList } from '../../../shared/contract/typed-each.ts';
 import { hasRawBytes, readableName } from '../../../shared/domain/file-names.ts';
-import { flagOf, jobFields, type FieldKind, type JobField } from '../../../shared/domain/job-fields.ts';
+import { fileDefaults, flagOf, jobFields, type FieldKind, type JobField } from '../../../shared/domain/job-fields.ts';
 import type { LaterTyped } from '../../../shared/domain/plan.ts';
 import { commandWordsMax } from '../../../shared/domain/task.ts';
 import { fieldValue } from '../../../shared/domain/typed-fields.ts';
@@ -32,6 +32,8 @@ const repeated: ReadonlySet<string> = new Set(['texts', 'machines', 'variables']
 export function addTaskFlags(command: Command): Command {
   for (const { flag, help, kind } of Object.values<JobField>(jobFields)) {
     if (repeated.has(kind.type)) command.option(flag, help, gather);
+    // Commander would take --no-output for the negation of --output.
+    else if (kind.type === 'switch') command.addOption(Object.assign(new Option(flag, help), { negate: false }));
     else command.option(flag, kind.type === 'choice' ? `${help}: ${kind.words.join(', ')}` : help);
   }
   return command.option('-n, --no-stdin', 'do not pass on standard input');
@@ -47,7 +49,7 @@ export const passesInput = (flags: SubmissionFlags): boolean =>
 export async function submissionOf(context: CliContext, flags: SubmissionFlags): Promise<Submission> {
   const argv = typedCommand(context);
   if (argv === null) throw usage('there is no command to run', 'Put it after “--”, such as: skein run -- echo hello');
-  return { argv, cwd: context.world.cwd, ...(await saidBy(context, flags)) };
+  return { argv, cwd: context.world.cwd, ...fileDefaults, ...(await saidBy(context, flags)) };
 }
 
 /** What stands after “--”; null for nothing. Throws `bad-input` for what cannot be the command of a job. */

@@ -14,7 +14,7 @@ import { filterJobs, jobOrders, sortJobs } from '../../../src-renderer/views/tas
 import { submissionSchema, type Output, type Submission, type Task } from '../../../shared/contract/tasks.ts';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { ok } from '../../../shared/domain/failure.ts';
-import { jobFields } from '../../../shared/domain/job-fields.ts';
+import { fileDefaults, jobFields } from '../../../shared/domain/job-fields.ts';
 import { demoJobs, demoLocks, nodes } from '../fake/demo-swarm.ts';
 
 const frame = (sequence: number, view: string): Frame<string> => ({
@@ -272,10 +272,10 @@ describe('the submit form', () => {
         policy: 'round-robin',
       },
       ...{ timeoutUsual: 5, once: true, atOnce: 1, slots: 2, priority: 'low', private: true, stopAfter: '10%' },
-      ...{ memoryBytes: 1_500_000_000, cores: 1 },
+      ...{ memoryBytes: 1_500_000_000, cores: 1, exclude: ['*.log'], gitignore: true, ...fileDefaults },
     } as const;
-    // It takes the place of the policy.
-    expect(Object.keys(jobFields).filter((field) => field !== 'assign' && !(field in said))).toEqual([]);
+    // These two take the place of outputs and of the policy.
+    expect(Object.keys(jobFields).filter((field) => !(field in said))).toEqual(['noOutput', 'assign']);
     const asked = submissionSchema.parse({ ...said, argv: ['true'], each: { type: 'files', globs: ['*.txt'] } });
     const draft = new SubmitDraft();
     draft.fill(asked);

@@ -131,6 +131,8 @@ describe('giving work', () => {
     expect(submitted).toEqual({
       name: 'squeeze',
       ticket: expect.any(String),
+      namedFiles: true,
+      createdFiles: true,
       argv: ['gzip', '--best', '--json', '{index}'],
       env: { A: '1', B: 'x=y' },
       cwd: cli.home,

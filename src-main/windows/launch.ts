@@ -46,7 +46,7 @@ export function launchOf(argv: readonly string[], cwd: string, env: Environment)
   if (process.platform !== 'win32') return { file: program, args, windowsVerbatimArguments: false };
   const searchesCwd = variable(env, 'NoDefaultCurrentDirectoryInExePath') === undefined;
   const folders = /[\\/:]/.test(program) ? [cwd] : [...(searchesCwd ? [cwd] : []), ...pathFolders(env, cwd)];
-  const file = findProgram(program, folders, env);
+  const file = findCommand(program, folders, env);
   if (file === null) throw Object.assign(new Error(`there is no program ${program}`), { code: 'ENOENT' });
   try {
     return directLaunch(file, args) ?? interpretedLaunch(file, args, pathFolders(env, cwd), env);
@@ -58,6 +58,17 @@ export function launchOf(argv: readonly string[], cwd: string, env: Environment)
 function pathFolders(env: Environment, cwd: string): readonly string[] {
   const folders = (variable(env, 'PATH') ?? process.env['PATH'] ?? '').split(delimiter);
   return folders.filter((folder) => folder !== '').map((folder) => resolve(cwd, folder.replaceAll('"', '')));
+}
+
+/**
+ * The file that the first word of a command means. On other systems `convert` is ImageMagick, which on Windows is called `magick`,
+ * because Windows has a `convert` of its own that converts file systems. That one is still reached as `convert.exe`.
+ */
+export function findCommand(program: string, folders: readonly string[], env: Environment): string | null {
+  if (program !== 'convert') return findProgram(program, folders, env);
+  const system = resolve(variable(env, 'SystemRoot') ?? 'C:\\Windows', 'System32').toLowerCase();
+  const others = folders.filter((folder) => folder.toLowerCase() !== system);
+  return findProgram(program, others, env) ?? findProgram('magick', others, env);
 }
 
 function findProgram(program: string, folders: readonly string[], env: Environment): string | null {

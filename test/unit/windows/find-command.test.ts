@@ -1,0 +1,24 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { findCommand } from '../../../src-main/windows/launch.ts';
+
+const builtIn = 'Windows/System32/convert.exe';
+
+it.each([
+  ['convert', ['ImageMagick/magick.exe'], 'ImageMagick/magick.exe'],
+  ['convert', ['ImageMagick/convert.exe', 'ImageMagick/magick.exe'], 'ImageMagick/convert.exe'],
+  ['convert', [], null],
+  ['convert.exe', ['ImageMagick/magick.exe'], builtIn],
+])('on Windows, %s with %j installed is %s', (program, installed, expected) => {
+  const drive = mkdtempSync(join(tmpdir(), 'skein-drive-'));
+  onTestFinished(() => rmSync(drive, { recursive: true }));
+  for (const file of [builtIn, ...installed]) {
+    mkdirSync(dirname(join(drive, file)), { recursive: true });
+    writeFileSync(join(drive, file), '');
+  }
+  const path = [join(drive, 'Windows', 'System32'), join(drive, 'ImageMagick')];
+  const found = findCommand(program, path, { SystemRoot: join(drive, 'WINDOWS') });
+  expect(found).toBe(expected === null ? null : join(drive, expected));
+});

@@ -101,6 +101,7 @@ const rooms = {
       '^shared/',
       ...windows,
       '^src-main/(hosts/[a-z-]+|list-file)\\.ts$',
+      '^src-main/adapters/process/tracked-tree\\.ts$',
       npm('commander', '@orpc', 'uqr', 'ws', '@types/ws'),
     ],
   ],

@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ProgramGuard, Tree } from '../../ports/process-runner.ts';
-import { birthOf, endMarked, membersOf, ProcessTable, signalTree } from './process-tree.ts';
+import { birthOf, endMarked } from './process-tree.ts';
 import type { GuardedTree } from './spawn-messages.ts';
+import { TrackedTree } from './tracked-tree.ts';
 import { isJobRunning, killJob, killTree } from '../../windows/job-object.ts';
 
 const lookMs = 50;
@@ -78,18 +79,17 @@ export async function endTree(tree: GuardedTree, graceMs: number): Promise<void>
     endMarked(tree.mark);
     return;
   }
-  const table = new ProcessTable();
-  const members = (): ReturnType<typeof membersOf> => membersOf(tree, table.look([tree]));
+  const tracked = new TrackedTree(tree);
   // Only Linux tells zombies, whose parent is stopped, from the living.
-  const isGone = (): boolean => (process.platform === 'linux' ? members().length === 0 : isGroupGone(tree.pid));
+  const isGone = (): boolean =>
+    tracked.members().length === 0 && (process.platform === 'linux' || isGroupGone(tree.pid));
   if (isGone()) return;
-  if (!tree.isAsked) signalTree(tree, 'SIGTERM', members());
-  for (let waitedMs = 0; waitedMs < graceMs; waitedMs += lookMs) {
+  if (!tree.isAsked) tracked.signal('SIGTERM');
+  for (const untilMs = performance.now() + graceMs; performance.now() < untilMs; await pause(lookMs)) {
     if (isGone()) return;
-    await pause(lookMs);
   }
   for (let waitMs = killAgainMs; !isGone(); waitMs = Math.min(2 * waitMs, killAgainMaxMs)) {
-    signalTree(tree, 'SIGKILL', members());
+    tracked.signal('SIGKILL');
     await pause(waitMs);
   }
 }

@@ -11,8 +11,11 @@ import { creationTime } from '../../windows/processes.ts';
 /** Environment variable that names the trees a process belongs to, the outermost first, with commas. A name is `<owner>.<run>.<number>`. */
 export const treeVariable = 'SKEIN_TREE';
 
-interface LiveProcess {
+export interface LiveProcess {
   readonly pid: number;
+  readonly parent: number;
+  /** As `birthOf` gives it. */
+  readonly birth: string;
   readonly group: number;
   readonly session: number;
   readonly marks: readonly string[];
@@ -40,21 +43,32 @@ function marksOf(environment: string | null): readonly string[] {
     .filter((mark) => mark !== '');
 }
 
-function lookAt(pid: number): LiveProcess | null {
+/** `starttime` in proc_pid_stat(5), counted from the state. */
+const birthField = 19;
+
+export function lookAt(pid: number): LiveProcess | null {
   const stat = readQuietly(`/proc/${String(pid)}/stat`);
   if (stat === null) return null;
   // The program's name, in brackets, may hold anything: fields are counted from its last bracket.
-  const [state, , group, session] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const [state, parent, group, session] = fields;
   if (state === 'Z' || state === 'X') return null;
   const marks = marksOf(readQuietly(`/proc/${String(pid)}/environ`));
-  return { pid, group: Number(group), session: Number(session), marks };
+  return {
+    pid,
+    parent: Number(parent),
+    birth: fields[birthField] ?? '',
+    group: Number(group),
+    session: Number(session),
+    marks,
+  };
 }
 
 /** When the process with this number began, in ticks of the system; empty when there is none. Always empty on macOS. */
 export function birthOf(pid: number): string {
   if (process.platform === 'win32') return String(creationTime(pid) ?? '');
   const stat = readQuietly(`/proc/${String(pid)}/stat`);
-  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
+  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[birthField] ?? '';
 }
 
 function listedPids(): readonly number[] {

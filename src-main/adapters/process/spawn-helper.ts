@@ -15,6 +15,7 @@ import {
   type HelperReport,
   type StartOrder,
 } from './spawn-messages.ts';
+import { TrackedTree } from './tracked-tree.ts';
 import { killJob } from '../../windows/job-object.ts';
 
 const markPrefix = process.argv[2] ?? '';
@@ -85,10 +86,11 @@ function obey(order: HelperOrder): void {
 function endAll(): void {
   isEnding = true;
   const own = [...children.values()].map((child) => child.tree);
-  endTreesNow([...own, ...guarded.filter((tree) => !hasNoGroup(tree))]);
-  for (const { mark } of guarded) {
-    endMarked(mark);
-    killJob(mark);
+  endTreesNow(own);
+  for (const tree of guarded) {
+    if (!hasNoGroup(tree)) new TrackedTree(tree).kill();
+    endMarked(tree.mark);
+    killJob(tree.mark);
   }
   if (markPrefix !== '') endMarked(markPrefix);
   // A program that is being started cannot be found yet.

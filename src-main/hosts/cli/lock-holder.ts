@@ -64,7 +64,7 @@ export async function holdAndRun(context: CliContext, request: HoldRequest): Pro
   const unhook = context.world.onInterrupt(() => {
     interrupted = true;
     if (group === null) leaving.abort();
-    else group.signal('SIGINT');
+    else group.interrupt();
   });
   try {
     const events = await node.client.locks.hold(

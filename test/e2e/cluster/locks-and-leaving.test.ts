@@ -1,9 +1,12 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { failureOf, joinSwarm } from '../../../shared/contract/client.ts';
 import { eventually, overviewOf, ThreeNodes, type NodeProcess } from './node-processes.ts';
+import { canOpenTerminal, openTerminal, type Terminal } from './terminal.ts';
+import { lookAt } from '../../../src-main/adapters/process/process-tree.ts';
 
 const ttlMs = 4_000;
 const flags = ['--session-ttl-ms', String(ttlMs)];
@@ -51,6 +54,77 @@ describe('locks, lost machines and leaving, with three node processes', () => {
     expect(refused).toBe('precondition-failed');
     first.letGo();
   }, 60_000);
+
+  describe.skipIf(!canOpenTerminal)('skein lock in a terminal', { timeout: 60_000 }, () => {
+    let terminal: Terminal;
+
+    beforeAll(async () => {
+      const { folder } = three.processes;
+      const scripts = {
+        sk: 'exec "$NODE" "$SKEIN" --home "$NODE_HOME" "$@"',
+        ask: 'echo "asking $$"; read -r word </dev/tty; echo "got $word"; exit 7',
+        signals: `n=0; trap 'n=$((n+1)); echo "interrupt $n"' INT; trap 'echo "size $(stty size)"' WINCH
+          echo "ready $PPID $(tty)"; until [ -e enough ]; do sleep 0.05; done; echo "$n in all"`,
+        // Each survives SIGTERM. The first has neither a parent nor an environment, the second a session of its own.
+        family: `trap '' TERM HUP; (env -i sleep 600 & echo "orphan $!"); setsid sleep 600 & echo "daemon $!"
+          echo "command $$ under $PPID"; wait`,
+        leaver: `(env -i sleep 600 & echo "orphan $!"); setsid sh -c 'echo "daemon $$"; : >up; exec sleep 600' &
+          until [ -e up ]; do sleep 0.05; done`,
+      };
+      for (const [name, text] of Object.entries(scripts))
+        await writeFile(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+      const skein = fileURLToPath(new URL('../../../scripts/skein.cjs', import.meta.url));
+      terminal = openTerminal(folder, { NODE: process.execPath, SKEIN: skein, NODE_HOME: three.of(0).home });
+    });
+
+    afterAll(() => terminal.close());
+
+    const shownPid = async (label: string): Promise<number> =>
+      Number((await terminal.shows(new RegExp(`${label} (\\d+)\\s`)))[1]);
+
+    it('lets the command read /dev/tty, also in a pipeline and after Ctrl+Z and fg', async () => {
+      terminal.type('set -o pipefail; ./sk lock tty -- ./ask </dev/null | cat\n');
+      await shownPid('asking');
+      terminal.type('\x1a');
+      await terminal.shows(/Stopped/);
+      terminal.type('fg; echo "code $?"\nsesame\n');
+      await terminal.shows(/got sesame\s+code 7/);
+    });
+
+    it('delivers Ctrl+C, an interrupt for skein alone and a new window size once each', async () => {
+      terminal.type('./sk lock tty -- ./signals; echo "code $?"\n');
+      const [, cli, device = ''] = await terminal.shows(/ready (\d+) (\S+)\s/);
+      terminal.type('\x03');
+      await terminal.shows(/interrupt 1/);
+      spawnSync('stty', ['-F', device, 'rows', '31', 'cols', '97']);
+      await terminal.shows(/size 31 97/);
+      process.kill(Number(cli), 'SIGINT');
+      await terminal.shows(/interrupt 2/);
+      await writeFile(join(three.processes.folder, 'enough'), '');
+      await terminal.shows(/2 in all\s+code 0/);
+    });
+
+    it('ends all that the command started, but not the calling script, before a killed skein loses the lock', async () => {
+      terminal.type(`sh -c './sk lock tty -- ./family; read -r word; echo "script got $word"'\n`);
+      const family = [await shownPid('orphan'), await shownPid('daemon'), await shownPid('command')];
+      const cli = await shownPid('under');
+      const next = await hold(three.of(1), 'tty');
+      process.kill(cli, 'SIGKILL');
+      await next.granted(30_000);
+      expect(family.map(lookAt)).toEqual([null, null, null]);
+      next.letGo();
+      terminal.type('sesame\n');
+      await terminal.shows(/script got sesame/);
+    });
+
+    it('ends the background processes of a command that has finished, except its daemons', async () => {
+      terminal.type('./sk lock tty -- ./leaver; echo "code $?"\n');
+      const [orphan, daemon] = [await shownPid('orphan'), await shownPid('daemon')];
+      await terminal.shows(/code 0/);
+      expect([lookAt(orphan), lookAt(daemon)?.pid]).toEqual([null, daemon]);
+      process.kill(daemon, 'SIGKILL');
+    });
+  });
 
   it('gives the lock of a machine that stops to nobody before the program under it has ended', async () => {
     const stopping = three.of(2);

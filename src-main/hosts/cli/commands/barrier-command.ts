@@ -56,7 +56,9 @@ async function meet(context: CliContext, flags: BarrierFlags, name: string): Pro
 
 async function runCommand(context: CliContext, argv: readonly string[]): Promise<number> {
   const group = startGroup({ argv, cwd: context.world.cwd, env: context.world.env });
+  const unhook = context.world.onInterrupt(() => group.interrupt());
   const { code, problem } = await group.exit;
+  unhook();
   if (problem !== '') context.note(`skein: ${problem}`);
   return code;
 }

@@ -1,0 +1,121 @@
+/**
+ * Finds the processes of a command that runs under a lease. Such a command may share its caller's process group and session in
+ * order to use the terminal, so these two alone cannot identify it. Both the node and the command line use this.
+ */
+import { spawnSync, type StdioOptions } from 'node:child_process';
+import { closeSync, openSync, readlinkSync, unlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Tree } from '../../ports/process-runner.ts';
+import { killTree } from '../../windows/job-object.ts';
+import { liveProcesses, lookAt, membersOf, signal, treeVariable, type LiveProcess } from './process-tree.ts';
+
+/** Above the descriptors that scripts redirect, and below those that bash picks for itself. */
+const markDescriptor = 47;
+const markFileName = (mark: string): string => `skein-tree-${mark}`;
+/** Bounds the chase after processes that fork while they are being killed. */
+const sweepsMax = 50;
+
+/**
+ * Calls `start` with this process's standard streams and, on Linux, an open, deleted file that is named after the mark. Children
+ * inherit it, so it identifies one that has both cleared its environment and lost its parent.
+ */
+export function withMarkDescriptor<Started>(mark: string, start: (stdio: StdioOptions) => Started): Started {
+  const file = process.platform === 'linux' ? openDeleted(join(tmpdir(), markFileName(mark))) : null;
+  if (file === null) return start('inherit');
+  try {
+    return start([...Array.from({ length: markDescriptor }, (_, fd) => (fd <= 2 ? 'inherit' : 'ignore')), file]);
+  } finally {
+    closeSync(file);
+  }
+}
+
+function openDeleted(path: string): number | null {
+  try {
+    const file = openSync(path, 'wx', 0o600);
+    unlinkSync(path);
+    return file;
+  } catch {
+    return null; // Without a writable temporary folder, the environment and the parents still identify the processes.
+  }
+}
+
+function hasMarkDescriptor(pid: number, mark: string): boolean {
+  try {
+    return readlinkSync(`/proc/${String(pid)}/fd/${String(markDescriptor)}`).endsWith(
+      `/${markFileName(mark)} (deleted)`,
+    );
+  } catch {
+    return false;
+  }
+}
+
+/** Parses `ps` output with the columns pid, ppid, pgid, stat, and the command followed by its environment. Omits zombies. */
+export function parseProcessList(output: string): readonly LiveProcess[] {
+  return output.split('\n').flatMap((line) => {
+    const [, pid, parent, group, command] = /^\s*(\d+)\s+(\d+)\s+(\d+)\s+[^Z\s]\S*\s(.*)$/.exec(line) ?? [];
+    if (command === undefined) return [];
+    const marks = new RegExp(` ${treeVariable}=(\\S+)`).exec(command)?.[1]?.split(',') ?? [];
+    return [{ pid: Number(pid), parent: Number(parent), group: Number(group), session: -1, birth: '', marks }];
+  });
+}
+
+function allProcesses(): readonly LiveProcess[] {
+  if (process.platform !== 'darwin') return liveProcesses();
+  const columns = ['pid=', 'ppid=', 'pgid=', 'stat=', 'command='].flatMap((column) => ['-o', column]);
+  const { output } = spawnSync('/bin/ps', ['-AwwE', ...columns], { encoding: 'latin1', maxBuffer: 2 ** 26 });
+  // `output` is null when ps could not be started.
+  return parseProcessList((output as readonly (string | null)[] | null)?.[1] ?? '');
+}
+
+/** The process group of this process, which Node does not expose. */
+export const ownGroup = (): number =>
+  (process.platform === 'linux' ? lookAt(process.pid) : allProcesses().find(({ pid }) => pid === process.pid))?.group ??
+  -1;
+
+/** The first process of a tree, its group and session if it leads them, whatever carries its mark, and all their descendants. */
+export class TrackedTree {
+  readonly #tree: Tree;
+  /** Start time by pid at the last scan. A member stays one when its parent dies. Null before the first scan. */
+  #known: ReadonlyMap<number, string> | null = null;
+
+  constructor(tree: Tree) {
+    this.#tree = tree;
+  }
+
+  members(): readonly LiveProcess[] {
+    const all = allProcesses().filter(({ pid }) => pid !== process.pid);
+    const isKnown = ({ pid, birth }: LiveProcess): boolean =>
+      this.#known === null ? pid === this.#tree.pid : this.#known.get(pid) === birth;
+    const found = new Set([
+      ...membersOf(this.#tree, all),
+      ...all.filter((one) => isKnown(one) || hasMarkDescriptor(one.pid, this.#tree.mark)),
+    ]);
+    // The loop also visits the children that it adds.
+    for (const { pid } of found) for (const one of all) if (one.parent === pid) found.add(one);
+    this.#known = new Map([...found].map(({ pid, birth }) => [pid, birth]));
+    return [...found];
+  }
+
+  /** Signals each member once, or only those in the process group `inGroup`. Returns the ids of those that it found. */
+  signal(name: NodeJS.Signals, inGroup?: number): readonly number[] {
+    const members = this.members().filter(({ group }) => inGroup === undefined || group === inGroup);
+    // A stopped process handles SIGTERM only when it is continued.
+    for (const each of name === 'SIGTERM' ? ([name, 'SIGCONT'] as const) : [name]) {
+      signal(-this.#tree.pid, each);
+      for (const { pid, group } of members) if (group !== this.#tree.pid) signal(pid, each);
+    }
+    return members.map(({ pid }) => pid);
+  }
+
+  /** Kills the members, and those that they start meanwhile, before it returns. */
+  kill(inGroup?: number): void {
+    if (process.platform === 'win32') return killTree(this.#tree);
+    const killed = new Set<number>();
+    for (let sweep = 0; sweep < sweepsMax; sweep++) {
+      const fresh = this.signal('SIGKILL', inGroup).filter((pid) => !killed.has(pid));
+      if (fresh.length === 0) return;
+      for (const pid of fresh) killed.add(pid);
+    }
+  }
+}

@@ -1,7 +1,8 @@
 import { readdir } from 'node:fs/promises';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, posix, resolve, sep } from 'node:path';
 import { readableName } from '../../../shared/domain/file-names.ts';
 import { fail, FailureError, ok, type Result } from '../../../shared/domain/failure.ts';
+import { compareText } from '../../../shared/domain/ids.ts';
 import type { FileLooks, Found } from '../../ports/file-looks.ts';
 import { readFailure } from '../common/file-failure.ts';
 import { systemPath } from '../../system-path.ts';
@@ -12,9 +13,12 @@ import {
   realPath,
   takeLink,
   walkTree,
+  type RulesOf,
   type SelectedEntry,
   type WalkOptions,
 } from './folder-walk.ts';
+import type { InputPatterns } from './input-patterns.ts';
+import { sortedNaturally } from './natural-order.ts';
 import { matchesOf, namesOutside, pathWithin } from './selected-paths.ts';
 
 export interface SelectionOptions {
@@ -32,6 +36,8 @@ export interface SelectionOptions {
   readonly byName?: boolean;
   /** What lies outside of `cwd` is left out, also where a link leads there. */
   readonly staysInside?: boolean;
+  /** Set for the inputs of a job, to which exclusions apply. */
+  readonly inputs?: InputPatterns;
 }
 
 export interface Selection {
@@ -55,7 +61,7 @@ interface Root {
  * followed, unless what they point to is selected as well.
  */
 export async function selectFiles(patterns: readonly string[], options: SelectionOptions): Promise<Result<Selection>> {
-  const { looks, cwd, foldersWhole, filesMax } = options;
+  const { looks, cwd, foldersWhole, filesMax, inputs } = options;
   const entries = new Map<string, SelectedEntry>();
   const remarks: string[] = [];
   let reading = cwd;
@@ -63,7 +69,7 @@ export async function selectFiles(patterns: readonly string[], options: Selectio
     const matches = new Map<string, readonly string[]>();
     for (const pattern of patterns) {
       reading = pattern;
-      matches.set(pattern, await matchesOf(pattern, cwd, 2 * filesMax));
+      matches.set(pattern, await sortedMatches(pattern, patterns.length === 1, options));
     }
     const roots = await rootsOf(new Set([...matches.values()].flat()), options);
     const within = options.staysInside === true ? await realPath(cwd) : null;
@@ -81,23 +87,36 @@ export async function selectFiles(patterns: readonly string[], options: Selectio
       take: (entry) => void entries.set(entry.path, onlyOne(entries.get(entry.path), entry)),
       remark: (text) => remarks.push(text),
       room: () => filesMax + 1 - entries.size,
+      listingMax: () => (inputs === undefined ? walk.room() : Number.MAX_SAFE_INTEGER),
     };
     for (const [absolute, root] of roots) {
       reading = absolute;
-      if (walk.room() > 0) await takeRoot(root, walk);
+      if (walk.room() > 0) await takeRoot(root, walk, () => inputs?.rulesIn(absolute) ?? null);
+    }
+    // What is named comes along even if the walk of a folder above it has ignored it.
+    for (const absolute of [...(inputs?.literal ?? [])].filter((path) => !roots.has(path)).sort(compareText)) {
+      reading = absolute;
+      const path = pathBelow(roots, absolute);
+      if (entries.has(path) || liesBehindLink(path, entries)) continue;
+      const [found = null] = await looks.look([absolute]);
+      const real = join((await realPath(dirname(absolute))) ?? dirname(absolute), basename(absolute));
+      await takeRoot({ real, path, found }, walk, () => inputs?.rulesIn(absolute) ?? null);
     }
     if (walk.room() <= 0)
       return fail(
         'limit-reached',
         `The patterns match more than ${filesMax} files.`,
-        'Narrow the patterns, or split the job.',
+        inputs === undefined
+          ? 'Narrow the patterns, or split the job.'
+          : 'Leave some out with --exclude or --gitignore, or split the job.',
       );
     const came = (absolute: string): boolean => {
       const path = roots.get(absolute)?.path;
       return path === undefined || (path === '' ? options.mayBeEmpty === true || entries.size > 0 : entries.has(path));
     };
-    const idle =
-      options.mayMiss === true ? undefined : patterns.find((pattern) => matches.get(pattern)?.some(came) !== true);
+    const isIdle = (pattern: string): boolean =>
+      matches.get(pattern)?.some(came) !== true && (entries.size === 0 || inputs?.hasExcluded(pattern) !== true);
+    const idle = options.mayMiss === true ? undefined : patterns.find(isIdle);
     if (idle === undefined) return ok({ entries: [...entries.values()], remarks });
     const why = await whyIdle(idle, matches.get(idle) ?? [], options);
     return fail(
@@ -111,12 +130,37 @@ export async function selectFiles(patterns: readonly string[], options: Selectio
   }
 }
 
+async function sortedMatches(
+  pattern: string,
+  isOnlyPattern: boolean,
+  { cwd, filesMax, foldersWhole, inputs }: SelectionOptions,
+): Promise<readonly string[]> {
+  if (inputs === undefined) return matchesOf(pattern, cwd, 2 * filesMax);
+  const matches = await inputs.matchesOf(pattern, 2 * filesMax, isOnlyPattern);
+  // Only the order of tasks shows. That of shared inputs is compared with the manifests of earlier jobs.
+  return foldersWhole ? matches.toSorted(compareText) : sortedNaturally(matches);
+}
+
+/** The path in a task's folder of something that lies below one of the roots. */
+function pathBelow(roots: ReadonlyMap<string, Root>, absolute: string): string {
+  if (dirname(absolute) === absolute) return roots.get(absolute)?.path ?? '';
+  return roots.get(absolute)?.path ?? posix.join(pathBelow(roots, dirname(absolute)), basename(absolute));
+}
+
+function liesBehindLink(path: string, entries: ReadonlyMap<string, SelectedEntry>): boolean {
+  const above = posix.dirname(path);
+  return above !== '.' && (entries.get(above)?.type === 'link' || liesBehindLink(above, entries));
+}
+
 /** What stands where a pattern was expected to match, in sentences. */
 async function whyIdle(
   pattern: string,
   matches: readonly string[],
-  { cwd, foldersWhole }: SelectionOptions,
+  { cwd, foldersWhole, inputs }: SelectionOptions,
 ): Promise<readonly string[]> {
+  const excluded = inputs?.exampleExcludedFrom(pattern);
+  if (excluded !== undefined)
+    return [`${readableName(pathWithin(cwd, excluded) ?? excluded)} is left out by --exclude or an ignore file.`];
   if (matches.length > 0 && !foldersWhole) return [`There are only folders; for the files in them: ${pattern}/**`];
   const above = dirname(resolve(cwd, pattern));
   if (!basename(pattern).startsWith('*')) return [];
@@ -126,12 +170,12 @@ async function whyIdle(
     : [`Patterns leave out hidden files such as ${hidden}, unless they begin with a dot.`];
 }
 
-async function takeRoot({ real, path, found }: Root, walk: WalkOptions): Promise<void> {
+async function takeRoot({ real, path, found }: Root, walk: WalkOptions, rulesOf: RulesOf): Promise<void> {
   if (found?.type === 'file') walk.take(fileAt(path, real, found));
-  else if (found?.type === 'link') await takeLink(null, real, path, walk);
+  else if (found?.type === 'link') await takeLink(null, real, path, walk, rulesOf);
   else if (found?.type === 'folder' && !walk.filesOnly) {
     if (path !== '') walk.take(folderAt(path, found));
-    await walkTree({ real, path, from: null }, walk);
+    await walkTree({ real, path, from: null }, walk, rulesOf);
   }
 }
 

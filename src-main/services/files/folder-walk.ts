@@ -4,6 +4,7 @@ import { nameFromBytes, readableName } from '../../../shared/domain/file-names.t
 import type { StagedFolder, StagedLink } from '../../../shared/domain/task.ts';
 import type { FileLooks, Found, Standing } from '../../ports/file-looks.ts';
 import { systemPath } from '../../system-path.ts';
+import type { IgnoreRules } from './ignore-rules.ts';
 
 /** A file of this machine's, and the path it gets in the folder of a task, with `/`. */
 export interface SelectedFile extends Standing {
@@ -33,22 +34,27 @@ export interface WalkOptions {
   readonly remark: (text: string) => void;
   /** How many more there is room for. */
   readonly room: () => number;
+  /** How many entries of one folder to list: all of them where some may be ignored. */
+  readonly listingMax: () => number;
   /** A folder that a link points to is not taken. */
   readonly filesOnly: boolean;
   /** Links that lead out of this folder are left out; null where they may lead anywhere. */
   readonly within: string | null;
 }
 
+/** The ignore rules for the entries of a folder, given where it really lies and their names; null if nothing is ignored. */
+export type RulesOf = (folder: string, listing: readonly string[]) => IgnoreRules | null;
+
 /**
  * Takes everything below a folder: links stay links where what they point to travels as well, and become it otherwise. Throws
  * what the system answers.
  */
-export async function walkTree(tree: Tree, options: WalkOptions): Promise<void> {
-  await walkFolder(tree, tree.real, tree.path, options);
+export async function walkTree(tree: Tree, options: WalkOptions, rulesOf: RulesOf): Promise<void> {
+  await walkFolder(tree, { folder: tree.real, path: tree.path, rulesOf }, options);
 }
 
 /** Takes what a link points to in its place, unless it leads back to where it came from. */
-async function followLink(link: Tree, target: string, options: WalkOptions): Promise<void> {
+async function followLink(link: Tree, target: string, options: WalkOptions, rulesOf: RulesOf): Promise<void> {
   const [found] = await options.looks.look([target]);
   if (found?.type === 'file') options.take(fileAt(link.path, target, found));
   else if (found?.type === 'folder' && options.filesOnly) return;
@@ -58,7 +64,7 @@ async function followLink(link: Tree, target: string, options: WalkOptions): Pro
     options.remark(`${readableName(link.path)} points to a folder that it lies in and is left out.`);
   else {
     options.take(folderAt(link.path, found));
-    await walkTree({ ...link, real: target }, options);
+    await walkTree({ ...link, real: target }, options, rulesOf);
   }
 }
 
@@ -98,19 +104,27 @@ const aheadMax = 4;
 
 async function walkFolder(
   tree: Tree,
-  folder: string,
-  path: string,
+  { folder, path, rulesOf }: { readonly folder: string; readonly path: string; readonly rulesOf: RulesOf },
   options: WalkOptions,
-  listing = options.looks.list(folder, options.room()),
+  listing = options.looks.list(folder, options.listingMax()),
 ): Promise<void> {
-  const { names, founds } = await listing;
+  const listed = await listing;
+  const rules = rulesOf(folder, listed.names);
+  const { names } = listed;
+  const founds = listed.founds.map((found, at) =>
+    (rules?.excludedBy(names[at] ?? '', found?.type === 'folder') ?? null) === null ? found : null,
+  );
+  const rulesBelow =
+    (name: string): RulesOf =>
+    (real, inside) =>
+      rules?.enter(name, real, inside) ?? null;
   // Of many thousands, so every step counts.
   const [above, within] = [join(folder, sep), path === '' ? '' : `${path}/`];
   const folders = names.filter((_, at) => founds[at]?.type === 'folder').map((name) => above + name);
   const coming = new Map<string, typeof listing>();
   const listAhead = (): void => {
     for (const next of folders.splice(0, aheadMax - coming.size)) {
-      const early = options.looks.list(next, options.room());
+      const early = options.looks.list(next, options.listingMax());
       // Whoever comes to it is told.
       early.catch(() => undefined);
       coming.set(next, early);
@@ -123,13 +137,13 @@ async function walkFolder(
     const absolute = above + name;
     const inner = within + name;
     if (found.type === 'file') options.take(fileAt(inner, absolute, found));
-    else if (found.type === 'link') await takeLink(tree, absolute, inner, options);
+    else if (found.type === 'link') await takeLink(tree, absolute, inner, options, rulesBelow(name));
     else if (found.type === 'folder') {
       options.take(folderAt(inner, found));
       const early = coming.get(absolute);
       coming.delete(absolute);
       listAhead();
-      await walkFolder(tree, absolute, inner, options, early);
+      await walkFolder(tree, { folder: absolute, path: inner, rulesOf: rulesBelow(name) }, options, early);
     } else options.remark(`${readableName(inner)} is neither file nor folder and is left out.`);
   }
 }
@@ -139,7 +153,13 @@ export const linkTarget = async (path: string): Promise<string> =>
   nameFromBytes(await readlink(systemPath(path), { encoding: 'buffer' })).replaceAll(sep, '/');
 
 /** `tree` is null for a link that was selected by its own name. */
-export async function takeLink(tree: Tree | null, absolute: string, path: string, options: WalkOptions): Promise<void> {
+export async function takeLink(
+  tree: Tree | null,
+  absolute: string,
+  path: string,
+  options: WalkOptions,
+  rulesOf: RulesOf,
+): Promise<void> {
   const text = await linkTarget(absolute);
   const target = await realPath(absolute);
   const written = isAbsolute(text) ? null : posix.join(posix.dirname(path), text);
@@ -156,7 +176,7 @@ export async function takeLink(tree: Tree | null, absolute: string, path: string
   }
   const travels = pathOf(target, tree, options.besides);
   if (travels === null)
-    return followLink({ real: tree === null ? '' : dirname(absolute), path, from: tree }, target, options);
+    return followLink({ real: tree === null ? '' : dirname(absolute), path, from: tree }, target, options, rulesOf);
   // As it was written, where that leads to the same place.
   const asWritten = tree === null ? written === travels : stays;
   options.take({ type: 'link', path, target: asWritten ? text : posix.relative(posix.dirname(path), travels) || '.' });

@@ -18,23 +18,37 @@ export function pathWithin(cwd: string, path: string): string | null {
 /** Absolute paths that a pattern names, sorted. A name that exists is itself: `photo[1].jpg` is a file before it is a pattern. */
 export async function matchesOf(pattern: string, cwd: string, most: number): Promise<readonly string[]> {
   const itself = await spelledOut(resolve(cwd, pattern));
-  if (itself.length > 0) return itself;
+  return itself.length > 0 ? itself : (await globMatches(pattern, cwd, most)).sort(compareText);
+}
+
+/** Decides about absolute paths while a glob is expanded. */
+interface GlobFilter {
+  readonly keep: (path: string) => boolean;
+  readonly skipsFolder: (path: string) => boolean;
+}
+
+/** Absolute paths that a glob matches, unsorted. Stops once there are more than `most`. */
+export async function globMatches(pattern: string, cwd: string, most: number, filter?: GlobFilter): Promise<string[]> {
   const found = new Set<string>();
   await using folder = hasRawBytes(cwd) ? await open(systemPath(cwd)) : null;
   // Patterns are read against text alone; on Linux an open folder has a name that is some.
-  for await (const match of glob(lossyName(pattern), { cwd: folder === null ? cwd : `/proc/self/fd/${folder.fd}` })) {
+  const from = folder === null ? cwd : `/proc/self/fd/${folder.fd}`;
+  // Node also passes the bare names of entries at any depth, so only a path with a separator can be judged.
+  const exclude = (path: string): boolean => path.includes(sep) && filter?.skipsFolder(resolve(cwd, path)) === true;
+  for await (const match of glob(lossyName(pattern), { cwd: from, exclude })) {
     const path = resolve(cwd, match);
-    for (const spelled of match.includes(lost) ? await spelledOut(path) : [path]) found.add(spelled);
+    for (const spelled of match.includes(lost) ? await spelledOut(path) : [path])
+      if (filter?.keep(spelled) ?? true) found.add(spelled);
     if (found.size > most) break;
   }
-  return [...found].sort(compareText);
+  return [...found];
 }
 
 /**
  * The paths that exist for a path as text. Shells and `glob` hand over names that are no UTF-8 with their bytes lost: all
  * that look like it are meant.
  */
-async function spelledOut(path: string): Promise<readonly string[]> {
+export async function spelledOut(path: string): Promise<readonly string[]> {
   if (await exists(path)) return [path];
   if (!path.includes(lost)) return [];
   let found = [resolve('/')];

@@ -17,7 +17,7 @@ import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../co
 import { mayBeLong } from '../../../core/tasks/long-jobs.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileLooks } from '../../../ports/file-looks.ts';
-import { selectFiles, type SelectionOptions } from '../../files/file-selection.ts';
+import type { PlaceholderValues } from '../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../files/folder-walk.ts';
 import { longLines } from '../../files/long-list.ts';
 import { whyNoResults } from '../../files/results-place.ts';
@@ -26,10 +26,13 @@ import { storeEntries, type StoringOptions } from '../../files/storing.ts';
 import { checkedLock } from '../../locks/lock-names.ts';
 import type { Manifests } from '../../files/manifests.ts';
 import type { ClaimedMessages } from './claimed-messages.ts';
+import { selectInputs, type InputOptions } from './input-files.ts';
+import { findNamedFiles, noNamedFiles } from './named-files.ts';
 import { hasSpacesAround, spacesRemark } from './odd-rows.ts';
 import { readTable, type Table } from './rows.ts';
 import { demandsOf } from './demands.ts';
 import { inputFile } from '../standard-input.ts';
+import { withUniqueNames } from './unique-names.ts';
 import { wordingOf, type Wording } from './wording.ts';
 
 /** What a submission would do: nothing is stored or proposed yet. */
@@ -41,6 +44,8 @@ export interface SubmissionPlan {
   readonly overwrite: boolean;
   readonly resultsTo: string | undefined;
   readonly shared: readonly SelectedEntry[];
+  /** The paths of the files, shared or of single tasks, that are sent only because the command names them. */
+  readonly namedPaths: ReadonlySet<string>;
   readonly stdin: JobManifest['stdin'];
   readonly isFollowed: boolean;
   /** One of each task's own files, or null where a task has none. */
@@ -49,6 +54,8 @@ export interface SubmissionPlan {
     readonly line: string | null;
     readonly index: number;
     readonly named?: TaskItem['named'];
+    /** Files that the command names through the placeholders of this task. */
+    readonly namedFiles?: readonly SelectedFile[];
     /** Stored already. */
     readonly input?: StagedFile | null;
   }[];
@@ -98,20 +105,29 @@ export async function planSubmission(
   const folder = resolve(cwd, submission.outputFolder ?? '.');
   const unfit = submission.outputs.length === 0 ? null : await whyNoResults(folder);
   if (unfit !== null) throw new FailureError(unfit);
-  const selecting = { looks, cwd, filesMax: tasksPerJobMax };
-  const shared =
-    submission.inputs.length === 0
-      ? nothing
-      : take(await selectFiles(submission.inputs, { ...selecting, foldersWhole: true, mayBeEmpty: true }));
+  const selecting = { looks, cwd, exclude: submission.exclude, gitignore: submission.gitignore };
+  const shared = await selectInputs(submission.inputs, 'shared', selecting);
   const long = longListOf(submission.each);
-  const { items, remarks } =
+  const { items: elements, remarks } =
     given === null && long === undefined
       ? await planItems(submission.each, selecting, wording, table)
       : { items: given === null ? [] : itemsFrom(given), remarks: remarksOn(submission.each) };
   const input = submission.stdin?.type === 'file' ? [take(await inputFile(submission.stdin.path, looks))] : [];
-  const entries = [...shared.entries, ...withoutThose(gathered, shared.entries), ...input];
+  const asked = [...shared.entries, ...withoutThose(gathered, shared.entries)];
+  // Other members write the messages of a queue, and must not be able to choose files of this machine.
+  const tasks = given === null ? elements.map(valuesOfItem) : [];
+  const named =
+    submission.namedFiles === true
+      ? await findNamedFiles({ argv: wording.argv, outputs: wording.outputs, tasks, entries: asked }, selecting)
+      : noNamedFiles;
+  const items = elements.map((item, at) => {
+    const namedFiles = named.perTask[at] ?? [];
+    return namedFiles.length === 0 ? item : { ...item, namedFiles };
+  });
+  const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));
+  const entries = [...asked, ...named.shared, ...input];
   const results = gathered.filter((entry) => entry.type === 'file');
-  const others = [...results, ...input, ...items.flatMap(({ file }) => file ?? [])];
+  const others = [...results, ...input, ...namedFiles.values(), ...items.flatMap(({ file }) => file ?? [])];
   const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...others];
   // The shared ones were told apart as they were chosen.
   if (others.length > 0) checkPlaces(files);
@@ -126,10 +142,11 @@ export async function planSubmission(
     overwrite: submission.overwrite === true,
     resultsTo: submission.resultsTo,
     shared: entries,
+    namedPaths: new Set(namedFiles.keys()),
     stdin: given === null ? submission.stdin?.type : 'file',
     isFollowed: submission.isFollowed === true,
     items,
-    remarks: [...wording.remarks, ...shared.remarks, ...remarks],
+    remarks: [...wording.remarks, ...named.remarks, ...shared.remarks, ...remarks],
   };
 }
 
@@ -142,12 +159,12 @@ export async function storePlan(
   { store, manifests }: { readonly store: ContentStore; readonly manifests: Manifests },
   { submitter, ...options }: Omit<StoringOptions, 'filesMax'> & { readonly submitter: NodeId },
 ): Promise<ContentHash> {
-  const own = new Map(plan.items.flatMap(({ file }) => (file === null ? [] : [[file.path, file] as const])));
+  const own = new Map(plan.items.flatMap(filesOfItem).map((file) => [file.path, file]));
   const storing = { ...options, filesMax: tasksPerJobMax };
   const shared = await storeEntries(plan.shared, store, storing);
   const ofTasks = new Map((await storeEntries([...own.values()], store, storing)).map((entry) => [entry.path, entry]));
-  const inputsOf = (file: SelectedFile | null): readonly StagedEntry[] =>
-    file === null ? [] : [ofTasks.get(file.path) ?? refuse(fail('internal', `${file.path} was not stored.`))];
+  const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
+    filesOfItem(item).map(({ path }) => ofTasks.get(path) ?? refuse(fail('internal', `${path} was not stored.`)));
   const manifest: JobManifest = {
     version: 1,
     submission: randomUUID(),
@@ -160,12 +177,25 @@ export async function storePlan(
       ...(item.file === null ? {} : { file: item.file.path }),
       ...(item.line === null ? {} : { line: item.line }),
       ...(item.named === undefined ? {} : { named: item.named }),
-      inputs: [...inputsOf(item.file), ...[item.input ?? []].flat()],
+      inputs: [...inputsOf(item), ...[item.input ?? []].flat()],
     })),
   };
   const owner = plan.spec.private === true ? submitter : null;
   return manifests.write(manifest, { hold: options.hold, level: options.level, owner });
 }
+
+type PlannedItem = SubmissionPlan['items'][number];
+
+/** The task's own file comes first. */
+const filesOfItem = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
+  file === null ? namedFiles : [file, ...namedFiles];
+
+const valuesOfItem = ({ index, file, line, named }: PlannedItem): PlaceholderValues => ({
+  index,
+  named,
+  ...(file === null ? {} : { file: file.path }),
+  ...(line === null ? {} : { line }),
+});
 
 function withoutThose(entries: readonly SelectedEntry[], others: readonly SelectedEntry[]): readonly SelectedEntry[] {
   if (entries.length === 0) return [];
@@ -231,11 +261,9 @@ export const countOf = ({
   readonly step: number;
 }): number => Math.floor((to - from) / step) + 1;
 
-const nothing = { entries: [], remarks: [] };
-
 async function planItems(
   each: CheckedSubmission['each'],
-  selecting: Pick<SelectionOptions, 'looks' | 'cwd' | 'filesMax'>,
+  selecting: InputOptions,
   wording: Wording,
   table: Table | null,
 ): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
@@ -243,10 +271,10 @@ async function planItems(
   // Which machines there are is not for here to know.
   if (each.type === 'machines') return { items: [], remarks: [] };
   if (each.type !== 'files') return { items: itemsOf(each, wording, table), remarks: remarksOn(each) };
-  const selected = take(await selectFiles(each.globs, { ...selecting, foldersWhole: false }));
+  const selected = await selectInputs(each.globs, 'each', selecting);
   const files = selected.entries.filter((entry) => entry.type === 'file');
   const items = files.map((file, index) => ({ file, line: null, index, named: wording.named({ file: file.path }) }));
-  return { items, remarks: selected.remarks };
+  return { items: withUniqueNames(items), remarks: selected.remarks };
 }
 
 function remarksOn(each: CheckedSubmission['each']): readonly string[] {

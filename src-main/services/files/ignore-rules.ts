@@ -1,0 +1,131 @@
+import { readFileSync, statSync, type Stats } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import ignore, { type Ignore } from 'ignore';
+import { FailureError } from '../../../shared/domain/failure.ts';
+import { readableName } from '../../../shared/domain/file-names.ts';
+import { systemPath } from '../../system-path.ts';
+import { readFailure } from '../common/file-failure.ts';
+
+/** Where a rule comes from, strongest first. */
+const sources = ['exclude', '.skeinignore', '.git', '.gitignore'] as const;
+export type RuleSource = (typeof sources)[number];
+
+/** The patterns of one ignore file. */
+interface Layer {
+  readonly source: RuleSource;
+  readonly matcher: Ignore;
+  /** The current folder relative to that of the ignore file: empty, or ending in `/`. */
+  readonly prefix: string;
+}
+
+/** Whether `.gitignore` files are read: never, only inside a repository, or everywhere. */
+type GitMode = 'off' | 'in-repository' | 'on';
+
+/**
+ * The ignore rules for the entries of one folder, with git's precedence: a deeper file overrides those above it.
+ * Ignore files are read synchronously because `fs.glob` decides in a synchronous callback which folders to skip.
+ */
+export class IgnoreRules {
+  /** Strongest first. */
+  readonly #layers: readonly Layer[];
+  readonly #git: GitMode;
+
+  private constructor(layers: readonly Layer[], git: GitMode) {
+    this.#layers = layers.toSorted((one, other) => sources.indexOf(one.source) - sources.indexOf(other.source));
+    this.#git = git;
+  }
+
+  /** The rules in `folder`, to which the `exclude` patterns are relative. Throws a FailureError for an unreadable ignore file. */
+  static at(folder: string, exclude: readonly string[], gitignore: boolean): IgnoreRules {
+    const above = IgnoreRules.#above(folder, gitignore ? 'in-repository' : 'off');
+    const rules = new IgnoreRules(above.#layers, gitignore ? 'on' : 'off').#withFilesOf(folder);
+    const own = [...layerOf('exclude', exclude), ...layerOf('.git', gitignore ? ['.git'] : [])];
+    return new IgnoreRules([...own, ...rules.#layers], rules.#git);
+  }
+
+  static #above(folder: string, git: GitMode): IgnoreRules {
+    const parent = dirname(folder);
+    if (parent === folder) return new IgnoreRules([], git);
+    return IgnoreRules.#above(parent, git).#withFilesOf(parent).#below(basename(folder));
+  }
+
+  /** What excludes this entry of the folder; null if it is included. */
+  excludedBy(name: string, isFolder: boolean): RuleSource | null {
+    for (const { source, matcher, prefix } of this.#layers) {
+      const { ignored, unignored } = matcher.test(prefix + name + (isFolder ? '/' : ''));
+      if (ignored) return source;
+      if (unignored) return null;
+    }
+    return null;
+  }
+
+  /** The rules in the subfolder `name`, which lies at `folder`. Passing its `listing` saves looking for ignore files. */
+  enter(name: string, folder: string, listing?: readonly string[]): IgnoreRules {
+    return this.#below(name).#withFilesOf(folder, listing);
+  }
+
+  #below(name: string): IgnoreRules {
+    const layers = this.#layers.map(({ source, matcher, prefix: above }) => {
+      const prefix = `${above}${name}/`;
+      // The library ignores everything in an ignored folder, but this one was re-included by a stronger rule or by its name.
+      const reinclude = `!/${'*/'.repeat(prefix.split('/').length - 1)}`;
+      return { source, prefix, matcher: matcher.ignores(prefix) ? newMatcher().add(matcher).add(reinclude) : matcher };
+    });
+    return new IgnoreRules(layers, this.#git);
+  }
+
+  #withFilesOf(folder: string, listing?: readonly string[]): IgnoreRules {
+    const mayHave = (name: string): boolean => listing?.includes(name) ?? true;
+    const read = (name: RuleSource): readonly Layer[] =>
+      layerOf(name, mayHave(name) ? linesOf(join(folder, name)) : []);
+    const isRepository = this.#git !== 'off' && mayHave('.git') && statOf(join(folder, '.git')) !== null;
+    const git = isRepository ? 'on' : this.#git;
+    return new IgnoreRules(
+      [
+        ...read('.skeinignore'),
+        ...(git === 'on' ? read('.gitignore') : []),
+        ...(isRepository ? layerOf('.gitignore', linesOf(join(gitFolderOf(folder), 'info', 'exclude'))) : []),
+        // The rules of an outer repository do not reach into a nested one.
+        ...this.#layers.filter(({ source }) => !isRepository || source !== '.gitignore'),
+      ],
+      git,
+    );
+  }
+}
+
+/** Git ignores case by default where the file system does. */
+const newMatcher = (): Ignore =>
+  ignore({ ignorecase: ['win32', 'darwin'].includes(process.platform), allowRelativePaths: true });
+
+const layerOf = (source: RuleSource, patterns: readonly string[]): readonly Layer[] =>
+  patterns.length === 0 ? [] : [{ source, matcher: newMatcher().add(patterns), prefix: '' }];
+
+/** In a linked work tree or a submodule, `.git` is a file that points to the real folder. */
+function gitFolderOf(workTree: string): string {
+  const dotGit = join(workTree, '.git');
+  const pointer = /^gitdir: (.+)/.exec(linesOf(dotGit)[0] ?? '')?.[1];
+  if (pointer === undefined) return dotGit;
+  const own = resolve(workTree, pointer);
+  return resolve(own, linesOf(join(own, 'commondir'))[0] ?? '.');
+}
+
+function statOf(path: string): Stats | null {
+  try {
+    return statSync(systemPath(path), { throwIfNoEntry: false }) ?? null;
+  } catch {
+    return null;
+  }
+}
+
+/** Empty if there is no such file. An unreadable one is an error: going on would send what it excludes. */
+function linesOf(path: string): readonly string[] {
+  if (statOf(path)?.isFile() !== true) return [];
+  try {
+    const bytes = readFileSync(systemPath(path));
+    // `>` in Windows PowerShell writes UTF-16. The decoder drops the byte order mark.
+    const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
+    return new TextDecoder(encoding).decode(bytes).split(/\r?\n/);
+  } catch (error) {
+    throw new FailureError(readFailure(readableName(path), error), { cause: error });
+  }
+}

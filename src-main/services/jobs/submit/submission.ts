@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { isAbsolute, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { readableName } from '../../../../shared/domain/file-names.ts';
 import { FailureError, fail, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
@@ -61,6 +62,10 @@ export interface SubmissionPlan {
   }[];
   /** In place of `items`. */
   readonly long?: LongList | undefined;
+  /** What `newOnly` left out. */
+  readonly reused?: ReusedTasks;
+  /** Each task gets a folder for its results, as it would if none had been left out. */
+  readonly isPerTask?: boolean;
   /** What is left out or will not work, in words for people. */
   readonly remarks: readonly string[];
 }

@@ -47,7 +47,7 @@ export interface FileParts {
 }
 
 export function createFileParts(
-  { changes, disk, logger, store, runner, policy, stayAwake }: Machine,
+  { changes, disk, logger, store, runner, policy, stayAwake, keptLimitBytes }: Machine,
   { self, network, replica, membership }: Joined,
   home: SwarmHome,
   jobs: Jobs,
@@ -105,6 +105,7 @@ export function createFileParts(
     ...common,
     limit: limits.out,
     meanwhile: { isAway: (job) => jobs.keepsResults(job), keep: (...results) => keptResults.keep(...results) },
+    defer: (...results) => keptResults.defer(...results),
   });
   const { transport } = network;
   const offline = {
@@ -120,6 +121,7 @@ export function createFileParts(
         ({ node }) => node,
       ),
     isRemoved,
+    deferredBytesMax: keptLimitBytes,
     changed: () => jobs.logs.announce(),
     isHome: (job) => jobs.stores.of(job) !== null && !isAway(job),
     offer: (...offer) => courier.offer(...offer),

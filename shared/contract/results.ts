@@ -57,6 +57,8 @@ export const results = {
       }),
     )
     .output(z.object({ base64: z.string(), totalBytes: z.number() })),
+  /** Starts bringing in the results in `delivery.deferred` of a job of this machine. Follow the job to see them arrive. */
+  fetch: procedure.input(z.object({ selector })).output(z.object({ job: z.number(), tasks: z.number() })),
   /** A name for `resultPath` that works without a pass, for some minutes. */
   download: procedure.input(wantedSchema).output(z.object({ ticket: z.string() })),
 };

@@ -75,6 +75,8 @@ export const submissionSchema = z.object({
    */
   createdFiles: z.optional(z.boolean()),
   noOutput: z.optional(z.boolean()),
+  /** Permission bits that new results do not get; by default the umask of the node process. */
+  umask: z.optional(countOf({ least: 0, most: 0o777 })),
   /** Where outputs go on this machine; default `cwd`. */
   outputFolder: z.optional(text(4_096)),
   /**
@@ -158,6 +160,8 @@ export type CheckedSubmission = z.output<typeof submissionSchema>;
 /** How far files are on their way. The rate is 0 as long as none is known. */
 const transferSchema = z.object({ bytes: z.number(), total: z.number(), bytesPerSecond: z.number() });
 
+const sentFilesSchema = z.array(z.object({ path: z.string(), bytes: z.number() }));
+
 const countsSchema = z.object({
   waiting: z.number(),
   active: z.number(),
@@ -217,6 +221,10 @@ export const jobSchema = z.object({
       error: z.string(),
       /** What lies under another name than one would expect, in sentences. Absent from a node of an earlier version. */
       remarks: z.optional(z.array(z.string())),
+      /** Large results that wait on their workers for `results.fetch`, and when the first of them are deleted. */
+      deferred: z.optional(
+        z.object({ tasks: z.number(), bytes: z.number(), on: z.array(nodeRefSchema), expiresAt: wallTimeSchema }),
+      ),
     }),
   ),
 });
@@ -281,6 +289,7 @@ export const jobDetailSchema = z.object({
   argv: z.array(z.string()),
   env: z.record(z.string(), z.string()),
   outputs: z.array(z.string()),
+  createdFiles: z.optional(z.boolean()),
   retries: z.number(),
   timeoutMs: z.nullable(z.number()),
   slots: z.number(),
@@ -423,6 +432,19 @@ export const tasks = {
     .output(z.object({})),
   /** How much of the input of a submission is read; null before and after. */
   reading: procedure.input(z.object({ ticket: text(100) })).output(z.object({ transfer: z.nullable(transferSchema) })),
+  /** Every task that `submit` would make, with its command and files. Of more than 100,000 tasks only the first are listed. */
+  dryRun: procedure.input(submissionSchema).output(
+    z.object({
+      taskCount: z.number(),
+      inputBytes: z.number(),
+      warnings: z.array(z.string()),
+      /** Sent to every task. */
+      files: sentFilesSchema,
+      tasks: z.array(z.object({ label: z.string(), argv: z.array(z.string()), files: sentFilesSchema })),
+      /** Where results would go; null for a job that brings back no files. */
+      resultsFolder: z.nullable(z.string()),
+    }),
+  ),
   /** What `submit` would do, without doing it: how many tasks, their first labels, bytes to move, machines that match. */
   preview: procedure.input(submissionSchema).output(
     z.object({

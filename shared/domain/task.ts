@@ -98,6 +98,8 @@ export interface JobSpec {
   readonly env: Readonly<Record<string, string>>;
   /** Globs, relative to the attempt's own folder, of the files to bring back. */
   readonly outputs: readonly string[];
+  /** In place of `outputs`: whatever a task created or changed. Understood from feature level 34 on. */
+  readonly createdFiles?: boolean | undefined;
   readonly lock: LockName | null;
   /** Further attempts after a failure, 0 to 100. A lost machine or a refusal does not use one up. */
   readonly retries: number;

@@ -245,6 +245,7 @@ export class SubmitDraft {
   bringBack(pattern: string, on: boolean): void {
     const others = listOf(this.outputs).filter((output) => output !== pattern);
     this.outputs = [...others, ...(on ? [pattern] : [])].join('\n');
+    this.noOutput = false;
   }
 
   clear(): void {

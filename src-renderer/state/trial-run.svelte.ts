@@ -75,5 +75,5 @@ function trialOf(submission: Submission): Submission {
   const { name: _name, after: _after, stopAfter: _stop, resultsTo: _queue, newOnly: _new, ...rest } = submission;
   const { outputFolder: _folder, overwrite: _overwrite, timeoutUsual: _usual, atOnce: _atOnce, ...job } = rest;
   // Somebody waits for it.
-  return { ...job, firstOnly: true, outputs: [], retries: 0, priority: 'high' };
+  return { ...job, firstOnly: true, outputs: [], noOutput: true, retries: 0, priority: 'high' };
 }

@@ -19,7 +19,7 @@ import {
   type JobMessages,
   type JobSpec,
 } from '../../../shared/domain/task.ts';
-import { amongLevel, jobMessagesLevel, priorityLevel } from '../levels/feature-levels.ts';
+import { amongLevel, jobMessagesLevel, priorityLevel, safeDefaultsLevel } from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import {
   added,
@@ -104,6 +104,7 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   cores: added(25, count, { level: roomLevel, what: 'A job that says how many cores a task uses' }),
   memoryBytes: added(26, count, { level: roomLevel, what: 'A job that says how much memory a task takes' }),
   files: added(27, jobFiles, { level: roomLevel, what: 'A job that says how large its files are' }),
+  createdFiles: added(28, flag, { level: safeDefaultsLevel, what: 'A job that brings back whatever it creates' }),
   once: added(23, flag, { level: arrangedLevel, what: 'A job whose tasks never run twice' }),
   assign: added(14, word(assigners), { level: privateJobsLevel, what: 'A job with decentralized assignment' }),
   messages: added(15, jobMessages, { level: jobMessagesLevel, what: 'A job of messages' }),

@@ -8,6 +8,7 @@ import { ProgressLine, transferWords } from './progress-line.ts';
 import { submitWatched } from './submitting.ts';
 import { feedInput, inputLeftWords } from './standard-input.ts';
 import { jobWaitWords, WaitNotice } from './wait-notice.ts';
+import { resultRemarks } from './waiting.ts';
 
 /**
  * Submits one task and stays with it: its output goes to our streams as it comes, attempt after attempt. The first Ctrl+C
@@ -62,7 +63,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
       notice.update('');
       const whole = await printer.drain();
       leaving.signal.throwIfAborted();
-      const code = finish(context, detail, interrupts > 0);
+      const code = finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
       return whole || code !== exitCodes.done
         ? code
         : note(context, job, 'has output that is missing here', exitCodes.runBroken);
@@ -83,10 +84,12 @@ export async function runAttached(context: CliContext, submission: Submission): 
   }
 }
 
-function finish(context: CliContext, detail: JobDetail, cancelledHere: boolean): number {
+function finish(context: CliContext, detail: JobDetail, cancelledHere: boolean, expectedFolder: string): number {
   const { job, tasks } = detail;
   const attempt = tasks[0]?.attempts.at(-1);
-  for (const remark of job.delivery?.remarks ?? []) context.note(remark);
+  if (job.delivery !== null && job.delivery.delivered > 0 && job.delivery.folder !== expectedFolder)
+    context.note(`Outputs are in ${job.delivery.folder}.`);
+  for (const remark of resultRemarks(job)) context.note(remark);
   if (job.delivery !== null && job.delivery.error !== '') {
     context.note(`skein: outputs of job ${job.id} are not all in ${job.delivery.folder}: ${job.delivery.error}`);
     return exitCodes.runBroken;

@@ -15,6 +15,7 @@ const groups: readonly Group[] = [
     names: ['submit', 'ps', 'ls', 'show', 'cancel', 'retry', 'again', 'explain', 'wait', 'logs'],
     load: async () => (await import('./commands/task-commands.ts')).addTaskCommands,
   },
+  { names: ['fetch'], load: async () => (await import('./commands/fetch-command.ts')).addFetchCommand },
   {
     names: ['plans', 'plan'],
     load: async () => (await import('./commands/plan-commands.ts')).addPlanCommands,

@@ -1,13 +1,19 @@
 import { dirname, resolve } from 'node:path';
 import type { Submission } from '../../../shared/contract/tasks.ts';
-import { fileDefaults } from '../../../shared/domain/job-fields.ts';
 import { areFollowing, laterOf, type Later } from '../../../shared/domain/plan.ts';
 import { listBytesMax, listText, readListFile } from '../../list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { ask, isYes, requireTerminal } from './confirm.ts';
 import { savedJob } from './saved-job.ts';
 import { readBytes } from './standard-input.ts';
-import { saidBy, submissionOf, typedCommand, type SubmissionFlags } from './submission-flags.ts';
+import {
+  cliDefaults,
+  requireFilters,
+  saidBy,
+  submissionOf,
+  typedCommand,
+  type SubmissionFlags,
+} from './submission-flags.ts';
 
 /** What is to run, and when, where not now. */
 export interface AskedJobs {
@@ -43,6 +49,7 @@ export async function askedJobs(
   };
   const [first, ...others] = steps;
   if (first === undefined) throw usage('there is nothing to run', 'Add a command.');
+  for (const { submission } of steps) await requireFilters(context, submission);
   const hasTime = flags.every !== undefined || flags.at !== undefined;
   const isFollowing = areFollowing(steps);
   if (hasTime && first.name !== '')
@@ -139,7 +146,9 @@ async function textOf(context: CliContext, file: string): Promise<string> {
 
 /** Files named by flags lie where those were typed, and results of such files come there. */
 function merged(read: Submission, said: Partial<Submission>, here: string): Submission {
-  const submission = { ...read, ...fileDefaults, ...said, env: { ...read.env, ...said.env } };
+  // --output and --no-output override each other's key in the file.
+  const overridden = said.noOutput === true ? { outputs: [] } : said.outputs === undefined ? {} : { noOutput: false };
+  const submission = { ...read, ...cliDefaults(), ...overridden, ...said, env: { ...read.env, ...said.env } };
   if (resolve(submission.cwd) === here || said.cwd !== undefined) return submission;
   const { each, inputs } = said;
   const absolute = (paths: readonly string[]): string[] => paths.map((path) => resolve(here, path));

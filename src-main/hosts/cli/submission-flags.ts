@@ -20,6 +20,7 @@ export interface SubmissionFlags extends EachTyped, LaterTyped {
   readonly saved?: string;
   /** Not to be asked about that. */
   readonly yes?: boolean;
+  readonly dryRun?: boolean;
   /** False with `-n`. */
   readonly stdin?: boolean;
 }
@@ -36,7 +37,9 @@ export function addTaskFlags(command: Command): Command {
     else if (kind.type === 'switch') command.addOption(Object.assign(new Option(flag, help), { negate: false }));
     else command.option(flag, kind.type === 'choice' ? `${help}: ${kind.words.join(', ')}` : help);
   }
-  return command.option('-n, --no-stdin', 'do not pass on standard input');
+  return command
+    .option('--dry-run', 'list the tasks, their commands and the files to be sent; submit nothing')
+    .option('-n, --no-stdin', 'do not pass on standard input');
 }
 
 /** Whether the tasks get what is piped into this command: not where a list is read from it. */
@@ -49,8 +52,11 @@ export const passesInput = (flags: SubmissionFlags): boolean =>
 export async function submissionOf(context: CliContext, flags: SubmissionFlags): Promise<Submission> {
   const argv = typedCommand(context);
   if (argv === null) throw usage('there is no command to run', 'Put it after “--”, such as: skein run -- echo hello');
-  return { argv, cwd: context.world.cwd, ...fileDefaults, ...(await saidBy(context, flags)) };
+  return { argv, cwd: context.world.cwd, ...cliDefaults(), ...(await saidBy(context, flags)) };
 }
+
+/** What every submission from the command line has. Results get the umask of this shell, not that of the node process. */
+export const cliDefaults = (): Partial<Submission> => ({ ...fileDefaults, umask: process.umask() });
 
 /** What stands after “--”; null for nothing. Throws `bad-input` for what cannot be the command of a job. */
 export function typedCommand({ command: argv }: CliContext): string[] | null {
@@ -94,3 +100,10 @@ const keyOf = (field: JobField): string =>
   flagOf(field)
     .slice(2)
     .replace(/-./g, (dashed) => dashed.slice(1).toUpperCase());
+
+/** A node from before an update ignores fields that it does not know, and would send the excluded files. It has no dry run either. */
+export async function requireFilters(context: CliContext, { exclude, gitignore, cwd }: Submission): Promise<void> {
+  if (exclude === undefined && gitignore !== true) return;
+  const { client } = await context.node();
+  await client.tasks.dryRun({ argv: ['true'], cwd });
+}

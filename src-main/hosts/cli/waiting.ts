@@ -1,16 +1,20 @@
-import type { JobDetail } from '../../../shared/contract/tasks.ts';
+import type { Job, JobDetail } from '../../../shared/contract/tasks.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { CliContext } from './cli-context.ts';
 import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
 import { ProgressLine, transferWords } from './progress-line.ts';
 import { jobWaitWords, WaitNotice } from './wait-notice.ts';
-import { countWords, spanWords } from './words.ts';
+import { bytesWords, countWords, momentWords, spanWords } from './words.ts';
 
 /** Waits until a job or task is over and its outputs are back; of the tasks it answers one. Throws `timed-out` after `timeoutMs`. */
-export async function waitForJob(context: CliContext, selector: string, timeoutMs: number | null): Promise<JobDetail> {
+export async function waitForJob(
+  context: CliContext,
+  selector: string,
+  timeoutMs: number | null,
+  isDone = (detail: JobDetail): boolean => isOver(detail, selectsOneTask(selector)) && !isDelivering(detail),
+): Promise<JobDetail> {
   const leaving = new AbortController();
   const timer = timeoutMs === null ? null : setTimeout(() => leaving.abort(), timeoutMs);
-  const oneTask = selectsOneTask(selector);
   const { client } = await context.node();
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
@@ -24,7 +28,7 @@ export async function waitForJob(context: CliContext, selector: string, timeoutM
       const isStalled = job.counts.active === 0 || job.hint !== undefined || Boolean(job.delivery?.error);
       notice.update(isStalled || !(line.seen || notice.hasSpoken) ? jobWaitWords(job) : '');
       handover.update(job.handover?.words ?? '');
-      if (isOver(latest, oneTask) && !isDelivering(latest)) return latest;
+      if (isDone(latest)) return latest;
     }
   } catch (error) {
     if (!leaving.signal.aborted) throw error;
@@ -67,11 +71,27 @@ export function noteOutcome(context: CliContext, { job }: JobDetail): void {
   context.note(
     `Job ${job.id}: ${counts.succeeded} of ${countWords(job.taskCount, 'task')} succeeded${failed}${cancelled}${took}${where}.`,
   );
-  if (delivery !== null && delivery.delivered > 0) context.note(`Outputs are in ${delivery.folder}.`);
-  else if (counts.succeeded > 0)
+  if ((delivery?.delivered ?? 0) === 0 && counts.succeeded > 0)
     context.note(`What ${job.taskCount === 1 ? 'it' : 'they'} wrote: skein logs ${job.id}`);
-  for (const remark of delivery?.remarks ?? []) context.note(remark);
-  if (delivery !== null && delivery.error !== '') context.note(`Outputs are not all there: ${delivery.error}`);
+  noteResults(context, job);
   if (counts.failed > 0 && job.state !== 'succeeded')
     context.note(`See why: skein show ${job.id}; run them again: skein retry ${job.id}`);
+}
+
+/** Where the files of a job are, and which are missing. */
+export function noteResults(context: CliContext, job: Job): void {
+  const { delivery } = job;
+  if (delivery === null) return;
+  if (delivery.delivered > 0) context.note(`Outputs are in ${delivery.folder}.`);
+  for (const remark of resultRemarks(job)) context.note(remark);
+  if (delivery.error !== '') context.note(`Outputs are not all there: ${delivery.error}`);
+}
+
+/** Which results have another name than expected, or are still on other machines. */
+export function resultRemarks({ id, delivery }: Job): readonly string[] {
+  const { remarks = [], deferred } = delivery ?? {};
+  if (deferred === undefined) return remarks;
+  const machines = deferred.on.map(({ name }) => name).join(', ');
+  const kept = `Large results (${bytesWords(deferred.bytes)}) stay on ${machines} until ${momentWords(deferred.expiresAt)}.`;
+  return [...remarks, `${kept} Get them: skein fetch ${id}`];
 }

@@ -1,3 +1,4 @@
+import { isDeferred, returnsFiles } from '../../../shared/domain/created-files.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
@@ -68,7 +69,7 @@ export async function reasonsToKeep(parts: Keeping, besides: RecordedAttempt | n
   for (const manifest of new Set([...(await records.all()), ...jobs.keys()])) {
     const record = await records.read(manifest);
     const job = jobs.get(manifest) ?? null;
-    const ended = job === null ? record?.ended === true : job.endedAt !== null && !awaitsResults(job, record);
+    const ended = job === null ? record?.ended === true : job.endedAt !== null && !awaitsResults(tasks(), job, record);
     lists.add(manifest);
     if (record?.sharedIn !== undefined) lists.add(record.sharedIn);
     if (!ended) join(unfinished, [manifest, ...(await inputsOf(store, manifest))]);
@@ -94,10 +95,18 @@ export async function reasonsToKeep(parts: Keeping, besides: RecordedAttempt | n
 }
 
 /** Results that are still on other machines may get lost there, and their tasks then need their inputs again. */
-const awaitsResults = ({ spec, counts }: Job, record: SubmissionHistory | null): boolean =>
-  record !== null &&
-  spec.outputs.length > 0 &&
-  Math.max(record.received.size, record.delivered.size) < counts.succeeded;
+function awaitsResults(tasks: KnownState['tasks'] | null, job: Job, record: SubmissionHistory | null): boolean {
+  if (record === null || !returnsFiles(job.spec)) return false;
+  const arrived = Math.max(record.received.size, record.delivered.size);
+  if (arrived >= job.counts.succeeded) return false;
+  if (job.spec.createdFiles !== true || isLong(job)) return true;
+  // Only some of its tasks may have created files.
+  const expected = resultCounts.get(job) ?? outputListsOf(tasks, job).length;
+  resultCounts.set(job, expected);
+  return arrived < expected;
+}
+
+const resultCounts = new WeakMap<Job, number>();
 
 const newGroup = (): Group => ({ jobs: 0, contents: new Set() });
 
@@ -123,10 +132,10 @@ const outputsOf = async (store: ContentStore, list: ResultList): Promise<readonl
 const hashesOf = (entry: StagedEntry): readonly ContentHash[] => (entry.type === 'file' ? [entry.hash] : []);
 
 const outputListsOf = (tasks: KnownState['tasks'] | null, job: Job): readonly ContentHash[] =>
-  (job.spec.outputs.length === 0 || isLong(job)
+  (!returnsFiles(job.spec) || isLong(job)
     ? []
     : (tasks?.tasksPage(job.id, 0, job.taskCount, 'succeeded').tasks ?? [])
-  ).flatMap(({ outputs }) => outputs?.manifest ?? []);
+  ).flatMap(({ outputs }) => (outputs === null || isDeferred(job.spec, outputs) ? [] : outputs.manifest));
 
 /** A document that is gone or damaged names nothing that could still be used. */
 function unlessDiskFailed(error: unknown): null {

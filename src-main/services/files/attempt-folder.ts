@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { access, chmod, readFile, rmdir, writeFile } from 'node:fs/promises';
+import { access, chmod, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { readableName } from '../../../shared/domain/file-names.ts';
@@ -12,6 +12,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { DroppedOutput } from '../../ports/process-runner.ts';
 import { changedOutputs } from './changed-outputs.ts';
 import { selectFiles } from './file-selection.ts';
+import { isDiskFailure } from '../common/file-failure.ts';
 import { removeTree } from '../common/remove-folder.ts';
 import { isRecord } from '../common/stream-messages.ts';
 import { succeeds } from '../common/succeeds.ts';
@@ -55,6 +56,8 @@ export interface OutputOptions {
   readonly complete: boolean;
   /** The program saw nothing beside its folder: no link of its making brings anything else back. */
   readonly isConfined?: boolean;
+  /** When the program was started, by the wall clock. */
+  readonly startedAt?: number;
 }
 
 /** What a program brings back. */
@@ -71,7 +74,7 @@ export interface Outputs {
 export async function storeOutputs(
   folder: AttemptFolder,
   patterns: readonly string[],
-  { store, hold, level, inputs, complete, isConfined = false }: OutputOptions,
+  { store, hold, level, inputs, complete, isConfined = false, startedAt }: OutputOptions,
 ): Promise<Result<Outputs>> {
   const most = level >= manyResultsLevel ? outputFilesMax : outputFilesMaxBefore;
   const closed: string[] = [];
@@ -97,7 +100,7 @@ export async function storeOutputs(
       : selected;
   }
   const found = process.platform === 'win32' ? withModesOf(inputs, selected.value.entries) : selected.value.entries;
-  const changed = await changedOutputs(found, { patterns, inputs, store });
+  const changed = await changedOutputs(found, { patterns, inputs, store, startedAt });
   if (changed.length > most)
     return fail(
       'limit-reached',
@@ -108,6 +111,25 @@ export async function storeOutputs(
   const entries = await storeEntries(readable, store, { hold, level, filesMax: most, mayMove: true });
   const shut = closed.map((path) => `The folder ${readableName(relative(folder.work, path))} could not be read.`);
   return ok({ entries, remarks: [...selected.value.remarks, ...shut, ...remarks] });
+}
+
+/**
+ * Whatever a program created or changed, taken into the store and held. Nobody named these files, so only a disk failure fails the
+ * task, and links are not followed out of its folder.
+ */
+export async function storeCreatedFiles(
+  folder: AttemptFolder,
+  options: Omit<OutputOptions, 'complete'>,
+): Promise<Result<Outputs>> {
+  if (options.inputs.length === 0 && (await readdir(systemPath(folder.work)).catch(() => [])).length === 0)
+    return ok({ entries: [], remarks: [] });
+  const outputs = await storeOutputs(folder, ['.'], { ...options, complete: false, isConfined: true });
+  if (outputs.ok || isDiskFailure(outputs.failure)) return outputs;
+  const remark =
+    outputs.failure.code === 'limit-reached'
+      ? `A task created more than ${outputFilesMax} files, and none came back. Name those you need with --output.`
+      : `The files of a task did not come back: ${outputs.failure.message}`;
+  return ok({ entries: [], remarks: [remark] });
 }
 
 /** A program may close its own folders as well. What stays closed is told, and counts as empty. */

@@ -10,7 +10,7 @@ import { isSameFile } from './same-bytes.ts';
  */
 export async function changedOutputs(
   selected: readonly SelectedEntry[],
-  { patterns, inputs, store }: ChangeOptions,
+  { patterns, inputs, store, startedAt = 0 }: ChangeOptions,
 ): Promise<readonly SelectedEntry[]> {
   const named = new Set(patterns.map((pattern) => posix.normalize(pattern)));
   const placed = new Map<string, StagedEntry | null>();
@@ -26,7 +26,7 @@ export async function changedOutputs(
     if (
       before === undefined ||
       (entry.type === 'file' && named.has(entry.path)) ||
-      (await differs(entry, before, store))
+      (!isUntouched(entry, before, startedAt) && (await differs(entry, before, store)))
     )
       changed.push(entry);
   }
@@ -37,7 +37,18 @@ interface ChangeOptions {
   readonly patterns: readonly string[];
   readonly inputs: readonly StagedEntry[];
   readonly store: ContentStore;
+  /** When the program was started, by the wall clock. */
+  readonly startedAt?: number | undefined;
 }
+
+/** Saves reading every input again. A program can set a file's modification time back, but not its change time. */
+const isUntouched = (entry: SelectedEntry, before: StagedEntry | null, startedAt: number): boolean =>
+  entry.type === 'file' &&
+  before?.type === 'file' &&
+  entry.changedMs <= startedAt &&
+  entry.bytes === before.bytes &&
+  entry.mode === before.mode &&
+  Math.abs(entry.modifiedMs - (before.modifiedMs ?? Infinity)) < 1;
 
 /** `before` is null for a folder of which nothing was said. The date of a folder changes with what is in it. */
 async function differs(entry: SelectedEntry, before: StagedEntry | null, store: ContentStore): Promise<boolean> {

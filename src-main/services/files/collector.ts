@@ -1,3 +1,4 @@
+import { outputPatterns } from '../../../shared/domain/created-files.ts';
 import { readableName } from '../../../shared/domain/file-names.ts';
 import { failureIn, unlessFailure, valueOf } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../shared/domain/ids.ts';
@@ -133,7 +134,7 @@ export class Collector {
       await writeMessage(stream, { manifest: list, fileCount: offered.length, bytes: bytesOf(offered) });
       return stream.closeWrite();
     }
-    const { asked: files, strange } = askedOutputs(offered, spec.outputs, item);
+    const { asked: files, strange } = askedOutputs(offered, outputPatterns(spec), item);
     const remarks = [...strangeWords(key, strange), ...checkedRemarks(offer['remarks'])];
     const hold = this.#options.store.hold();
     try {

@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
+import { isDeferred } from '../../../shared/domain/created-files.ts';
 import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { AttemptKey, OutputSummary } from '../../core/tasks/commands.ts';
+import { isLong } from '../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentHold, ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -16,7 +18,7 @@ import { letGoSoon } from '../common/keeping-times.ts';
 import { answerOnceCome } from '../common/still-coming.ts';
 import type { RateLimit } from './rate-limit.ts';
 import { privateList } from './private-lists.ts';
-import { bytesOf, entriesDocument, filesOf } from './staged-entries.ts';
+import { bytesOf, entriesDocument, filesOf, sizeOf } from './staged-entries.ts';
 import {
   breakOnAbort,
   chunkBytesMax,
@@ -54,6 +56,8 @@ export interface CourierOptions {
     readonly isAway: (job: JobId) => boolean;
     readonly keep: (work: AttemptWork, outputs: Outputs, hold: ContentHold) => Promise<OutputSummary>;
   };
+  /** Keeps large results until the submitter asks for them. Null where there is no room for more. */
+  readonly defer?: (work: AttemptWork, outputs: Outputs, hold: ContentHold) => Promise<OutputSummary | null>;
 }
 
 /** Brings outputs from the machine that ran an attempt to the one that asked for it. */
@@ -72,7 +76,12 @@ export class Courier {
    */
   async deliver(work: AttemptWork, outputs: Outputs, hold: ContentHold, signal: AbortSignal): Promise<OutputSummary> {
     if (work.submitter === this.#options.self) return takeIn(this.#options, work, outputs, hold);
-    const { meanwhile } = this.#options;
+    const { meanwhile, defer } = this.#options;
+    // The log has no sizes of a long job's results, so its submitter would not know that there is something to fetch.
+    if (isDeferred(work.spec, sizeOf(outputs.entries)) && !isLong(work)) {
+      const deferred = (await defer?.(work, outputs, hold)) ?? null;
+      if (deferred !== null) return deferred;
+    }
     let isKept = false;
     const summary = await withBackoff(this.#options.clock, deliverRetry, signal, async () => {
       if (meanwhile?.isAway(work.key.job) === true) {
@@ -165,7 +174,7 @@ export async function takeIn(
   hold: ContentHold,
 ): Promise<OutputSummary> {
   const name = attemptName(key.index, numberOf(replica.state().tasks, key));
-  const summary = { fileCount: entries.length, bytes: bytesOf(entries) };
+  const summary = sizeOf(entries);
   const owner = spec.private === true ? submitter : null;
   const record = await records.read(manifest);
   if (record?.listsResults === true || (record?.listsFew === true && entries.length <= fewMax)) {

@@ -1,6 +1,7 @@
+import { deferredMs, isDeferred, returnsFiles } from '../../../shared/domain/created-files.ts';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../shared/domain/ids.ts';
-import type { Attempt } from '../../../shared/domain/task.ts';
+import type { Attempt, JobSpec } from '../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
@@ -68,18 +69,33 @@ export interface DeliveryState {
   readonly error: string;
   /** What people should know of where results lie, in sentences. */
   readonly remarks: string[];
+  /** Large results that wait on their workers until they are fetched. */
+  readonly deferred?: {
+    readonly tasks: number;
+    readonly bytes: number;
+    readonly workers: readonly NodeId[];
+    readonly expiresAt: number;
+  };
+}
+
+interface DeferredResult {
+  readonly worker: NodeId;
+  readonly bytes: number;
+  readonly expiresAt: number;
 }
 
 interface JobDelivery {
   readonly id: JobId;
   readonly taskCount: number;
   readonly manifest: ContentHash;
-  readonly outputs: readonly string[];
+  readonly spec: JobSpec;
   record: SubmissionHistory | null;
   /** Attempts that have brought something which does not lie in its folder yet. */
   readonly pending: ByAttempt;
   /** Those of them that ended while this machine was away, and whose results have not arrived yet. */
   readonly elsewhere: ByAttempt;
+  /** By attempt; these are not pending until they are fetched. */
+  readonly deferred: Map<string, DeferredResult>;
   readonly inHand: Set<string>;
   /** Whether some were turned away because too many were in hand. */
   hasMore: boolean;
@@ -100,6 +116,13 @@ interface Ended {
 /** Ends of a task after which it has something to bring. */
 const deliveredStates = ['succeeded', 'failed', 'timed-out'] as const;
 export const isBrought = ({ state }: Task): boolean => deliveredStates.some((each) => each === state);
+
+const summaryOf = (results: readonly DeferredResult[]): NonNullable<DeliveryState['deferred']> => ({
+  tasks: results.length,
+  bytes: results.reduce((sum, { bytes }) => sum + bytes, 0),
+  workers: [...new Set(results.map(({ worker }) => worker))],
+  expiresAt: results.reduce((first, { expiresAt }) => Math.min(first, expiresAt), Infinity),
+});
 
 const hasRecord = (delivery: JobDelivery): delivery is JobDelivery & ResultsJob => delivery.record !== null;
 
@@ -146,17 +169,35 @@ export class Delivery {
       logger.warn('stopped while results were being placed', { waitedMs: lastPlacementsMs });
   }
 
-  /** Null for jobs without outputs, and for those of other machines. */
+  /** Null for jobs that bring back no files, or have created none so far, and for those of other machines. */
   stateOf(job: JobId): DeliveryState | null {
     const state = this.#states.get(job);
     if (state === undefined) return null;
+    const { spec, record, pending, deferred } = state;
+    const delivered = record?.delivered.size ?? 0;
+    const error = state.error === '' ? state.waits : state.error;
+    if (spec.createdFiles === true && delivered + pending.size + deferred.size === 0 && error === '') return null;
     return {
-      delivered: state.record?.delivered.size ?? 0,
-      pending: state.pending.size,
-      folder: state.record?.folder ?? '',
-      error: state.error === '' ? state.waits : state.error,
-      remarks: (state.record?.remarks ?? []).slice(0, remarksMax),
+      delivered,
+      pending: pending.size,
+      folder: record?.folder ?? '',
+      error,
+      remarks: (record?.remarks ?? []).slice(0, remarksMax),
+      ...(deferred.size === 0 ? {} : { deferred: summaryOf([...deferred.values()]) }),
     };
+  }
+
+  /** A worker has agreed to send its deferred results of a job. Returns how many tasks they are of. */
+  expect(job: JobId, worker: NodeId): number {
+    const delivery = this.#states.get(job);
+    if (delivery === undefined) return 0;
+    const names = [...delivery.deferred].flatMap(([name, result]) => (result.worker === worker ? name : []));
+    for (const name of names) {
+      delivery.deferred.delete(name);
+      this.#await(delivery, name);
+    }
+    this.#options.changed();
+    return names.length;
   }
 
   /** Whether results of an attempt are here and not in their folder yet. */
@@ -215,8 +256,9 @@ export class Delivery {
   /** The results of tasks that were reopened are no longer expected. */
   #dropOutdated(job: JobId): void {
     const delivery = this.#states.get(job);
-    for (const name of delivery?.elsewhere.names() ?? []) {
+    for (const name of [...(delivery?.elsewhere.names() ?? []), ...(delivery?.deferred.keys() ?? [])]) {
       if (this.#endedAs(job, name) !== null) continue;
+      delivery?.deferred.delete(name);
       delivery?.elsewhere.delete(name);
       delivery?.pending.delete(name);
     }
@@ -246,7 +288,7 @@ export class Delivery {
   #scan(): void {
     const { replica, self } = this.#options;
     for (const job of replica.state().tasks.jobs()) {
-      if (job.submitter !== self || job.spec.outputs.length === 0 || this.#scanned.has(job)) continue;
+      if (job.submitter !== self || !returnsFiles(job.spec) || this.#scanned.has(job)) continue;
       this.#scanned.add(job);
       this.#dropOutdated(job.id);
       const opening = this.#jobOf(job.id);
@@ -315,13 +357,17 @@ export class Delivery {
     // Known at once, so that whoever waits for the job waits for its results.
     const list = task.outputs?.manifest ?? null;
     const isExpected = list !== null || (isLong(job) && task.state === 'succeeded');
+    if (!isExpected && task.state === 'succeeded' && job.spec.createdFiles === true) return;
     if (isExpected || records.isWaiting(job.manifest, name)) this.#states.get(jobId)?.pending.set(name);
     const delivery = await opening;
     const { pending, inHand, record } = delivery;
     const isReceived = (): boolean => record?.received.has(name) === true;
     const isHere = isReceived() || (isExpected && record === null) || (await this.#isInStore(list)) || isReceived();
+    const isAwaited = delivery.elsewhere.has(name);
     delivery.elsewhere.delete(name);
+    delivery.deferred.delete(name);
     if ((!isExpected && !isHere) || record?.delivered.has(name) === true) return pending.delete(name);
+    if (!isHere && !isAwaited && isDeferred(job.spec, task.outputs)) return this.#defer(delivery, name, task);
     if (!isHere) return this.#await(delivery, name);
     pending.set(name);
     if (inHand.has(name)) return;
@@ -374,6 +420,18 @@ export class Delivery {
     this.#sweep.within(sweepMs);
   }
 
+  #defer({ pending, deferred }: JobDelivery, name: string, { attempts, outputs }: Task): void {
+    const attempt = attempts.at(-1);
+    pending.delete(name);
+    if (attempt !== undefined)
+      deferred.set(name, {
+        worker: attempt.node,
+        bytes: outputs?.bytes ?? 0,
+        expiresAt: (attempt.endedAt ?? 0) + deferredMs,
+      });
+    this.#options.changed();
+  }
+
   /** Results may be here without being on record: early versions kept none. */
   async #isInStore(list: ContentHash | null): Promise<boolean> {
     const { store } = this.#options;
@@ -414,15 +472,16 @@ export class Delivery {
     const known = this.#jobs.get(jobId);
     const job = this.#options.replica.state().tasks.job(jobId);
     if (known !== undefined) return known;
-    if (job === null || job.spec.outputs.length === 0) return null;
+    if (job === null || !returnsFiles(job.spec)) return null;
     const delivery: JobDelivery = {
       id: jobId,
       taskCount: job.taskCount,
       manifest: job.manifest,
-      outputs: job.spec.outputs,
+      spec: job.spec,
       record: null,
       pending: new ByAttempt(),
       elsewhere: new ByAttempt(),
+      deferred: new Map(),
       inHand: new Set(),
       hasMore: false,
       error: '',

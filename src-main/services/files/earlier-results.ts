@@ -24,15 +24,18 @@ const jobsKept = 4;
 
 /** Which tasks may have brought a file, by a number that stands for its path: a job may have brought millions. */
 class TasksByPath {
-  readonly #tasks = new Map<number, number | readonly number[]>();
+  readonly #tasks = new Map<number, number | Set<number>>();
 
   add(path: string, task: number): void {
-    const known = this.at(path);
-    if (!known.includes(task)) this.#tasks.set(numberFor(path), known.length === 0 ? task : [...known, task]);
+    const key = numberFor(path);
+    const known = this.#tasks.get(key) ?? task;
+    if (typeof known !== 'number') known.add(task);
+    else this.#tasks.set(key, known === task ? task : new Set([known, task]));
   }
 
-  at(path: string): readonly number[] {
-    return [this.#tasks.get(numberFor(path)) ?? []].flat();
+  at(path: string): Iterable<number> {
+    const known = this.#tasks.get(numberFor(path)) ?? [];
+    return typeof known === 'number' ? [known] : known;
   }
 }
 

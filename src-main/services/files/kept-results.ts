@@ -1,5 +1,6 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { deferredMs } from '../../../shared/domain/created-files.ts';
 import { failureIn, valueOf } from '../../../shared/domain/failure.ts';
 import { contentHash, nodeId, type ContentHash, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { AttemptKey, OutputSummary } from '../../core/tasks/commands.ts';
@@ -20,10 +21,11 @@ import { outputFilesMax, type Outputs } from './attempt-folder.ts';
 import type { ContentExchange } from './content-exchange.ts';
 import { attemptKeyOf, checkedRemarks, deliveriesAtOnce, storeList } from './courier.ts';
 import { readOutputList } from './manifest.ts';
-import { bytesOf, checkedEntries, entriesDocument, filesOf, isHash } from './staged-entries.ts';
+import { bytesOf, checkedEntries, entriesDocument, filesOf, isHash, sizeOf } from './staged-entries.ts';
 import { askToKeep, whileComing } from '../common/still-coming.ts';
 
 const service = 'keep-results';
+const requestService = 'send-results';
 /** Other machines that have the results of a task, too, before it counts as done. */
 const copiesWanted = 2;
 /** Between looks whether somebody is back. */
@@ -40,6 +42,8 @@ interface KeptResult {
   readonly remarks: readonly string[];
   /** When it was made, by the clock of people. */
   readonly madeAt: number;
+  /** It is not offered until the submitter asks for it. */
+  readonly isDeferred?: boolean;
 }
 
 export interface KeptResultsOptions {
@@ -52,6 +56,8 @@ export interface KeptResultsOptions {
   readonly logger: Logger;
   /** Whether the disk has room for so many bytes of others. */
   readonly takes: (bytes: number) => Promise<boolean>;
+  /** No more results are deferred while those that already are take this much. */
+  readonly deferredBytesMax: () => number;
   /** Who is to have the results of a task as well, the first choice first. */
   readonly heirsOf: (key: AttemptKey) => readonly NodeId[];
   readonly isRemoved?: (node: NodeId) => boolean;
@@ -67,14 +73,17 @@ export interface KeptResultsOptions {
   ) => Promise<OutputSummary | null>;
 }
 
-/** Results of tasks that went on while their submitter was away. They stay on several disks until it has them. */
+/**
+ * Results that their submitter does not have yet. Those of tasks that went on while it was away stay on several disks until it is
+ * back. Large ones that no pattern asked for are deferred: they stay on this disk until it asks, or their time is up.
+ */
 export class KeptResults {
   readonly #options: KeptResultsOptions;
   readonly #kept = new Map<
     string,
     { readonly result: KeptResult; readonly hold: ContentHold; readonly bytes: number }
   >();
-  #bytes = 0;
+  readonly #bytes = { waiting: 0, deferred: 0 };
   #lastError = '';
   readonly #stopping = new AbortController();
   #cancel: (() => void) | null = null;
@@ -87,11 +96,17 @@ export class KeptResults {
         stream.abort('they were not taken over');
       }),
     );
+    options.streams.handle(requestService, (stream) =>
+      this.#answerRequest(stream).catch((error: unknown) => {
+        options.logger.debug('a request for results failed', { peer: stream.peer, reason: String(error) });
+        stream.abort('the request failed');
+      }),
+    );
   }
 
   /** What waits here, and why the last offer to a submitter that is back failed; empty if none did. */
   get waiting(): { readonly tasks: number; readonly bytes: number; readonly lastError: string } {
-    return { tasks: this.#kept.size, bytes: this.#bytes, lastError: this.#lastError };
+    return { tasks: this.#kept.size, bytes: this.#bytes.waiting + this.#bytes.deferred, lastError: this.#lastError };
   }
 
   /** What an earlier run of this machine has promised to keep. Throws a FailureError of the disk. */
@@ -119,17 +134,39 @@ export class KeptResults {
     { key, submitter, spec, taskCount }: AttemptWork,
     outputs: Outputs,
     hold: ContentHold,
+    isDeferred = false,
   ): Promise<OutputSummary> {
     const { remarks } = outputs;
     // As it will be read, so that the submitter finds the same list.
     const entries = checkedEntries(JSON.parse(JSON.stringify(entriesDocument(outputs.entries))), outputFilesMax) ?? [];
     const isPrivate = spec.private === true;
     const list = await storeList(this.#options.store, entries, { owner: isPrivate ? submitter : null, hold });
-    const result = { key, submitter, list, remarks, madeAt: this.#options.clock.wall() };
+    const result = { key, submitter, list, remarks, madeAt: this.#options.clock.wall(), isDeferred };
     await this.#note(result);
     // The log has no hashes of a long job's results, so its submitter could not verify a copy.
-    if (!isPrivate && !isLong({ taskCount })) await this.#copy(result);
-    return { manifest: list, fileCount: entries.length, bytes: bytesOf(entries) };
+    if (!isDeferred && !isPrivate && !isLong({ taskCount })) await this.#copy(result);
+    return { manifest: list, ...sizeOf(entries) };
+  }
+
+  /** Keeps results until the submitter asks for them. Null where too much is kept that way already. */
+  async defer(work: AttemptWork, outputs: Outputs, hold: ContentHold): Promise<OutputSummary | null> {
+    return this.#bytes.deferred < this.#options.deferredBytesMax() ? this.keep(work, outputs, hold, true) : null;
+  }
+
+  /** Asks a worker to send the deferred results of a job of this machine. False if it has none; throws if it is unreachable. */
+  request(worker: NodeId, job: JobId, signal: AbortSignal): Promise<boolean> {
+    return askToKeep(this.#options.streams, worker, requestService, { job }, signal);
+  }
+
+  async #answerRequest(stream: ByteStream): Promise<void> {
+    const request = await new StreamReader(stream).message(messageBytesMax);
+    if (!isRecord(request)) throw malformed('a request without a job');
+    const results = [...this.#kept.values()]
+      .map(({ result }) => result)
+      .filter(({ key, submitter }) => key.job === request['job'] && submitter === stream.peer);
+    for (const result of results) if (result.isDeferred === true) await this.#note({ ...result, isDeferred: false });
+    await writeMessage(stream, { kept: results.length > 0 });
+    await stream.closeWrite();
   }
 
   async #copy(result: KeptResult): Promise<void> {
@@ -191,14 +228,14 @@ export class KeptResults {
     hold.keep([result.list, ...files.map(({ hash }) => hash)]);
     this.#release(result);
     this.#kept.set(nameOf(result), { result, hold, bytes });
-    this.#bytes += bytes;
+    this.#bytes[result.isDeferred === true ? 'deferred' : 'waiting'] += bytes;
     this.#options.changed?.();
   }
 
   #release(result: KeptResult): void {
     const kept = this.#kept.get(nameOf(result));
     kept?.hold.release();
-    this.#bytes -= kept?.bytes ?? 0;
+    this.#bytes[kept?.result.isDeferred === true ? 'deferred' : 'waiting'] -= kept?.bytes ?? 0;
     this.#kept.delete(nameOf(result));
   }
 
@@ -217,8 +254,10 @@ export class KeptResults {
     const results = [...this.#kept.values()].values();
     const lane = async (): Promise<void> => {
       for (const { result } of results) {
-        const isOver = clock.wall() - result.madeAt > keptResultMsMax || isRemoved?.(result.submitter) === true;
-        if (isOver || (isHome(result.key.job) && (await this.#isDone(result))))
+        const isDeferred = result.isDeferred === true;
+        const isExpired = clock.wall() - result.madeAt > (isDeferred ? deferredMs : keptResultMsMax);
+        const isOver = isExpired || isRemoved?.(result.submitter) === true;
+        if (isOver || (!isDeferred && isHome(result.key.job) && (await this.#isDone(result))))
           await this.#forget(result).catch((error: unknown) =>
             logger.warn('results that got home leave files behind', { job: result.key.job, reason: String(error) }),
           );
@@ -266,5 +305,13 @@ function resultIn(value: unknown): KeptResult | null {
   const { submitter, list, remarks, madeAt } = value;
   const key = attemptKeyOf(value['key']);
   if (key === null || typeof submitter !== 'string' || !isHash(list) || typeof madeAt !== 'number') return null;
-  return { key, submitter: nodeId(submitter), list: contentHash(list), remarks: checkedRemarks(remarks), madeAt };
+  const isDeferred = value['isDeferred'] === true;
+  return {
+    key,
+    submitter: nodeId(submitter),
+    list: contentHash(list),
+    remarks: checkedRemarks(remarks),
+    madeAt,
+    isDeferred,
+  };
 }

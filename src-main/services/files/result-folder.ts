@@ -1,5 +1,6 @@
 import { constants, type Stats } from 'node:fs';
 import { access, chmod, lstat, mkdir, rm, symlink, utimes } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { basename, dirname, join, posix } from 'node:path';
 import { readableName } from '../../../shared/domain/file-names.ts';
 import { valueOf } from '../../../shared/domain/failure.ts';
@@ -13,6 +14,7 @@ import { succeeds } from '../common/succeeds.ts';
 import { linkTarget, realPath } from './folder-walk.ts';
 import { foldedPath, holdablePath } from './foreign-names.ts';
 import { withAddition } from './free-names.ts';
+import { keepOwnership, resultMode } from './result-modes.ts';
 import { isSameContent, isSameFile } from './same-bytes.ts';
 import { filesOf } from './staged-entries.ts';
 import { withLinkFallback } from './link-copies.ts';
@@ -25,6 +27,11 @@ export interface ResultSource {
   readonly from: string;
   /** Takes the place of whatever is there. */
   readonly overwrite: boolean;
+  /** No pattern named these results: the worker chose the paths. They replace no input, and stay out of configuration. */
+  readonly isUnnamed: boolean;
+  /** By this machine's clock. */
+  readonly submittedAt: number;
+  readonly umask: number;
   /** Whose names the folder takes. */
   readonly platform: NodeJS.Platform;
   /** What the store must keep for others than this task. */
@@ -44,6 +51,12 @@ interface Spot {
 }
 
 const togetherMax = 1_024;
+const setGroupBit = 0o2000;
+
+/** Where a home folder has the settings and start-up programs of its user. */
+const homeConfiguration = /^(\.|(AppData|Library)$)/i;
+/** Folders whose files are run as hooks. */
+const repository = /^\.(git|hg)$/i;
 
 /** Small files that share a content, one after the other in the list. */
 function placedTogether(entries: readonly StagedEntry[]): readonly (readonly StagedEntry[])[] {
@@ -71,6 +84,9 @@ export class ResultFolder {
   readonly #folders = new Map<string, string>();
   /** What came to lie under a path, by that as this system tells it from others. */
   readonly #taken = new Map<string, string>();
+  /** Folders that did not exist before. */
+  readonly #created = new Set<string>();
+  #home: string | null = null;
 
   constructor(root: string, source: ResultSource) {
     this.#root = root;
@@ -82,6 +98,7 @@ export class ResultFolder {
     const { entries, remarks } = await withLinkFallback(results, this.#root);
     this.remarks.push(...remarks);
     this.#folders.set('.', (await realPath(this.#root)) ?? (await this.#makeRoot()));
+    if (this.#source.isUnnamed && entries.length > 0) this.#home = await realPath(homedir());
     if (own !== null) {
       const inner = await this.#folderAt(own);
       this.#folders.clear();
@@ -99,13 +116,18 @@ export class ResultFolder {
     }
     // Last, and inner ones first: a folder that may not be written to takes no files, and each file changes its date.
     for (const { path, entry } of made.sort((left, right) => right.path.length - left.path.length)) {
-      await chmod(systemPath(path), entry.mode);
+      // As with `mkdir -p`, a folder that was there stays as it is, unless the task was given it and changed it.
+      const wasInput = !this.#created.has(path);
+      if (wasInput && (await this.#source.sent()).get(entry.path)?.type !== 'folder') continue;
+      const found = await lstat(systemPath(path));
+      const mode = resultMode(entry.mode, { umask: this.#source.umask, replaced: wasInput ? found : null, wasInput });
+      await chmod(systemPath(path), mode | (found.mode & setGroupBit));
       if (entry.modifiedMs !== null) await utimes(systemPath(path), entry.modifiedMs / 1_000, entry.modifiedMs / 1_000);
     }
   }
 
   async #makeRoot(): Promise<string> {
-    await mkdir(systemPath(this.#root), { recursive: true });
+    await mkdir(systemPath(this.#root), { recursive: true, mode: 0o777 & ~this.#source.umask });
     return (await realPath(this.#root)) ?? this.#root;
   }
 
@@ -116,10 +138,19 @@ export class ResultFolder {
     for (const file of files) spots.push({ file, spot: await this.#spotOf(file) });
     const found = await store.looks.look(spots.map(({ spot }) => spot.wanted));
     const isClear = ({ spot }: (typeof spots)[number], at: number): boolean => found[at] === null && !spot.isTaken;
-    await this.#write(spots.filter(isClear).map(({ file, spot }) => ({ ...file, to: spot.wanted })));
-    for (const { file, spot } of spots.filter((each, at) => !isClear(each, at))) {
+    const { umask } = this.#source;
+    await this.#write(
+      spots.filter(isClear).map(({ file, spot }) => ({ ...file, mode: file.mode & ~umask, to: spot.wanted })),
+    );
+    for (const [at, { file, spot }] of spots.entries()) {
+      if (found[at] === null && !spot.isTaken) continue;
+      const before = await lstat(systemPath(spot.wanted)).catch(() => null);
       const to = await this.#placeFor(file, spot, (there) => isSameFile(there, file, store));
-      if (to !== null) await this.#write([{ ...file, to }]);
+      if (to === null) continue;
+      const replaced = to === spot.wanted && before?.isFile() === true ? before : null;
+      const wasInput = replaced !== null && (await this.#source.sent()).has(file.path);
+      await this.#write([{ ...file, mode: resultMode(file.mode, { umask, replaced, wasInput }), to }]);
+      if (replaced !== null) await keepOwnership(to, replaced);
     }
   }
 
@@ -157,8 +188,15 @@ export class ResultFolder {
     { held, wanted, isTaken }: Spot,
     isIt: (path: string) => Promise<boolean>,
   ): Promise<string | null> {
+    if (this.#isHomeConfiguration(wanted)) {
+      const beside = await freeName(wanted, this.#source.from, isIt);
+      this.remarks.push(
+        `${readableName(held)} would change your settings; the result is ${readableName(basename(beside))}.`,
+      );
+      return beside;
+    }
     if ((await isFree(wanted)) || (await isIt(wanted))) return wanted;
-    if (isTaken) return this.#beside(wanted, held, isIt);
+    if (isTaken || (await this.#isFromOtherTask(wanted))) return this.#beside(wanted, held, isIt);
     const before = (await this.#source.sent()).get(entry.path);
     if (await this.#mayReplace(wanted, before)) return wanted;
     const owner = await this.#source.broughtBy(wanted);
@@ -177,8 +215,12 @@ export class ResultFolder {
   /** Where an entry would lie if nothing else did. */
   async #spotOf({ path }: StagedFile | StagedLink): Promise<Spot> {
     const held = this.#held(path);
-    const isTaken = this.#isTaken(held, path);
-    return { held, wanted: join(await this.#folderAt(posix.dirname(held)), posix.basename(held)), isTaken };
+    const wanted = join(await this.#folderAt(posix.dirname(held)), posix.basename(held));
+    return { held, wanted, isTaken: this.#isTaken(held, path) || this.#isHomeConfiguration(wanted) };
+  }
+
+  #isHomeConfiguration(path: string): boolean {
+    return dirname(path) === this.#home && homeConfiguration.test(basename(path));
   }
 
   async #beside(wanted: string, held: string, isIt: (path: string) => Promise<boolean>): Promise<string> {
@@ -202,10 +244,16 @@ export class ResultFolder {
     return first !== path;
   }
 
+  /** Without patterns, nobody can foresee that two tasks create the same name. Neither result may be lost, even with `overwrite`. */
+  async #isFromOtherTask(path: string): Promise<boolean> {
+    const { isUnnamed, submittedAt } = this.#source;
+    return isUnnamed && (await lstat(systemPath(path))).ctimeMs > submittedAt;
+  }
+
   async #mayReplace(path: string, before: StagedEntry | undefined): Promise<boolean> {
-    const { overwrite, store } = this.#source;
+    const { overwrite, isUnnamed, store } = this.#source;
     if ((await lstat(systemPath(path))).isDirectory()) return false;
-    if (overwrite) return true;
+    if (overwrite || isUnnamed) return overwrite;
     if (before?.type === 'file') return isSameFile(path, before, store);
     return before?.type === 'link' && isSameLink(path, before);
   }
@@ -216,7 +264,12 @@ export class ResultFolder {
     if (known !== undefined) return known;
     const above = await this.#folderAt(posix.dirname(path));
     const wanted = join(above, posix.basename(path));
-    const folder = (await this.#enter(wanted)) ?? (await this.#enterBeside(wanted));
+    // A worker must not be able to add a git hook or an SSH key by itself.
+    const isProtected =
+      this.#source.isUnnamed &&
+      (this.#isHomeConfiguration(wanted) ||
+        (repository.test(basename(wanted)) && (above === this.#folders.get('.') || !this.#created.has(above))));
+    const folder = (isProtected ? null : await this.#enter(wanted)) ?? (await this.#enterBeside(wanted));
     this.#folders.set(path, folder);
     return folder;
   }
@@ -237,9 +290,12 @@ export class ResultFolder {
   async #enter(path: string): Promise<string | null> {
     const place = systemPath(path);
     const make = async (): Promise<Stats> => {
-      await mkdir(place).catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'EEXIST') throw error;
-      });
+      await mkdir(place, 0o777 & ~this.#source.umask).then(
+        () => this.#created.add(path),
+        (error: NodeJS.ErrnoException) => {
+          if (error.code !== 'EEXIST') throw error;
+        },
+      );
       return lstat(place);
     };
     const found = await lstat(place).catch(make);

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import { outputPatterns } from '../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId } from '../../../shared/domain/ids.ts';
-import type { JobManifest, StagedEntry } from '../../../shared/domain/task.ts';
+import type { JobManifest, JobSpec, StagedEntry } from '../../../shared/domain/task.ts';
 import type { ContentStore, KeptContents } from '../../ports/content-store.ts';
 import { Turns } from '../common/concurrency.ts';
 import { askedOutputs } from './asked-outputs.ts';
@@ -16,13 +17,14 @@ import type { ResultList, SubmissionHistory, SubmissionRecords } from './submiss
 import { longFolder, taskFolders } from './task-folders.ts';
 import { withPosixModes } from './windows-modes.ts';
 
+const ownUmask = process.umask();
+
 /** A job of this machine. */
 export interface ResultsJob {
   readonly id: JobId;
   readonly taskCount: number;
   readonly manifest: ContentHash;
-  /** What the job asked for. */
-  readonly outputs: readonly string[];
+  readonly spec: Pick<JobSpec, 'outputs' | 'createdFiles'>;
   readonly record: SubmissionHistory;
 }
 
@@ -67,6 +69,9 @@ export class ResultPlacer {
       turns: this.#turns,
       from,
       overwrite: job.record.overwrite === true,
+      isUnnamed: job.spec.createdFiles === true,
+      submittedAt: job.record.submittedAt ?? Infinity,
+      umask: job.record.umask ?? ownUmask,
       platform: process.platform,
       kept: task.kept,
       sent: async () => {
@@ -100,7 +105,7 @@ export class ResultPlacer {
 
   /** Null for results that lie in the folder of the job itself. */
   async ownFolder(
-    { id, taskCount, manifest, record }: Omit<ResultsJob, 'outputs'>,
+    { id, taskCount, manifest, record }: Omit<ResultsJob, 'spec'>,
     { index, failed }: { readonly index: number; readonly failed: boolean },
   ): Promise<string | null> {
     const named = record.perTask && record.named === true ? await this.#folderFor(manifest, index) : undefined;
@@ -112,7 +117,7 @@ export class ResultPlacer {
 
   /** The log has the list from whoever ran the task: it may name what nobody asked for. */
   async #askedIn(
-    { manifest, outputs }: ResultsJob,
+    { manifest, spec }: ResultsJob,
     { index, list }: { readonly index: number; readonly list: ResultList },
   ): Promise<readonly StagedEntry[]> {
     const tasks = await this.#manifests.read(manifest);
@@ -121,7 +126,7 @@ export class ResultPlacer {
       throw new FailureError(
         fail('not-found', 'The list of tasks has gone from the content store; the results stay there.').failure,
       );
-    return askedOutputs(await readOutputList(this.#store, list), outputs, item).asked;
+    return askedOutputs(await readOutputList(this.#store, list), outputPatterns(spec), item).asked;
   }
 
   /** Undefined when the list of tasks has left the store. */

@@ -11,6 +11,7 @@ import { nodeRef, readSelector } from '../common/names.ts';
 import { parseJson } from '../common/node-record.ts';
 import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
 import { isRecord } from '../common/stream-messages.ts';
+import { fetchResults } from './fetch-results.ts';
 import { readerOf, wholeFile, type ResultsReader } from './results-reader.ts';
 import { JobResults } from './results.ts';
 
@@ -39,6 +40,15 @@ export function createResultsService(holder: PeerHolder, clock: Clock): SkeinSer
       const { reader } = await resultsOf(requirePeer(holder), selector);
       const { bytes, chunks } = await reader.open(file, { offset, bytesMax });
       return { base64: (await buffer(chunks)).toString('base64'), totalBytes: bytes };
+    },
+    fetch: async ({ selector }, { signal }) => {
+      const peer = requirePeer(holder);
+      const { job } = await resultsOf(peer, selector);
+      if (job.submitter === peer.self) return { job: job.id, tasks: await fetchResults(peer, job.id, signal) };
+      const { name } = nodeRef(peer.membership, job.submitter);
+      throw new FailureError(
+        fail('precondition-failed', `The results of job ${job.id} go to ${name}.`, 'Fetch them there.').failure,
+      );
     },
     download: async (wanted) => {
       // Looked at once, so that the page hears why it cannot be had: a browser would only say that a download failed.

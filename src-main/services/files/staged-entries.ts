@@ -104,3 +104,9 @@ export const isHash = (value: unknown): value is ContentHash =>
 
 const isCount = (value: unknown): value is number =>
   typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
+
+/** The size of a task's results, as the log records it. */
+export const sizeOf = (entries: readonly StagedEntry[]): { readonly fileCount: number; readonly bytes: number } => ({
+  fileCount: entries.length,
+  bytes: bytesOf(entries),
+});

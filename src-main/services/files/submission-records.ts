@@ -23,6 +23,10 @@ export interface SubmissionRecord {
   readonly named?: boolean;
   /** Results take the place of whatever lies in the folder. */
   readonly overwrite?: boolean;
+  /** By this machine's clock, unlike the time in the log. */
+  readonly submittedAt?: number | undefined;
+  /** The umask of whoever submitted the job. */
+  readonly umask?: number | undefined;
   /** The queue that is told of each task that is over. */
   readonly resultsTo?: string | undefined;
   /** As in the manifest. */
@@ -243,6 +247,8 @@ function historyIn(line: string): LiveHistory | null {
     perTask: record['perTask'] === true,
     named: record['named'] === true,
     overwrite: record['overwrite'] === true,
+    submittedAt: typeof record['submittedAt'] === 'number' ? record['submittedAt'] : undefined,
+    umask: typeof record['umask'] === 'number' ? record['umask'] : undefined,
     resultsTo: typeof record['resultsTo'] === 'string' ? record['resultsTo'] : undefined,
     sharedIn: isHash(record['sharedIn']) ? record['sharedIn'] : undefined,
     listsResults: record['listsResults'] === true,

@@ -17,7 +17,7 @@ import { JobList, ToldJobs, type JobChanges } from './views/job-list.ts';
 import { jobDetail, jobView, jobsView, workersOf, type TaskPage } from './views/jobs-view.ts';
 import type { Changes } from '../common/live-view.ts';
 import { nodeRef, readSelector } from '../common/names.ts';
-import { expandPlaceholders, labelOf } from '../common/placeholders.ts';
+import { labelOf } from '../common/placeholders.ts';
 import { provenanceOf, type Frame, type Provenance } from '../common/provenance.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { outlookOf, outlookWarnings } from './program-questions.ts';
@@ -30,7 +30,9 @@ import type { RecentFolders } from '../files/recent-folders.ts';
 import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
 import { swarmTimelineOf, timelineOf } from './views/timeline.ts';
 import { unaskedFiles } from './output/unasked-files.ts';
-import { checkAssigner } from './submit/submission.ts';
+import { dryRunOf } from './submit/dry-run.ts';
+import { taskCommand } from './run/task-command.ts';
+import { checkAssigner, type SubmissionPlan } from './submit/submission.ts';
 import { planFor, submitJob, valuesOf, warningsOf } from './submit/submit-job.ts';
 
 const previewTasks = 5;
@@ -102,6 +104,7 @@ export function createTasksService(
     },
     reading: async ({ ticket }) => ({ transfer: readings.of(ticket) }),
     preview: async (input) => preview(requirePeer(holder), input),
+    dryRun: async (input) => dryRunOf(await planOnly(requirePeer(holder), input)),
     list: async () => listed(),
     // A window that is open while the machine joins or leaves simply sees the list fill or empty.
     watch: (call) => changes.watch(() => (holder.current === null ? nothing() : listed()), call.signal),
@@ -222,14 +225,19 @@ async function reopen(peer: RunningPeer, id: JobId): Promise<void> {
   throw new FailureError(fail('not-found', message, 'Submit it again.').failure);
 }
 
+/** The plan of a submission, without storing a file or claiming a message. */
+async function planOnly(peer: RunningPeer, asked: CheckedSubmission): Promise<SubmissionPlan> {
+  const input = await withList(asked);
+  checkAssigner(input);
+  checkFirst(input);
+  return planFor(peer, input, waitingMessages(peer, input));
+}
+
 async function preview(
   peer: RunningPeer,
   asked: CheckedSubmission,
 ): Promise<Awaited<ReturnType<SkeinServices['tasks']['preview']>>> {
-  const input = await withList(asked);
-  checkAssigner(input);
-  checkFirst(input);
-  const plan = await planFor(peer, input, waitingMessages(peer, input));
+  const plan = await planOnly(peer, asked);
   const job = await outlookOf(peer, plan.spec, valuesOf(plan)[0]);
   const prospect = prospectOf(peer, job);
   return {
@@ -240,7 +248,7 @@ async function preview(
       .slice(0, previewTasks)
       .map((values) => ({
         label: labelOf(values),
-        argv: plan.spec.argv.map((part) => expandPlaceholders(part, values)),
+        argv: [...taskCommand(plan.spec.argv, values)],
       })),
     machines: workersOf(peer).map((worker) => {
       const reason = whyNotNow(job, worker, peer.hints.restOf(worker.node));

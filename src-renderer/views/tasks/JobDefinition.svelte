@@ -20,7 +20,9 @@
   <dl class="facts">
     <dt>{t`Brings back`}</dt>
     <dd>
-      {#if detail.outputs.length === 0}{t`nothing`}{:else}<code>{detail.outputs.join('  ')}</code>{/if}
+      {#if detail.createdFiles}{t`all files that its tasks create`}{:else if detail.outputs.length === 0}{t`nothing`}{:else}<code
+          >{detail.outputs.join('  ')}</code
+        >{/if}
     </dd>
     <dt>{t`Runs on`}</dt>
     <dd>

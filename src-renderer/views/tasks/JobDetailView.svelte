@@ -18,6 +18,7 @@
   import PageHead from '../parts/PageHead.svelte';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import CancelJob from './CancelJob.svelte';
+  import DeferredResults from './DeferredResults.svelte';
   import ExplainPanel from './ExplainPanel.svelte';
   import { jobSegments } from './job-filters.ts';
   import JobChain from './JobChain.svelte';
@@ -207,14 +208,18 @@
         </div>
       </dl>
       {#if job.delivery}
-        <p class="hint">
+        <p
+          class="hint"
+          hidden={job.delivery.deferred !== undefined && job.delivery.delivered + job.delivery.pending === 0}
+        >
           {t`${formatCount(job.delivery.delivered, 'task')} back in`} <code>{job.delivery.folder}</code>{job.delivery
             .pending > 0
             ? t`, ${formatNumber(job.delivery.pending)} on the way`
             : ''}.{#if job.delivery.error !== ''}<span class="bad"> {translated(job.delivery.error)}</span>{/if}
         </p>
         {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint">{translated(remark)}</p>{/each}
-      {:else if ended && detail.outputs.length === 0}<UnaskedFiles {job} />{/if}
+        <DeferredResults {job} />
+      {:else if ended && detail.outputs.length === 0 && detail.createdFiles !== true}<UnaskedFiles {job} />{/if}
     </section>
 
     <JobChain {job} />

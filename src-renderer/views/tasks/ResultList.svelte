@@ -46,7 +46,7 @@
   {:else if !results.isRead}<Skeleton rows={4} />
   {:else if results.files.length === 0}
     <EmptyState icon={PackageOpen} title={t`No files yet`}>
-      {detail.outputs.length === 0
+      {detail.outputs.length === 0 && detail.createdFiles !== true
         ? t`This job was not asked to bring files back.`
         : t`Files appear here as the tasks bring them back.`}
     </EmptyState>

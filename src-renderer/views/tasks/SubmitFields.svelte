@@ -203,10 +203,29 @@
           class="field mono"
           rows="2"
           bind:value={draft.outputs}
-          placeholder={'{stem}.webp'}
+          disabled={draft.noOutput}
+          placeholder={draft.noOutput ? '' : t`all files that the tasks create`}
           spellcheck="false"></textarea></label
       >
     </div>
+    <div class="two">
+      <CheckBox
+        checked={draft.gitignore}
+        text={t`Leave out what git ignores`}
+        onchange={(on) => (draft.gitignore = on)}
+      />
+      <CheckBox
+        checked={draft.noOutput}
+        text={t`No files, only what the tasks print`}
+        onchange={(on) => (draft.noOutput = on)}
+      />
+    </div>
+    <label
+      ><span class="label"
+        >{t`Do not send`} <span class="hint">{t`(one pattern per line, as in .gitignore)`}</span></span
+      ><textarea class="field mono" rows="1" bind:value={draft.exclude} placeholder="node_modules" spellcheck="false"
+      ></textarea></label
+    >
     <label
       ><span class="label"
         >{t`And the results of job`} <span class="hint">{t`(${'{results}'} stands for them)`}</span></span

@@ -68,10 +68,6 @@
             ? t`no input files`
             : t`${formatBytes(shown.preview.inputBytes)} of input`}.
         </p>
-        {#if draft.each === 'files' && draft.outputs.trim() === ''}<p class="caution">
-            {t`Only what the tasks print comes back: files that they make go with their folders, unless “Bring back” names
-            them, such as`} <code>{'{file}.gz'}</code>.
-          </p>{/if}
         {#if shown.preview.obstacle !== undefined}<p class="caution">
             {shown.preview.hopeless === true ? t`It can never run as things are` : t`It would wait`}: {translated(
               shown.preview.obstacle,

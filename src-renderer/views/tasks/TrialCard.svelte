@@ -27,6 +27,7 @@
   const lines = $derived(trial.output.lines.slice(-linesMax));
   const patterns = $derived(trial.made?.patterns ?? []);
   const isAsked = $derived(patterns.some((pattern) => draft.bringsBack(pattern)));
+  const bringsAll = $derived(draft.outputs.trim() === '' && !draft.noOutput);
   let card = $state.raw<HTMLElement | null>(null);
 
   $effect(() => {
@@ -71,7 +72,11 @@
         {:else}
           <p>
             {t`It made or changed`} <strong>{nameList(trial.made.files, 6)}</strong>.
-            {isAsked ? '' : t`Files come back only where “Bring back” names them:`}
+            {isAsked
+              ? ''
+              : bringsAll
+                ? t`Such files come back by themselves. To get only some, choose them:`
+                : t`Files come back only where “Bring back” names them:`}
           </p>
           <div class="flex flex-wrap gap-2">
             {#each patterns as pattern (pattern)}
@@ -79,7 +84,7 @@
               <button
                 type="button"
                 class="button pattern"
-                class:button-primary={!isAsked}
+                class:button-primary={!isAsked && !bringsAll}
                 aria-pressed={isOn}
                 onclick={() => draft.bringBack(pattern, !isOn)}
                 >{#if isOn}<Check size={15} />{:else}<Plus size={15} />{/if}{t`Bring back`}

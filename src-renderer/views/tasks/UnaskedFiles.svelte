@@ -25,7 +25,7 @@
     const asked = await app.notices.attempt(() => app.client.tasks.asked({ selector }));
     if (asked?.submission == null) return;
     // After a trial it is about the whole job.
-    app.draft.fill({ ...asked.submission, firstOnly: false, outputs: [...patterns] });
+    app.draft.fill({ ...asked.submission, firstOnly: false, noOutput: false, outputs: [...patterns] });
     app.router.go('tasks', 'new');
   }
 </script>
@@ -34,8 +34,7 @@
   {@const { files, patterns } = unasked}
   <div class="caution unasked">
     <p>
-      {t`Its files did not come back, as “Bring back” was empty: it made or
-      changed`}
+      {t`This job was not asked to bring files back. It made or changed`}
       <strong>{nameList(files)}</strong>{t`, and that went
       with the folders of its tasks.`}
     </p>

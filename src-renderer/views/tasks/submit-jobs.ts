@@ -1,4 +1,5 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { fileDefaults } from '../../../shared/domain/job-fields.ts';
 import { areFollowing, type Later } from '../../../shared/domain/plan.ts';
 import { formatBytes, formatCount } from '../../format/bytes.ts';
 import { formatMoment } from '../../format/time.ts';
@@ -15,8 +16,9 @@ export interface WantedJobs {
 /** Has this machine run them now, at their time, or one after the other; says so, and shows where they are. */
 export async function submitJobs(
   { client, notices, router }: Pick<App, 'client' | 'notices' | 'router'>,
-  { name, steps, later }: WantedJobs,
+  { name, later, ...wanted }: WantedJobs,
 ): Promise<void> {
+  const steps = wanted.steps.map((step) => ({ ...step, submission: { ...step.submission, ...fileDefaults } }));
   const [first] = steps;
   if (first === undefined) return;
   const { submission } = first;
@@ -34,10 +36,10 @@ export async function submitJobs(
     );
     router.go('tasks');
   } else {
-    const { job, taskCount, inputBytes } = await client.tasks.submit(submission);
+    const { job, taskCount, inputBytes, warnings = [] } = await client.tasks.submit(submission);
     notices.good(
       t`Job ${job} is on its way: ${formatCount(taskCount, 'task')}.`,
-      inputBytes > 0 ? t`${formatBytes(inputBytes)} of input.` : '',
+      [...(inputBytes > 0 ? [t`${formatBytes(inputBytes)} of input.`] : []), ...warnings.map(translated)].join(' '),
     );
     router.go('tasks', String(job));
   }

@@ -246,7 +246,7 @@ describe('the submit form', () => {
       const asked = submissionSchema.parse({ ...rest, ...more, each: one });
       const draft = new SubmitDraft();
       draft.fill(asked);
-      expect(submissionSchema.parse(draft.submission)).toEqual(asked);
+      expect(submissionSchema.parse(draft.submission)).toEqual({ ...asked, ...fileDefaults });
     }
   });
 

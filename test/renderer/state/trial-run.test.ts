@@ -38,7 +38,7 @@ test('a trial is the first element alone: nothing waits for it, and it waits for
   const trial = new TrialRun();
   await trial.run(client, 'Trial: pack', whole);
   const { argv, cwd, each, needs } = whole;
-  const alone = { firstOnly: true, outputs: [], retries: 0, priority: 'high' };
+  const alone = { firstOnly: true, outputs: [], noOutput: true, retries: 0, priority: 'high' };
   expect(calls).toEqual([['submit', { argv, cwd, each, needs, ...alone, name: 'Trial: pack' }]]);
   await expect.poll(() => trial.state).toBe('succeeded');
   expect(trial.made?.patterns).toEqual(['{file}.gz']);

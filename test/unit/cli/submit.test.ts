@@ -18,6 +18,11 @@ beforeAll(async () => {
         return { job: 81, taskCount: 3, inputBytes: 2_048 };
       },
       retry: async () => ({ retried: 0 }),
+      dryRun: async () => ({
+        ...{ taskCount: 3, inputBytes: 2_058, warnings: ['.env looks like a secret.'], resultsFolder: '/photos' },
+        files: [{ path: '.env', bytes: 10 }],
+        tasks: ['a b', 'c'].map((path) => ({ label: path, argv: ['wc', path], files: [{ path, bytes: 1_024 }] })),
+      }),
     },
     jobFiles: {
       saved: async () => ({
@@ -38,6 +43,22 @@ beforeEach(() => {
 });
 
 describe('giving work', () => {
+  it('lists commands and files in a dry run, and neither submits nor schedules', async () => {
+    for (const command of [['run'], ['submit'], ['submit', '--every', 'hour']]) {
+      const { code, out, err } = await cli.skein([...command, '--dry-run', '--', 'wc']);
+      expect([code, submitted]).toEqual([0, null]);
+      expect(out).toBe(
+        "wc 'a b'\n  a b (1.0 KiB)\nwc c\n  c (1.0 KiB)\n… and 1 more\nEvery task also gets:\n  .env (10 B)\n",
+      );
+      expect(err).toContain('.env looks like a secret.\n3 tasks, 2.0 KiB of input. Results would go to /photos.');
+    }
+  });
+
+  it('takes --no-output as a switch of its own', async () => {
+    await cli.skein(['submit', '--no-output', '--gitignore', '--exclude', '*.log', '--', 'true']);
+    expect(submitted).toMatchObject({ noOutput: true, outputs: [], gitignore: true, exclude: ['*.log'] });
+  });
+
   it('plans it when it has a time, and does not take what that leaves out', async () => {
     const result = await cli.skein(['submit', '--every', 'day at 02:00', '--missed', 'skip', '--', './backup.sh']);
     expect(result).toMatchObject({ code: 0, out: '1\n' });
@@ -133,6 +154,7 @@ describe('giving work', () => {
       ticket: expect.any(String),
       namedFiles: true,
       createdFiles: true,
+      umask: process.umask(),
       argv: ['gzip', '--best', '--json', '{index}'],
       env: { A: '1', B: 'x=y' },
       cwd: cli.home,

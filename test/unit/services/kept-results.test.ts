@@ -2,6 +2,7 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { deferredMs } from '../../../shared/domain/created-files.ts';
 import { valueOf } from '../../../shared/domain/failure.ts';
 import { contentHash, fencingToken, jobId, nodeId, sessionId } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
@@ -34,6 +35,7 @@ const machine = (isHome: () => boolean, offer: (index: number) => Promise<void> 
     exchange: { fetch: () => Promise.reject(new Error('nobody else is here')) } as never,
     takes: () => Promise.resolve(true),
     heirsOf: () => [],
+    deferredBytesMax: () => 1,
     offer: async ({ key }, { entries }) => {
       await offer(key.index);
       came.push(...entries.map(({ path }) => path));
@@ -41,13 +43,13 @@ const machine = (isHome: () => boolean, offer: (index: number) => Promise<void> 
     },
   });
 
-async function keep(results: KeptResults, index: number): Promise<void> {
+async function keep(results: KeptResults, index: number, how: 'keep' | 'defer' = 'keep'): Promise<unknown> {
   const { hash, bytes } = valueOf(await store.putBytes(Buffer.from(`result ${index}`)));
   const key = { job: jobId(7), index, attempt: 1, token: fencingToken(index + 1) };
   const session = sessionId('bo#aa.1');
   const work = { ...{ key, submitter, session }, spec: plainJob, taskCount: 3, manifest: hash };
   const entries = [stagedFile({ path: `${index}.txt`, mode: 0o644, modifiedMs: 0 }, { hash, bytes })];
-  await results.keep(work, { entries, remarks: [] }, store.hold());
+  return results[how](work, { entries, remarks: [] }, store.hold());
 }
 
 it('results for a machine that is away outlive a restart, and get home one by one though one cannot', async () => {
@@ -65,6 +67,20 @@ it('results for a machine that is away outlive a restart, and get home one by on
   await vi.waitFor(async () => expect(await readdir(join(root, 'kept'))).toHaveLength(2));
   expect(came).toEqual(['0.txt', '2.txt']);
   after.stop();
+});
+
+it('deferred results are not offered, take no more than their room, and are deleted when their time is up', async () => {
+  const results = machine(() => true);
+  await results.open();
+  expect(await keep(results, 0, 'defer')).toMatchObject({ fileCount: 1 });
+  expect(await keep(results, 1, 'defer')).toBeNull();
+  await clock.advance(2_000);
+  expect(results.waiting.tasks).toBe(1);
+  vi.spyOn(clock, 'wall').mockReturnValue(clock.wall() + deferredMs);
+  await clock.advance(2_000);
+  await vi.waitFor(async () => expect(await readdir(join(root, 'kept'))).toEqual([]));
+  expect(came).toEqual([]);
+  results.stop();
 });
 
 it('a folder of kept results that cannot be read is no empty one', async () => {

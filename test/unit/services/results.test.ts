@@ -396,6 +396,26 @@ describe('results', () => {
     expect(archive.includes('private now')).toBe(false);
   });
 
+  const firstResults = {
+    ...{ isUnnamed: false, submittedAt: Infinity, umask: 0o022 },
+    sent: async () => new Map(),
+    broughtBy: async () => null,
+  };
+
+  it('that no pattern named stay out of the settings in a home folder', async () => {
+    vi.stubEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME', folder);
+    const results = new ResultFolder(folder, {
+      ...{ store, turns: new Turns(), from: 'job 7', overwrite: true, platform: 'linux', kept: nothingKept },
+      ...{ ...firstResults, isUnnamed: true },
+    });
+    const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
+    await results.place(await Promise.all(paths.map((path) => file(path, path))), null);
+    vi.unstubAllEnvs();
+    const names = ['.profile (from job 7)', '.ssh (from job 7)', 'Library (from job 7)', 'plain', 'sub'];
+    expect((await readdir(folder)).sort()).toEqual(names);
+    expect(await there('sub/.done')).toBe('sub/.done');
+  });
+
   it('come by the hundred around what lies there, also where one has the name that another would get', async () => {
     const names = [...Array.from({ length: 99 }, (_, at) => String(at)), '5 (from job 7)'].sort();
     const { hash } = valueOf(await store.putBytes(Buffer.from(names.map((name) => name.padEnd(20)).join(''))));
@@ -403,8 +423,7 @@ describe('results', () => {
     await writeFile(join(folder, '5'), 'mine');
     const results = new ResultFolder(folder, {
       ...{ store, turns: new Turns(), from: 'job 7', overwrite: false, platform: 'linux', kept: nothingKept },
-      sent: async () => new Map(),
-      broughtBy: async () => null,
+      ...firstResults,
     });
     await results.place(
       names.map((path, at) => ({ ...common, path, at: 20 * at })),
@@ -427,8 +446,7 @@ describe('results', () => {
       const place = async (from: string) => {
         const results = new ResultFolder(folder, {
           ...{ store, turns: new Turns(), from, overwrite: false, platform: 'linux', kept: nothingKept },
-          sent: async () => new Map(),
-          broughtBy: async () => null,
+          ...firstResults,
         });
         await results.place(entries, null);
         return results.remarks;
@@ -452,8 +470,7 @@ describe('results', () => {
     for (let time = 0; time < 2; time++) {
       const windows = new ResultFolder(folder, {
         ...{ store, turns: new Turns(), from: 'job 7', overwrite: true, platform: 'win32', kept: nothingKept },
-        sent: async () => new Map(),
-        broughtBy: async () => null,
+        ...firstResults,
       });
       await windows.place(entries, null);
       expect(windows.remarks).toContain('nul.txt is called _nul.txt here.');

@@ -1,11 +1,12 @@
 import type { Command } from 'commander';
 import { runAttached } from '../attached-run.ts';
 import type { CliContext } from '../cli-context.ts';
+import { dryRun } from '../dry-run.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
 import type { Run } from '../command-action.ts';
 import { keptHelp } from '../log-reader.ts';
 import { printFailure } from '../failure-output.ts';
-import { addTaskFlags, passesInput, submissionOf, type SubmissionFlags } from '../submission-flags.ts';
+import { addTaskFlags, passesInput, requireFilters, submissionOf, type SubmissionFlags } from '../submission-flags.ts';
 
 const inputHelp = `
 What is piped into it reaches the program as it comes:
@@ -26,8 +27,10 @@ export function addRunCommand(program: Command, run: Run): void {
 
 async function runCommand(context: CliContext, flags: SubmissionFlags): Promise<number> {
   const submission = await submissionOf(context, flags);
+  if (flags.dryRun === true) return dryRun(context, [{ name: '', submission, after: [] }]);
   const hasInput = context.world.stdinKind !== 'none' && passesInput(flags);
   try {
+    await requireFilters(context, submission);
     return await runAttached(context, {
       ...submission,
       isFollowed: true,

@@ -11,6 +11,7 @@ import { outcomeExitCode, selectsOneTask } from '../job-outcome.ts';
 import { provenanceFields } from '../json-output.ts';
 import { keptHelp } from '../log-reader.ts';
 import type { Run } from '../command-action.ts';
+import { dryRun } from '../dry-run.ts';
 import { addEachFlags } from '../each-flags.ts';
 import { followJobs } from '../following-jobs.ts';
 import { askedJobs } from '../job-file.ts';
@@ -22,7 +23,7 @@ import { typedSize } from '../../../../shared/domain/sizes.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
 import { inputLeftWords, withInputFile } from '../standard-input.ts';
 import { tableLines } from '../table.ts';
-import { noteOutcome, waitForJob } from '../waiting.ts';
+import { noteOutcome, resultRemarks, waitForJob } from '../waiting.ts';
 import { addLogsCommand } from './logs-command.ts';
 import { addPlanFlags, planJob } from './plan-commands.ts';
 import { agoWords, bytesWords, commandWords, countWords, spanWords } from '../words.ts';
@@ -99,6 +100,7 @@ async function submit(
   words: readonly string[],
 ): Promise<number> {
   const asked = await askedJobs(context, flags, words);
+  if (flags.dryRun === true) return dryRun(context, [asked.first, ...asked.others]);
   const { later, isFollowing } = asked;
   const { submission } = asked.first;
   if (later !== null) {
@@ -279,12 +281,12 @@ function printDetail(context: CliContext, detail: JobDetail): void {
   if (job.private === true)
     facts.push(['private', `only ${job.submitter.name} and machines that run it read its output`]);
   if (job.delivery !== null) {
-    const { delivered, pending, folder, error, remarks = [] } = job.delivery;
+    const { delivered, pending, folder, error } = job.delivery;
     facts.push([
       'outputs',
       `${delivered} delivered, ${pending} pending, into ${folder}${error === '' ? '' : ` · ${error}`}`,
     ]);
-    for (const remark of remarks) facts.push(['', remark]);
+    for (const remark of resultRemarks(job)) facts.push(['', remark]);
   }
   for (const line of tableLines(['', ''], facts, { paint: context.paint, headers: false, columns: null }))
     context.out(line);

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { TaskItem } from '../../../../shared/domain/task.ts';
 import { decidingNumber, type Job } from '../../../core/tasks/job.ts';
 import { wordsInBraces } from '../../common/placeholders.ts';
@@ -10,7 +11,7 @@ const patternsMax = 10;
 
 /** What the programs of a job made or changed though it brings nothing back: the first files, and output patterns that would name them. */
 export async function unaskedFiles(peer: RunningPeer, job: Job): Promise<{ files: string[]; patterns: string[] }> {
-  if (job.spec.outputs.length > 0 || job.submitter !== peer.self) return { files: [], patterns: [] };
+  if (returnsFiles(job.spec) || job.submitter !== peer.self) return { files: [], patterns: [] };
   const { tasks } = peer.replica.state().tasks.tasksPage(job.id, 0, tasksAsked, 'succeeded');
   const manifest = await peer.manifests.read(job.manifest);
   const isNumbered = wordsInBraces(job.spec.argv).includes('index');

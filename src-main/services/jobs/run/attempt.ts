@@ -1,3 +1,4 @@
+import { isDeferred, returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError, type Failure } from '../../../../shared/domain/failure.ts';
 import type { FencingToken, LockName, NodeId } from '../../../../shared/domain/ids.ts';
 import {
@@ -11,6 +12,7 @@ import {
 import { lackingLevel } from '../../../core/levels/feature-levels.ts';
 import type { AttemptProgress, OutputSummary } from '../../../core/tasks/commands.ts';
 import { programOf } from '../../../core/tasks/job.ts';
+import { isLong } from '../../../core/tasks/long-jobs.ts';
 import type { ContentHold, ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { ProcessExit, ProcessRunner, RunningProcess } from '../../../ports/process-runner.ts';
@@ -18,10 +20,16 @@ import type { ProgramSearch } from '../../../ports/program-search.ts';
 import type { ProgramVersion } from '../../../ports/program-version.ts';
 import { isDiskFailure } from '../../common/file-failure.ts';
 import { whyNotHeld } from '../../files/foreign-names.ts';
-import { filesOf } from '../../files/staged-entries.ts';
+import { filesOf, sizeOf } from '../../files/staged-entries.ts';
 import { isAmongFirst, noteLeft } from '../../files/left-files.ts';
 import { isWorthHanding, type TaskInputs } from '../../files/work-folders.ts';
-import { noteDropped, storeOutputs, type AttemptFolder, type Outputs } from '../../files/attempt-folder.ts';
+import {
+  noteDropped,
+  storeCreatedFiles,
+  storeOutputs,
+  type AttemptFolder,
+  type Outputs,
+} from '../../files/attempt-folder.ts';
 import { taskEnvironment } from './environment.ts';
 import { localInputs } from './local-inputs.ts';
 import { taskCommand } from './task-command.ts';
@@ -128,17 +136,20 @@ export async function runAttempt(
     // A folder that an ended task hands on comes free when a slot does.
     const isHanded = isWorthHanding(manifest.shared);
     if (!isHanded) await around.prepareFolder(files);
-    const program = (lock: TaskLock | null): Promise<ProcessExit | AttemptEnd> =>
-      runProgram(work, { manifest, item, lock }, around, signal);
+    let startedAt = 0;
+    const program = (lock: TaskLock | null): Promise<ProcessExit | AttemptEnd> => {
+      startedAt = Date.now();
+      return runProgram(work, { manifest, item, lock }, around, signal);
+    };
     const exit = await around.whenRoom(work, signal, async () => {
       if (isHanded) await around.prepareFolder(files);
       return work.spec.lock === null ? program(null) : around.underLock(work, work.spec.lock, signal, program);
     });
     if ('outcome' in exit) return exit;
-    const mayHaveLeft = exit.type === 'exited' && exit.exitCode === 0 && work.spec.outputs.length === 0;
+    const mayHaveLeft = exit.type === 'exited' && exit.exitCode === 0 && !returnsFiles(work.spec);
     const isAsked = mayHaveLeft && isAmongFirst(work.key.index, around.succeeded());
     const hasLeft = isAsked && (await noteLeft(around.folder, { ...around, inputs }));
-    const end = await bringBack(work, { item, inputs, exit, hold }, around, signal);
+    const end = await bringBack(work, { item, inputs, exit, hold, startedAt }, around, signal);
     return { ...end, isQuiet: exit.isSilent === true && !hasLeft };
   } catch (error) {
     if (signal.aborted) return broken(`The attempt was stopped: ${String(signal.reason)}`, true);
@@ -202,6 +213,7 @@ interface Ended {
   readonly inputs: readonly StagedEntry[];
   readonly exit: ProcessExit;
   readonly hold: ContentHold;
+  readonly startedAt: number;
 }
 
 async function bringBack(
@@ -212,8 +224,9 @@ async function bringBack(
 ): Promise<AttemptEnd> {
   const outcome = outcomeOf(ended.exit, work.spec, signal, around.level());
   const good = outcome.type === 'exited' && outcome.exitCode === 0;
-  if (outcome.type === 'broken' || work.spec.outputs.length === 0) return { outcome, outputs: null };
-  around.progressed('uploading');
+  if (outcome.type === 'broken' || !returnsFiles(work.spec)) return { outcome, outputs: null };
+  const isNamed = work.spec.outputs.length > 0;
+  if (isNamed) around.progressed('uploading');
   if (!good) {
     await bringRemains(work, ended, around, signal);
     return { outcome, outputs: null };
@@ -226,6 +239,12 @@ async function bringBack(
     const isItsOwn = code === 'not-found' || code === 'limit-reached' || code === 'not-authorised';
     if (isItsOwn) await bringRemains(work, ended, around, signal);
     return broken(message, !isItsOwn && mayWorkElsewhere(outputs.failure));
+  }
+  if (!isNamed) {
+    // The log does not say which tasks of a long job have results, so its submitter expects a list from each.
+    const { entries, remarks } = outputs.value;
+    if (entries.length + remarks.length === 0 && !isLong(work)) return { outcome, outputs: null };
+    around.progressed('uploading');
   }
   return { outcome, outputs: await around.deliver(work, outputs.value, ended.hold, signal) };
 }
@@ -240,7 +259,9 @@ async function bringRemains(
   try {
     const outputs = await outputsOf(work, ended, around, false);
     const within = AbortSignal.any([signal, AbortSignal.timeout(remainsMs)]);
-    if (outputs.ok && outputs.value.entries.length > 0) await around.deliver(work, outputs.value, ended.hold, within);
+    if (!outputs.ok || outputs.value.entries.length === 0 || isDeferred(work.spec, sizeOf(outputs.value.entries)))
+      return;
+    await around.deliver(work, outputs.value, ended.hold, within);
   } catch (error) {
     around.logger.info('what a failed task left was not brought back', { job: work.key.job, reason: String(error) });
   }
@@ -248,12 +269,14 @@ async function bringRemains(
 
 const outputsOf = (
   { spec }: AttemptWork,
-  { item, inputs, hold }: Ended,
+  { item, inputs, hold, startedAt }: Ended,
   { folder, store, level, isConfined }: AttemptSurroundings,
   complete: boolean,
 ): ReturnType<typeof storeOutputs> => {
+  const options = { store, hold, level: level(), inputs, startedAt };
+  if (spec.createdFiles === true) return storeCreatedFiles(folder, options);
   const patterns = spec.outputs.map((pattern) => expandPattern(pattern, item));
-  return storeOutputs(folder, patterns, { store, hold, level: level(), inputs, complete, isConfined });
+  return storeOutputs(folder, patterns, { ...options, complete, isConfined });
 };
 
 function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal, level: number): AttemptOutcome {

@@ -1,5 +1,6 @@
 import type { SkeinServices } from '../../../api/services.ts';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { FailureError, fail, type FailureCode, valueOf } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-names.ts';
 import { eitherLevel, hasAlternatives } from '../../../../shared/domain/needs.ts';
@@ -26,6 +27,7 @@ import {
 } from '../../files/task-folders.ts';
 import type { ProposeOptions } from '../../log/replica.ts';
 import { withMessages, type ClaimedMessages } from './claimed-messages.ts';
+import { withCreatedFiles } from './created-files.ts';
 import { withoutDone } from './done-before.ts';
 import { forEachMachine, withAll, withTheirMachines } from './each-machine.ts';
 import { filesOfJob } from './files-of-job.ts';
@@ -155,12 +157,13 @@ export async function planFor(
     messages,
     results,
   );
-  const all = forEachMachine(peer, submission, whole);
+  const { level } = peer.replica.state().levels;
+  const all = forEachMachine(peer, submission, await withCreatedFiles(whole, submission, level));
   const wanted = submission.newOnly === true ? withTheirMachines(await withoutDone(peer, all)) : all;
   const few = submission.firstOnly === true ? firstAlone(peer, wanted) : wanted;
   const plan = following(peer, submission, few);
   if (plan.long !== undefined) requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks`, longJobsLevel);
-  if (plan.long !== undefined && plan.spec.outputs.length > 0)
+  if (plan.long !== undefined && returnsFiles(plan.spec))
     requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks with results`, longResultsLevel);
   if (plan.long?.type === 'some') requireLevel(peer, 'To leave out some of so many elements', longResultsLevel);
   if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, 'A need with alternatives', eitherLevel);
@@ -186,7 +189,7 @@ const manyTasks = 50;
 async function record(
   peer: RunningPeer,
   plan: SubmissionPlan,
-  asked: object,
+  asked: CheckedSubmission,
   options: Pick<StagingOptions, 'signal' | 'progress' | 'restless'>,
 ): Promise<ContentHash> {
   const hold = peer.store.hold();
@@ -201,6 +204,8 @@ async function record(
         perTask: collides(plan),
         named: true,
         overwrite,
+        submittedAt: Date.now(),
+        umask: asked.umask,
         resultsTo,
         sharedIn,
         listsResults: isLong(plan),

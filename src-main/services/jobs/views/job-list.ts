@@ -57,7 +57,8 @@ const isCalm = (known: JobView, { endedAt, refusedResults }: Job): boolean =>
   known.endedAt !== null &&
   known.endedAt === endedAt &&
   known.refusedResults === refusedResults &&
-  (known.delivery?.pending ?? 0) === 0;
+  (known.delivery?.pending ?? 0) === 0 &&
+  known.delivery?.deferred === undefined;
 
 /** What one watcher has been told, so that it hears only of what is new. */
 export class ToldJobs {

@@ -75,8 +75,17 @@ export function jobView(peer: RunningPeer, job: Job): JobView {
     handover: handoverOf(peer, job),
     transfer: peer.transfers.of(job.id, null) ?? undefined,
     endsAt: peer.timesLeft.endOf(job) ?? undefined,
-    delivery: peer.delivery.stateOf(job.id),
+    delivery: deliveryOf(peer, job),
   };
+}
+
+function deliveryOf({ delivery, membership }: RunningPeer, job: Job): JobView['delivery'] {
+  const state = delivery.stateOf(job.id);
+  if (state === null) return null;
+  const { deferred, ...rest } = state;
+  if (deferred === undefined) return rest;
+  const { workers, ...size } = deferred;
+  return { ...rest, deferred: { ...size, on: workers.map((node) => nodeRef(membership, node)) } };
 }
 
 /** A job of one task says what its task says. */
@@ -109,6 +118,7 @@ export function jobDetail(peer: RunningPeer, job: Job, page: TaskPage, manifest:
     argv: [...job.spec.argv],
     env: { ...job.spec.env },
     outputs: [...job.spec.outputs],
+    createdFiles: job.spec.createdFiles,
     retries: job.spec.retries,
     timeoutMs: job.spec.timeoutMs,
     slots: job.spec.slots,

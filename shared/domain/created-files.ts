@@ -1,0 +1,29 @@
+import type { JobSpec } from './task.ts';
+
+type Outputs = Pick<JobSpec, 'outputs' | 'createdFiles'>;
+
+/**
+ * Created files of one task above either limit stay on its worker until they are fetched. The worker and the submitter both derive
+ * that from the size in the log, so changing a limit needs a feature level.
+ */
+export const createdFilesLimits = { bytes: 1_024 ** 3, fileCount: 10_000 } as const;
+
+/** How long a worker keeps them. */
+export const deferredDays = 7;
+export const deferredMs = deferredDays * 24 * 3_600_000;
+
+export const returnsFiles = ({ outputs, createdFiles }: Outputs): boolean =>
+  outputs.length > 0 || createdFiles === true;
+
+/** The patterns that limit what a task may send back. */
+export const outputPatterns = ({ outputs, createdFiles }: Outputs): readonly string[] =>
+  createdFiles === true ? ['.'] : outputs;
+
+/** Whether results of this size wait on their worker. Files named by `outputs` never do. */
+export const isDeferred = (
+  { createdFiles }: Outputs,
+  size: { readonly bytes: number; readonly fileCount: number } | null,
+): boolean =>
+  createdFiles === true &&
+  size !== null &&
+  (size.bytes > createdFilesLimits.bytes || size.fileCount > createdFilesLimits.fileCount);

@@ -1,0 +1,69 @@
+import type { SkeinClient } from '../../../shared/contract/client.ts';
+import type { Submission } from '../../../shared/contract/tasks.ts';
+import { readableName } from '../../../shared/domain/file-names.ts';
+import type { CliContext } from './cli-context.ts';
+import { exitCodes } from './exit-codes.ts';
+import { bytesWords, commandWords, countWords } from './words.ts';
+
+type DryRun = Awaited<ReturnType<SkeinClient['tasks']['dryRun']>>;
+
+interface Step {
+  readonly name: string;
+  readonly submission: Submission;
+  readonly after: readonly string[];
+}
+
+/** Lists the tasks, commands and files of a job or of several steps, and submits nothing. */
+export async function dryRun(context: CliContext, steps: readonly Step[]): Promise<number> {
+  const listed = [];
+  for (const step of steps) listed.push({ step, job: await tasksOf(context, step) });
+  const jobs = listed.map(({ step, job }) => ({ name: step.name, argv: step.submission.argv, ...job }));
+  if (context.outJson('DryRun', { jobs })) return exitCodes.done;
+  for (const { step, job } of listed) {
+    if (step.name !== '') context.out(`Step ${step.name}`);
+    if (job !== null) print(context, job);
+    else {
+      context.out(commandWords(step.submission.argv));
+      context.note(`Its tasks and files depend on ${predecessorsOf(step).join(', ')}.`);
+    }
+  }
+  context.note('This was a dry run: nothing was sent or submitted.');
+  return exitCodes.done;
+}
+
+const predecessorsOf = ({ after, submission }: Step): readonly string[] => [...after, ...(submission.gather ?? [])];
+
+/** Null for a step that needs what earlier ones have yet to make. */
+async function tasksOf(context: CliContext, step: Step): Promise<DryRun | null> {
+  const { client } = await context.node();
+  try {
+    return await client.tasks.dryRun(step.submission);
+  } catch (error) {
+    const { code, message } = context.failureOf(error);
+    if (code === 'already-exists' && step.submission.newOnly === true)
+      return { taskCount: 0, inputBytes: 0, warnings: [message], files: [], tasks: [], resultsFolder: null };
+    const isEarly = code === 'not-found' || code === 'precondition-failed' || step.submission.gather !== undefined;
+    if (isEarly && predecessorsOf(step).length > 0) return null;
+    throw error;
+  }
+}
+
+function print(context: CliContext, { taskCount, inputBytes, warnings, files, tasks, resultsFolder }: DryRun): void {
+  const printFiles = (sent: DryRun['files']): void => {
+    for (const { path, bytes } of sent)
+      context.out(`  ${readableName(path)} ${context.paint('quiet', `(${bytesWords(bytes)})`)}`);
+  };
+  const isOne = taskCount === 1;
+  for (const task of tasks) {
+    context.out(commandWords(task.argv));
+    printFiles(isOne ? [...task.files, ...files] : task.files);
+  }
+  if (tasks.length < taskCount) context.out(`… and ${taskCount - tasks.length} more`);
+  if (!isOne && files.length > 0) {
+    context.out('Every task also gets:');
+    printFiles(files);
+  }
+  for (const warning of warnings) context.note(context.paint('warn', warning));
+  const results = resultsFolder === null ? 'No files would come back.' : `Results would go to ${resultsFolder}.`;
+  if (taskCount > 0) context.note(`${countWords(taskCount, 'task')}, ${bytesWords(inputBytes)} of input. ${results}`);
+}

@@ -1,0 +1,26 @@
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
+import type { SkeinServices } from '../../../api/services.ts';
+import { labelOf } from '../../common/placeholders.ts';
+import { taskCommand } from '../run/task-command.ts';
+import type { SubmissionPlan } from './submission.ts';
+import { valuesOf, warningsOf } from './submit-job.ts';
+
+/** The tasks, commands and files of a job that is not submitted. */
+export function dryRunOf(plan: SubmissionPlan): Awaited<ReturnType<SkeinServices['tasks']['dryRun']>> {
+  const listed = (entries: SubmissionPlan['shared']) =>
+    entries.flatMap((entry) =>
+      entry.type === 'folder' ? [] : { path: entry.path, bytes: entry.type === 'file' ? entry.bytes : 0 },
+    );
+  return {
+    taskCount: plan.taskCount,
+    inputBytes: plan.inputBytes,
+    warnings: warningsOf(plan),
+    files: listed(plan.shared),
+    tasks: valuesOf(plan).map((values, at) => ({
+      label: labelOf(values),
+      argv: [...taskCommand(plan.spec.argv, values)],
+      files: listed([plan.items[at]?.file ?? []].flat()),
+    })),
+    resultsFolder: returnsFiles(plan.spec) ? plan.folder : null,
+  };
+}

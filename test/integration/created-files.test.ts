@@ -1,0 +1,141 @@
+import { chmod, chown, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
+import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
+import type { Job, Submission } from '../../shared/contract/tasks.ts';
+import { createdFilesLimits, deferredMs } from '../../shared/domain/created-files.ts';
+
+let swarm: LocalSwarm;
+let ada: NodeProcess;
+let ben: NodeProcess;
+let cwd: string;
+let folders = 0;
+
+beforeAll(async () => {
+  swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada', 'ben'] });
+  [ada, ben] = swarm.nodes as [NodeProcess, NodeProcess];
+}, 60_000);
+afterAll(() => swarm.dispose(), 30_000);
+beforeEach(async () => {
+  cwd = join(ada.home, `work-${(folders += 1)}`);
+  await mkdir(cwd);
+});
+
+const settled = (job: number): Promise<Job> =>
+  until(`job ${job}`, 90_000, async () => {
+    const { view } = await ada.api.tasks.show({ selector: String(job) });
+    return view.job.endedAt !== null && (view.job.delivery?.pending ?? 0) === 0 ? view.job : null;
+  });
+
+async function run(script: string, more: Partial<Submission> = {}): Promise<Job> {
+  const asked = { argv: ['sh', '-c', script], cwd, on: 'ben', createdFiles: true, umask: 0o022, ...more };
+  return settled((await ada.api.tasks.submit(asked)).job);
+}
+
+const listing = async (): Promise<string[]> => (await readdir(cwd, { recursive: true })).sort();
+const read = (name: string): Promise<string> => readFile(join(cwd, name), 'utf8');
+const modeOf = async (name: string): Promise<number> => (await stat(join(cwd, name))).mode & 0o777;
+
+describe('without output patterns', { timeout: 60_000 }, () => {
+  it('created files come back beside their inputs, and unchanged inputs do not', async () => {
+    await mkdir(join(cwd, 'sub'));
+    for (const name of ['a.txt', 'sub/b.txt']) await writeFile(join(cwd, name), name);
+    const job = await run('cp {file} {file}.copy', { each: { type: 'files', globs: ['**/*.txt'] } });
+    expect(job.delivery).toMatchObject({ delivered: 2, remarks: [] });
+    expect(await listing()).toEqual(['a.txt', 'a.txt.copy', 'sub', 'sub/b.txt', 'sub/b.txt.copy']);
+  });
+
+  it('nothing comes back with noOutput, for an API call that does not ask, or where nothing was created', async () => {
+    const jobs = [
+      await run('echo > made', { noOutput: true }),
+      await run('echo > made', { createdFiles: undefined }),
+      await run('true'),
+    ];
+    expect(jobs.map(({ state, delivery }) => [state, delivery])).toEqual(Array(3).fill(['succeeded', null]));
+    expect(await listing()).toEqual([]);
+    await expect(run('true', { noOutput: true, outputs: ['x'] })).rejects.toThrow('cannot be used together');
+  });
+
+  it('neither a file of the same name nor a changed input is overwritten, also with its date set back', async () => {
+    await writeFile(join(cwd, 'mine'), 'mine');
+    await writeFile(join(cwd, 'input'), 'old');
+    const script = 'echo new > mine; touch -r input date; printf new > input; touch -r date input; rm date';
+    const { id } = await run(script, { inputs: ['input'] });
+    const names = ['mine', `mine (from job ${id})`, 'input', `input (from job ${id})`];
+    expect(await Promise.all(names.map(read))).toEqual(['mine', 'new\n', 'old', 'new']);
+  });
+
+  it('tasks that create the same name lose nothing, even with overwrite', async () => {
+    await writeFile(join(cwd, 'out'), 'old');
+    await run('echo {index} > out', { each: { type: 'range', from: 1, to: 6 }, overwrite: true });
+    const results = await Promise.all((await listing()).map(read));
+    expect(results.sort().join('')).toBe('1\n2\n3\n4\n5\n6\n');
+  });
+
+  it('a worker adds no hook to a repository, and brings nothing from behind a link', async () => {
+    await mkdir(join(cwd, '.git'));
+    const { id, delivery } = await run(`mkdir .git; echo > .git/hook; echo > .done; ln -s '${ben.home}' home`);
+    expect(await listing()).toEqual(['.done', '.git', `.git (from job ${id})`, `.git (from job ${id})/hook`]);
+    expect(delivery?.remarks).toContain('home points out of the folder and is left out.');
+  });
+
+  it('what a failed task left goes to a folder that says so', async () => {
+    const { id } = await run('echo > report; exit 1');
+    expect(await listing()).toEqual([`job ${id} (failed)`, `job ${id} (failed)/report`]);
+  });
+
+  it('results above the limit stay on the worker, through its restart, until they are fetched', async () => {
+    const count = createdFilesLimits.fileCount + 1;
+    const { id, delivery, endedAt } = await run(`seq ${count} | xargs touch`);
+    expect(delivery).toMatchObject({ delivered: 0, deferred: { tasks: 1, on: [{ name: 'ben' }] } });
+    expect(delivery?.deferred?.expiresAt).toBe((endedAt ?? 0) + deferredMs);
+    expect(await listing()).toEqual([]);
+
+    const selector = String(id);
+    await ben.stop();
+    await expect(ada.api.results.fetch({ selector })).rejects.toThrow('ben, which is unreachable');
+    await ben.start();
+    await swarm.settled();
+    await expect(ben.api.results.fetch({ selector })).rejects.toThrow('go to ada');
+    expect(await ada.api.results.fetch({ selector })).toEqual({ job: id, tasks: 1 });
+    expect((await settled(id)).delivery).toEqual({ delivered: 1, pending: 0, folder: cwd, error: '', remarks: [] });
+    expect(await listing()).toHaveLength(count);
+    expect(await ada.api.results.fetch({ selector })).toEqual({ job: id, tasks: 0 });
+  }, 180_000);
+});
+
+describe('results behave as the files of a local command', { timeout: 60_000 }, () => {
+  it('new files and folders get the umask of the submitter; a folder that was there stays as it is', async () => {
+    await mkdir(join(cwd, 'old'), 0o755);
+    await run('umask 022; mkdir -p new old; echo > new/a; echo > old/b; echo > tool; chmod 755 tool', { umask: 0o077 });
+    const names = ['new', 'new/a', 'old', 'old/b', 'tool'];
+    expect(await Promise.all(names.map(modeOf))).toEqual([0o700, 0o600, 0o755, 0o600, 0o700]);
+  });
+
+  it('a replaced file keeps its permissions and owner, unless the program changed them', async () => {
+    const isRoot = process.getuid?.() === 0;
+    for (const name of ['report', 'script']) {
+      await writeFile(join(cwd, name), 'old');
+      await chmod(join(cwd, name), 0o660);
+      if (isRoot) await chown(join(cwd, name), 1234, 5678);
+    }
+    const asked = { inputs: ['script'], outputs: ['report', 'script'], overwrite: true };
+    await run('umask 022; echo new > report; chmod u+x script', asked);
+    expect([await read('report'), await modeOf('report'), await modeOf('script')]).toEqual(['new\n', 0o660, 0o760]);
+    if (isRoot) expect(await stat(join(cwd, 'report'))).toMatchObject({ uid: 1234, gid: 5678 });
+  });
+});
+
+it('a dry run lists every task with its command and files, and submits nothing', async () => {
+  for (const name of ['a b.txt', 'c.txt', 'shared']) await writeFile(join(cwd, name), 'four');
+  const jobs = async (): Promise<number> => (await ada.api.tasks.list()).view.jobs.length;
+  const before = await jobs();
+  const each = { type: 'files' as const, globs: ['*.txt'] };
+  expect(await ada.api.tasks.dryRun({ argv: ['wc'], cwd, each, inputs: ['shared'], createdFiles: true })).toEqual({
+    ...{ taskCount: 2, inputBytes: 12, warnings: [], resultsFolder: cwd },
+    files: [{ path: 'shared', bytes: 4 }],
+    tasks: ['a b.txt', 'c.txt'].map((path) => ({ label: path, argv: ['wc', path], files: [{ path, bytes: 4 }] })),
+  });
+  expect(await jobs()).toBe(before);
+});

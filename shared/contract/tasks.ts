@@ -12,6 +12,7 @@ import {
   taskStates,
 } from '../domain/task.ts';
 import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { workflowSchema } from './workflow.ts';
 
 const text = (charsMax: number) => z.string().check(z.maxLength(charsMax));
 const countOf = ({ least, most }: { readonly least: number; readonly most: number }) =>
@@ -86,9 +87,11 @@ export const submissionSchema = z.object({
   overwrite: z.optional(z.boolean()),
   /**
    * Leaves out elements with which the same command succeeded in an earlier job of this machine that the log still has, the files
-   * being as they were then. Fails with `already-exists` when nothing is left.
+   * being as they were then and the results still there. Fails with `already-exists` when nothing is left.
    */
   newOnly: z.optional(z.boolean()),
+  /** Results of earlier runs of the same job get no task of their own. Implied by `newOnly`, schedules and steps. */
+  skipOwnResults: z.optional(z.boolean()),
   /** Runs only the first element, to see what the command does with it. */
   firstOnly: z.optional(z.boolean()),
   /**
@@ -103,6 +106,8 @@ export const submissionSchema = z.object({
    * in the command stands for these names. Fails with `precondition-failed` before they are there; `plans.follow` waits for them.
    */
   gather: z.optional(z.array(text(200)).check(z.maxLength(afterJobsMax))),
+  /** Filled in by the node for the steps of `plans.follow`. */
+  workflow: z.optional(workflowSchema),
   lock: z.optional(text(200)),
   retries: z._default(countOf(jobFields.retries.kind), 0),
   /** Cancels what is left after `3 failures`, `10%` (of the tasks failed) or `first success`. Needs feature level 17. */
@@ -477,7 +482,13 @@ export const tasks = {
     .input(z.object({ selector: selectorSchema, reason: z._default(text(400), '') }))
     .output(z.object({ cancelled: z.number() })),
   /** A finished job again: `failed` only its failed, cancelled and timed-out tasks; otherwise the one selected task. */
-  retry: procedure.input(z.object({ selector: selectorSchema })).output(z.object({ retried: z.number() })),
+  retry: procedure.input(z.object({ selector: selectorSchema })).output(
+    z.object({
+      retried: z.number(),
+      /** The first input files that have changed since the job was submitted. The tasks still get the old ones. */
+      changedInputs: z.optional(z.object({ paths: z.array(z.string()), count: z.number() })),
+    }),
+  ),
   /**
    * Holds a job back or lets it go on, and changes its place among others; what is not said stays. What runs goes on. Needs feature
    * level 20.

@@ -73,7 +73,7 @@ export async function submitJob(
 }
 
 /** Before any file is read: throws `not-authorised` for machines that were admitted to look on. */
-function requireSubmitter(peer: RunningPeer): void {
+export function requireSubmitter(peer: RunningPeer): void {
   const role = peer.membership.member(peer.self)?.role;
   const failure = role === undefined ? null : notAllowed(role, commandTable['job-submitted'].right);
   if (failure !== null) throw new FailureError(failure);

@@ -20,9 +20,12 @@ export const topicSchema = z.object({
 });
 export type Topic = z.infer<typeof topicSchema>;
 
+/** How far a subscriber has read: the number of the last post from each `source`. */
+const cursorSchema = z.record(z.string(), z.number());
+
 export const topicNewsSchema = z.discriminatedUnion('type', [
   /** Comes first: what is told from now on is heard. */
-  z.object({ type: z.literal('listening') }),
+  z.object({ type: z.literal('listening'), cursor: z.optional(cursorSchema) }),
   z.object({
     type: z.literal('post'),
     sender: nodeRefSchema,
@@ -30,6 +33,8 @@ export const topicNewsSchema = z.discriminatedUnion('type', [
     order: orderSchema,
     /** In the order of its sender; of all, for the order `total`. */
     number: z.number(),
+    /** The sequence that `number` belongs to; absent for the order `none`. */
+    source: z.optional(z.string()),
     body: z.string(),
   }),
   /** So many posts are gone for good; null: of several senders, as this reader was too slow. */
@@ -66,6 +71,11 @@ export const topics = {
         topic: nameSchema,
         sinceMs: z._default(z.int().check(z.gte(0)), 0),
         from: z.optional(z.int().check(z.gte(0))),
+        /**
+         * Resumes an earlier subscription, in place of `sinceMs` and `from`: the `cursor` of its `listening`, updated with the
+         * `source` and `number` of each post since.
+         */
+        cursor: z.optional(cursorSchema),
       }),
     )
     .output(eventIterator(topicNewsSchema)),

@@ -273,9 +273,12 @@ export class Topics {
       void asked
         .catch((cause: unknown) => logger.debug('posts that were missed could not be had', { cause: String(cause) }))
         .finally(() => {
-          const early = this.#early ?? [];
-          this.#early = null;
-          for (const one of early) this.#accept(one);
+          // A live post accepted before the first catch-up would hide the earlier posts of its sender for good.
+          if (!isAlone) {
+            const early = this.#early ?? [];
+            this.#early = null;
+            for (const one of early) this.#accept(one);
+          }
           for (const [name, { feed }] of this.#topics) this.#show(name, feed.review(now));
           if (this.#isStopped) return;
           const isStillWaiting = [...this.#topics.values()].some(({ feed }) => feed.isWaiting);

@@ -9,7 +9,7 @@ import { selectFiles } from '../files/file-selection.ts';
 import type { SelectedFile } from '../files/folder-walk.ts';
 
 /** Where the file that is to be standard input travels, among the files that every task needs. */
-const inputPath = '.skein-stdin';
+export const inputPath = '.skein-stdin';
 
 /** A stored content as the standard input of one task. */
 export const asInput = ({ hash, at, bytes }: StoredFile): StagedFile => ({

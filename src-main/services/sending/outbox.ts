@@ -4,6 +4,7 @@ import { nodeId, type ContentHash, type NodeId } from '../../../shared/domain/id
 import type { Role } from '../../../shared/domain/member.ts';
 import { isOver } from '../../../shared/domain/parcel.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { unfinishedWarning } from '../../file-writers.ts';
 import type { ContentHold, ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
@@ -13,7 +14,7 @@ import { memberRemoved } from '../common/removal.ts';
 import { breakOnAbort, StreamReader, writeMessage } from '../common/stream-messages.ts';
 import type { Selection } from '../files/file-selection.ts';
 import { filesOf } from '../files/staged-entries.ts';
-import { storeEntries } from '../files/storing.ts';
+import { settledEntries, storeEntries } from '../files/storing.ts';
 import { filesMax, readList, sizeOf, storeList, summaryOf } from './file-list.ts';
 import { Pace } from './pace.ts';
 import { isStale, type KeptParcel, type Parcels } from './parcels.ts';
@@ -141,10 +142,15 @@ export class Outbox {
     try {
       const options = { hold, signal: reading.signal, level: level(), filesMax, mayMove: spare !== undefined };
       const progress = (bytes: number): void => pace.add(bytes);
-      const entries = await storeEntries(selection.entries, store, { ...options, progress });
+      const unfinished = new Set<string>();
+      const restless = (path: string): void => void unfinished.add(path);
+      const settled = options.mayMove
+        ? selection.entries
+        : await settledEntries(selection.entries, store.looks, restless);
+      const entries = await storeEntries(settled, store, { ...options, progress, restless });
       const list = await storeList(entries, store, hold);
       if (parcels.get(id)?.shown.state !== 'reading') return;
-      const remark = selection.remarks.slice(0, remarksMax).join(' ');
+      const remark = [...[...unfinished].map(unfinishedWarning), ...selection.remarks].slice(0, remarksMax).join(' ');
       const offered = { state: 'asked' as const, note: remark, arrived: 0 };
       await parcels.change(id, { ...sizeOf(entries), ...offered, remark, list: list.hash });
       await spare?.();

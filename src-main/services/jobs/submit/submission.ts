@@ -23,7 +23,7 @@ import type { SelectedEntry, SelectedFile } from '../../files/folder-walk.ts';
 import { longLines } from '../../files/long-list.ts';
 import { whyNoResults } from '../../files/results-place.ts';
 import { pathWithin } from '../../files/selected-paths.ts';
-import { storeEntries, type StoringOptions } from '../../files/storing.ts';
+import { settledEntries, storeEntries, type StoringOptions } from '../../files/storing.ts';
 import { checkedLock } from '../../locks/lock-names.ts';
 import type { Manifests } from '../../files/manifests.ts';
 import type { ClaimedMessages } from './claimed-messages.ts';
@@ -32,7 +32,7 @@ import { findNamedFiles, noNamedFiles } from './named-files.ts';
 import { hasSpacesAround, spacesRemark } from './odd-rows.ts';
 import { readTable, type Table } from './rows.ts';
 import { demandsOf } from './demands.ts';
-import { inputFile } from '../standard-input.ts';
+import { inputFile, inputPath } from '../standard-input.ts';
 import { withUniqueNames } from './unique-names.ts';
 import { wordingOf, type Wording } from './wording.ts';
 
@@ -49,6 +49,8 @@ export interface SubmissionPlan {
   readonly namedPaths: ReadonlySet<string>;
   readonly stdin: JobManifest['stdin'];
   readonly isFollowed: boolean;
+  /** Waits briefly for files that were just written. Not for API callers: they write their inputs just before, and are in a hurry. */
+  readonly awaitsWriters: boolean;
   /** One of each task's own files, or null where a task has none. */
   readonly items: readonly {
     readonly file: SelectedFile | null;
@@ -150,6 +152,7 @@ export async function planSubmission(
     namedPaths: new Set(namedFiles.keys()),
     stdin: given === null ? submission.stdin?.type : 'file',
     isFollowed: submission.isFollowed === true,
+    awaitsWriters: submission.namedFiles === true,
     items,
     remarks: [...wording.remarks, ...named.remarks, ...shared.remarks, ...remarks],
   };
@@ -165,9 +168,16 @@ export async function storePlan(
   { submitter, ...options }: Omit<StoringOptions, 'filesMax'> & { readonly submitter: NodeId },
 ): Promise<ContentHash> {
   const own = new Map(plan.items.flatMap(filesOfItem).map((file) => [file.path, file]));
-  const storing = { ...options, filesMax: tasksPerJobMax };
-  const shared = await storeEntries(plan.shared, store, storing);
-  const ofTasks = new Map((await storeEntries([...own.values()], store, storing)).map((entry) => [entry.path, entry]));
+  const unfinished = new Set<string>();
+  const storing = { ...options, filesMax: tasksPerJobMax, restless: (path: string) => void unfinished.add(path) };
+  const storeAll = async (entries: readonly SelectedEntry[]): Promise<readonly StagedEntry[]> => {
+    // Standard input is a copy that the command line has just finished.
+    const isWatched = ({ path }: SelectedFile): boolean => plan.awaitsWriters && path !== inputPath;
+    return storeEntries(await settledEntries(entries, store.looks, storing.restless, isWatched), store, storing);
+  };
+  const shared = await storeAll(plan.shared);
+  const ofTasks = new Map((await storeAll([...own.values()])).map((entry) => [entry.path, entry]));
+  for (const path of unfinished) options.restless?.(path);
   const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
     filesOfItem(item).map(({ path }) => ofTasks.get(path) ?? refuse(fail('internal', `${path} was not stored.`)));
   const manifest: JobManifest = {

@@ -67,9 +67,10 @@ export async function whenWritten<Value>(
   const first = stateOf(source);
   if (first === null) return read();
   const written = await waitForWriters([{ ...first, absolute }], () => Promise.resolve([stateOf(source)]));
+  if (written.size > 0) unfinished();
   const before = stateOf(source);
   const value = await read();
-  if (written.size > 0 || !isSame(before, stateOf(source) ?? before)) unfinished();
+  if (written.size === 0 && !isSame(before, stateOf(source) ?? before)) unfinished();
   return value;
 }
 

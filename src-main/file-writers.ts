@@ -3,7 +3,6 @@ import { fstatSync, statSync } from 'node:fs';
 import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readableName } from '../shared/domain/file-names.ts';
-import { lossyName, systemPath } from './system-path.ts';
 
 /** A file counts as finished when it has not changed for this long. Only one that was just written delays anything. */
 const quietMs = 250;
@@ -63,7 +62,7 @@ export async function whenWritten<Value>(
   unfinished: () => void,
 ): Promise<Value> {
   const path = typeof source === 'number' ? `/proc/self/fd/${source}` : source;
-  const absolute = await realpath(systemPath(path)).catch(() => path);
+  const absolute = await realpath(path).catch(() => path);
   const first = stateOf(source);
   if (first === null) return read();
   const written = await waitForWriters([{ ...first, absolute }], () => Promise.resolve([stateOf(source)]));
@@ -77,7 +76,7 @@ export async function whenWritten<Value>(
 /** Null for anything but a regular file: a pipe has a proper end, and reading reports what is missing. */
 function stateOf(source: string | number): FileState | null {
   try {
-    const stats = typeof source === 'number' ? fstatSync(source) : statSync(systemPath(source));
+    const stats = typeof source === 'number' ? fstatSync(source) : statSync(source);
     return stats.isFile() ? { bytes: stats.size, modifiedMs: stats.mtimeMs } : null;
   } catch {
     return null;
@@ -87,7 +86,7 @@ function stateOf(source: string | number): FileState | null {
 /** Finds writers that pause, such as a slow download. Only Linux tells this cheaply, and only of the user's own processes. */
 async function openForWriting(files: readonly SeenFile[]): Promise<readonly string[]> {
   if (files.length === 0 || process.platform !== 'linux') return [];
-  const wanted = new Map(files.map(({ absolute }) => [lossyName(absolute), absolute]));
+  const wanted = new Map(files.map(({ absolute }) => [readableName(absolute), absolute]));
   const found: string[] = [];
   const check = async (descriptor: string): Promise<void> => {
     const path = wanted.get(await readlink(descriptor));

@@ -11,7 +11,7 @@ import {
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { NewMessage } from './commands.ts';
 import { Queue, type QueueMoment } from './queue.ts';
-import type { QueueSnapshot, Taker } from './records.ts';
+import type { QueueSnapshot, SessionLoss, Taker } from './records.ts';
 
 /** Messages that rest together in one queue. */
 export interface Rest {
@@ -81,8 +81,13 @@ export class QueueTable {
   }
 
   /** Queues in which something changed. */
-  endSession(session: SessionId, moment: QueueMoment, stays: (owner: string) => boolean): readonly Queue[] {
-    const changed = this.list().filter((queue) => queue.endSession(session, moment, stays));
+  endSession(
+    session: SessionId,
+    loss: SessionLoss,
+    moment: QueueMoment,
+    stays: (owner: string) => boolean,
+  ): readonly Queue[] {
+    const changed = this.list().filter((queue) => queue.endSession(session, loss, moment, stays));
     for (const queue of changed) if (queue.isUnused) this.forget(queue.name);
     return changed;
   }

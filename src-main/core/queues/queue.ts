@@ -2,8 +2,8 @@ import { fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, NodeId, QueueName, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { MessageOutcome, NewMessage } from './commands.ts';
-import { claimedAs } from './records.ts';
-import type { MessagePlace, QueueMessage, QueueSnapshot, Taken, Taker } from './records.ts';
+import { claimedAs, machineLostReason } from './records.ts';
+import type { MessagePlace, QueueMessage, QueueSnapshot, SessionLoss, Taken, Taker } from './records.ts';
 import { Turns } from './turns.ts';
 
 export interface QueueMoment {
@@ -180,16 +180,13 @@ export class Queue {
     return true;
   }
 
-  /**
-   * What its programs had goes to others at once, but for what `stays`. One that each machine is lost over does not go round for
-   * ever.
-   */
-  endSession(session: SessionId, moment: QueueMoment, stays: (owner: string) => boolean): boolean {
+  /** Releases the messages that the session's takers hold, except those whose owner `stays`. */
+  endSession(session: SessionId, loss: SessionLoss, moment: QueueMoment, stays: (owner: string) => boolean): boolean {
     const before = this.#takers.length;
     this.#takers = this.#takers.filter((taker) => taker.session !== session);
     const lost = [...this.#taken.values()].flatMap((id) => this.get(id) ?? []);
     const own = lost.filter(({ place }) => place.type === 'taken' && place.session === session && !stays(place.owner));
-    for (const message of own) this.#fail(message, 'The machine that had it was lost.', 0, moment);
+    for (const message of own) this.#lose(message, loss, moment);
     return own.length > 0 || this.#takers.length < before;
   }
 
@@ -283,6 +280,15 @@ export class Queue {
       if (message?.place.type === 'ready') return message;
     }
     return null;
+  }
+
+  #lose(message: QueueMessage, loss: SessionLoss, moment: QueueMoment): void {
+    const { tries, reason } = message;
+    if (loss === 'closed') return this.#move({ ...message, tries: tries - 1 }, { type: 'ready' });
+    const delayMs = loss === 'legacy' ? 0 : restMs(tries);
+    if (loss === 'expired' && (tries === 1 || reason !== machineLostReason))
+      this.#move({ ...message, reason: machineLostReason }, { type: 'resting', since: moment.slot, delayMs });
+    else this.#fail(message, machineLostReason, delayMs, moment);
   }
 
   #fail(message: QueueMessage, reason: string, delayMs: number, { slot, at }: QueueMoment): void {

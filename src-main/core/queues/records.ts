@@ -57,6 +57,19 @@ export interface QueueMessage {
   readonly place: MessagePlace;
 }
 
+/** Reasons of tries that ended without a report from the taker. */
+export const machineLostReason = 'The machine that had it was lost.';
+export const takerDiedReason = 'The program that had it ended without finishing it.';
+
+/**
+ * What the end of a session means for the messages it holds:
+ * - `closed`: the node stopped cleanly; the try does not count.
+ * - `replaced`: the node crashed and started again; the try has failed.
+ * - `expired`: the machine crashed, or merely sleeps; the try has failed, but one such loss never sets a message aside.
+ * - `legacy`: any of them below feature level 34; the try has failed, and the next one follows without a back-off.
+ */
+export type SessionLoss = 'closed' | 'replaced' | 'expired' | 'legacy';
+
 /** A program that waits for its next message. */
 export interface Taker {
   readonly session: SessionId;

@@ -1,5 +1,5 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
-import { lowestLevel } from '../levels/feature-levels.ts';
+import { lowestLevel, safeDefaultsLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import type { Session } from '../locks/sessions.ts';
 import type { SessionEnd } from '../tasks/task-table.ts';
@@ -85,7 +85,10 @@ function endSession({ state, slot, at }: ApplyContext, session: Session<Capacity
   const attempts = state.tasks.endSession(session, how, rulesOf(state), at);
   const locks = state.locks.endSession(session.id, how !== 'closed', { slot, at });
   const keys = state.kv.endSession(session.id, session.node, { slot, at });
-  const queues = state.queues.endSession(session.id, { slot, at }, (owner) => isWithTask(state, session.id, owner));
+  const loss = state.levels.level >= safeDefaultsLevel ? how : 'legacy';
+  const queues = state.queues.endSession(session.id, loss, { slot, at }, (owner) =>
+    isWithTask(state, session.id, owner),
+  );
   return [
     { type: 'session-ended', session: session.id, node: session.node, expired: how === 'expired' },
     ...endedEvents(attempts),

@@ -43,6 +43,7 @@ import { StayAwake } from './services/load/stay-awake.ts';
 import { createBulkOutput } from './services/jobs/output/bulk-output.ts';
 import { createResultDownload } from './services/files/results-service.ts';
 import { createTakeUpload } from './services/files/uploads.ts';
+import { Deliveries } from './services/queues/deliveries.ts';
 import { createServices } from './services/services.ts';
 import { makePrivate, swarmHome } from './services/swarm/swarm-home.ts';
 import { foundSwarm, openMembership, saveMembership } from './swarm/swarm-file.ts';
@@ -65,6 +66,8 @@ export interface Skein {
   start(): Promise<void>;
   /** Whether the latest job goes on, or has only just ended. */
   hasTasks(): boolean;
+  /** Call before disconnecting clients to stop: gives queue messages in progress a moment to finish. */
+  drain(): Promise<void>;
   /** Ends running attempts, closes the session, then everything else. */
   stop(): Promise<void>;
 }
@@ -217,6 +220,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       logger,
     });
     const startedAt = systemClock.wall();
+    const deliveries = new Deliveries(machine.runner.guard, systemClock);
     const services = createServices({
       holder: life,
       door: life,
@@ -244,6 +248,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       confinement,
       kept,
       guard: machine.runner.guard,
+      deliveries,
       sockets: localSockets,
       startAgain: () => options.startAgain?.(),
       facts: () => {
@@ -284,6 +289,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
         const [latest] = life.current?.replica.state().tasks.jobs() ?? [];
         return latest !== undefined && Date.now() - (latest.endedAt ?? Infinity) < justEndedMs;
       },
+      drain: () => deliveries.drain(),
       stop: async () => {
         endSleepWatch?.();
         machine.stayAwake.stop();

@@ -43,6 +43,30 @@ const messageSchema = z.object({
 });
 export type QueueMessage = z.infer<typeof messageSchema>;
 
+const takenSchema = z.object({
+  id: z.number(),
+  /** To be given back with `settle`: somebody else may have the message by then. */
+  token: z.number(),
+  body: z.string(),
+  /** Where all of it lies until it is settled, to be read only, if it is above 1 MiB or no text: then `body` is its first line. */
+  file: z.optional(z.string()),
+  tries: z.number(),
+  by: nodeRefSchema,
+  at: wallTimeSchema,
+  /** For `SKEIN_TREE` of a guarded process, as with locks. Absent on nodes that do not have `begin`. */
+  mark: z.optional(z.string()),
+  /** Its last try, and the one before died with its taker: work on no other message in the same process meanwhile. */
+  alone: z.optional(z.boolean()),
+});
+export type TakenMessage = z.infer<typeof takenSchema>;
+
+const outcomeSchema = z.discriminatedUnion('type', [
+  z.object({ type: z.literal('done') }),
+  z.object({ type: z.literal('back') }),
+  z.object({ type: z.literal('failed'), reason: z.string().check(z.maxLength(400)) }),
+]);
+export type MessageOutcome = z.infer<typeof outcomeSchema>;
+
 const queuesViewSchema = z.object({ queues: z.array(queueSchema) });
 
 /** Messages that wait until a program has dealt with them. Every machine keeps them; a majority has agreed on each. */
@@ -74,22 +98,30 @@ export const queues = {
       }),
     )
     .output(z.object({ count: z.number() })),
-  /** One message after the other, each when the one before is settled, until the subscription ends. Then what is open goes back. */
-  take: procedure.input(z.object({ queue: nameSchema })).output(
-    eventIterator(
+  /**
+   * One message after the other, each when the one before is settled, until the subscription ends. Then an unsettled message goes
+   * back, as a failed try if `begin` was called for it. For a client without `callsBegin`, the try fails from the third time that
+   * it abandons the same message as the first of a subscription.
+   */
+  take: procedure
+    .input(z.object({ queue: nameSchema, callsBegin: z._default(z.boolean(), false) }))
+    .output(eventIterator(takenSchema)),
+  /**
+   * Says that work on a message begins. With `guard` the node ends the processes that carry its `mark`, and the process tree of `pid`,
+   * before the message can go to another taker; call it before starting the process, and again with the `pid`. Fails as
+   * `precondition-failed` where the message is no longer this client's: wait for the next one.
+   */
+  begin: procedure
+    .input(
       z.object({
-        id: z.number(),
-        /** To be given back with `settle`: somebody else may have the message by then. */
-        token: z.number(),
-        body: z.string(),
-        /** Where all of it lies until it is settled, to be read only, if it is above 1 MiB or no text: then `body` is its first line. */
-        file: z.optional(z.string()),
-        tries: z.number(),
-        by: nodeRefSchema,
-        at: wallTimeSchema,
+        queue: nameSchema,
+        id: count,
+        token: count,
+        guard: z._default(z.boolean(), false),
+        pid: z.optional(z.int().check(z.gte(2))),
       }),
-    ),
-  ),
+    )
+    .output(z.object({})),
   /** What came of a message. Fails as `precondition-failed` where it has been given to somebody else since. */
   settle: procedure
     .input(
@@ -97,11 +129,7 @@ export const queues = {
         queue: nameSchema,
         id: count,
         token: count,
-        outcome: z.discriminatedUnion('type', [
-          z.object({ type: z.literal('done') }),
-          z.object({ type: z.literal('back') }),
-          z.object({ type: z.literal('failed'), reason: z.string().check(z.maxLength(400)) }),
-        ]),
+        outcome: outcomeSchema,
       }),
     )
     .output(z.object({})),

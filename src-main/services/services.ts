@@ -4,6 +4,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { LoginSwitch } from '../ports/login-switch.ts';
 import type { NetworkProbe } from '../ports/network-probe.ts';
 import type { ProgramGuard } from '../ports/process-runner.ts';
+import type { Deliveries } from './queues/deliveries.ts';
 import { createQueuesService } from './queues/queues-service.ts';
 import { createJobFilesService } from './job-files/job-files-service.ts';
 import { createPlansService } from './plans/plans-service.ts';
@@ -51,6 +52,7 @@ export interface ServicesOptions {
   readonly confinement: Confinement;
   readonly facts: () => SelfFacts;
   readonly guard: ProgramGuard;
+  readonly deliveries: Deliveries;
   readonly sockets: LocalSockets;
   readonly startAgain: () => void;
 }
@@ -77,7 +79,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
     disk: createDiskService(options.kept, changes),
     sandbox: createSandboxService(options.confinement),
     kv,
-    queues: createQueuesService(holder, changes),
+    queues: createQueuesService(holder, changes, options.deliveries),
     topics: createTopicsService(holder, changes),
     table: createTableService(holder),
     services: createServicesService(holder, changes, options.sockets),

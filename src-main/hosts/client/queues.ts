@@ -19,14 +19,17 @@ export const createQueues = (api: Contract, link: NodeLink): Pick<Skein, 'take'>
     until.addEventListener('abort', leave, { once: true });
     if (until.aborted) leave();
     try {
-      const subscribe = () => api.queues.take({ queue }, { signal: leaving.signal });
+      const subscribe = () => api.queues.take({ queue, callsBegin: true }, { signal: leaving.signal });
       for await (const message of lasting(subscribe, leaving.signal)) {
         // One that came at the very last has gone back with the subscription.
         if (leaving.signal.aborted) return;
         isWorking = true;
-        const { id, token } = message;
-        const outcome = await outcomeOf(async () => work(message));
-        await api.queues.settle({ queue, id, token, outcome }).catch(unlessTaken);
+        const delivery = { queue, id: message.id, token: message.token };
+        // From `begin` on, a message that brings down this process uses up a try. Older nodes have no `begin`, and send no mark.
+        if (message.mark === undefined || (await api.queues.begin(delivery).then(() => true, unlessTaken))) {
+          const outcome = await outcomeOf(async () => work(message));
+          await api.queues.settle({ ...delivery, outcome }).catch(unlessTaken);
+        }
         isWorking = false;
         if (until.aborted) return;
       }
@@ -47,8 +50,9 @@ async function outcomeOf(work: () => Promise<unknown>): Promise<Outcome> {
 }
 
 /** After a restart of the node somebody else may have the message, whose word counts. */
-function unlessTaken(error: unknown): void {
+function unlessTaken(error: unknown): false {
   const isTaken =
     error instanceof SkeinError && (error.code === 'precondition-failed' || error.code === 'unknown-outcome');
   if (!isTaken) throw error;
+  return false;
 }

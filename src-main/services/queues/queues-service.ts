@@ -4,7 +4,7 @@ import { fencingToken, ownerOf, queueName, type QueueName } from '../../../share
 import type { SkeinServices } from '../../api/services.ts';
 import type { MessageOutcome, NewMessage, QueueCommand } from '../../core/queues/commands.ts';
 import type { Queue } from '../../core/queues/queue.ts';
-import type { QueueMessage, Taken } from '../../core/queues/records.ts';
+import { machineLostReason, takerDiedReason, type QueueMessage, type Taken } from '../../core/queues/records.ts';
 import type { ContentHold } from '../../ports/content-store.ts';
 import { letGoSoon } from '../common/keeping-times.ts';
 import type { Changes } from '../common/live-view.ts';
@@ -12,13 +12,18 @@ import { nodeRef } from '../common/names.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { fromEachPeer, requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
 import { readBarrier } from '../log/read-barrier.ts';
+import type { Deliveries } from './deliveries.ts';
 import type { WholeBody } from './large-bodies.ts';
 import { takeMessages } from './taking.ts';
 
 const answerWithinMs = 30_000;
 
 /** Queues for people and scripts. */
-export function createQueuesService(holder: PeerHolder, changes: Changes): SkeinServices['queues'] {
+export function createQueuesService(
+  holder: PeerHolder,
+  changes: Changes,
+  deliveries: Deliveries,
+): SkeinServices['queues'] {
   let programs = 0;
   const askers = new Map<string, () => void>();
   const view = () => {
@@ -55,26 +60,38 @@ export function createQueuesService(holder: PeerHolder, changes: Changes): Skein
         hold.release();
       }
     },
-    take: ({ queue }, { signal }) => {
-      const owner = `program:${++programs}`;
+    take: ({ queue: name, callsBegin }, { signal }) => {
+      const [queue, owner] = [queueName(name), `program:${++programs}`];
       return fromEachPeer(holder, signal, async function* (peer, until) {
         const { replica, keeper, membership, store } = peer;
-        for await (const taken of takeMessages({ replica, keeper, queue: queueName(queue), owner, askers }, until)) {
-          const { message: id, token, content } = taken;
-          const { tries, by, at, large } = content;
-          const hold = store.hold();
-          try {
-            const whole = await wholeOf(peer, taken, hold, until);
-            if (whole !== null) yield { id, token, ...whole, tries, by: nodeRef(membership, by), at };
-          } finally {
-            hold.release();
-            if (large !== undefined) await letGoSoon(store, [large.hash]);
+        const subscription = deliveries.subscribe(peer, queue, owner, callsBegin);
+        try {
+          for await (const taken of takeMessages({ replica, keeper, queue, owner, askers }, until)) {
+            const { message: id, token, content } = taken;
+            const { tries, by, at, large } = content;
+            const hold = store.hold();
+            try {
+              const whole = await wholeOf(peer, taken, hold, until);
+              if (whole === null) continue;
+              const mark = subscription.deliver(taken);
+              yield { id, token, ...whole, tries, by: nodeRef(membership, by), at, mark, alone: isSuspect(content) };
+            } finally {
+              hold.release();
+              if (large !== undefined) await letGoSoon(store, [large.hash]);
+            }
           }
+        } finally {
+          await subscription.close();
         }
       });
     },
-    settle: async ({ queue, id, token, outcome }, { signal }) => {
+    begin: async ({ guard, pid, ...delivery }) => {
+      if (!deliveries.begin(delivery, pid ?? (guard ? 0 : null))) throw wentBack(delivery.queue, delivery.id);
+      return {};
+    },
+    settle: async ({ queue, id, token, outcome }) => {
       const peer = requirePeer(holder);
+      if (!(await deliveries.finish({ queue, id, token }, outcome))) throw wentBack(queue, id);
       // Of whichever run of this machine has it: the token says whether that is still so.
       const place = peer.replica.state().queues.get(queueName(queue))?.get(id)?.place;
       const session = place?.type === 'taken' ? place.session : peer.keeper.session;
@@ -83,7 +100,8 @@ export function createQueuesService(holder: PeerHolder, changes: Changes): Skein
         peer,
         { queue: queueName(queue), session, message: id, token: fencingToken(token) },
         outcome,
-        signal,
+        // Not the caller's signal: the outcome counts even if the client exits without waiting for the answer.
+        new AbortController().signal,
       );
       if (place?.type === 'taken') askers.get(place.owner)?.();
       await settled;
@@ -102,6 +120,10 @@ export function createQueuesService(holder: PeerHolder, changes: Changes): Skein
       ),
   };
 }
+
+/** Its last try, after one that died with its taker or machine: by its own fault, or by that of a message next to it. */
+const isSuspect = ({ tries, retries, reason }: QueueMessage): boolean =>
+  tries > retries && (reason === takerDiedReason || reason === machineLostReason);
 
 async function ask(peer: RunningPeer, command: QueueCommand, signal: AbortSignal) {
   return valueOf(await peer.replica.propose(command, { signal, timeoutMs: answerWithinMs }));
@@ -163,6 +185,15 @@ function messageView({ membership }: RunningPeer, message: QueueMessage, text?: 
 
 const noQueue = (name: QueueName | string): FailureError =>
   new FailureError(fail('not-found', `There is no queue “${name}”.`, 'See what there is: skein queue list').failure);
+
+const wentBack = (name: string, id: number): FailureError =>
+  new FailureError(
+    fail(
+      'precondition-failed',
+      `Message ${id} of ${name} went back into the queue, because this machine lost touch with the swarm or is stopping.`,
+      'What this program did with it may be done a second time.',
+    ).failure,
+  );
 
 const isElsewhere = (name: string, id: number): FailureError =>
   new FailureError(

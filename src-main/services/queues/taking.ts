@@ -2,10 +2,8 @@ import { valueOf } from '../../../shared/domain/failure.ts';
 import type { QueueName } from '../../../shared/domain/ids.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { QueueMessage, Taken } from '../../core/queues/records.ts';
-import type { Replica } from '../log/replica.ts';
+import { untilAnsweredMs, type Replica } from '../log/replica.ts';
 import type { SessionKeeper } from '../log/session-keeper.ts';
-
-const askWithinMs = 30_000;
 
 export interface TakingOptions {
   readonly replica: Replica;
@@ -19,7 +17,7 @@ export interface TakingOptions {
 
 /**
  * Messages for one program, each when the one before is settled. The log gives them out; a machine that has lost its session
- * asks again under the next one. At the end the swarm is told to wait for this program no more.
+ * asks again under the next one.
  */
 export async function* takeMessages(
   { replica, keeper, queue, owner, askers }: TakingOptions,
@@ -31,7 +29,7 @@ export async function* takeMessages(
     const session = keeper.held;
     if (session === null || asked.answer !== null) return;
     const wanted = { type: 'message-wanted', queue, session, owner } as const;
-    asked.answer = replica.propose(wanted, { signal, timeoutMs: askWithinMs });
+    asked.answer = replica.propose(wanted, { signal, timeoutMs: untilAnsweredMs });
     void asked.answer.finally(() => wake());
   };
   askers.set(owner, ask);
@@ -57,7 +55,9 @@ export async function* takeMessages(
         continue;
       }
       if (asked.answer !== null) {
-        valueOf(await asked.answer);
+        const answer = await asked.answer;
+        // `not-found`: the session ended meanwhile, as after a sleep. The next one asks again.
+        if (!answer.ok && answer.failure.code !== 'not-found' && !signal.aborted) valueOf(answer);
         asked.answer = null;
         continue;
       }
@@ -69,8 +69,6 @@ export async function* takeMessages(
     askers.delete(owner);
     signal.removeEventListener('abort', leave);
     for (const stop of stops) stop();
-    const session = keeper.held;
-    if (session !== null) void replica.propose({ type: 'message-unwanted', queue, session, owner });
   }
 }
 

@@ -454,6 +454,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       show: refuse('queues.show'),
       put: refuse('queues.put'),
       take: refuse('queues.take'),
+      begin: refuse('queues.begin'),
       settle: refuse('queues.settle'),
       purge: refuse('queues.purge'),
       retry: refuse('queues.retry'),

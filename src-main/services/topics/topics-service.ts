@@ -1,10 +1,11 @@
-import type { Topic as TopicView } from '../../../shared/contract/topics.ts';
+import type { Topic as TopicView, TopicNews } from '../../../shared/contract/topics.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import type { Changes } from '../common/live-view.ts';
 import { nodeRef } from '../common/names.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { fromEachPeer, requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
-import type { Shelf } from './shelf.ts';
+import { Cursor, sourceOf } from './cursor.ts';
+import type { Shelf, Shown } from './shelf.ts';
 
 const minuteMs = 60_000;
 
@@ -29,26 +30,37 @@ export function createTopicsService(holder: PeerHolder, changes: Changes): Skein
       const machines = await topics.listeners.of(topic);
       return { machines: machines.map(({ node, count }) => ({ ...nodeRef(membership, node), count })) };
     },
-    subscribe: ({ topic, sinceMs, from: number }, { signal }) => {
-      const from = (shelf: Shelf): number =>
-        Math.min(
-          sinceMs === 0 ? shelf.end : shelf.since(Date.now() - sinceMs),
-          number === undefined ? shelf.end : shelf.fromPost(number),
-        );
+    subscribe: ({ topic, sinceMs, from: number, cursor: resumed }, { signal }) => {
+      let read = resumed;
       return fromEachPeer(holder, signal, async function* ({ topics, membership }, until) {
-        for await (const item of topics.listen(topic, from, until)) {
-          if (item === 'listening') yield { type: 'listening' };
+        const cursor = new Cursor(read);
+        const start = (shelf: Shelf): number => {
+          const first = shelf.end - shelf.items.length;
+          if (read !== undefined) return first;
+          const position = Math.min(
+            sinceMs === 0 ? shelf.end : shelf.since(Date.now() - sinceMs),
+            number === undefined ? shelf.end : shelf.fromPost(number),
+          );
+          for (const skipped of shelf.items.slice(0, position - first)) cursor.advance(skipped);
+          return position;
+        };
+        for await (const item of topics.listen(topic, start, until)) {
+          if (item === 'listening') yield { type: 'listening', cursor: cursor.read };
           else if (typeof item === 'number') yield { type: 'missed', sender: null, count: item };
-          else if (item.type === 'missed')
-            yield { type: 'missed', sender: nodeRef(membership, item.sender), count: item.count };
-          else {
-            const { at, order, number, body } = item;
-            yield { type: 'post', sender: nodeRef(membership, item.sender), at, order, number, body };
-          }
+          else for (const shown of cursor.advance(item)) yield newsOf(membership, shown);
         }
+        read = cursor.read;
       });
     },
   };
+}
+
+function newsOf(membership: RunningPeer['membership'], item: Shown): TopicNews {
+  const sender = nodeRef(membership, item.sender);
+  if (item.type === 'missed') return { type: 'missed', sender, count: item.count };
+  const { at, order, number, body } = item;
+  const source = sourceOf(item);
+  return { type: 'post', sender, at, order, number, body, ...(source === undefined ? {} : { source }) };
 }
 
 function topicsOf({ topics, membership }: RunningPeer): TopicView[] {

@@ -2,10 +2,15 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
-import { pour, type CliContext } from '../cli-context.ts';
+import type { MailMessage } from '../../../../shared/contract/mail.ts';
+import type { MessageOutcome } from '../../../../shared/contract/queues.ts';
+import type { CliContext } from '../cli-context.ts';
 import type { Run } from '../command-action.ts';
+import { withConfirmedOutput, type ConfirmedOutput } from '../confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { sendLines, suggestingEachLine } from '../input-lines.ts';
 import { runForMessage } from '../message-command.ts';
+import { acrossRestarts } from '../reconnect.ts';
 import { readStdin } from '../standard-input.ts';
 import { untilInterrupted } from '../until-interrupted.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
@@ -22,6 +27,7 @@ Exit code 0: it is on the disk of that machine. 8: it cannot be now; it waits he
 Examples
   skein mail send laptop orders 'two coffees'
   ./report.sh | skein mail send laptop reports --wait
+  tail -f door.log | skein mail send laptop door --each-line
 `;
 
 const readHelp = `
@@ -44,6 +50,7 @@ export function addMailCommands(program: Command, run: Run): void {
     .argument('<box>', 'the first message makes it')
     .argument('[text]', 'standard input by default', '-')
     .description('send a message, and know that it is there')
+    .option('--each-line', 'each line is a message, sent as soon as it is read')
     .option('--wait', 'until it has arrived, also while that machine is away')
     .addHelpText('after', sendHelp)
     .action(run(send));
@@ -66,14 +73,16 @@ export function addMailCommands(program: Command, run: Run): void {
     .action(run(withdraw));
 }
 
-async function send(
-  context: CliContext,
-  { wait }: { readonly wait?: boolean },
-  to: string,
-  box: string,
-  typed: string,
-): Promise<number> {
-  const body = typed === '-' ? await readStdin(context, 'the message', inputBytesMax) : typed;
+interface SendFlags {
+  readonly wait?: boolean;
+  readonly eachLine?: boolean;
+}
+
+async function send(context: CliContext, flags: SendFlags, to: string, box: string, typed: string): Promise<number> {
+  if (flags.eachLine === true) return sendEachLine(context, { to, box, wait: flags.wait === true }, typed);
+  const read = () => readStdin(context, 'the message', inputBytesMax);
+  const body = typed === '-' ? await suggestingEachLine(context, read) : typed;
+  const { wait } = flags;
   const message = { to, box, body, key: randomUUID() };
   let code: number = exitCodes.interrupted;
   await untilInterrupted(context, async (signal) => {
@@ -92,59 +101,97 @@ async function send(
   return code;
 }
 
-async function read(context: CliContext, { follow }: { readonly follow?: boolean }, box: string): Promise<number> {
-  let code: number = exitCodes.interrupted;
-  await untilInterrupted(context, async (signal) => {
-    const { client } = await context.node();
-    let restMs = againMs;
-    const onDone = (): void => void (restMs = againMs);
-    while (await readOn(context, client, { box, isFollowing: follow === true, onDone, signal })) {
-      if (follow !== true) return void (code = exitCodes.error);
-      // Asked for anew: somebody may have taken it away meanwhile.
-      await pause(restMs, undefined, { signal });
-      restMs = Math.min(2 * restMs, againMsMax);
-    }
-    code = exitCodes.done;
+async function sendEachLine(
+  context: CliContext,
+  { wait, ...address }: { readonly to: string; readonly box: string; readonly wait: boolean },
+  typed: string,
+): Promise<number> {
+  // Renewed only after an answer, so that a line sent again after a restart of the node is there once.
+  let key = randomUUID();
+  // Messages arrive in order, so the last receipt speaks for all.
+  const sent = { count: 0, arrived: true };
+  await sendLines(context, typed, { lineBytesMax: inputBytesMax }, async (client, [body = '']) => {
+    let receipt = await client.mail.send({ ...address, body, key });
+    if (!receipt.arrived && sent.arrived)
+      context.note(`${receipt.reason} The message waits here, for up to a week, and goes by itself.`);
+    if (!receipt.arrived && wait) receipt = await client.mail.send({ ...address, body, key, wait });
+    context.outJson('MailReceipt', receipt);
+    key = randomUUID();
+    sent.count += 1;
+    sent.arrived = receipt.arrived;
   });
-  return code;
+  if (context.format !== 'json') context.note(`${countWords(sent.count, 'message')} sent to “${address.box}”.`);
+  return sent.arrived ? exitCodes.done : exitCodes.timedOut;
 }
 
+/** The state of a reader, which outlives restarts of the node. */
 interface Reading {
   readonly box: string;
   readonly isFollowing: boolean;
-  readonly onDone: () => void;
-  readonly signal: AbortSignal;
+  readonly output: ConfirmedOutput;
+  restMs: number;
+  hasWaited: boolean;
+  /** The last message that was dealt with. It comes again if a restart cut off its confirmation. */
+  handled: number | null;
 }
 
-/** Answers whether the command failed on a message, which stays; otherwise nothing is left to read. */
+function read(context: CliContext, { follow }: { readonly follow?: boolean }, box: string): Promise<number> {
+  return withConfirmedOutput(context, async (output) => {
+    const isFollowing = follow === true;
+    const reading: Reading = { box, isFollowing, output, restMs: againMs, hasWaited: false, handled: null };
+    if (!isFollowing) return readOn(context, (await context.node()).client, reading, output.signal);
+    return acrossRestarts(context, output.signal, async (client, signal) => {
+      while ((await readOn(context, client, reading, signal)) === exitCodes.error) {
+        // Asked for anew: somebody may have taken it away meanwhile.
+        await pause(reading.restMs, undefined, { signal });
+        reading.restMs = Math.min(2 * reading.restMs, againMsMax);
+      }
+      return undefined;
+    });
+  });
+}
+
+/** Answers `error` when the command failed on a message, which stays; `done` when nothing is left; nothing when it was stopped. */
 async function readOn(
   context: CliContext,
   client: SkeinClient,
-  { box, isFollowing, onDone, signal }: Reading,
-): Promise<boolean> {
-  let hasWaited = false;
+  reading: Reading,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const { box, isFollowing } = reading;
   for await (const next of await client.mail.read({ box }, { signal })) {
     if (next.type === 'behind') context.note(`Another program reads “${box}”: this one is next.`);
-    if (next.type === 'empty' && !isFollowing) return false;
-    if (next.type === 'empty' && !hasWaited) context.note(`Waiting for messages in “${box}”. Ctrl+C ends it.`);
-    hasWaited ||= next.type === 'empty';
+    if (next.type === 'empty' && !isFollowing) return exitCodes.done;
+    if (next.type === 'empty' && !reading.hasWaited) context.note(`Waiting for messages in “${box}”. Ctrl+C ends it.`);
+    reading.hasWaited ||= next.type === 'empty';
     if (next.type !== 'message') continue;
-    const { id, from, at, body } = next;
-    if (context.command !== null) {
-      const told = { SKEIN_MAILBOX: box, SKEIN_FROM: from.name, SKEIN_MESSAGE: String(id) };
-      const reason = await runForMessage(context, body, told, signal);
-      signal.throwIfAborted();
-      if (reason !== '') {
-        context.note(`Message ${id} of ${from.name}: ${reason}. It stays in “${box}”, before all others.`);
-        return true;
+    if (next.id !== reading.handled) {
+      const outcome = await handle(context, reading, next);
+      if (outcome.type === 'back') return undefined;
+      if (outcome.type === 'failed') {
+        context.note(
+          `Message ${next.id} of ${next.from.name}: ${outcome.reason}. It stays in “${box}”, before all others.`,
+        );
+        return exitCodes.error;
       }
-    } else if (!context.outJson('MailMessage', { box, id, from, at, body })) context.outRaw(lineOf(from.name, body));
-    // Gone only when whoever reads our output has it.
-    await pour(context.world.stdout, '');
-    await client.mail.confirm({ id });
-    onDone();
+      reading.handled = next.id;
+    }
+    await client.mail.confirm({ id: next.id });
+    reading.restMs = againMs;
   }
-  return false;
+  return undefined;
+}
+
+async function handle(context: CliContext, { box, output }: Reading, message: MailMessage): Promise<MessageOutcome> {
+  const { id, from, at, body } = message;
+  const { signal } = output;
+  if (signal.aborted) return { type: 'back' };
+  if (context.command === null) {
+    const isWritten = await output.print('MailMessage', { box, id, from, at, body }, lineOf(from.name, body));
+    return { type: isWritten ? 'done' : 'back' };
+  }
+  const variables = { SKEIN_MAILBOX: box, SKEIN_FROM: from.name, SKEIN_MESSAGE: String(id) };
+  return runForMessage(context, { message, variables, output, signal });
 }
 
 const lineOf = (from: string, body: string): string => `${from}\t${body.replace(/\n$/, '').replaceAll('\n', '\\n')}`;

@@ -7,15 +7,14 @@ import { usage, type CliContext } from '../cli-context.ts';
 import type { Run } from '../command-action.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { readStdin, withStdinFile } from '../standard-input.ts';
+import { sendLines, suggestingEachLine } from '../input-lines.ts';
+import { withStdinFile } from '../standard-input.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
 import { agoWords, bytesWords } from '../words.ts';
 import { takeFromQueue } from './queue-take-command.ts';
 
-const inputBytesMax = 32 * 1_024 * 1_024;
 /** What the node takes at once. */
-const messagesPerCall = 64;
-const bytesPerCall = 512 * 1_024;
+const lineLimits = { lineBytesMax: 1_024 * 1_024, batchLinesMax: 64, batchBytesMax: 512 * 1_024 };
 const textBytesMax = 16 * 1_024;
 const bodyChars = 60;
 
@@ -45,7 +44,7 @@ export function addQueueCommands(program: Command, run: Run): void {
     .argument('<name>', 'the first message makes the queue')
     .argument('[text]', 'standard input by default', '-')
     .description('add a message')
-    .option('--each-line', 'each line of the text is a message')
+    .option('--each-line', 'each line is a message, added as soon as it is read')
     .option('--file <path>', 'a file is the message, up to 1 GiB of anything; standard input may be as large')
     .option('--priority <n>', '0 to 9; the higher one goes first')
     .option('--key <text>', 'a second message with the same key is passed over')
@@ -113,26 +112,22 @@ async function put(context: CliContext, flags: PutFlags, name: string, typed: st
     return added(context, name, count, 1);
   };
   if (flags.file !== undefined) return putOne({ file: resolve(context.world.cwd, flags.file) });
-  if (typed === '-' && flags.eachLine !== true)
-    return withStdinFile(context, async ({ path, bytes }) => {
+  if (flags.eachLine === true) {
+    let count = 0;
+    await sendLines(context, typed, lineLimits, async ({ queues }, bodies) => {
+      count += (await queues.put({ queue: name, messages: bodies.map((body) => ({ body, ...more })) })).count;
+    });
+    return added(context, name, count, count);
+  }
+  if (typed !== '-') return putOne({ body: typed });
+  return suggestingEachLine(context, (ended) =>
+    withStdinFile(context, async ({ path, bytes }) => {
+      ended();
       // Also a node of an earlier version takes a short text.
       const text = bytes <= textBytesMax ? await readFile(path) : null;
       return putOne(text !== null && isUtf8(text) ? { body: text.toString('utf8') } : { file: path });
-    });
-  const text = typed === '-' ? await readStdin(context, 'the message', inputBytesMax) : typed;
-  const bodies = flags.eachLine === true ? text.split(/\r?\n/).filter((line) => line !== '') : [text];
-  let count = 0;
-  for (let at = 0; at < bodies.length;) {
-    const messages = [];
-    for (let bytes = 0; at < bodies.length && messages.length < messagesPerCall; at++) {
-      const body = bodies[at] ?? '';
-      bytes += body.length;
-      if (messages.length > 0 && bytes > bytesPerCall) break;
-      messages.push({ body, ...more });
-    }
-    count += (await client.queues.put({ queue: name, messages })).count;
-  }
-  return added(context, name, count, bodies.length);
+    }),
+  );
 }
 
 function added(context: CliContext, name: string, count: number, given: number): number {

@@ -1,13 +1,16 @@
 import type { Command } from 'commander';
+import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { TopicNews } from '../../../../shared/contract/topics.ts';
 import { topicOrders, topicOrderWords } from '../../../../shared/domain/topic-order.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { Run } from '../command-action.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
+import { withConfirmedOutput } from '../confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { sendLines, suggestingEachLine } from '../input-lines.ts';
+import { acrossRestarts } from '../reconnect.ts';
 import { readStdin } from '../standard-input.ts';
-import { untilInterrupted } from '../until-interrupted.ts';
 import { agoWords } from '../words.ts';
 
 const bodyBytesMax = 12_000;
@@ -26,6 +29,7 @@ export function addTopicCommands(program: Command, run: Run): void {
     .argument('<name>')
     .argument('[text]', 'standard input by default', '-')
     .description('tell it to all that listen')
+    .option('--each-line', 'each line is a post, published as soon as it is read')
     .option('--order <order>', `what they may rely on: ${topicOrders.join(', ')}`, 'sender')
     .addHelpText('after', help)
     .action(run(publish));
@@ -56,18 +60,23 @@ async function list(context: CliContext): Promise<number> {
 
 async function publish(
   context: CliContext,
-  flags: { readonly order?: string },
+  flags: { readonly order?: string; readonly eachLine?: boolean },
   name: string,
   typed: string,
 ): Promise<number> {
   const order = topicOrders.find((known) => known === flags.order);
   if (order === undefined)
     throw usage(`--order cannot be “${flags.order ?? ''}”`, `Give one of ${topicOrders.join(', ')}.`);
-  const text = typed === '-' ? await readStdin(context, 'the text', bodyBytesMax) : typed;
-  const body = typed === '-' ? text.replace(/\r?\n$/, '') : text;
-  const { client } = await context.node();
-  const done = await client.topics.publish({ topic: name, body, order });
-  context.outJson('TopicPost', { topic: name, ...done });
+  const post = async (client: SkeinClient, body: string): Promise<void> => {
+    context.outJson('TopicPost', { topic: name, ...(await client.topics.publish({ topic: name, body, order })) });
+  };
+  if (flags.eachLine === true) {
+    await sendLines(context, typed, { lineBytesMax: bodyBytesMax }, (client, [body = '']) => post(client, body));
+    return exitCodes.done;
+  }
+  const read = async () => (await readStdin(context, 'the text', bodyBytesMax)).replace(/\r?\n$/, '');
+  const body = typed === '-' ? await suggestingEachLine(context, read) : typed;
+  await post((await context.node()).client, body);
   return exitCodes.done;
 }
 
@@ -79,23 +88,35 @@ interface SubscribeFlags {
 async function subscribe(context: CliContext, flags: SubscribeFlags, name: string): Promise<number> {
   const sinceMs = flags.since === undefined ? 0 : parseDuration(flags.since, '--since');
   const from = wholeNumber('--from', flags.from, 0, Number.MAX_SAFE_INTEGER);
-  await untilInterrupted(context, async (signal) => {
-    const { client } = await context.node();
-    const news = await client.topics.subscribe(
-      { topic: name, sinceMs, ...(from === undefined ? {} : { from }) },
-      { signal },
-    );
-    for await (const one of news) {
-      if (one.type === 'listening') {
-        context.note(`Listening to “${name}”. Ctrl+C ends it.`);
-        continue;
+  let cursor: Record<string, number> | undefined;
+  let leftAt: number | undefined;
+  return withConfirmedOutput(context, (output) =>
+    acrossRestarts(context, output.signal, async (client, signal) => {
+      const isResumed = leftAt !== undefined;
+      // A node from before an update gave no cursor: then the time of the restart has to do.
+      const start = leftAt === undefined ? { sinceMs, from } : { sinceMs: Math.max(1, Date.now() - leftAt), cursor };
+      let isListening = false;
+      try {
+        for await (const one of await client.topics.subscribe({ topic: name, ...start }, { signal })) {
+          if (one.type === 'listening') {
+            if (!isResumed) context.note(`Listening to “${name}”. Ctrl+C ends it.`);
+            ({ cursor } = one);
+            isListening = true;
+          } else if (one.type === 'missed') {
+            if (!context.outJson('TopicNews', one)) context.note(missedWords(one));
+          } else {
+            const { source, ...post } = one;
+            const line = `${post.sender.name}\t${post.body.replaceAll('\n', '\\n')}`;
+            if (!(await output.print('TopicNews', post, line))) break;
+            if (cursor !== undefined && source !== undefined) cursor[source] = post.number;
+          }
+        }
+      } finally {
+        if (isListening) leftAt = Date.now();
       }
-      if (context.outJson('TopicNews', one)) continue;
-      if (one.type === 'missed') context.note(missedWords(one));
-      else context.outRaw(`${one.sender.name}\t${one.body.replaceAll('\n', '\\n')}`);
-    }
-  });
-  return exitCodes.interrupted;
+      return undefined;
+    }),
+  );
 }
 
 const missedWords = ({ sender, count }: Extract<TopicNews, { type: 'missed' }>): string =>

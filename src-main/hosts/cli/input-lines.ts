@@ -1,0 +1,111 @@
+import { isUtf8 } from 'node:buffer';
+import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
+import { usage, type CliContext } from './cli-context.ts';
+import { acrossRestarts } from './reconnect.ts';
+
+const newline = 0x0a;
+const hintAfterMs = 3_000;
+
+interface Line {
+  /** From 1, counting empty lines too. */
+  readonly number: number;
+  readonly text: string;
+}
+
+export interface LineLimits {
+  readonly lineBytesMax: number;
+  /** Of one batch; a single line may exceed `batchBytesMax`. */
+  readonly batchLinesMax?: number;
+  readonly batchBytesMax?: number;
+}
+
+/**
+ * Sends each non-empty line of `typed`, or of standard input for `-`, as soon as it is complete. Lines that are ready together go in
+ * one batch, and no more is read until that is sent. A batch that a restart of the node cut off is sent again.
+ */
+export async function sendLines(
+  context: CliContext,
+  typed: string,
+  limits: LineLimits,
+  send: (client: SkeinClient, texts: readonly string[]) => Promise<void>,
+): Promise<void> {
+  const input = typed === '-' ? (context.world.stdin as AsyncIterable<Buffer | string>) : [typed];
+  const batches = lineBatches(input, limits);
+  let batch: readonly Line[] | undefined;
+  let sentThrough = 0;
+  const next = (): Promise<IteratorResult<readonly Line[], undefined> | Error> =>
+    batches.next().catch((error: unknown) => error as Error);
+  try {
+    // An error of the input is returned, not thrown: it must end the command even while the node is away.
+    const end = await acrossRestarts(context, new AbortController().signal, async (client, lost) => {
+      for (;;) {
+        if (batch === undefined) {
+          const read = await next();
+          if (read instanceof Error || read.done === true) return read;
+          batch = read.value;
+        }
+        lost.throwIfAborted();
+        await send(
+          client,
+          batch.map(({ text }) => text),
+        );
+        sentThrough = batch.at(-1)?.number ?? sentThrough;
+        batch = undefined;
+      }
+    });
+    if (end instanceof Error) throw end;
+  } catch (error) {
+    if (sentThrough === 0) throw error;
+    const failure = context.failureOf(error);
+    const hint = `The input was sent up to and including line ${sentThrough}. ${failure.hint ?? ''}`.trimEnd();
+    throw new FailureError({ ...failure, hint });
+  } finally {
+    await batches.return(undefined);
+  }
+}
+
+async function* lineBatches(
+  input: AsyncIterable<Buffer | string> | Iterable<string>,
+  { lineBytesMax, batchLinesMax = 1, batchBytesMax = Infinity }: LineLimits,
+): AsyncGenerator<readonly Line[], undefined> {
+  let number = 0;
+  let rest = Buffer.alloc(0);
+  const tooLong = () => usage(`line ${number + 1} is too long`, `A line may have ${lineBytesMax} bytes.`);
+  // Checks a whole chunk before any of it is sent, so that a short input with a bad line sends nothing.
+  const batchesOf = (chunk: Buffer): Line[][] => {
+    const batches: Line[][] = [];
+    let bytes = 0;
+    rest = Buffer.concat([rest, chunk]);
+    for (let end = rest.indexOf(newline); end >= 0; end = rest.indexOf(newline)) {
+      const line = rest.subarray(0, rest[end - 1] === 0x0d ? end - 1 : end);
+      rest = rest.subarray(end + 1);
+      if (line.length > lineBytesMax) throw tooLong();
+      number += 1;
+      if (!isUtf8(line))
+        throw usage(`line ${number} is not UTF-8 text`, 'Convert the input first, such as with iconv.');
+      if (line.length === 0) continue;
+      bytes += line.length;
+      if ((batches.at(-1)?.length ?? Infinity) >= batchLinesMax || bytes > batchBytesMax) {
+        batches.push([]);
+        bytes = line.length;
+      }
+      batches.at(-1)?.push({ number, text: line.toString('utf8') });
+    }
+    // One more byte may be the carriage return of its line ending.
+    if (rest.length > lineBytesMax + 1) throw tooLong();
+    return batches;
+  };
+  for await (const chunk of input) yield* batchesOf(Buffer.from(chunk));
+  yield* batchesOf(Buffer.of(newline));
+  return undefined;
+}
+
+/** Runs `read`, which waits for the end of standard input, and suggests `--each-line` if a pipe stays open, as from `tail -f`. */
+export async function suggestingEachLine<Value>(context: CliContext, read: (ended: () => void) => Promise<Value>) {
+  const hint = 'Waiting for the end of the input, to send all of it as one. To send each line as it comes: --each-line';
+  const isPipe = context.world.stdinKind === 'pipe' || context.world.stdinKind === 'socket';
+  const timer = isPipe ? setTimeout(() => context.note(hint), hintAfterMs) : undefined;
+  const ended = (): void => clearTimeout(timer);
+  return read(ended).finally(ended);
+}

@@ -378,6 +378,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       unaskedFiles: async () => ({ files: [], patterns: [] }),
       reading: refuse('tasks.reading'),
       preview: refuse('tasks.preview'),
+      dryRun: refuse('tasks.dryRun'),
       inputWanted: (_input, call) => stayOpen([], call),
       feed: async () => ({}),
       list: async () => framed({ jobs: [job] }),
@@ -409,6 +410,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       list: async () => ({ folder: null, files: [], next: null }),
       read: refuse('results.read'),
       download: refuse('results.download'),
+      fetch: refuse('results.fetch'),
       ...fakes.results,
     },
     locks: {

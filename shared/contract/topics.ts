@@ -48,6 +48,10 @@ const topicsViewSchema = z.object({ topics: z.array(topicSchema) });
 export const topics = {
   list: procedure.output(viewOf(topicsViewSchema)),
   watch: procedure.output(eventIterator(viewOf(topicsViewSchema))),
+  /**
+   * The body has at most 12,000 characters, and at most 60,000 bytes as a JSON string, where most control characters take six. With
+   * the order `total` it has at most 16,384 bytes in UTF-8.
+   */
   publish: procedure
     .input(
       z.object({

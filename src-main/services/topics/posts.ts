@@ -1,3 +1,4 @@
+import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import { ownerOf, wallTime, type SwarmId } from '../../../shared/domain/ids.ts';
 import type { Post, Source } from '../../core/topics/feed.ts';
 import { verifySignature, type Signer } from '../../swarm/signature.ts';
@@ -11,6 +12,8 @@ export interface Addressed {
 
 const topicCharsMax = 100;
 const bodyCharsMax = 12_000;
+/** As a JSON string. With its other fields a post must fit into one gossip message of 63 KiB. */
+const bodyBytesMax = 60_000;
 const sourceCharsMax = 200;
 const sourcesMax = 500;
 
@@ -33,6 +36,14 @@ export const isMarks = (value: unknown): value is Readonly<Record<string, number
 
 export const postBytes = ({ topic, post }: Addressed): Uint8Array =>
   Buffer.from(JSON.stringify({ topic, ...post }), 'utf8');
+
+export function checkBodySize(body: string): void {
+  const bytes = Buffer.byteLength(JSON.stringify(body));
+  if (bytes <= bodyBytesMax) return;
+  const message = `The post has ${bytes} bytes as a JSON string; the limit is ${bodyBytesMax}.`;
+  const hint = 'Most control characters take six bytes. Encode binary data first, such as with base64.';
+  throw new FailureError(fail('limit-reached', message, hint).failure);
+}
 
 type Unsigned = Omit<Post, 'signature'>;
 

@@ -14,6 +14,7 @@ import type { Signer } from '../../swarm/signature.ts';
 import type { Replica } from '../log/replica.ts';
 import { isRecord, StreamReader, writeMessage } from '../common/stream-messages.ts';
 import {
+  checkBodySize,
   heardPost,
   isMarks,
   isUnordered,
@@ -39,8 +40,7 @@ const calmMs = 5_000;
 const livelyMs = 60_000;
 const answerWithinMs = 5_000;
 const requestBytesMax = 256 * 1_024;
-const answerCharsMax = 2 * 1_024 * 1_024;
-const answerBytesMax = 4 * answerCharsMax;
+const answerBytesMax = 8 * 1_024 * 1_024;
 /** Machines that are asked for what this one missed: any may lack something itself. */
 const askedMax = 2;
 
@@ -135,6 +135,7 @@ export class Topics {
       const answer = valueOf(await replica.propose(command, { signal }));
       return answer.type === 'kv-transacted' ? answer.revision : 0;
     }
+    checkBodySize(body);
     const topic = this.#topic(name);
     const after = order === 'causal' ? topic.feed.marks : {};
     const place =
@@ -323,15 +324,15 @@ export class Topics {
     const request = await new StreamReader(stream).message(requestBytesMax);
     const marks = isRecord(request) && isRecord(request['marks']) ? request['marks'] : {};
     const posts: object[] = [];
-    let chars = 0;
+    let bytes = JSON.stringify({ posts }).length;
     for (const [topic, { shelf }] of this.#topics) {
       const read = marks[topic];
       for (const item of shelf.items) {
         if (item.type !== 'post' || item.post === null) continue;
-        const { source, number, body } = item.post;
+        const { source, number } = item.post;
         if (isMarks(read) && (read[source] ?? 0) >= number) continue;
-        chars += body.length + 200;
-        if (chars > answerCharsMax) break;
+        if (bytes <= answerBytesMax) bytes += postBytes({ topic, post: item.post }).length + ','.length;
+        if (bytes > answerBytesMax) break;
         posts.push({ topic, ...item.post });
       }
     }

@@ -155,7 +155,6 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
     clock: systemClock,
     logger: machine.logger,
     put: (name, value, sequence) => network.dht.put(name, value, sequence),
-    forget: (name) => network.dht.forget(name),
     mayPublish: () => (membership.member(self)?.role ?? 'observer') !== 'observer',
   });
   const keptPlans = await KeptPlans.open(opening.home.plans, machine.logger);

@@ -5,6 +5,9 @@ const nameSchema = z
   .string()
   .check(z.minLength(1), z.maxLength(100), z.regex(/^[^\p{Cc}/]*$/u, 'has no “/” and no control characters'));
 
+/** Of a note's value, in UTF-8. */
+export const noteBytesMax = 4_096;
+
 const hashSchema = z.string().check(z.regex(/^[0-9a-f]{64}$/, 'has 64 digits from 0 to f'));
 
 const recordSchema = z.object({ name: z.string(), value: z.string(), owner: nodeRefSchema, at: wallTimeSchema });
@@ -17,9 +20,11 @@ export type TableRecord = z.infer<typeof recordSchema>;
 export const table = {
   /** What this machine has put there, and renews. */
   own: procedure.output(z.object({ records: z.array(recordSchema), recordsMax: z.number() })),
-  put: procedure
-    .input(z.object({ name: nameSchema, value: z.string().check(z.maxLength(3_000)) }))
-    .output(z.object({ at: wallTimeSchema })),
+  /**
+   * The value has at most 4,096 bytes in UTF-8. Fails with `peer-unreachable` if the swarm has other members and none stored the
+   * record; this machine then keeps it and tries again.
+   */
+  put: procedure.input(z.object({ name: nameSchema, value: z.string() })).output(z.object({ at: wallTimeSchema })),
   /** The records of this name, the newest first: of one machine, or of all. */
   get: procedure
     .input(z.object({ name: nameSchema, of: z.optional(z.string().check(z.maxLength(200))) }))
@@ -56,6 +61,8 @@ export const table = {
   find: procedure
     .input(z.object({ hash: hashSchema }))
     .output(z.object({ machines: z.array(z.object({ ...nodeRefSchema.shape, roundTripMs: z.number() })) })),
-  /** Renews it no longer: the others forget it within two days. */
-  remove: procedure.input(z.object({ name: nameSchema })).output(z.object({ removed: z.boolean() })),
+  /** `published` is false if no other machine has stored the removal yet: they may then return the record for up to two days. */
+  remove: procedure
+    .input(z.object({ name: nameSchema }))
+    .output(z.object({ removed: z.boolean(), published: z.optional(z.boolean()) })),
 };

@@ -29,6 +29,13 @@ it('a note outlives its machine being off, the newest is read, and its place can
   expect(steps.every(({ tookMs }) => tookMs !== null && tookMs > 0)).toBe(true);
   const known = (await ben.api.table.known()).machines.map(({ name }) => name);
   expect(known.toSorted()).toEqual(['ada', 'cleo']);
+  // The largest notes, in the form that takes the most room on disk, fill all places.
+  const largest = '\u0001'.repeat(4_096);
+  for (let index = 1; index <= 15; index++) await cleo.api.table.put({ name: `note ${index}`, value: largest });
+  expect(await cleo.api.table.remove({ name: 'note 1' })).toEqual({ removed: true, published: true });
+  expect((await ben.api.table.get({ name: 'note 1' })).records).toEqual([]);
+  await cleo.api.table.put({ name: 'another', value: 'я'.repeat(2_048) });
+  await expect(cleo.api.table.put({ name: 'another', value: 'я'.repeat(3_000) })).rejects.toThrow('6000 bytes');
   const film = join(cleo.home, 'film');
   await writeFile(film, randomBytes(5_000_000));
   const job = { argv: [process.execPath, '-e', ''], cwd: cleo.home, inputs: ['film'], on: 'ben' };
@@ -42,8 +49,14 @@ it('a note outlives its machine being off, the newest is read, and its place can
   await until('the note to be found without its machine', waitMs, async () =>
     (await ben.api.table.get({ name: 'menu', of: 'cleo' })).records[0]?.value === 'pie' ? true : null,
   );
+  expect((await ben.api.table.get({ name: 'another' })).records).toMatchObject([{ value: 'я'.repeat(2_048) }]);
+  await Promise.all([ada.stop(), ben.stop()]);
   await cleo.start();
-  expect((await cleo.api.table.own()).records).toMatchObject([{ name: 'menu', value: 'pie' }]);
+  const { records } = await cleo.api.table.own();
+  expect(records).toHaveLength(16);
+  expect(records[0]).toMatchObject({ name: 'menu', value: 'pie' });
+  await expect(cleo.api.table.put({ name: 'menu', value: 'cake' })).rejects.toThrow('No other machine has stored');
+  expect(await cleo.api.table.remove({ name: 'menu' })).toEqual({ removed: true, published: false });
 }, 120_000);
 
 it('works on a machine alone', async () => {

@@ -21,13 +21,14 @@ import { boundNotes } from './library-notes.ts';
 import type { ListenAt } from './listening.ts';
 import { announcedHosts } from './local-addresses.ts';
 import { NetworkCable } from './network-cable.ts';
+import type { RecordStore } from './record-store.ts';
 import { withRemovalNotices } from './removal-notice.ts';
 import { sharedTcp } from './shared-port.ts';
 import {
   addressDialTimeoutMs,
   dialsAtOnceMax,
   dialTimeoutMs,
-  gossipBytesMax,
+  gossipFrameBytesMax,
   providedMs,
   streamWindowBytesMax,
 } from './limits.ts';
@@ -49,6 +50,7 @@ export interface NodeOptions {
   readonly cable?: NetworkCable | undefined;
   readonly listen: ListenAt;
   readonly topics: readonly string[];
+  readonly records: RecordStore;
   readonly validators: Record<string, ValidateFn>;
   readonly selectors: Record<string, SelectFn>;
 }
@@ -124,7 +126,7 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
         ignoreDuplicatePublishError: true,
         emitSelf: false,
         allowedTopics: [...options.topics],
-        maxInboundDataLength: gossipBytesMax,
+        maxInboundDataLength: gossipFrameBytesMax,
         maxInboundStreams: 4,
         maxOutboundStreams: 4,
         ...toEachPeerItself,
@@ -153,7 +155,7 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
           networkDialTimeout: { minTimeout: 400, maxTimeout: 1_000 },
           validators: options.validators,
           selectors: options.selectors,
-        })(withoutDialling(components));
+        })(overriding(withoutDialling(components), { datastore: options.records.over(components.datastore) }));
         return withoutTagging(table);
       },
     },

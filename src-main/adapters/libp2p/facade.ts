@@ -60,10 +60,11 @@ export interface HashTable {
   contentKeyOf(content: ContentHash): Uint8Array;
   /** As the table has it; its hash is where the record lies. */
   keyOf(owner: NodeId, name: string): Uint8Array;
-  /** Publishes this member's own record under a name; a higher sequence replaces a lower one. */
-  put(name: string, value: Uint8Array, sequence: number): Promise<Result<null>>;
-  /** This member no longer renews that record: its place is free. */
-  forget(name: string): void;
+  /**
+   * Publishes this member's own record under a name; a higher sequence replaces a lower one, and a null value removes it. Fails
+   * with `peer-unreachable` if the swarm has other members and none of them stored it.
+   */
+  put(name: string, value: Uint8Array | null, sequence: number): Promise<Result<null>>;
   /** The newest record that `owner` published under `name`; fails with `not-found`. */
   get(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>>;
   /** Tells the members closest to the name of a content that this one has it. They know it for a day. */

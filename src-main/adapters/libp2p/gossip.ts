@@ -3,13 +3,9 @@ import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Logger } from '../../ports/logger.ts';
-import { bestOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
+import { keepGossipStreamsOpen } from './gossip-streams.ts';
 import { gossipBytesMax } from './limits.ts';
-import { saveWindowUpdates } from './window-updates.ts';
-
-/** What the names of all its versions begin with. */
-const gossipProtocols = '/meshsub/';
 
 type GossipHandler = (from: NodeId, bytes: Uint8Array) => void;
 
@@ -40,7 +36,9 @@ export class Libp2pGossip implements Broadcast {
   }
 
   publish(topic: string, bytes: Uint8Array): void {
-    if (this.#node === null || bytes.length > gossipBytesMax) return;
+    if (this.#node === null) return;
+    if (bytes.length > gossipBytesMax)
+      return this.#logger.warn('a broadcast was too large to send', { topic, bytes: bytes.length });
     void this.#node.services.pubsub.publish(this.#prefix + topic, bytes).catch((cause: unknown) => {
       this.#logger.debug('a broadcast was not sent', { topic, cause: String(cause) });
     });
@@ -55,7 +53,7 @@ export class Libp2pGossip implements Broadcast {
 
   attach(node: SkeinNode): void {
     this.#node = node;
-    followConnections(node);
+    keepGossipStreamsOpen(node);
     for (const topic of this.#allowed) this.#join(node, topic);
     node.services.pubsub.addEventListener('message', ({ detail }) => {
       if (detail.type !== 'signed' || !detail.topic.startsWith(this.#prefix)) return;
@@ -63,11 +61,6 @@ export class Libp2pGossip implements Broadcast {
       if (!this.#isMember(from)) return;
       for (const handler of this.#handlers.get(detail.topic.slice(this.#prefix.length)) ?? [])
         handler(from, detail.data);
-    });
-    // The first that comes from a machine over the stream that it then keeps to.
-    node.services.pubsub.addEventListener('subscription-change', ({ detail }) => {
-      for (const { streams } of node.getConnections(detail.peerId))
-        for (const stream of streams) if (stream.protocol.startsWith(gossipProtocols)) saveWindowUpdates(stream);
     });
   }
 
@@ -77,27 +70,12 @@ export class Libp2pGossip implements Broadcast {
 
   #join(node: SkeinNode, topic: string): void {
     const name = this.#prefix + topic;
-    node.services.pubsub.topicValidators.set(name, (_relay, message) =>
-      message.type === 'signed' &&
-      message.data.length <= gossipBytesMax &&
-      this.#isMember(nodeId(message.from.toString()))
-        ? TopicValidatorResult.Accept
-        : TopicValidatorResult.Reject,
-    );
+    node.services.pubsub.topicValidators.set(name, (_relay, message) => {
+      if (message.type !== 'signed' || !this.#isMember(nodeId(message.from.toString())))
+        return TopicValidatorResult.Reject;
+      // Accepted messages are forwarded to released versions that have grafted this node.
+      return message.data.length <= gossipBytesMax ? TopicValidatorResult.Accept : TopicValidatorResult.Ignore;
+    });
     node.services.pubsub.subscribe(name);
   }
-}
-
-/**
- * Gossipsub keeps to a peer's first connection. If that closes while another remains, as after an address change or when a
- * relay is left, it forgets the peer's subscriptions and opens no new stream.
- */
-function followConnections(node: SkeinNode): void {
-  // The peer is still forgotten when its last connection closes.
-  Object.assign(node.services.pubsub, { handlePeerReadStreamError: () => undefined });
-  node.addEventListener('connection:close', ({ detail }) => {
-    const remaining = bestOf(node.getConnections(detail.remotePeer));
-    // Identifying a connection offers it to gossipsub again.
-    if (remaining !== undefined) node.services.identify.identify(remaining).catch(() => undefined);
-  });
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { PeerId } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { CID } from 'multiformats/cid';
@@ -7,35 +8,22 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
-import { isObject, parseJson } from '../../swarm/records.ts';
-import { isNodeId, verifySignature } from '../../swarm/signature.ts';
 import type { SkeinNode } from './create-node.ts';
 import type { ClosestPeer, HashTable } from './facade.ts';
 import type { Identity } from './identity.ts';
 import { LookupSteps } from './lookup-steps.ts';
-import { hashTableRecordsMax, hashTableTimeoutMs, hashTableValueBytesMax } from './limits.ts';
-
-interface TableRecord {
-  readonly owner: NodeId;
-  readonly name: string;
-  readonly sequence: number;
-  readonly value: Uint8Array;
-}
-
-/** The last that was seen of a record. */
-interface Trace {
-  readonly sequence: number;
-  readonly at: number;
-}
+import { hashTableRecordBytesMax, hashTableTimeoutMs } from './limits.ts';
+import { RecordStore } from './record-store.ts';
+import { keyBytes, parseRecord, recordNamespace, signRecord, type TableRecord } from './table-records.ts';
 
 /** The library has it, and leaves it out of its types. */
 interface WithRoutingTable {
   readonly routingTable: { closestPeers(kademliaId: Uint8Array): readonly PeerId[] };
 }
 
-const namespace = 'skein';
-/** Owners renew their records every hour: whatever was not for so long has been removed, or can wait for its owner. */
-const placeKeptMs = 3 * 3_600_000;
+/** A peer that has just connected is not in the routing table yet, and kad-dht gives a busy one only a second to answer. */
+const putAttemptsMax = 3;
+const putAgainMs = 300;
 const closestMax = 20;
 /** Of the tables of multiformats: bytes as they are, and SHA-256. */
 const rawCodec = 0x55;
@@ -45,32 +33,30 @@ export interface HashTableOptions {
   readonly isMember: (id: NodeId) => boolean;
   /** Whether a machine's role lets it publish. */
   readonly mayPublish: (id: NodeId) => boolean;
-  readonly now?: () => number;
+  /** Whether the swarm has no other member. */
+  readonly isAlone: () => boolean;
 }
 
-/** Kademlia among the members. Records are signed by their owner, since those who store them can vouch for nothing. */
+/** Kademlia among the members. */
 export class Libp2pHashTable implements HashTable {
+  readonly records = new RecordStore();
   readonly #identity: Identity;
   readonly #isMember: (id: NodeId) => boolean;
   readonly #mayPublish: (id: NodeId) => boolean;
-  readonly #now: () => number;
-  /**
-   * Highest sequence seen of each record, by owner and name: the library overwrites on PUT without comparing, so the validator
-   * must refuse old ones. It also keeps whatever it is given, so each owner has its own few places here.
-   */
-  readonly #sequences = new Map<NodeId, Map<string, Trace>>();
+  readonly #isAlone: () => boolean;
   #node: SkeinNode | null = null;
 
-  constructor(identity: Identity, { isMember, mayPublish, now = () => performance.now() }: HashTableOptions) {
+  constructor(identity: Identity, { isMember, mayPublish, isAlone }: HashTableOptions) {
     this.#identity = identity;
     this.#isMember = isMember;
     this.#mayPublish = mayPublish;
-    this.#now = now;
+    this.#isAlone = isAlone;
   }
 
   readonly validators = {
-    [namespace]: (key: Uint8Array, value: Uint8Array): void => {
-      this.#validate(Buffer.from(key).toString('utf8'), value);
+    [recordNamespace]: (key: Uint8Array, value: Uint8Array): void => {
+      const record = parseRecord(key, value);
+      if (record === null || !this.#mayPublish(record.owner)) throw new Error('not a record signed by its owner');
     },
     // The library would keep them for anybody; ids of machines hold their keys.
     pk: (): void => {
@@ -79,7 +65,7 @@ export class Libp2pHashTable implements HashTable {
   };
 
   readonly selectors = {
-    [namespace]: (key: Uint8Array, values: Uint8Array[]): number => newestOf(Buffer.from(key).toString('utf8'), values),
+    [recordNamespace]: newestOf,
   };
 
   attach(node: SkeinNode): void {
@@ -137,44 +123,41 @@ export class Libp2pHashTable implements HashTable {
       .map(({ id, distance }) => ({ id, commonBits: leadingZeroBits(distance) }));
   }
 
-  async put(name: string, value: Uint8Array, sequence: number): Promise<Result<null>> {
-    if (this.#node === null) return fail('not-running', 'The network is not running.');
-    if (value.length > hashTableValueBytesMax / 2)
-      return fail('limit-reached', `A table record holds at most ${String(hashTableValueBytesMax / 2)} bytes.`);
-    const { id } = this.#identity;
-    if (!this.#note(id, name, sequence))
-      return fail('limit-reached', `A machine has at most ${String(hashTableRecordsMax)} records in the table.`);
-    const body = { owner: id, name, sequence, value: Buffer.from(value).toString('base64') };
-    const signature = Buffer.from(this.#identity.sign(signedBytes(body))).toString('base64');
-    const bytes = Buffer.from(JSON.stringify({ ...body, signature }));
+  async put(name: string, value: Uint8Array | null, sequence: number): Promise<Result<null>> {
+    const node = this.#node;
+    if (node === null) return fail('not-running', 'The network is not running.');
+    const bytes = signRecord(this.#identity, { name, sequence, value });
+    if (bytes.length > hashTableRecordBytesMax)
+      return fail('limit-reached', `A signed record has at most ${String(hashTableRecordBytesMax)} bytes.`);
+    const signal = AbortSignal.timeout(hashTableTimeoutMs);
+    let isStored = false;
     try {
-      for await (const event of this.#node.services.dht.put(keyBytes(id, name), bytes, {
-        signal: AbortSignal.timeout(hashTableTimeoutMs),
-      }))
-        void event;
-      return ok(null);
+      for (let attempt = 1; attempt <= putAttemptsMax; attempt++) {
+        // kad-dht reports a peer's refusal as an event, and ends normally even if all of them refused.
+        for await (const event of node.services.dht.put(keyBytes(this.#identity.id, name), bytes, { signal }))
+          isStored ||= event.name === 'PEER_RESPONSE' && event.record !== undefined && bytes.equals(event.record.value);
+        if (isStored || this.#isAlone()) return ok(null);
+        if (node.getPeers().length === 0)
+          return fail('peer-unreachable', `No other machine has stored “${name}”: none is connected.`);
+        if (attempt < putAttemptsMax) await pause(putAgainMs, null, { signal });
+      }
     } catch (cause) {
-      return fail(
-        'timed-out',
-        `The record ${name} was not stored: ${reasonOf(cause)}.`,
-        'Try again once other members are reachable.',
-      );
+      if (isStored) return ok(null);
+      return fail('timed-out', `The record ${name} was not stored: ${reasonOf(cause)}.`);
     }
-  }
-
-  forget(name: string): void {
-    this.#sequences.get(this.#identity.id)?.delete(name);
+    return fail('peer-unreachable', `No other machine has stored “${name}”: they refused it or did not answer.`);
   }
 
   async get(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>> {
     if (this.#node === null) return fail('not-running', 'The network is not running.');
     const key = keyBytes(owner, name);
-    let newest: TableRecord | null = null;
+    let newest: TableRecord | null = this.#mayPublish(owner) ? (this.records.get(owner, name) ?? null) : null;
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
     try {
+      // Not the final VALUE event: kad-dht throws before it if one peer refuses to be updated.
       for await (const event of this.#node.services.dht.get(key, { signal })) {
-        if (event.name !== 'VALUE') continue;
-        const record = parseRecord(key.toString('utf8'), event.value);
+        if (event.name !== 'PEER_RESPONSE' || event.record === undefined) continue;
+        const record = parseRecord(key, event.record.value);
         if (record !== null && record.sequence >= (newest?.sequence ?? 0)) newest = record;
       }
     } catch (cause) {
@@ -182,7 +165,7 @@ export class Libp2pHashTable implements HashTable {
         return fail('timed-out', `Whether there is a record ${name} is not known: the table did not answer in time.`);
       if (newest === null) return fail('not-found', `No record ${name} of ${owner} was found: ${reasonOf(cause)}.`);
     }
-    if (newest === null) return fail('not-found', `No record ${name} of ${owner} was found.`);
+    if (newest === null || newest.value === null) return fail('not-found', `No record ${name} of ${owner} was found.`);
     return ok({ value: newest.value, sequence: newest.sequence });
   }
 
@@ -214,58 +197,12 @@ export class Libp2pHashTable implements HashTable {
     found.delete(this.#identity.id);
     return [...found].filter(this.#isMember);
   }
-
-  #validate(key: string, bytes: Uint8Array): void {
-    const record = parseRecord(key, bytes);
-    if (record === null || !this.#mayPublish(record.owner)) throw new Error('not a record signed by its owner');
-    const { owner, name, sequence } = record;
-    if (sequence < (this.#sequences.get(owner)?.get(name)?.sequence ?? 0))
-      throw new Error('an older record than the one known');
-    if (!this.#note(owner, name, sequence)) throw new Error('too many records of one machine');
-  }
-
-  /** Answers false when the owner has no place left. */
-  #note(owner: NodeId, name: string, sequence: number): boolean {
-    const names = this.#sequences.get(owner) ?? new Map<string, Trace>();
-    const now = this.#now();
-    if (!names.has(name) && names.size >= hashTableRecordsMax)
-      for (const [old, { at }] of names) if (now - at > placeKeptMs) names.delete(old);
-    if (!names.has(name) && names.size >= hashTableRecordsMax) return false;
-    this.#sequences.set(
-      owner,
-      names.set(name, { sequence: Math.max(sequence, names.get(name)?.sequence ?? 0), at: now }),
-    );
-    return true;
-  }
 }
 
-const keyBytes = (owner: NodeId, name: string): Buffer => Buffer.from(`/${namespace}/${owner}/${name}`);
-
-function parseRecord(key: string, bytes: Uint8Array): TableRecord | null {
-  if (bytes.length > hashTableValueBytesMax) return null;
-  const fields = parseJson(Buffer.from(bytes).toString('utf8'));
-  if (!isObject(fields)) return null;
-  const { owner, name, sequence, value, signature } = fields;
-  if (!isNodeId(owner) || typeof name !== 'string' || typeof value !== 'string' || typeof signature !== 'string')
-    return null;
-  if (typeof sequence !== 'number' || !Number.isSafeInteger(sequence) || sequence < 0) return null;
-  if (key !== keyBytes(owner, name).toString('utf8')) return null;
-  if (!verifySignature(owner, signedBytes({ owner, name, sequence, value }), Buffer.from(signature, 'base64')))
-    return null;
-  return { owner, name, sequence, value: Buffer.from(value, 'base64') };
-}
-
-function newestOf(key: string, values: readonly Uint8Array[]): number {
+function newestOf(key: Uint8Array, values: readonly Uint8Array[]): number {
   const sequences = values.map((value) => parseRecord(key, value)?.sequence ?? -1);
   return Math.max(0, sequences.indexOf(Math.max(...sequences)));
 }
-
-const signedBytes = (body: {
-  readonly owner: string;
-  readonly name: string;
-  readonly sequence: number;
-  readonly value: string;
-}): Uint8Array => Buffer.from(`skein-table-1\n${JSON.stringify([body.owner, body.name, body.sequence, body.value])}`);
 
 /** The table takes the name of any content for a SHA-256: nobody checks it there. */
 const contentKey = (content: ContentHash): CID =>

@@ -37,10 +37,21 @@ export const addressCharsMax = 200;
 export const syncBytesMax = 6 * 1_024 * 1_024;
 export const syncTimeoutMs = 15_000;
 
-export const gossipBytesMax = 64 * 1_024;
-export const hashTableValueBytesMax = 8 * 1_024;
+/**
+ * The payload of a gossip message. Released versions stop reading a peer's gossip after a frame above 64 KiB. Sender, topic and
+ * signature take about 250 bytes of a frame, and each graft or prune that gossipsub piggybacks about 60. With our settings it never
+ * sends IHAVE lists, so nobody asks it for the batches of messages that answer IWANT.
+ */
+export const gossipBytesMax = 63 * 1_024;
+/** The frames that are accepted. Released versions may send more than they accept themselves. */
+export const gossipFrameBytesMax = 1_024 * 1_024;
+/** A signed record, with its value in base64. Released versions refuse larger ones. */
+export const hashTableRecordBytesMax = 8 * 1_024;
+/** How long a record is kept without renewal. kad-dht applies the same age when it answers other machines. */
+export const hashTableRecordMs = 48 * 3_600_000;
 /** Of one machine. Each member keeps those of many, in memory. */
 export const hashTableRecordsMax = 16;
+export const hashTableTombstonesMax = 64;
 /** Contents that one machine has told of, and how long the others know it: unused ones leave their stores after a day, too. */
 export const providedContentsMax = 64;
 export const providedMs = 24 * 3_600_000;

@@ -74,6 +74,7 @@ class Libp2pNetwork implements SkeinNetwork {
     this.broadcast = new Libp2pGossip({ swarm: membership.swarm, topics: options.topics ?? [], isMember, logger });
     this.dht = new Libp2pHashTable(identity, {
       isMember,
+      isAlone: () => membership.members().length <= 1,
       mayPublish: (id) => (membership.member(id)?.role ?? 'observer') !== 'observer',
     });
   }
@@ -194,6 +195,7 @@ class Libp2pNetwork implements SkeinNetwork {
       cable: this.#cable,
       listen,
       topics: this.broadcast.topics(),
+      records: this.dht.records,
       validators: this.dht.validators,
       selectors: this.dht.selectors,
     });

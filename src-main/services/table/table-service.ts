@@ -57,7 +57,7 @@ export function createTableService(holder: PeerHolder): SkeinServices['table'] {
       const machines = [...here, ...(await exchange.holders.find(content))];
       return { machines: machines.map(({ node, roundTripMs }) => ({ ...nodeRef(membership, node), roundTripMs })) };
     },
-    remove: async ({ name }) => ({ removed: await requirePeer(holder).table.remove(name) }),
+    remove: async ({ name }) => requirePeer(holder).table.remove(name),
   };
 }
 

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
-import type { TableRecord } from '../../../../shared/contract/table.ts';
+import { noteBytesMax, type TableRecord } from '../../../../shared/contract/table.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { Run } from '../command-action.ts';
 import { contentName } from '../content-name.ts';
@@ -9,7 +9,6 @@ import { exitCodes } from '../exit-codes.ts';
 import { readStdin } from '../standard-input.ts';
 import { agoWords, spanWords } from '../words.ts';
 
-const valueBytesMax = 3_000;
 const traceWords = 'also which machines are asked on the way to its key, and what they know';
 
 /** The distributed hash table: small notes that need no majority. */
@@ -18,7 +17,7 @@ export function addTableCommands(program: Command, run: Run): void {
   dht
     .command('put')
     .argument('<name>')
-    .argument('<value>', '“-” reads it from standard input')
+    .argument('<value>', 'up to 4,096 bytes; “-” reads it from standard input')
     .description('publish a note of this machine')
     .action(run(put));
   dht
@@ -29,7 +28,7 @@ export function addTableCommands(program: Command, run: Run): void {
     .description('print a note')
     .action(run(get));
   dht.command('list').alias('ls').description('notes of this machine').action(run(list));
-  dht.command('rm').argument('<name>').description('let the others forget a note of this machine').action(run(remove));
+  dht.command('rm').argument('<name>').description('remove a note of this machine').action(run(remove));
   dht
     .command('closest')
     .argument('<name>')
@@ -76,7 +75,7 @@ function tell(context: CliContext, { lookup }: { readonly lookup?: Lookup }): vo
 }
 
 async function put(context: CliContext, _flags: object, name: string, typed: string): Promise<number> {
-  const value = typed === '-' ? await readStdin(context, 'the value', valueBytesMax) : typed;
+  const value = typed === '-' ? await readStdin(context, 'the value', noteBytesMax) : typed;
   const { client } = await context.node();
   const { at } = await client.table.put({ name, value });
   if (!context.outJson('TableRecord', { name, value, at })) context.note(`“${name}” is in the table.`);
@@ -120,7 +119,9 @@ const rowOf = (context: CliContext, { name, value, at }: TableRecord): readonly 
 
 async function remove(context: CliContext, _flags: object, name: string): Promise<number> {
   const { client } = await context.node();
-  const { removed } = await client.table.remove({ name });
+  const { removed, published } = await client.table.remove({ name });
+  if (published === false)
+    context.note(`Removed here, but no other machine has confirmed it: they may return “${name}” for up to two days.`);
   if (!removed) context.note(`This machine has no note “${name}”.`);
   return removed ? exitCodes.done : exitCodes.notFound;
 }

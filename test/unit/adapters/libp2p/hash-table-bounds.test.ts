@@ -1,63 +1,71 @@
 import { expect, it } from 'vitest';
-import type { SkeinNode } from '../../../../src-main/adapters/libp2p/create-node.ts';
 import { createIdentity, type Identity } from '../../../../src-main/adapters/libp2p/identity.ts';
 import { Libp2pHashTable } from '../../../../src-main/adapters/libp2p/kademlia.ts';
 import { boundNotes } from '../../../../src-main/adapters/libp2p/library-notes.ts';
-import { hashTableRecordsMax, providedContentsMax } from '../../../../src-main/adapters/libp2p/limits.ts';
+import {
+  hashTableRecordsMax,
+  hashTableTombstonesMax,
+  providedContentsMax,
+} from '../../../../src-main/adapters/libp2p/limits.ts';
+import { RecordStore } from '../../../../src-main/adapters/libp2p/record-store.ts';
+import { keyBytes, signRecord } from '../../../../src-main/adapters/libp2p/table-records.ts';
+import { nodeId } from '../../../../shared/domain/ids.ts';
 
-const everybody = { isMember: () => true, mayPublish: () => true };
+const hourMs = 3_600_000;
+const anna = nodeId('anna');
 
-interface Published {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
+/** A store in which anna has used all her places. */
+function fullStore() {
+  const clock = { now: 0 };
+  const store = new RecordStore(() => clock.now);
+  const put = (name: string, sequence = 1, value: Uint8Array | null = Buffer.from('value'), owner = anna): void =>
+    store.put({ owner, name, sequence, value }, new Uint8Array());
+  for (let index = 0; index < hashTableRecordsMax; index++) put(`record ${index}`);
+  return { clock, store, put };
 }
 
-/** The records that a machine publishes, as the others get them, and what it was told of the last. */
-async function publish(identity: Identity, names: readonly string[]) {
-  const published: Published[] = [];
-  const table = new Libp2pHashTable(identity, everybody);
-  const put = (key: Uint8Array, value: Uint8Array): readonly never[] => {
-    published.push({ key, value });
-    return [];
-  };
-  table.attach({ services: { dht: { put } } } as unknown as SkeinNode);
-  let last = null;
-  for (const [sequence, name] of names.entries()) last = await table.put(name, Buffer.from('value'), sequence);
-  return { table, published, last };
-}
-
-const namesOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `record ${index}`);
-
-it('a machine has its own few places in the hash table, which nobody else can take', async () => {
-  const [greedy, other] = [await createIdentity(), await createIdentity()];
-  const names = namesOf(hashTableRecordsMax);
-  const first = await publish(greedy, names);
-  // Another run of it, which has forgotten the names of the first.
-  const second = await publish(greedy, ['one more']);
-  const others = await publish(other, names);
-  let now = 0;
-  const { skein: take, pk } = new Libp2pHashTable(other, { ...everybody, now: () => now }).validators;
-  for (const { key, value } of first.published) take(key, value);
-  expect(() => second.published.forEach(({ key, value }) => take(key, value))).toThrow('too many records');
-  for (const { key, value } of [...others.published, ...first.published]) take(key, value);
-  expect(pk).toThrow('no public keys');
+it('a machine has its own few places in the hash table, which nobody else can take', () => {
+  const { clock, put } = fullStore();
+  expect(() => put('one more')).toThrow('too many records');
+  put('record 3', 2);
+  put('one more', 1, Buffer.from('value'), nodeId('boris'));
   // Nobody has renewed them since.
-  now = 4 * 3_600_000;
-  for (const { key, value } of second.published) take(key, value);
-
-  const { table, last, published } = await publish(greedy, [...names, 'one more']);
-  expect(last).toMatchObject({ ok: false, failure: { code: 'limit-reached' } });
-  expect(published).toHaveLength(hashTableRecordsMax);
-  table.forget(names[0] ?? '');
-  expect(await table.put('one more', Buffer.from('value'), 1)).toMatchObject({ ok: true });
+  clock.now = 4 * hourMs;
+  put('one more');
 });
 
-it('keeps nothing of a machine that may only look on', async () => {
-  const observer = await createIdentity();
-  const { published } = await publish(observer, ['note']);
-  const { skein: take } = new Libp2pHashTable(await createIdentity(), { ...everybody, mayPublish: () => false })
-    .validators;
-  expect(() => published.forEach(({ key, value }) => take(key, value))).toThrow('not a record signed');
+it('a tombstone frees a place and keeps the removed record out, and tombstones displace only each other', () => {
+  const { store, put } = fullStore();
+  put('record 0', 2, null);
+  expect(() => put('record 0', 1)).toThrow('a newer record');
+  put('one more');
+  for (let index = 0; index < hashTableTombstonesMax; index++) put(`gone ${index}`, 1, null);
+  expect(store.get(anna, 'record 0')).toBeUndefined();
+  expect(store.get(anna, 'record 1')).toMatchObject({ sequence: 1 });
+});
+
+it('a record expires two days after its last renewal, however often it is read', () => {
+  const { clock, store, put } = fullStore();
+  clock.now = 47 * hourMs;
+  put('record 1');
+  expect(store.get(anna, 'record 0')).toBeDefined();
+  clock.now = 49 * hourMs;
+  expect(store.get(anna, 'record 0')).toBeUndefined();
+  expect(store.get(anna, 'record 1')).toBeDefined();
+});
+
+it('accepts no public keys, no forged removal, and nothing of an observer', async () => {
+  const identity = await createIdentity();
+  const validators = (mayPublish: boolean) =>
+    new Libp2pHashTable(identity, { isMember: () => true, isAlone: () => false, mayPublish: () => mayPublish })
+      .validators;
+  const key = keyBytes(identity.id, 'note');
+  const record = signRecord(identity, { name: 'note', sequence: 1, value: new Uint8Array() });
+  validators(true).skein(key, record);
+  const forged = Buffer.from(record.toString().replace('"value":""', '"value":null'));
+  expect(() => validators(true).skein(key, forged)).toThrow('not a record signed');
+  expect(() => validators(false).skein(key, record)).toThrow('not a record signed');
+  expect(validators(true).pk).toThrow('no public keys');
 });
 
 it('the library notes members only, and the latest contents of each', async () => {

@@ -1,0 +1,43 @@
+/** Records of the hash table on the wire. Each is signed by its owner, since those who store it can vouch for nothing. */
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import { isObject, parseJson } from '../../swarm/records.ts';
+import { isNodeId, verifySignature } from '../../swarm/signature.ts';
+import type { Identity } from './identity.ts';
+import { hashTableRecordBytesMax } from './limits.ts';
+
+export const recordNamespace = 'skein';
+
+export interface TableRecord {
+  readonly owner: NodeId;
+  readonly name: string;
+  readonly sequence: number;
+  /** Null for a tombstone: the owner has removed the record. */
+  readonly value: Uint8Array | null;
+}
+
+export const keyBytes = (owner: NodeId, name: string): Buffer => Buffer.from(`/${recordNamespace}/${owner}/${name}`);
+
+/** The value is base64, or null in a tombstone, which older versions therefore refuse rather than show as an empty note. */
+const signedBytes = (owner: string, name: string, sequence: number, value: string | null): Uint8Array =>
+  Buffer.from(`skein-table-1\n${JSON.stringify([owner, name, sequence, value])}`);
+
+export function signRecord(identity: Identity, record: Omit<TableRecord, 'owner'>): Buffer {
+  const { name, sequence } = record;
+  const value = record.value === null ? null : Buffer.from(record.value).toString('base64');
+  const signature = Buffer.from(identity.sign(signedBytes(identity.id, name, sequence, value))).toString('base64');
+  return Buffer.from(JSON.stringify({ owner: identity.id, name, sequence, value, signature }));
+}
+
+/** Null unless it is well-formed, belongs under `key` and is signed by its owner. */
+export function parseRecord(key: Uint8Array, bytes: Uint8Array): TableRecord | null {
+  if (bytes.length > hashTableRecordBytesMax) return null;
+  const fields = parseJson(Buffer.from(bytes).toString('utf8'));
+  if (!isObject(fields)) return null;
+  const { owner, name, sequence, value, signature } = fields;
+  if (!isNodeId(owner) || typeof name !== 'string' || typeof signature !== 'string') return null;
+  if (typeof value !== 'string' && value !== null) return null;
+  if (typeof sequence !== 'number' || !Number.isSafeInteger(sequence) || sequence < 0) return null;
+  if (!keyBytes(owner, name).equals(key)) return null;
+  if (!verifySignature(owner, signedBytes(owner, name, sequence, value), Buffer.from(signature, 'base64'))) return null;
+  return { owner, name, sequence, value: value === null ? null : Buffer.from(value, 'base64') };
+}

@@ -228,7 +228,13 @@ export const jobSchema = z.object({
       remarks: z.optional(z.array(z.string())),
       /** Large results that wait on their workers for `results.fetch`, and when the first of them are deleted. */
       deferred: z.optional(
-        z.object({ tasks: z.number(), bytes: z.number(), on: z.array(nodeRefSchema), expiresAt: wallTimeSchema }),
+        z.object({
+          tasks: z.number(),
+          files: z.number(),
+          bytes: z.number(),
+          on: z.array(nodeRefSchema),
+          expiresAt: wallTimeSchema,
+        }),
       ),
     }),
   ),

@@ -92,6 +92,6 @@ export function resultRemarks({ id, delivery }: Job): readonly string[] {
   const { remarks = [], deferred } = delivery ?? {};
   if (deferred === undefined) return remarks;
   const machines = deferred.on.map(({ name }) => name).join(', ');
-  const kept = `Large results (${bytesWords(deferred.bytes)}) stay on ${machines} until ${momentWords(deferred.expiresAt)}.`;
+  const kept = `Large results (${countWords(deferred.files, 'file')}, ${bytesWords(deferred.bytes)}) stay on ${machines} until ${momentWords(deferred.expiresAt)}.`;
   return [...remarks, `${kept} Get them: skein fetch ${id}`];
 }

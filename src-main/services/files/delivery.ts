@@ -72,6 +72,7 @@ export interface DeliveryState {
   /** Large results that wait on their workers until they are fetched. */
   readonly deferred?: {
     readonly tasks: number;
+    readonly files: number;
     readonly bytes: number;
     readonly workers: readonly NodeId[];
     readonly expiresAt: number;
@@ -80,6 +81,7 @@ export interface DeliveryState {
 
 interface DeferredResult {
   readonly worker: NodeId;
+  readonly files: number;
   readonly bytes: number;
   readonly expiresAt: number;
 }
@@ -119,6 +121,7 @@ export const isBrought = ({ state }: Task): boolean => deliveredStates.some((eac
 
 const summaryOf = (results: readonly DeferredResult[]): NonNullable<DeliveryState['deferred']> => ({
   tasks: results.length,
+  files: results.reduce((sum, { files }) => sum + files, 0),
   bytes: results.reduce((sum, { bytes }) => sum + bytes, 0),
   workers: [...new Set(results.map(({ worker }) => worker))],
   expiresAt: results.reduce((first, { expiresAt }) => Math.min(first, expiresAt), Infinity),
@@ -426,6 +429,7 @@ export class Delivery {
     if (attempt !== undefined)
       deferred.set(name, {
         worker: attempt.node,
+        files: outputs?.fileCount ?? 0,
         bytes: outputs?.bytes ?? 0,
         expiresAt: (attempt.endedAt ?? 0) + deferredMs,
       });

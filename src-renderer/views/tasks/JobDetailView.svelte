@@ -62,6 +62,8 @@
   );
   const again = $derived(job === null ? 0 : job.counts.failed + job.counts.cancelled);
   let cancelling = $state(false);
+  /** Files that a retry gets in their old state. */
+  let changedInputs = $state.raw<readonly string[]>([]);
 
   $effect(() => {
     const from = offset;
@@ -77,7 +79,9 @@
 
   async function retry(): Promise<void> {
     const answer = await app.notices.attempt(() => app.client.tasks.retry({ selector: `${selector}` }));
-    if (answer !== null) app.notices.good(t`${formatCount(answer.retried, 'task')} will run again.`);
+    if (answer === null) return;
+    app.notices.good(t`${formatCount(answer.retried, 'task')} will run again.`);
+    changedInputs = answer.changedInputs?.paths ?? [];
   }
 
   /** Sends it again with changes. The job itself never changes. */
@@ -94,8 +98,9 @@
     const submitted = await app.notices.attempt(async () => {
       const { submission } = await app.client.tasks.asked({ selector });
       if (submission === null) throw new Error('Only the machine that submitted a job can run it again.');
-      return app.client.tasks.submit(submission);
+      return app.client.tasks.submit({ ...submission, skipOwnResults: true });
     });
+    changedInputs = [];
     if (submitted !== null) app.router.go('tasks', String(submitted.job));
   }
 
@@ -168,6 +173,14 @@
             {t`with the files as they were when it was sent`}</span
           >
           <span>{@render runAgainButton()} {t`the whole job, with the files as they are now`}</span>
+        </div>
+      {/if}
+      {#if changedInputs.length > 0}
+        <div class="caution flex flex-wrap items-center gap-x-4 gap-y-2">
+          <p class="grow basis-80">
+            {t`The retry uses the files as they were submitted. Changed since: ${nameList(changedInputs)}.`}
+          </p>
+          {@render runAgainButton()}
         </div>
       {/if}
       <dl class="counts">

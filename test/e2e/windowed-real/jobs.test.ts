@@ -6,6 +6,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildRenderer } from '../../../scripts/build-renderer.ts';
 import { NodeProcess, until } from '../../../scripts/swarm/node-process.ts';
+import { joinSwarm } from '../../../shared/contract/client.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 
@@ -217,6 +218,27 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     await follow.waitFor({ state: 'detached' });
     await node.api.tasks.cancel({ selector: String(longer) });
   }, 120_000);
+
+  it('fetch large results that stayed on another machine', async () => {
+    const attic = new NodeProcess({ name: 'attic', home: join(folder, 'attic') });
+    await attic.start();
+    try {
+      await joinSwarm(attic.api, (await node.api.swarm.invite({ autoApprove: true })).link);
+      await attic.api.policy.set({ accepts: { from: 'everyone' } });
+      const script = 'echo done > report.txt; seq 10000 | xargs mkdir';
+      const asked = { argv: ['sh', '-c', script], cwd: work, outputFolder: 'large', on: 'attic', createdFiles: true };
+      const { job } = await node.api.tasks.submit(asked);
+      await window.page.setViewportSize({ width: 1_360, height: 860 });
+      await window.go(`#/tasks/${job}`);
+      await window.sees('are still on attic');
+      expect(await window.picture('deferred-results')).toEqual([]);
+      await window.page.getByRole('button', { name: 'Fetch results' }).click();
+      await window.sees('1 task back in');
+      expect(await readFile(join(work, 'large', 'report.txt'), 'utf8')).toBe('done\n');
+    } finally {
+      await attic.stop();
+    }
+  });
 
   it('broke no content policy and complained about nothing on the way', () => {
     expect(window.complaints).toEqual([]);

@@ -141,7 +141,6 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByRole('combobox', { name: 'Folder on this machine' }).fill(work);
     await page.getByRole('button', { name: 'Each file' }).click();
     await page.getByLabel('Files or patterns, one per line').fill('*.txt');
-    await page.getByLabel('Bring back').fill('{file}.done');
     await page.getByLabel('Name (optional)').fill('Odd names');
     await studio.sees('60 tasks');
     await studio.press('Control+Enter');

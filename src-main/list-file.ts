@@ -1,16 +1,23 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import type { TypedList } from '../shared/contract/typed-each.ts';
-import { usage } from '../shared/domain/failure.ts';
+import { fail, FailureError, usage } from '../shared/domain/failure.ts';
+import { unfinishedWarning, whenWritten } from './file-writers.ts';
 
 /** A request to the node holds 32 MiB, of which quotes and escapes take their part. */
 export const listBytesMax = 24 * 1_024 * 1_024;
 /** Of a line that is shown because it cannot be read. */
 const shownCharsMax = 40;
 
-/** The text of a list in a file. Throws `bad-input`. */
-export const readListFile = async (path: string, list: TypedList): Promise<string> =>
-  listText(await readNamed(path, list.name), list);
+/** The text of a list in a file. Throws `bad-input`. A file that is still being written is refused, unless the caller can `warn`. */
+export async function readListFile(path: string, list: TypedList, warn = refuseUnfinished): Promise<string> {
+  const read = (): Promise<Buffer> => readNamed(path, list.name);
+  return listText(await whenWritten(path, read, () => warn(unfinishedWarning(path))), list);
+}
+
+function refuseUnfinished(message: string): void {
+  throw new FailureError(fail('precondition-failed', message, 'Try again when it is complete.').failure);
+}
 
 /** The text of a list, in the encoding that it is marked with. Throws `bad-input`. */
 export function listText(bytes: Buffer, list: TypedList): string {

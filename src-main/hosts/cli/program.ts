@@ -40,9 +40,11 @@ export async function runCli(world: Surroundings): Promise<number> {
       exitCode = await (action as unknown as Action)(context, owner.opts(), ...args.slice(0, -2)).finally(unwatch);
     };
   try {
-    await addCommands(program, run, program.parseOptions([...before]).operands[0]);
+    const { operands } = program.parseOptions([...before]);
+    await addCommands(program, run, operands[0]);
     inheritBehaviour(program);
-    await program.parseAsync([...before], { from: 'user' });
+    const takesCommand = commandNamed(program, operands).usage().includes('-- COMMAND');
+    await program.parseAsync([...(takesCommand ? before : world.argv)], { from: 'user' });
     return exitCode;
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return exitCodes.done;
@@ -56,7 +58,13 @@ export async function runCli(world: Surroundings): Promise<number> {
   }
 }
 
-/** Everything after the first `--` is the command to run, untouched. */
+/** The innermost command that these words name. */
+function commandNamed(parent: Command, [name, ...rest]: readonly string[]): Command {
+  const child = parent.commands.find((command) => [command.name(), ...command.aliases()].includes(name ?? ''));
+  return child === undefined ? parent : commandNamed(child, rest);
+}
+
+/** Everything after the first `--` is left untouched: it is the command to run where the usage shows one, and otherwise arguments. */
 function splitAtDashes(argv: readonly string[]): { before: readonly string[]; command: readonly string[] | null } {
   const at = argv.indexOf('--');
   return at < 0 ? { before: argv, command: null } : { before: argv.slice(0, at), command: argv.slice(at + 1) };

@@ -14,6 +14,8 @@ export interface EachTyped {
   readonly eachMachine?: boolean;
   readonly array?: string;
   readonly encoding?: string;
+  /** False if the first row of a table is data. */
+  readonly header?: boolean;
 }
 
 export interface TypedList {
@@ -47,6 +49,8 @@ export async function eachOf(typed: EachTyped, typing: EachTyping): Promise<Subm
   if (names.length > 1) throw usage(`${names.join(' and ')} cannot be used together`, 'Choose one of them.');
   if (encoding !== undefined && eachLine === undefined && eachRow === undefined)
     throw usage(`${dashes}encoding has nothing to read`, `Use it with ${dashes}each-line or ${dashes}each-row.`);
+  if (typed.header === false && eachRow === undefined)
+    throw usage(`${dashes}no-header has no table to read`, `Use it with ${dashes}each-row.`);
   if (eachFile) return { type: 'files', globs: [...eachFile] };
   if (eachLine !== undefined) return { type: 'lines', lines: await readLines(eachLine, encoding, typing) };
   if (eachRow !== undefined) {
@@ -54,7 +58,7 @@ export async function eachOf(typed: EachTyped, typing: EachTyping): Promise<Subm
     const text = await typing.readList({ name, source: eachRow, encoding });
     if (text.trim() === '')
       throw usage(`${name} ${eachRow} is empty`, 'Give a table with the names of its columns and at least one row.');
-    return { type: 'rows', text };
+    return { type: 'rows', text, ...(typed.header === false ? { header: false } : {}) };
   }
   if (eachMessage !== undefined) return { type: 'messages', queue: eachMessage };
   if (eachMachine === true) return { type: 'machines' };
@@ -89,18 +93,19 @@ export function numbersOf(text: string, name: string): NonNullable<Submission['e
   const count = ranges.reduce((sum, { from, to, step }) => sum + Math.floor((to - from) / step) + 1, 0);
   if (count > tasksMax)
     throw usage(`${name} ${text} has ${count} numbers: a job may have ${tasksMax} tasks`, 'Split the job.');
-  const numbers = ranges.flatMap(({ from, to, step }) =>
-    Array.from({ length: Math.floor((to - from) / step) + 1 }, (_, at) => from + at * step),
-  );
-  return { type: 'numbers', numbers: [...new Set(numbers)] };
+  const digitsOf = new Map<number, number>();
+  for (const { from, to, step, digits = 0 } of ranges)
+    for (let number = from; number <= to; number += step) digitsOf.set(number, digitsOf.get(number) ?? digits);
+  const digits = [...digitsOf.values()];
+  return { type: 'numbers', numbers: [...digitsOf.keys()], ...(digits.some((count) => count > 0) ? { digits } : {}) };
 }
 
-/** `7`, `1-100`, `1..100`, and with a step `1-100:2` or `1..100..2`. */
+/** `7`, `1-100`, `1..100`, and with a step `1-100:2` or `1..100..2`. A leading zero, as in `001-100`, gives all numbers that width. */
 function rangeOf(
   part: string,
   whole: string,
   name: string,
-): { readonly from: number; readonly to: number; readonly step: number } {
+): { readonly from: number; readonly to: number; readonly step: number; readonly digits?: number } {
   const match = /^(\d{1,15})(?:\s*(?:[-–]|\.\.)\s*(\d{1,15})(?:(?::|\.\.)(\d{1,15}))?)?$/.exec(part);
   const [, from, to = from, step = '1'] = match ?? [];
   if (from === undefined || Number(to) < Number(from) || Number(step) < 1) {
@@ -109,5 +114,11 @@ function rangeOf(
       'Give numbers, such as 1,3,5, or the first and the last, such as 1-100, or 1-100:2 for every second.',
     );
   }
-  return { from: Number(from), to: Number(to), step: Number(step) };
+  const padded = [from, to].find((end) => /^0\d/.test(end ?? ''));
+  return {
+    from: Number(from),
+    to: Number(to),
+    step: Number(step),
+    ...(padded === undefined ? {} : { digits: padded.length }),
+  };
 }

@@ -8,20 +8,42 @@ export type PlaceholderValues = Pick<TaskItem, 'index' | 'file' | 'line' | 'name
 export const placeholderNames = ['file', 'name', 'stem', 'ext', 'index', 'line'] as const;
 type PlaceholderName = (typeof placeholderNames)[number];
 
-/** After `$` braces belong to a shell: `${file}`. */
-const placeholder = /(?<!\$)\{(file|name|stem|ext|index|line)\}/g;
-/** One of those, or a word that a job may give a meaning. */
-const anyPlaceholder = /(?<!\$)\{([^{}]*)\}/g;
+/** A word in double braces, or in single ones. After `$` braces belong to a shell: `${file}`. */
+const inBraces = /(?<!\$)\{(?:\{([^{}]*)\}|([^{}]*))\}/g;
 
 /**
- * Replaces placeholders in one pass, so that a file whose name holds `{line}` is left as it is.
- * Other braces, as in `awk '{print $1}'`, are kept. A placeholder without a value stays as typed.
+ * Replaces each `{name}` for which `valueOf` has a value, and turns `{{name}}` into a literal `{name}` for the same names. All other
+ * braces, as in `awk '{print $1}'`, are kept. It is one pass, so a file whose name holds `{line}` is left as it is.
  */
+export const replaceBraces = (
+  template: string,
+  valueOf: (name: string) => string | undefined,
+  written: (value: string, name: string) => string = (value) => value,
+): string =>
+  template.replace(inBraces, (whole, literal: string | undefined, name: string | undefined) => {
+    const value = valueOf(literal ?? name ?? '');
+    if (value === undefined) return whole;
+    return name === undefined ? whole.slice(1, -1) : written(value, name);
+  });
+
+/** Replaces the placeholders of one task. A placeholder without a value stays as typed. */
 export const expandPlaceholders = (
   template: string,
   values: PlaceholderValues,
-  encode = (value: string): string => value,
-): string => replaced(template, values, encode);
+  written?: (value: string, name: string) => string,
+): string => replaceBraces(template, (name) => valueOf(name, values), written);
+
+/** What workers below `safeDefaultsLevel` make of a text: they know no double braces. */
+export const expandUnquoted = (template: string, values: PlaceholderValues): string =>
+  template.replace(/(?<!\$)\{([^{}]*)\}/g, (whole, name: string) => valueOf(name, values) ?? whole);
+
+/** Gives `{index}` leading zeros. It takes the place of the number, which stays as it is for `SKEIN_INDEX`. */
+export const paddedIndex = (index: number, digits = 0): Pick<TaskItem, 'named'> =>
+  String(index).length < digits ? { named: { index: String(index).padStart(digits, '0') } } : {};
+
+/** Turns `{{name}}` into `{name}` for these names, and leaves `{name}` alone. */
+export const unescapeBraces = (template: string, names: readonly string[]): string =>
+  replaceBraces(template, (name) => (names.includes(name) ? `{${name}}` : undefined));
 
 /**
  * Replaces the placeholders of a pattern for files. Where it holds wildcards of its own, letters of names that would be some are
@@ -29,43 +51,38 @@ export const expandPlaceholders = (
  */
 export function expandPattern(pattern: string, values: PlaceholderValues): string {
   if (!/[*?[]/.test(pattern)) return expandPlaceholders(pattern, values);
-  return replaced(pattern, values, (value) => value.replace(/[*?[(]/g, '[$&]').replaceAll('\\', '?'));
+  return expandPlaceholders(pattern, values, (value) => value.replace(/[*?[(]/g, '[$&]').replaceAll('\\', '?'));
 }
 
-function replaced(template: string, values: PlaceholderValues, written: (value: string) => string): string {
-  return template.replace(anyPlaceholder, (whole, name: string) => {
-    const value = valueOf(name, values);
-    return value === undefined ? whole : written(value);
-  });
-}
+/** The words in single braces: those that are placeholders if the job gives them a meaning. */
+export const placeholdersIn = (templates: readonly string[]): readonly string[] =>
+  templates.flatMap((template) => [...template.matchAll(inBraces)].flatMap(([, , name]) => name ?? []));
 
 /** What the words in braces of a text stand for in one task, without those that stay as they are. */
 export const valuesIn = (template: string, values: PlaceholderValues): readonly string[] =>
-  [...template.matchAll(anyPlaceholder)].flatMap(([, name = '']) => valueOf(name, values) ?? []);
+  placeholdersIn([template]).flatMap((name) => valueOf(name, values) ?? []);
 
-/** Words in braces that a job may give a meaning, without those of a shell, in the order in which they appear. */
+/** Words in single or double braces, in the order in which they appear: a task needs a value to replace either. */
 export function wordsInBraces(templates: readonly string[]): readonly string[] {
-  const words = templates.flatMap((template) => [...template.matchAll(anyPlaceholder)]);
-  return [...new Set(words.map(([, name = '']) => name))];
+  const words = templates.flatMap((template) => [...template.matchAll(inBraces)]);
+  return [...new Set(words.map(([, literal, name]) => literal ?? name ?? ''))];
 }
-
-/** Whether a text holds one of the placeholders that every job knows. */
-export const hasPlaceholder = (template: string): boolean => template.search(placeholder) >= 0;
 
 /** Placeholders in `templates` that tasks of this kind have no value for: their use is a mistake of the person. */
 export function missingPlaceholders(
   templates: readonly string[],
   has: { readonly file: boolean; readonly line: boolean },
 ): readonly PlaceholderName[] {
-  const used = new Set<PlaceholderName>();
-  for (const template of templates) {
-    for (const match of template.matchAll(placeholder)) used.add(match[1] as PlaceholderName);
-  }
+  const used = placeholdersIn(templates);
   return placeholderNames.filter((name) => {
-    if (!used.has(name) || name === 'index') return false;
+    if (!used.includes(name) || name === 'index') return false;
     return name === 'line' ? !has.line : !has.file;
   });
 }
+
+/** Whether a placeholder stands for the task's file or for the beginning of its name or path. */
+export const isPathPlaceholder = (name: string, { file }: PlaceholderValues): boolean =>
+  file !== undefined && !['index', 'ext', 'line'].includes(name);
 
 /** What a task is about, for people: its file, its line, the cells of its row that it uses, or its index. */
 export const labelOf = (values: PlaceholderValues): string => values.file ?? lineOf(values) ?? `#${values.index}`;
@@ -81,7 +98,7 @@ export function partsOfPath(file: string): Readonly<Record<string, string>> {
   const dir = posix.dirname(file);
   const { name, stem } = nameParts(file);
   const whole = posix.join(dir, stem);
-  return { '.': whole, noext: whole, dir, '//': dir, '/': name, '/.': stem };
+  return { '.': whole, noext: whole, unique: whole, dir, '//': dir, '/': name, '/.': stem };
 }
 
 function valueOf(name: string, values: PlaceholderValues): string | undefined {

@@ -81,7 +81,7 @@ describe('a table', () => {
     '```\r\nname;city\r\nAnna;Bonn\r\n```',
     '```json\n{"name": "Anna", "city": "Bonn"}\n```\n\n',
   ])('reads a table between the backticks of Markdown: %j', (text) => {
-    expect(readTable(text)).toEqual({ columns: ['name', 'city'], rows: [['Anna', 'Bonn']], remarks: [] });
+    expect(readTable(text)).toMatchObject({ columns: ['name', 'city'], rows: [['Anna', 'Bonn']], remarks: [] });
   });
 
   it.each([

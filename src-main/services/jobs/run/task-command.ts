@@ -1,19 +1,29 @@
-import { cmdCommandIndex, joinCmdCommand } from '../../../windows/cmd-quoting.ts';
-import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
+import { fillCommand, type CmdJoining } from '../../common/fill-command.ts';
+import { expandPlaceholders, isPathPlaceholder, type PlaceholderValues } from '../../common/placeholders.ts';
 import { passableCommand } from './raw-arguments.ts';
 
-/** The command of one task, with its placeholders replaced. Throws `bad-input` for a value that cmd.exe cannot take as text. */
+/**
+ * The command of one task as it is started: placeholders are replaced, and quoted where a shell will parse them. Throws `bad-input`
+ * for a value that cannot be quoted where it stands.
+ */
 export function taskCommand(
   argv: readonly string[],
   values: PlaceholderValues,
   platform: NodeJS.Platform = process.platform,
 ): readonly string[] {
-  const at = platform === 'win32' ? cmdCommandIndex(argv) : -1;
-  // `cmd /c {line}` runs a list of commands, as `sh -c {line}` does.
-  if (at >= 0 && argv.slice(at).join(' ') !== '{line}')
-    return joinCmdCommand(argv, (word, encode) => expandPlaceholders(word, values, encode));
-  return passableCommand(
-    argv.map((word) => expandPlaceholders(word, values)),
-    platform,
-  );
+  return passableCommand(quotedCommand(argv, values, platform === 'win32' ? 'always' : 'never'), platform);
 }
+
+/** The same before it is adapted to a system. */
+export const quotedCommand = (
+  argv: readonly string[],
+  values: PlaceholderValues,
+  joinsCmd: CmdJoining,
+): readonly string[] =>
+  fillCommand(
+    (mark) =>
+      argv.map((word) =>
+        expandPlaceholders(word, values, (text, name) => mark({ text, isPath: isPathPlaceholder(name, values) })),
+      ),
+    joinsCmd,
+  );

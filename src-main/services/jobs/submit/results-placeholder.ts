@@ -3,14 +3,32 @@ import { resultsWord } from '../../../../shared/domain/allowed-commands.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { shellWords } from '../../../../shared/domain/shell-words.ts';
 import { commandWordsMax } from '../../../../shared/domain/task.ts';
-import { cmdCommandIndex, isPlainForCmd, joinCmdCommand } from '../../../windows/cmd-quoting.ts';
+import { cmdCommandIndex } from '../../../windows/cmd-quoting.ts';
+import { fillCommand } from '../../common/fill-command.ts';
+import { placeholderNames, replaceBraces } from '../../common/placeholders.ts';
+import { shellScriptsIn } from '../../common/shell-scripts.ts';
 import type { SelectedEntry } from '../../files/folder-walk.ts';
 
 /** The command with the names of results: as words of their own, or quoted within a line for a shell. */
 export function withResults({ argv }: Pick<CheckedSubmission, 'argv'>, results: readonly SelectedEntry[]): string[] {
-  const names = results.map(({ path }) => path);
-  const needsCmdQuoting = cmdCommandIndex(argv) >= 0 && !names.every(isPlainForCmd);
-  const words = needsCmdQuoting ? forCmd(argv, names) : withNames(argv, names, shellWords);
+  const names = results.map(({ path }) => withLiteralBraces(path));
+  const scripts = shellScriptsIn(argv);
+  const isScript = (at: number): boolean =>
+    cmdCommandIndex(argv) >= 0 || scripts.some(({ from, to }) => from <= at && at < to);
+  const words = fillCommand((mark) => {
+    const marks = (): string[] => names.map((text) => mark({ text, isPath: true }));
+    return argv.flatMap((word, at) => {
+      if (word === resultsWord) return marks();
+      // Other programs, such as ssh, get a list that a shell can read.
+      if (!isScript(at)) return withList(word, () => shellWords(names));
+      // Like "$@", a quoted "{results}" is still one argument for each name.
+      const unquoted = word.replace(
+        quotedResults,
+        (_, quote: string) => quote + marks().join(`${quote} ${quote}`) + quote,
+      );
+      return withList(unquoted, () => marks().join(' '));
+    });
+  }, 'if-needed');
   if (words.length > commandWordsMax)
     throw new FailureError(
       fail(
@@ -19,26 +37,14 @@ export function withResults({ argv }: Pick<CheckedSubmission, 'argv'>, results: 
         "Have a shell list the files, such as: -- sh -c 'cat *.txt'",
       ).failure,
     );
-  return words;
+  return [...words];
 }
 
-const withNames = (
-  argv: readonly string[],
-  names: readonly string[],
-  join: (names: readonly string[]) => string,
-): string[] =>
-  argv.flatMap((word) => (word === resultsWord ? names : [word.replaceAll(resultsWord, () => join(names))]));
+const quotedResults = /(?<=\s)(["'])\{results\}\1(?![^\s;|&)<>])/g;
 
-/** The machine that runs the command can no longer tell these names from cmd's syntax, so they are escaped here. */
-function forCmd(argv: readonly string[], names: readonly string[]): string[] {
-  const numbered = withNames(
-    argv,
-    names.map((_, at) => `{results:${at}}`),
-    (all) => all.join(' '),
-  );
-  return [
-    ...joinCmdCommand(numbered, (word, encode) =>
-      word.replace(/\{results:(\d+)\}/g, (_, at: string) => encode(names[Number(at)] ?? '')),
-    ),
-  ];
-}
+const withList = (word: string, list: () => string): string =>
+  replaceBraces(word, (name) => (`{${name}}` === resultsWord ? '' : undefined), list);
+
+/** The worker replaces placeholders later, and must not find one in a name such as `page{index}.txt`. */
+const withLiteralBraces = (name: string): string =>
+  name.replace(new RegExp(`(?<!\\$)\\{(?:${placeholderNames.join('|')})\\}`, 'g'), '{$&}');

@@ -8,6 +8,8 @@ import { remarksOnRows, type Row } from './odd-rows.ts';
 export interface Table {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
+  /** Whether the first row was taken for the names of the columns. */
+  readonly hasHeader: boolean;
   /** What was taken for something else than a row, in sentences. */
   readonly remarks: readonly string[];
 }
@@ -22,11 +24,14 @@ const sampleRows = 200;
 const lineCharsMax = 65_536;
 
 /** Reads CSV, TSV and the like as spreadsheets save them, JSON Lines, and a JSON array of objects. Throws `bad-input`, naming the line. */
-export function readTable(marked: string): Table {
+export function readTable(marked: string, hasHeader = true): Table {
   const text = unfenced(marked.replace(/^\uFEFF/, ''));
-  const table = /^\s*(\{\s*["}]|\[\s*\{)/.test(text) ? jsonTable(text) : csvTable(text);
+  const table = /^\s*(\{\s*["}]|\[\s*\{)/.test(text) ? jsonTable(text) : csvTable(text, hasHeader);
   if (table.rows.length === 0)
-    refuse('The table has no rows below the names of its columns.', 'Give at least one row.');
+    refuse(
+      'The table has no rows below the names of its columns.',
+      'Give at least one row, or add --no-header if the first row is data.',
+    );
   if (table.rows.length > tasksPerJobMax) {
     const message = `The table has ${table.rows.length} rows: a job may have ${tasksPerJobMax} tasks.`;
     throw new FailureError(fail('limit-reached', message, 'Split it, and submit a job for each part.').failure);
@@ -55,10 +60,11 @@ function unfenced(text: string): string {
   return opening !== undefined && /[\r\n]```$/.test(whole.slice(-4)) ? whole.slice(opening.length, -3) : text;
 }
 
-function csvTable(text: string): Table {
+function csvTable(text: string, hasHeader: boolean): Table {
   const [line = '', named] = /^sep=(.)(?:\r\n|\n|\r)/i.exec(text) ?? [];
   const body = text.slice(line.length);
   const rows = csvRows(body, named ?? separatorOf(body), named === undefined ? 0 : 1);
+  if (!hasHeader) return numberedTable(rows);
   const width = Math.max(0, ...rows.slice(0, sampleRows).map(({ cells }) => filledWidth(cells)));
   // One cell alone above a table with several columns is its title.
   const title = rows.findIndex(({ cells }) => width < 2 || filledWidth(cells) > 1);
@@ -75,7 +81,15 @@ function csvTable(text: string): Table {
   if (above.length > 0)
     remarks.push(`Taken as a title above the table, not as a row: ${above.slice(0, 3).join(', ')}.`);
   remarks.push(...remarksOnRows(others, filledWidth(columns)));
-  return { columns, rows: others.map(({ cells }) => columns.map((_, at) => cells[at] ?? '')), remarks };
+  return { columns, rows: others.map(({ cells }) => columns.map((_, at) => cells[at] ?? '')), hasHeader, remarks };
+}
+
+/** Every row is data, and the columns are called 1, 2 and so on. */
+function numberedTable(rows: readonly Row[]): Table {
+  const width = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
+  const columns = Array.from({ length: width }, (_, at) => String(at + 1));
+  const cells = rows.map((row) => columns.map((_, at) => row.cells[at] ?? ''));
+  return { columns, rows: cells, hasHeader: false, remarks: remarksOnRows(rows, width) };
 }
 
 /** Cells up to the last one that holds anything. */
@@ -144,26 +158,18 @@ function rowsAlike(text: string, separator: string): number | null {
   }
 }
 
-/** A number as it is written: a long one would lose digits. */
-class ExactNumber {
-  readonly text: string;
+/** JSON source text access (ES2026), which TypeScript does not declare yet. */
+const rawJson = JSON as unknown as { rawJSON(text: string): unknown; isRawJSON(value: unknown): boolean };
 
-  constructor(text: string) {
-    this.text = text;
-  }
-
-  toJSON(): number {
-    return Number(this.text);
-  }
-}
-
+/** Keeps each number as it is written: as a double, 9007199254740993 and 1.10 would change. */
 const exactly = (_key: string, value: unknown, context?: { readonly source?: string }): unknown =>
-  typeof value === 'number' && context?.source !== undefined ? new ExactNumber(context.source) : value;
+  typeof value === 'number' && context?.source !== undefined ? rawJson.rawJSON(context.source) : value;
 
 function jsonTable(text: string): Table {
   const objects = text.trimStart().startsWith('[') ? jsonArray(text) : jsonLines(text);
   const columns = [...new Set(objects.flatMap((row) => Object.keys(row)))];
-  return { columns, rows: objects.map((row) => columns.map((column) => cellText(row[column]))), remarks: [] };
+  const rows = objects.map((row) => columns.map((column) => (Object.hasOwn(row, column) ? cellText(row[column]) : '')));
+  return { columns, rows, hasHeader: false, remarks: [] };
 }
 
 function jsonLines(text: string): readonly Readonly<Record<string, unknown>>[] {
@@ -181,7 +187,7 @@ const jsonObject = (text: string, where: string): Readonly<Record<string, unknow
   objectOf(jsonValue(text, where), where);
 
 function objectOf(value: unknown, where: string): Readonly<Record<string, unknown>> {
-  return isRecord(value) && !(value instanceof ExactNumber)
+  return isRecord(value) && !rawJson.isRawJSON(value)
     ? value
     : refuse(`${where} is no JSON object.`, 'Give an object such as {"name": "Anna"} a line.');
 }
@@ -196,7 +202,6 @@ function jsonValue(text: string, where: string): unknown {
 
 function cellText(value: unknown): string {
   if (value === undefined || value === null) return '';
-  if (value instanceof ExactNumber) return value.text;
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 

@@ -1,6 +1,15 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
-import { hasPlaceholder, missingPlaceholders, partsOfPath, wordsInBraces } from '../../common/placeholders.ts';
+import {
+  missingPlaceholders,
+  partsOfPath,
+  placeholderNames,
+  placeholdersIn,
+  replaceBraces,
+  unescapeBraces,
+  wordsInBraces,
+} from '../../common/placeholders.ts';
+import { isPosixShell, shellScriptsIn } from '../../common/shell-scripts.ts';
 import { columnAt, type Table } from './rows.ts';
 
 /** The words of a submission, with placeholders that every machine knows, and what further ones stand for. */
@@ -30,12 +39,23 @@ const columnsShown = 12;
 
 /** Finds out what the placeholders of a submission mean. Throws `bad-input` for one that has no meaning. */
 export function wordingOf(words: Words, table: Table | null): Wording {
-  if (table !== null) return wordingOfRows(words, table);
-  // Whoever runs one command has no elements to name: braces are the program's own.
-  if (words.isFollowed !== true) checkMissing(words);
   const { each, argv, outputs } = words;
-  if (each.type === 'once' || each.type === 'rows') return { argv, outputs, named: () => undefined, remarks: [] };
-  return wordingOfElements(words, wholeElement[each.type], each.type);
+  // Whoever runs one command has no elements to name: braces are the program's own.
+  if (table === null && words.isFollowed !== true) checkMissing(words);
+  const wording =
+    table !== null
+      ? wordingOfRows(words, table)
+      : each.type === 'once' || each.type === 'rows'
+        ? { argv, outputs, named: () => undefined, remarks: [] }
+        : wordingOfElements(words, wholeElement[each.type], each.type);
+  if (words.isFollowed === true) return wording;
+  // A worker unescapes only the names that its task has a value for.
+  const valueless = missingPlaceholders(
+    placeholderNames.map((name) => `{${name}}`),
+    elementsOf(each),
+  ).filter((name) => table === null || columnAt(table, name) === null);
+  const unescaped = (texts: readonly string[]): string[] => texts.map((text) => unescapeBraces(text, valueless));
+  return { ...wording, argv: unescaped(wording.argv), outputs: unescaped(wording.outputs) };
 }
 
 /**
@@ -43,21 +63,37 @@ export function wordingOf(words: Words, table: Table | null): Wording {
  * `find {file} -exec cat {} +`. A command over files or lines that names none gets it as its last argument.
  */
 function wordingOfElements({ argv, outputs, env }: Words, whole: string, type: keyof typeof wholeElement): Wording {
-  const withElement = (text: string): string => text.replace(/(?<!\$)\{\}/g, whole);
-  const isNamed = argv.some((part) => part.includes(whole));
-  const given = isNamed ? argv : argv.map(withElement);
-  const results = outputs.map(withElement);
+  const replacing = (value: string) => (text: string) =>
+    replaceBraces(text, (name) => (name === '' ? value : undefined));
+  const isNamed = placeholdersIn(argv).includes(whole.slice(1, -1));
+  const given = argv.map(replacing(isNamed ? '{}' : whole));
+  const results = outputs.map(replacing(whole));
   const settings = Object.values(env);
-  const partsIn = (texts: readonly string[]): readonly string[] =>
-    type === 'files' ? wordsInBraces(texts).filter((word) => Object.hasOwn(partsOfPath(''), word)) : [];
-  const parts = partsIn([...given, ...results, ...settings]);
-  const getsElement = [...given, ...settings].some(hasPlaceholder) || partsIn([...given, ...settings]).length > 0;
+  const isPart = (word: string): boolean => type === 'files' && Object.hasOwn(partsOfPath(''), word);
+  const parts = wordsInBraces([...given, ...results, ...settings]).filter(isPart);
+  const getsElement = placeholdersIn([...given, ...settings]).some(
+    (word) => isPart(word) || placeholderNames.some((name) => name === word),
+  );
   const isOwed = !getsElement && (type === 'files' || type === 'lines');
   return {
-    argv: isOwed ? [...given, whole] : given,
+    ...(isOwed ? withLastArgument(given, whole) : { argv: given, remarks: [] }),
     outputs: results,
     named: ({ file }) => (file === undefined || parts.length === 0 ? undefined : picked(partsOfPath(file), parts)),
-    remarks: [],
+  };
+}
+
+/** The first argument after the script of `sh -c` is `$0`, so a script that reads `$1` needs a name before the element. */
+function withLastArgument(argv: readonly string[], element: string): Pick<Wording, 'argv' | 'remarks'> {
+  const script = shellScriptsIn(argv).at(-1);
+  const appended = { argv: [...argv, element], remarks: [] };
+  if (script?.language !== 'posix' || script.to < argv.length || !argv.some(isPosixShell)) return appended;
+  // In `awk '{print $0}'` the variable is not the shell's.
+  const text = argv.at(-1)?.replace(/("(?:\\.|[^"\\])*")|\\.|'[^']*'/gs, '$1') ?? '';
+  if (/\$\{?0/.test(text)) return appended;
+  if (/\$\{?[1@*]/.test(text)) return { argv: [...argv, 'sh', element], remarks: [] };
+  return {
+    ...appended,
+    remarks: [`The script uses neither ${element} nor "$1", so every task runs the same command.`],
   };
 }
 
@@ -71,17 +107,20 @@ function wordingOfRows({ argv, outputs, env }: Words, table: Table): Wording {
         return at === null ? [] : [[word, at] as const];
       }),
     );
-  if (placesOf([...argv, ...Object.values(env)]).size === 0)
-    refuse('The command uses no column of the table.', columns);
+  const used = placeholdersIn([...argv, ...Object.values(env)]).filter((word) => columnAt(table, word) !== null);
+  if (used.length === 0) refuse('The command uses no column of the table.', columns);
   const all = [...argv, ...outputs, ...Object.values(env)];
   const places = placesOf(all);
-  const unknown = wordsInBraces(all).filter((word) => /^[\p{L}_][\p{L}\p{N}_ -]*$/u.test(word) && !places.has(word));
+  const unknown = [...new Set(placeholdersIn(all))].filter(
+    (word) => /^[\p{L}_][\p{L}\p{N}_ -]*$/u.test(word) && !places.has(word),
+  );
   return {
     argv,
     outputs,
     named: ({ row }) =>
       row === undefined ? undefined : Object.fromEntries([...places].map(([word, at]) => [word, row[at] ?? ''])),
     remarks: [
+      ...headerRemarks(table, used),
       ...table.remarks,
       ...unknown
         .filter((word) => word !== 'index')
@@ -90,17 +129,28 @@ function wordingOfRows({ argv, outputs, env }: Words, table: Table): Wording {
   };
 }
 
+/** A command that uses no column by its name gives no sign that the first row holds names. */
+function headerRemarks({ columns, hasHeader }: Table, used: readonly string[]): readonly string[] {
+  if (!hasHeader || !used.every((word) => /^\d+$/.test(word) && Number(word) <= columns.length)) return [];
+  const row = columns.join(', ').slice(0, 100);
+  return [`The first row (${row}) was taken as the header and has no task. If it is data, add --no-header.`];
+}
+
+const elementsOf = ({ type }: Words['each']): { readonly file: boolean; readonly line: boolean } => ({
+  file: type === 'files',
+  line: ['lines', 'messages', 'machines'].includes(type),
+});
+
 const picked = (values: Readonly<Record<string, string>>, names: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(names.map((name) => [name, values[name] ?? '']));
 
 function checkMissing({ each, argv, outputs, env }: Words): void {
-  const has = { file: each.type === 'files', line: ['lines', 'messages', 'machines'].includes(each.type) };
-  const missing = missingPlaceholders([...argv, ...outputs, ...Object.values(env)], has)[0];
+  const missing = missingPlaceholders([...argv, ...outputs, ...Object.values(env)], elementsOf(each))[0];
   if (missing === undefined) return;
   const option = missing === 'line' ? '--each-line' : '--each-file';
   refuse(
     `{${missing}} stands for nothing here: the job has no ${missing === 'line' ? 'lines' : 'files'}.`,
-    `Use ${option}, or take the placeholder out.`,
+    `Use ${option}, or write {{${missing}}} for the literal text.`,
   );
 }
 

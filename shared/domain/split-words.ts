@@ -17,6 +17,10 @@ export function splitCommandLine(line: string): ArgvResult {
   let at = 0;
   while (at < line.length) {
     const character = line.charAt(at);
+    if (!isPath && line.startsWith('\\\n', at)) {
+      at += 2;
+      continue;
+    }
     if (/\s/.test(character)) {
       if (word !== null) argv.push(word);
       word = null;

@@ -1,7 +1,9 @@
 import type { Blank } from '../../../shared/contract/job-files.ts';
 import { usage } from '../../../shared/domain/failure.ts';
 import { nearestOf } from '../../../shared/domain/nearest.ts';
-import { at, type Place, type TextEntry, type TextValue } from './job-text.ts';
+import { fillCommand } from '../common/fill-command.ts';
+import { replaceBraces } from '../common/placeholders.ts';
+import { readEntry, type Place, type TextEntry, type TextValue } from './job-text.ts';
 import { textOf, wordsOf } from './typed-values.ts';
 
 /** Words in braces that stand for something in every job. */
@@ -25,21 +27,22 @@ export function blanksOf(entries: readonly TextEntry[], place: Place): readonly 
       throw usage(`${place(odd.line)}: a field has no “${odd.key}”.`, 'It has a default, and a sentence: about.');
     const partOf = (wanted: string): string | null => {
       const part = parts.find(({ key }) => key === wanted);
-      return part === undefined ? null : textOf(part);
+      return part === undefined ? null : readEntry(part, place, textOf);
     };
     // A value alone is what holds where nothing is said.
-    if (parts.length === 0) return { name, about: '', value: field.value === '' ? null : textOf(field) };
+    if (parts.length === 0)
+      return { name, about: '', value: field.value === '' ? null : readEntry(field, place, textOf) };
     return { name, about: partOf('about') ?? '', value: partOf('default') };
   });
 }
 
-/** Puts values into the places of the fields. A value stays one word of a command, whatever it holds. Throws `bad-input`. */
-export async function filled(
+/** Puts values into the places of the fields. A value stays one word of a command, also in a script for a shell. Throws `bad-input`. */
+export function filled(
   entries: readonly TextEntry[],
   blanks: readonly Blank[],
   given: Readonly<Record<string, string>>,
   place: Place,
-): Promise<readonly TextEntry[]> {
+): readonly TextEntry[] {
   const names = blanks.map(({ name }) => name);
   const unknown = Object.keys(given).find((name) => !names.includes(name));
   if (unknown !== undefined) {
@@ -60,15 +63,34 @@ export async function filled(
       `The field “${open.name}” is to be filled in${open.about === '' ? '' : `: ${open.about}`}.`,
       `Such as: ${open.name}=…`,
     );
-  const fill = (text: string): string =>
-    text.replace(/(?<!\$)\{([\p{L}\p{N}_-]+)\}/gu, (whole, name: string) => values.get(name) ?? whole);
-  const fillEntry = async (entry: TextEntry): Promise<TextEntry> => {
-    const isLine = entry.key === 'command' && typeof entry.value === 'string';
-    const value = isLine ? await at(place(entry.line), () => wordsOf(entry)) : entry.value;
-    return { ...entry, value: filledValue(value, fill), entries: await Promise.all(entry.entries.map(fillEntry)) };
-  };
-  return Promise.all(entries.filter(({ key }) => key !== 'fields' && key !== 'about').map(fillEntry));
+  const valueOf = (name: string): string | undefined => values.get(name) ?? undefined;
+  const fill = (text: string): string => replaceBraces(text, valueOf);
+  const fillEntry = (entry: TextEntry, holdsCommand: boolean): TextEntry => ({
+    ...entry,
+    value:
+      holdsCommand && entry.key === 'command'
+        ? readEntry(entry, place, (command) => filledCommand(wordsOf(command), valueOf))
+        : filledValue(entry.value, fill),
+    entries: entry.entries.map((part) =>
+      holdsCommand && entry.key === 'steps'
+        ? { ...part, entries: part.entries.map((own) => fillEntry(own, true)) }
+        : fillEntry(part, false),
+    ),
+  });
+  return entries.filter(({ key }) => key !== 'fields' && key !== 'about').map((entry) => fillEntry(entry, true));
 }
+
+/** A value like `{stem}.png` needs no quotes: its placeholders are quoted when they are replaced. */
+const isTemplate = (value: string): boolean => /^[\w./-]*(?:\{[\p{L}\p{N}_-]+\}[\w./-]*)+$/u.test(value);
+
+const filledCommand = (argv: readonly string[], valueOf: (name: string) => string | undefined): readonly string[] =>
+  fillCommand(
+    (mark) =>
+      argv.map((word) =>
+        replaceBraces(word, valueOf, (text) => (isTemplate(text) ? text : mark({ text, isPath: false }))),
+      ),
+    'if-needed',
+  );
 
 function filledValue(value: TextValue, fill: (text: string) => string): TextValue {
   if (typeof value === 'string') return fill(value);

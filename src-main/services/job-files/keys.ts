@@ -21,6 +21,7 @@ export const eachKeys: ReadonlyMap<string, Kind> = new Map([
   ['each-machine', 'switch'],
   ['array', 'text'],
   ['encoding', 'text'],
+  ['no-header', 'switch'],
 ]);
 
 /** When it runs. */

@@ -4,7 +4,7 @@ import { eachOf, type EachTyped, type TypedList } from '../../../shared/contract
 import { laterOf, type Later, type LaterTyped } from '../../../shared/domain/plan.ts';
 import { fieldValue } from '../../../shared/domain/typed-fields.ts';
 import { readListFile } from '../../list-file.ts';
-import { at, type Place, type TextEntry } from './job-text.ts';
+import { at, readEntry, type Place, type TextEntry } from './job-text.ts';
 import { eachKeys, fieldKeys, kindOf, laterKeys } from './keys.ts';
 import { textsOf, typedValue, wordsOf } from './typed-values.ts';
 
@@ -26,10 +26,14 @@ export async function readFields(
   /** As the command line would hand them over: by the names of the flags. */
   const typed = new Map<string, unknown>();
   const said: Record<string, unknown> = {};
-  const placeOf = (keys: ReadonlyMap<string, unknown>): string =>
-    place(entries.find(({ key }) => keys.has(key))?.line ?? 1);
-  for (const entry of entries)
-    await at(place(entry.line), () => {
+  /** Of keys that are checked together, the one that the message names. */
+  const placeOf = (keys: ReadonlyMap<string, unknown>) => (message: string) => {
+    const given = entries.filter(({ key }) => keys.has(key));
+    const words: readonly string[] = message.replace(/“.*”/, '').match(/\w[\w-]*/g) ?? [];
+    return place((given.find(({ key }) => words.includes(key)) ?? given[0])?.line ?? 1);
+  };
+  for (const whole of entries)
+    readEntry(whole, place, (entry) => {
       if (entry.key === 'command') said['argv'] = wordsOf(entry);
       else typed.set(entry.key, typedValue(kindOf(entry.key), entry));
       const field = fieldKeys.get(entry.key);
@@ -51,11 +55,19 @@ const typingOf = ({ key }: TextEntry, folder: string): Parameters<typeof fieldVa
 function listIn(typed: ReadonlyMap<string, unknown>, folder: string): Submission['list'] {
   const [lines, rows, encoding] = ['each-line', 'each-row', 'encoding'].map((key) => typed.get(key));
   const path = lines ?? rows;
-  const others = [...typed.keys()].filter((key) => eachKeys.has(key) && key !== 'encoding');
+  const others = [...typed.keys()].filter((key) => eachKeys.has(key) && key !== 'encoding' && key !== 'no-header');
   if (typeof path !== 'string' || path.includes('\n') || others.length > 1) return undefined;
   const type = lines === undefined ? 'rows' : 'lines';
-  return { type, path: resolve(folder, path), ...(typeof encoding === 'string' ? { encoding } : {}) };
+  return {
+    type,
+    path: resolve(folder, path),
+    ...(typeof encoding === 'string' ? { encoding } : {}),
+    ...headerOf(typed),
+  };
 }
+
+const headerOf = (typed: ReadonlyMap<string, unknown>): { readonly header?: boolean } =>
+  typed.get('no-header') === true ? { header: false } : {};
 
 async function readEach(
   entries: readonly TextEntry[],
@@ -65,12 +77,15 @@ async function readEach(
   const [only, more] = entries.filter(({ key }) => eachKeys.has(key));
   if (only?.key === 'each-line' && Array.isArray(only.value) && more === undefined)
     return { type: 'lines', lines: textsOf(only) };
-  return eachOf(underFlags<EachTyped>(typed, eachKeys), {
-    dashes: '',
-    // A table of several lines stands in the text itself.
-    readList: async (list: TypedList) =>
-      list.source.includes('\n') ? list.source : readListFile(resolve(folder, list.source), list),
-  });
+  return eachOf(
+    { ...underFlags<EachTyped>(typed, eachKeys), ...headerOf(typed) },
+    {
+      dashes: '',
+      // A table of several lines stands in the text itself.
+      readList: async (list: TypedList) =>
+        list.source.includes('\n') ? list.source : readListFile(resolve(folder, list.source), list),
+    },
+  );
 }
 
 /** Those of `keys` that were given, as commander names them. */

@@ -4,13 +4,14 @@ import type { Blank } from '../../../shared/contract/job-files.ts';
 import { followingSchema } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type CheckedSubmission, type Submission } from '../../../shared/contract/tasks.ts';
 import { usage } from '../../../shared/domain/failure.ts';
+import { nearestOf } from '../../../shared/domain/nearest.ts';
 import type { Later } from '../../../shared/domain/plan.ts';
 import { blanksOf, filled } from './blanks.ts';
 import { endingsOf } from './file-endings.ts';
-import { entriesOf, placeIn, type Place, type TextEntry } from './job-text.ts';
-import { fieldKeys } from './keys.ts';
+import { entriesOf, placeIn, readEntry, type Place, type TextEntry } from './job-text.ts';
+import { eachKeys, fieldKeys, laterKeys } from './keys.ts';
 import { readFields } from './read-fields.ts';
-import { textOf } from './typed-values.ts';
+import { textOf, textsOf } from './typed-values.ts';
 
 export interface JobText {
   readonly text: string;
@@ -42,7 +43,7 @@ export async function readJobs({ text, folder, name, argv, values = {} }: JobTex
   if (!isAbsolute(folder)) throw usage(`The folder ${folder} is not an absolute path.`, 'Give it from the root.');
   const place = placeIn(name);
   const all = entriesOf(text, place);
-  const entries = await filled(all, blanksOf(all, place), values, place);
+  const entries = filled(all, blanksOf(all, place), values, place);
   const steps = entries.find(({ key }) => key === 'steps');
   const beside = entries.filter((entry) => entry !== steps);
   const { submission, later } = await readFields(beside, folder, { place, isStep: false });
@@ -53,7 +54,7 @@ export async function readJobs({ text, folder, name, argv, values = {} }: JobTex
     return { name: own, steps: await readSteps(steps, entries, folder, place) };
   }
   const said = { cwd: folder, ...submission, ...(argv === undefined ? {} : { argv: [...argv] }) };
-  const only = { name: '', submission: checked(said, entries, { place, line: 1 }), after: [] };
+  const only = { name: '', submission: checked(said, entries, { place, line: all[0]?.line ?? 1 }), after: [] };
   return { name: '', steps: [only], ...(later === null ? {} : { later }) };
 }
 
@@ -69,7 +70,11 @@ export function aboutJobs(text: string): {
   if (!entries.some(({ key }) => key === 'command' || key === 'steps'))
     throw usage('There is neither a command nor steps in it.', 'Add one, such as: command: echo hello');
   const fields = [...blanksOf(entries, place)];
-  return { about: about === undefined ? '' : textOf(about), fields, endings: endingsOf(entries, fields) };
+  return {
+    about: about === undefined ? '' : readEntry(about, place, textOf),
+    fields,
+    endings: endingsOf(entries, fields),
+  };
 }
 
 /** Keys beside the steps hold for each that does not say otherwise. */
@@ -96,13 +101,32 @@ async function readSteps(
     const general = await readFields(inherited, folder, { place, isStep: true });
     const special = await readFields(entries, folder, { place, isStep: true });
     if (special.later !== null)
-      throw usage(`${place(own)}: ${name} has a time of its own.`, 'A step begins after others.');
+      throw usage(
+        `${place(entries.find(({ key }) => laterKeys.has(key))?.line ?? own)}: ${name} has a time of its own.`,
+        'A step begins after others.',
+      );
+    for (const entry of entries.filter(({ key }) => key === 'after' || key === 'gather'))
+      readEntry(entry, place, (followed) => checkFollowed(name, textsOf(followed), steps));
     const { after = [], ...submission } = special.submission;
     const env = { ...general.submission.env, ...submission.env };
     const said = { cwd: folder, ...general.submission, ...submission, env };
     all.push({ name, submission: checked(said, [...entries, ...common], { place, line: own }), after });
   }
   return all;
+}
+
+/** Throws `bad-input` for a name that is neither a step's nor a job's. */
+function checkFollowed(step: string, followed: readonly string[], steps: readonly TextEntry[]): void {
+  const names = steps.map(({ key }) => key);
+  const unknown = followed
+    .map((text) => text.replace(/:.*/, '').trim())
+    .find((name) => !names.includes(name) && !/^(last|\d+)$/.test(name));
+  if (unknown === undefined) return;
+  const meant = nearestOf(names, unknown);
+  throw usage(
+    `${step} follows “${unknown}”, and there is no such step.`,
+    meant === null ? `Steps are: ${names.join(', ')}.` : `Did you mean “${meant}”?`,
+  );
 }
 
 /** Holds against the limits of the contract what `entries` said. */
@@ -117,6 +141,15 @@ function checked(
   if (read.success) return read.data;
   const [issue] = read.error.issues;
   const path = issue?.path ?? [];
-  const wrong = entries.find(({ key }) => (fieldKeys.get(key)?.name ?? 'argv') === path[0]);
-  throw usage(`${place(wrong?.line ?? line)}: ${fieldWords(path)}: ${issue?.message ?? ''}`, 'See: skein help submit');
+  const wrong = entries.find(({ key }) =>
+    eachKeys.has(key)
+      ? path[0] === 'each' || path[0] === 'list'
+      : path[0] === (key === 'command' ? 'argv' : fieldKeys.get(key)?.name),
+  );
+  const item = path.at(-1);
+  const itemLine = typeof item === 'number' ? wrong?.itemLines?.[item] : undefined;
+  throw usage(
+    `${place(itemLine ?? wrong?.line ?? line)}: ${fieldWords(path)}: ${issue?.message ?? ''}`,
+    'See: skein help submit',
+  );
 }

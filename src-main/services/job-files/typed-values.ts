@@ -1,6 +1,6 @@
 import { usage } from '../../../shared/domain/failure.ts';
 import type { FieldKind } from '../../../shared/domain/job-fields.ts';
-import { splitCommandLine } from '../../../shared/domain/split-words.ts';
+import { commandOfText } from './command-text.ts';
 import type { TextEntry, TextValue } from './job-text.ts';
 
 /** The value of an entry as the command line would hand it over. Throws `bad-input`. */
@@ -24,13 +24,9 @@ export function typedValue(type: FieldKind['type'], entry: TextEntry): unknown {
 export const textsOf = (entry: TextEntry): string[] =>
   isList(entry.value) ? entry.value.map((value) => textOf({ ...entry, value })) : [textOf(entry)];
 
-/** The words of a command, which is a list of them or one line. */
-export function wordsOf(entry: TextEntry): string[] {
-  if (isList(entry.value)) return textsOf(entry);
-  const split = splitCommandLine(textOf(entry));
-  if (!split.ok) throw usage(split.message, 'Give the words of the command as a list, if that is easier.');
-  return [...split.argv];
-}
+/** The words of a command, which is a list of them or a text. */
+export const wordsOf = (entry: TextEntry): string[] =>
+  isList(entry.value) ? textsOf(entry) : commandOfText(textOf(entry));
 
 export function switchOf(entry: TextEntry): true | undefined {
   const text = textOf(entry).toLowerCase();

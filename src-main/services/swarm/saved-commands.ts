@@ -41,7 +41,7 @@ export async function commandsOf(name: string, text: string): Promise<readonly A
       );
     given.set(blank, '');
   }
-  const steps = stepsIn(await filled(entries, blanks, Object.fromEntries(given), place));
+  const steps = stepsIn(filled(entries, blanks, Object.fromEntries(given), place));
   const commands = steps.map((step) => {
     const argv = checkedArgv(name, step);
     const isOpen = (blank: string): boolean => argv.some((word) => word.includes(`{${blank}}`));

@@ -3,6 +3,7 @@ import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { acrossRestarts } from './reconnect.ts';
+import { readingStdin } from './unfinished-files.ts';
 
 const newline = 0x0a;
 const hintAfterMs = 3_000;
@@ -13,7 +14,9 @@ interface Line {
   readonly text: string;
 }
 
-export interface LineLimits {
+type Send = (client: SkeinClient, texts: readonly string[]) => Promise<void>;
+
+interface LineLimits {
   readonly lineBytesMax: number;
   /** Of one batch; a single line may exceed `batchBytesMax`. */
   readonly batchLinesMax?: number;
@@ -24,14 +27,17 @@ export interface LineLimits {
  * Sends each non-empty line of `typed`, or of standard input for `-`, as soon as it is complete. Lines that are ready together go in
  * one batch, and no more is read until that is sent. A batch that a restart of the node cut off is sent again.
  */
-export async function sendLines(
+export function sendLines(context: CliContext, typed: string, limits: LineLimits, send: Send): Promise<void> {
+  if (typed !== '-') return sendBatches(context, lineBatches([typed], limits), send);
+  const input = context.world.stdin as AsyncIterable<Buffer | string>;
+  return readingStdin(context, () => sendBatches(context, lineBatches(input, limits), send));
+}
+
+async function sendBatches(
   context: CliContext,
-  typed: string,
-  limits: LineLimits,
-  send: (client: SkeinClient, texts: readonly string[]) => Promise<void>,
+  batches: AsyncGenerator<readonly Line[], undefined>,
+  send: Send,
 ): Promise<void> {
-  const input = typed === '-' ? (context.world.stdin as AsyncIterable<Buffer | string>) : [typed];
-  const batches = lineBatches(input, limits);
   let batch: readonly Line[] | undefined;
   let sentThrough = 0;
   const next = (): Promise<IteratorResult<readonly Line[], undefined> | Error> =>

@@ -14,7 +14,7 @@ const lastOutputMs = 1_000;
 const timerMsMax = 2 ** 31 - 1;
 const reasonCharsMax = 400;
 
-export interface MessageRun {
+interface MessageRun {
   /** The command's standard input: the file if there is one, else the body. */
   readonly message: { readonly body: string; readonly file?: string | undefined };
   readonly variables: Readonly<Record<string, string>>;

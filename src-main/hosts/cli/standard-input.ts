@@ -10,6 +10,7 @@ import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { textCharsMax } from '../../../shared/domain/parcel.ts';
 import { usage, type CliContext, type Surroundings } from './cli-context.ts';
+import { readingStdin } from './unfinished-files.ts';
 import { isStdinFromNode } from '../../windows/stdin-pipe.ts';
 
 /** Bytes of input in one message to the node. */
@@ -20,7 +21,10 @@ const silentMs = 1_000;
 const beginMs = process.platform === 'win32' ? 1_000 : 100;
 
 /** All of standard input. Throws `bad-input`, naming what it was for, beyond `bytesMax`. */
-export async function readBytes(context: CliContext, what: string, bytesMax: number): Promise<Buffer> {
+export const readBytes = (context: CliContext, what: string, bytesMax: number): Promise<Buffer> =>
+  readingStdin(context, () => readAll(context, what, bytesMax));
+
+async function readAll(context: CliContext, what: string, bytesMax: number): Promise<Buffer> {
   const parts: Buffer[] = [];
   let bytes = 0;
   for await (const part of context.world.stdin as AsyncIterable<Buffer | string>) {
@@ -64,7 +68,10 @@ function gather(input: Readable): AsyncIterable<Buffer> {
 }
 
 /** Gives the job what comes in, part by part, as its program takes it. Ends with the input, or when `signal` aborts. */
-export async function feedInput(context: CliContext, job: number, signal: AbortSignal): Promise<void> {
+export const feedInput = (context: CliContext, job: number, signal: AbortSignal): Promise<void> =>
+  readingStdin(context, () => feedAll(context, job, signal));
+
+async function feedAll(context: CliContext, job: number, signal: AbortSignal): Promise<void> {
   const { client } = await context.node();
   let parts: AsyncIterator<Buffer> | null = null;
   const input = givenInput(context.world);
@@ -119,7 +126,7 @@ export async function withInputFile<Value>(
   );
   try {
     const path = join(folder, 'stdin');
-    await pipeline(input, createWriteStream(path, { mode: 0o600 }));
+    await readingStdin(context, () => pipeline(input, createWriteStream(path, { mode: 0o600 })));
     clearTimeout(timer);
     return await work((await stat(path)).size === 0 ? undefined : { type: 'file', path });
   } finally {
@@ -136,7 +143,8 @@ export async function withStdinFile<Value>(
   const folder = await mkdtemp(join(tmpdir(), 'skein-stdin-'));
   try {
     const path = join(folder, 'stdin');
-    await pipeline(givenInput(context.world) ?? context.world.stdin, createWriteStream(path, { mode: 0o600 }));
+    const input = givenInput(context.world) ?? context.world.stdin;
+    await readingStdin(context, () => pipeline(input, createWriteStream(path, { mode: 0o600 })));
     return await work({ folder, path, bytes: (await stat(path)).size });
   } finally {
     await rm(folder, { recursive: true, force: true });

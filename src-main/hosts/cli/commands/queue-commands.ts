@@ -9,6 +9,7 @@ import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { sendLines, suggestingEachLine } from '../input-lines.ts';
 import { withStdinFile } from '../standard-input.ts';
+import { readingFile } from '../unfinished-files.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
 import { agoWords, bytesWords } from '../words.ts';
 import { takeFromQueue } from './queue-take-command.ts';
@@ -111,7 +112,8 @@ async function put(context: CliContext, flags: PutFlags, name: string, typed: st
     const { count } = await client.queues.put({ queue: name, messages: [{ ...message, ...more }] });
     return added(context, name, count, 1);
   };
-  if (flags.file !== undefined) return putOne({ file: resolve(context.world.cwd, flags.file) });
+  const file = flags.file === undefined ? undefined : resolve(context.world.cwd, flags.file);
+  if (file !== undefined) return readingFile(context, file, () => putOne({ file }));
   if (flags.eachLine === true) {
     let count = 0;
     await sendLines(context, typed, lineLimits, async ({ queues }, bodies) => {

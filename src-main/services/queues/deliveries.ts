@@ -17,7 +17,7 @@ const abandonedMax = 1_000;
 type Peer = Pick<RunningPeer, 'replica' | 'keeper'>;
 
 /** One delivery of a message, as clients name it. */
-export interface DeliveryRef {
+interface DeliveryRef {
   readonly queue: string;
   readonly id: number;
   readonly token: number;
@@ -37,7 +37,7 @@ interface Delivery {
 }
 
 /** One `take` subscription. */
-export interface Subscription {
+interface Subscription {
   /** Records that the client is given this message. Returns the mark for the processes that will work on it. */
   deliver(taken: Taken): string;
   /** The client has left: stops its command, then releases its message and its place in the queue. */

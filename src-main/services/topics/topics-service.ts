@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import type { Topic as TopicView, TopicNews } from '../../../shared/contract/topics.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import type { Changes } from '../common/live-view.ts';
@@ -8,6 +9,8 @@ import { Cursor, sourceOf } from './cursor.ts';
 import type { Shelf, Shown } from './shelf.ts';
 
 const minuteMs = 60_000;
+/** Posts buffered for a subscriber. In a burst they arrive faster than they are sent on, and would fall off the shelf unread. */
+const readAheadMax = 4_000;
 
 /** Topics for people and scripts. */
 export function createTopicsService(holder: PeerHolder, changes: Changes): SkeinServices['topics'] {
@@ -44,7 +47,10 @@ export function createTopicsService(holder: PeerHolder, changes: Changes): Skein
           for (const skipped of shelf.items.slice(0, position - first)) cursor.advance(skipped);
           return position;
         };
-        for await (const item of topics.listen(topic, start, until)) {
+        const items = topics.listen(topic, start, until);
+        for await (const item of Readable.from(items, { highWaterMark: readAheadMax }) as AsyncIterable<
+          Shown | number | 'listening'
+        >) {
           if (item === 'listening') yield { type: 'listening', cursor: cursor.read };
           else if (typeof item === 'number') yield { type: 'missed', sender: null, count: item };
           else for (const shown of cursor.advance(item)) yield newsOf(membership, shown);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { contentHash, queueName, type FencingToken, type SessionId } from '../../../../shared/domain/ids.ts';
+import { safeDefaultsLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import type { Applied } from '../../../../src-main/core/state-machine/applied.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import {
@@ -11,7 +12,7 @@ import {
 import type { MessageOutcome, NewMessage } from '../../../../src-main/core/queues/commands.ts';
 import type { Taken } from '../../../../src-main/core/queues/records.ts';
 import fc from '../../../seeded-check.ts';
-import { Log, machine, run } from '../state-machine/harness.ts';
+import { capacity, Log, machine, run } from '../state-machine/harness.ts';
 
 const queue = queueName('letters');
 
@@ -51,6 +52,59 @@ const takenIn = ({ events }: Applied): readonly Taken[] =>
   events.flatMap((event) => (event.type === 'message-taken' ? [event] : []));
 
 const failed = { type: 'failed', reason: 'no stamp' } as const;
+
+describe('a message whose machine is lost', () => {
+  /** Machine a has a message, and b waits for one. */
+  function held(level: number, retries = 0) {
+    const letters = new Letters();
+    letters.log.full({ type: 'level-raised', level });
+    const program = { version: 'test', supports: level };
+    const open = (name: string, boot = 1) =>
+      letters.log.full({
+        ...{ type: 'session-opened', session: run(name, boot), node: machine(name) },
+        ...{ name, ttlMs: 20_000, capacity: capacity(1), program },
+      });
+    open('a');
+    open('b');
+    letters.put('one', { retries });
+    letters.want('a');
+    letters.want('b');
+    const expire = (who: string) => letters.log.full({ type: 'session-expired', session: run(who), renewal: 0 });
+    const restart = () => open('a', 2);
+    return { letters, expire, restart, message: () => letters.log.state.queues.get(queue)?.get(1) };
+  }
+
+  it('rests after a crash of its node, so that others go ahead, and fails when its retries are used up', () => {
+    const again = held(safeDefaultsLevel, 1);
+    again.restart();
+    expect(again.message()).toMatchObject({ tries: 1, place: { type: 'resting', delayMs: 1_000 } });
+    const last = held(safeDefaultsLevel);
+    last.restart();
+    expect(last.message()?.place.type).toBe('failed');
+  });
+
+  it('survives one machine that falls silent, as a laptop that sleeps, but not two in a row', () => {
+    const { letters, expire, message } = held(safeDefaultsLevel);
+    expire('a');
+    expect(letters.endRests()).toMatchObject([{ session: run('b') }]);
+    expire('b');
+    expect(message()).toMatchObject({ tries: 2, place: { type: 'failed' } });
+  });
+
+  it('uses up no try when its node stops cleanly', () => {
+    const { letters, message } = held(safeDefaultsLevel);
+    letters.log.full({ type: 'session-closed', session: run('a') });
+    expect(message()).toMatchObject({ tries: 1, place: { type: 'taken', session: run('b') } });
+  });
+
+  it('is treated as by released versions until all machines are updated', () => {
+    const again = held(safeDefaultsLevel - 1, 1);
+    expect(takenIn(again.expire('a'))).toMatchObject([{ session: run('b') }]);
+    const last = held(safeDefaultsLevel - 1);
+    last.expire('a');
+    expect(last.message()?.place.type).toBe('failed');
+  });
+});
 
 describe('a queue', () => {
   it('gives messages by priority and then by age, to whoever has waited longest', () => {

@@ -13,7 +13,8 @@ const secretPaths = [
   /\.(ssh|gnupg|password-store)\/.+|\.kube\/config|kubeconfig|\.docker\/config\.json|rclone\.conf/,
 ];
 const secretPath = new RegExp(`(?:^|/)(?:${secretPaths.map(({ source }) => source).join('|')})$`, 'i');
-const harmlessPath = /[._-](example|sample|template|dist|defaults?|pub)(\.\w+)?$|(^|\/)known_hosts$/i;
+const harmlessPath =
+  /[._-](example|sample|template)$|\.(dist|defaults|pub)$|(^|\/)(known_hosts|(example|sample)\.env)$/i;
 
 /** No private key is larger. A larger `.key` file is a Keynote presentation. */
 const keyBytesMax = 64 * 1_024;

@@ -11,6 +11,7 @@ import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts'
 import type { FileLooks } from '../../../src-main/ports/file-looks.ts';
 import { readManifest } from '../../../src-main/services/files/manifest.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
+import { isSecretName } from '../../../src-main/services/files/secret-files.ts';
 import { planSubmission, storePlan } from '../../../src-main/services/jobs/submit/submission.ts';
 import { looks } from './fakes.ts';
 
@@ -83,6 +84,10 @@ describe('files that a command names', () => {
       ['f.h', 'out.txt'],
     ],
     [['sh', '-c', `timeout 5 sh -c 'cat f.h > out.txt'`], ['f.h']],
+    [
+      ['sh', 'build.sh', '-c', 'f.h'],
+      ['build.sh', 'f.h'],
+    ],
     [['cmd', '/c', 'type "a b.txt" > out.txt'], ['a b.txt']],
     [['cmd.exe', '/C', 'type', 'a b.txt', '>', 'out.txt'], ['a b.txt']],
     [['pwsh', '-Command', "Get-Content 'f.h' | sort"], ['f.h']],
@@ -151,6 +156,13 @@ describe('files that a command names', () => {
   it('are sent although an output matches everything', async () => {
     expect(await sent({ argv: ['./build.sh', 'f.h'], outputs: ['*'] })).toEqual(['build.sh', 'f.h']);
   });
+});
+
+it('the name of a secret is told from its harmless relatives', () => {
+  const secrets = ['.env.local', 'prod.env', 'a/id_ed25519_default', 'TLS.KEY', 'example.pem', '.aws/credentials'];
+  const others = ['.env.example', '.environment', 'env', 'id_rsa.pub', 'keys.c', 'monkey', '.ssh/known_hosts'];
+  const more = ['.npmrc', '_netrc', 'mine.kdbx', '.ssh/work', '.kube/config'];
+  expect([...secrets, ...others, ...more].filter(isSecretName)).toEqual([...secrets, ...more]);
 });
 
 describe('a folder as input', () => {

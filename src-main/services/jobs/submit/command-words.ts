@@ -1,3 +1,6 @@
+import { cmdCommandIndex } from '../../../windows/cmd-quoting.ts';
+import { shellScriptsIn } from '../../common/shell-scripts.ts';
+
 /** A word of a command that may name a file. It may still hold placeholders. */
 export interface CommandWord {
   readonly text: string;
@@ -8,12 +11,6 @@ export interface CommandWord {
 
 /** Backslashes escape in POSIX shells, and separate folders in `cmd` and PowerShell. */
 type Shell = 'posix' | 'windows';
-
-const shells = [
-  { shell: 'posix', program: /^(a|ba|da|k|mk|z|fi|c|tc)?sh$/, flag: /^-[a-z]*c[a-z]*$/ },
-  { shell: 'windows', program: /^cmd$/, flag: /^\/[ck]$/i },
-  { shell: 'windows', program: /^(powershell|pwsh)$/, flag: /^-c(ommand)?$/i },
-] as const;
 
 const operators = String.raw`#.*|(?<output>[\d&*]?>[>|&]?)|(?<text><<[<-]?)|(?<input>\d?<)|(?<separator>[;&|()\x60\n])`;
 const tokens = {
@@ -37,19 +34,15 @@ export const commandWords = (argv: readonly string[]): readonly CommandWord[] =>
 
 /** Replaces the script in one simple command by its words. */
 function withScripts(words: readonly CommandWord[]): readonly CommandWord[] {
-  for (const [at, { text }] of words.entries()) {
-    const name = text.replace(/^.*[\\/]|\.exe$/gi, '').toLowerCase();
-    const { shell, flag } = shells.find(({ program }) => program.test(name)) ?? {};
-    const start = 1 + words.findIndex((word, place) => place > at && flag?.test(word.text) === true);
-    if (shell === undefined || start === 0) continue;
-    const rest = words.slice(start);
-    // Windows shells take all that follows as the script, so several words are split already.
-    if (shell === 'windows' && rest.length > 1)
-      return rest.filter((word, place) => !`${rest[place - 1]?.text} ${word.text}`.match(/> |( \d?>)/));
-    const script = rest.find((word) => !word.text.startsWith('-'));
-    return words.flatMap((word) => (word === script ? scriptWords(word.text, shell) : [word]));
-  }
-  return words;
+  const argv = words.map(({ text }) => text);
+  const forCmd = cmdCommandIndex(argv);
+  const [script] = forCmd < 0 ? shellScriptsIn(argv) : [{ language: 'cmd', from: forCmd, to: argv.length }];
+  if (script === undefined) return words;
+  const parts = argv.slice(script.from, script.to);
+  // Windows shells join several arguments into the script, and one that holds spaces is then meant as a single word.
+  const text = parts.map((part) => (parts.length > 1 && part.includes(' ') ? `"${part}"` : part)).join(' ');
+  const inner = scriptWords(text, script.language === 'posix' ? 'posix' : 'windows');
+  return [...words.slice(0, script.from), ...inner, ...words.slice(script.to)];
 }
 
 export function scriptWords(script: string, shell: Shell): readonly CommandWord[] {

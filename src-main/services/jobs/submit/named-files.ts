@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { bytesText } from '../../../../shared/domain/sizes.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../files/folder-walk.ts';
@@ -84,6 +85,8 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
     const tasks = job.tasks.slice(at, at + tasksAtOnce);
     const found = await Promise.all(tasks.map((task) => filesOf(expanded(varying, task), task)));
     perTask.push(...found.map((files) => files.filter(({ path }) => !isShared.has(path))));
+    // Words that name no file need no I/O, so a long list would otherwise block the event loop.
+    await setImmediate();
   }
   return { shared, perTask, remarks: [...sentRemark([...shared, ...perTask.flat()]), ...hintsFor(withheld)] };
 }

@@ -17,6 +17,7 @@ import { workflowSchema } from './workflow.ts';
 const text = (charsMax: number) => z.string().check(z.maxLength(charsMax));
 const countOf = ({ least, most }: { readonly least: number; readonly most: number }) =>
   z.int().check(z.gte(least), z.lte(most));
+const digitsSchema = countOf({ least: 0, most: 15 });
 
 /** What the submit form and `skein submit` fill in. Paths are the submitter's own, on this machine. */
 export const submissionSchema = z.object({
@@ -46,13 +47,29 @@ export const submissionSchema = z.object({
         type: z.literal('lines'),
         lines: z.array(text(65_536)).check(z.minLength(1), z.maxLength(1_000_000)),
       }),
-      z.object({ type: z.literal('range'), from: z.int(), to: z.int(), step: z._default(z.int().check(z.gte(1)), 1) }),
-      z.object({ type: z.literal('numbers'), numbers: z.array(z.int()).check(z.minLength(1), z.maxLength(100_000)) }),
+      z.object({
+        type: z.literal('range'),
+        from: z.int(),
+        to: z.int(),
+        step: z._default(z.int().check(z.gte(1)), 1),
+        /** `{index}` gets leading zeros up to this width. */
+        digits: z.optional(digitsSchema),
+      }),
+      z.object({
+        type: z.literal('numbers'),
+        numbers: z.array(z.int()).check(z.minLength(1), z.maxLength(100_000)),
+        /** The same for each number. */
+        digits: z.optional(z.array(digitsSchema).check(z.maxLength(100_000))),
+      }),
       /**
        * One task per row of a table: CSV as spreadsheets save it, JSON Lines or a JSON array of objects. `{column}` stands for
-       * a cell. Needs feature level 4.
+       * a cell. With `header: false` the first row is data too. Needs feature level 4.
        */
-      z.object({ type: z.literal('rows'), text: text(33_554_432).check(z.minLength(1)) }),
+      z.object({
+        type: z.literal('rows'),
+        text: text(33_554_432).check(z.minLength(1)),
+        header: z.optional(z.boolean()),
+      }),
       /**
        * One task per message that waits in a queue, as its standard input; `{}` is its first line. It is done when its task has
        * succeeded, and goes back when that failed for good or was cancelled. Needs feature level 15.
@@ -67,7 +84,14 @@ export const submissionSchema = z.object({
     { type: 'once' },
   ),
   /** A file of this machine with the lines or rows for `each`, read as the job is submitted: a step before it may have made it. */
-  list: z.optional(z.object({ type: z.enum(['lines', 'rows']), path: text(4_096), encoding: z.optional(text(100)) })),
+  list: z.optional(
+    z.object({
+      type: z.enum(['lines', 'rows']),
+      path: text(4_096),
+      encoding: z.optional(text(100)),
+      header: z.optional(z.boolean()),
+    }),
+  ),
   /** Globs, relative to the attempt's folder, of what to bring back; may hold placeholders. */
   outputs: z._default(z.array(text(4_096)), []),
   /**

@@ -197,7 +197,14 @@ export interface TaskItem {
 
 /** The elements of a long job, without an item for each: numbers, or lines in one text. */
 export type WholeList =
-  | { readonly type: 'range'; readonly from: number; readonly step: number; readonly count: number }
+  /** `digits`: the width of `{index}` with leading zeros, from feature level 34 on. */
+  | {
+      readonly type: 'range';
+      readonly from: number;
+      readonly step: number;
+      readonly count: number;
+      readonly digits?: number;
+    }
   | { readonly type: 'lines'; readonly text: string; readonly count: number };
 
 /** All of them, or those at some places, from feature level 27 on. */

@@ -91,12 +91,20 @@ function variablesOf(pairs: readonly string[], { name: field, variable }: Typing
   return env;
 }
 
+const padded = (number: number, digits = 0): string => String(number).padStart(digits, '0');
+
 /** Numbers as `--array` takes them. */
 export const arrayText = (
   each:
-    | { readonly type: 'numbers'; readonly numbers: readonly number[] }
-    | { readonly type: 'range'; readonly from: number; readonly to: number; readonly step?: number | undefined },
+    | { readonly type: 'numbers'; readonly numbers: readonly number[]; readonly digits?: readonly number[] | undefined }
+    | {
+        readonly type: 'range';
+        readonly from: number;
+        readonly to: number;
+        readonly step?: number | undefined;
+        readonly digits?: number | undefined;
+      },
 ): string =>
   each.type === 'numbers'
-    ? each.numbers.join(',')
-    : `${each.from}-${each.to}${(each.step ?? 1) === 1 ? '' : `:${each.step ?? 1}`}`;
+    ? each.numbers.map((number, at) => padded(number, each.digits?.[at])).join(',')
+    : `${padded(each.from, each.digits)}-${padded(each.to, each.digits)}${(each.step ?? 1) === 1 ? '' : `:${each.step ?? 1}`}`;

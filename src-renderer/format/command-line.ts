@@ -11,7 +11,7 @@ export interface CommandLineSubmission extends Readonly<Partial<Record<JobFieldN
     | { readonly type: 'files'; readonly globs: readonly string[] }
     | { readonly type: 'lines'; readonly lines: readonly string[] }
     | { readonly type: 'numbers'; readonly numbers: readonly number[] }
-    | { readonly type: 'rows'; readonly text: string }
+    | { readonly type: 'rows'; readonly text: string; readonly header?: boolean | undefined }
     | { readonly type: 'messages'; readonly queue: string }
     | { readonly type: 'machines' }
     | { readonly type: 'range'; readonly from: number; readonly to: number; readonly step?: number | undefined }
@@ -71,7 +71,7 @@ function eachFlags(submission: CommandLineSubmission): readonly string[] {
     case 'machines':
       return ['--each-machine'];
     case 'rows':
-      return [flag('--each-row', listFile(submission) ?? '-')];
+      return [flag('--each-row', listFile(submission) ?? '-'), ...(each.header === false ? ['--no-header'] : [])];
     case 'numbers':
     case 'range':
       return [flag('--array', arrayText(each))];

@@ -1,11 +1,14 @@
 import type { JobManifest, LongList, TaskItem, WholeList } from '../../../shared/domain/task.ts';
 import { tasksPerLongJobMax } from '../../core/machine/limits.ts';
+import { paddedIndex } from '../common/placeholders.ts';
 import { isRecord } from '../common/stream-messages.ts';
 
 /** Ends each line but the last: JSON writes it as it is, which line ends are not, and hardly any text holds it. */
 const lineEnd = '\u007f';
 /** Lines between places that are remembered in a text. */
 const linesPerMark = 64;
+/** Of a number with leading zeros. */
+const digitsMax = 15;
 
 /** Where every so many lines begin, by their list: found once, when the first of them is asked for. */
 const marksOf = new WeakMap<WholeList, Uint32Array>();
@@ -15,7 +18,10 @@ export function itemOf({ items, long }: Pick<JobManifest, 'items' | 'long'>, ind
   if (long === undefined) return items[index];
   if (index < 0 || index >= long.count) return undefined;
   if (long.type === 'some') return itemOf({ items, long: long.of }, long.places[index] ?? -1);
-  if (long.type === 'range') return { index: long.from + index * long.step, inputs: [] };
+  if (long.type === 'range') {
+    const number = long.from + index * long.step;
+    return { index: number, ...paddedIndex(number, long.digits), inputs: [] };
+  }
   const line = lineAt(long, index);
   return line === undefined ? undefined : { index, line, inputs: [] };
 }
@@ -50,9 +56,10 @@ export function checkedLongList(value: unknown): LongList | null {
 
 function checkedWholeList(value: unknown): WholeList | null {
   if (!isRecord(value)) return null;
-  const { type, text, from, step, count } = value;
+  const { type, text, from, step, count, digits } = value;
   if (!isWhole(count) || count < 1 || count > tasksPerLongJobMax) return null;
-  if (type === 'range') return isWhole(from) && isWhole(step) ? { type, from, step, count } : null;
+  const padding = isWhole(digits) && digits <= digitsMax ? { digits } : {};
+  if (type === 'range') return isWhole(from) && isWhole(step) ? { type, from, step, count, ...padding } : null;
   return type === 'lines' && typeof text === 'string' ? { type, text, count } : null;
 }
 

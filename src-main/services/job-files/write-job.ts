@@ -45,7 +45,10 @@ function eachEntries(each: CheckedSubmission['each']): Readonly<Record<string, u
       return { 'each-line': each.lines };
     case 'rows':
       // A text of one line would be the name of a file.
-      return { 'each-row': each.text.includes('\n') ? each.text : `${each.text}\n` };
+      return {
+        'each-row': each.text.includes('\n') ? each.text : `${each.text}\n`,
+        ...(each.header === false ? { 'no-header': true } : {}),
+      };
     case 'messages':
       return { 'each-message': each.queue };
     case 'machines':

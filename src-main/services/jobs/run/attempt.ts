@@ -33,6 +33,7 @@ import {
 import { taskEnvironment } from './environment.ts';
 import { localInputs } from './local-inputs.ts';
 import { taskCommand } from './task-command.ts';
+import { windowsScriptFailure } from './windows-scripts.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { expandPattern } from '../../common/placeholders.ts';
 import { missingProgram } from './needed-programs.ts';
@@ -177,6 +178,8 @@ async function runProgram(
   if (rest !== null) return broken(rest, true);
   const input = new InputSource((reading) => around.fedInput(work, reading));
   const argv = taskCommand(spec.argv, item);
+  const unusable = await windowsScriptFailure(argv, around.folder.work);
+  if (unusable !== null) return notStarted(unusable, work, item, around);
   const started = await around.runner.start({
     input: await programInput(manifest, around.folder, () => input.parts()),
     argv,

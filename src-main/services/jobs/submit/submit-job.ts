@@ -37,6 +37,7 @@ import { signJob } from '../job-signature.ts';
 import { outlookOf, outlookWarnings, passedOver } from '../program-questions.ts';
 import { gatheredResults } from './gathered.ts';
 import { withList } from './listed.ts';
+import { checkOlderWorkers } from './older-workers.ts';
 import type { Readings } from './readings.ts';
 import { withResults } from './results-placeholder.ts';
 import { checkAssigner, planSubmission, storePlan, type SubmissionPlan } from './submission.ts';
@@ -173,6 +174,7 @@ export async function planFor(
       submission.each.type === 'rows' ? 'A job over rows' : 'A job with {dir}, {noext} or the like',
       namesLevel,
     );
+  checkOlderWorkers(plan, levelViewOf(peer));
   return plan;
 }
 

@@ -96,7 +96,9 @@ async function accept(context: CliContext, flags: AcceptFlags, what: string | un
   const slots = wholeNumber('--slots', flags.slots, 0, 1_024);
   const { client } = await context.node();
   const { when, wake, only, ask, askAgain, cores, memory, network } = flags;
-  const isAboutTerms = [when, wake, only, ask, askAgain, cores, memory, network].some((flag) => flag !== undefined);
+  const isAboutTerms = [when, wake, only, ask, askAgain, cores, memory, network, slots].some(
+    (flag) => flag !== undefined,
+  );
   const keepsFrom = what === 'commands' && flags.from === undefined && isAboutTerms;
   const accepts = keepsFrom ? undefined : await acceptsOf(client, what ?? '', flags.from ?? []);
   const asks = flags.askAgain === true ? true : flags.ask;

@@ -1,14 +1,17 @@
+# Sorts by bytes (LC_ALL=C): pieces that machines have sorted by their own languages could not be merged.
 about: Sorts large lists piece by piece on all machines, and merges them into one
 fields:
-  lists: { default: '*.txt', about: 'Which lists, by a pattern' }
+  lists: { default: '(?i)*.txt', about: 'Which lists, by a pattern' }
   sorted: { default: sorted.list, about: The file with all of them }
+needs: os=linux|os=macos # the sort of Windows is another program
 steps:
   pieces:
-    command: sort -o {stem}.piece {file}
+    command: env LC_ALL=C sort -o ./{unique}.piece ./{file}
     each-file: '{lists}'
-    output: '{stem}.piece'
+    exclude: ['/{sorted}', '*.piece'] # results of earlier runs
+    output: '{unique}.piece'
     into: pieces
   merge:
     gather: pieces
-    command: sort -m -o {sorted} {results}
+    command: env LC_ALL=C sort -m -o {sorted} -- {results}
     output: '{sorted}'

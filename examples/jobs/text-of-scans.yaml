@@ -1,15 +1,16 @@
-# Needs Tesseract, and its data for the language.
+# Needs Tesseract with its data for the language, and sh. Pages are joined in natural order: 1, 2, 10.
 about: Reads the text in scans, and puts all of it into one file
 fields:
-  scans: { default: '*.png', about: 'Which scans, by a pattern' }
+  scans: { default: '(?i)**/*.{png,jpg,jpeg,tif,tiff}', about: 'Which scans, by a pattern' }
   language: { default: eng, about: 'As Tesseract calls it: eng, deu, fra, eng+deu' }
 steps:
   read:
-    command: tesseract {file} {stem} -l {language}
+    # --psm 1 also reads pages that lie sideways or upside down.
+    command: tesseract ./{file} ./{unique} -l {language} --psm 1
     each-file: '{scans}'
-    output: '{stem}.txt'
+    output: '{unique}.txt'
     into: texts
   join:
     gather: read
-    command: sh -c 'cat {results} > all.txt'
+    command: sh -c 'cat -- "$@" > all.txt' sh {results}
     output: all.txt

@@ -1,4 +1,5 @@
 /** `npm test`: everything that can be tested on this machine, and one line that sums it up. */
+import { provideExamplePrograms } from './example-programs.ts';
 import { finish, runEndToEnd, runLongRuns, runModels, runSimulator, runVitest, sum, type Tally } from './test-runs.ts';
 
 const minuteMs = 60_000;
@@ -13,6 +14,7 @@ if (args.length > 0) {
       : await runVitest(['node', 'renderer', 'integration'], { timeoutMs: 10 * minuteMs, args }),
   );
 } else {
+  provideExamplePrograms({ blender: false });
   // Integration has a run of its own, so that its time limits are not spent waiting for the others' cores.
   tallies.push(await runVitest(['node', 'renderer'], { timeoutMs: 10 * minuteMs }));
   tallies.push(await runVitest(['integration'], { timeoutMs: 20 * minuteMs }));

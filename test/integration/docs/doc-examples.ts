@@ -1,0 +1,43 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from './user-shell.ts';
+
+export interface Example {
+  readonly page: string;
+  /** As it is shown, without its comment. */
+  readonly command: string;
+}
+
+const pages = [
+  'README.md',
+  ...readdirSync(join(root, 'docs'))
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `docs/${name}`),
+].map((page) => ({ page, text: readFileSync(join(root, page), 'utf8') }));
+
+/** One command of a shell: it goes on over line breaks that are quoted or escaped, and ends at a comment. */
+const shellCommand = /^[ \t]*((?:'[^']*'|"[^"]*"|\\[^]|[^'"\\\n#]|(?<=\S)#)*).*$/gm;
+
+function commandsIn(text: string): readonly string[] {
+  const inBlocks = [...text.matchAll(/```sh\n(.*?)```/gs)].flatMap(([, block = '']) =>
+    [...block.matchAll(shellCommand)].map(([, command = '']) => command.trim()),
+  );
+  const inSentences = [...text.replaceAll(/```.*?```/gs, '').matchAll(/`(skein [^`]+)`/g)].map(([, command = '']) =>
+    command.replaceAll('\\|', '|').replaceAll('\n', ' '),
+  );
+  // A sentence that only names a command or one of its flags, or leaves a part out, gives no example.
+  const isMention = (command: string): boolean => /^[a-z -]+$/.test(command) || command.includes('…');
+  return [...inBlocks.filter((command) => command !== ''), ...inSentences.filter((command) => !isMention(command))];
+}
+
+/** Every command that the README and the user's guide show, each once. */
+export const examples: readonly Example[] = pages
+  .flatMap(({ page, text }) => commandsIn(text).map((command) => ({ page, command })))
+  .filter(({ command }, at, all) => all.findIndex((other) => other.command === command) === at);
+
+/** The job files that they show, by the name in their first line. */
+export const jobFiles: Readonly<Record<string, string>> = Object.fromEntries(
+  pages.flatMap(({ text }) =>
+    [...text.matchAll(/```yaml\n(# (\S+\.yaml)\n.*?)```/gs)].map(([, yaml = '', name = '']) => [name, yaml]),
+  ),
+);

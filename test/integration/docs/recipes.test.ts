@@ -1,0 +1,201 @@
+import { readdir, rm } from 'node:fs/promises';
+import { basename, join, relative } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isUsable, type ProgramName } from '../../../scripts/example-programs.ts';
+import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
+import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
+import { root, UserShell, writeFiles } from './user-shell.ts';
+
+/** A user in an empty folder. */
+interface User {
+  readonly folder: string;
+  /** Runs bash there, and returns its output without the last line break. */
+  readonly sh: (script: string) => Promise<string>;
+  /** Runs the recipe to its end, and returns the files that are new. */
+  readonly submit: (args?: string) => Promise<readonly string[]>;
+}
+
+interface RecipeTest {
+  readonly needs: readonly ProgramName[];
+  readonly run: (user: User) => Promise<void>;
+}
+
+/** What a command prints for each file, which it gets as `$f`. */
+async function measured({ sh }: User, files: readonly string[], command: string): Promise<Record<string, string>> {
+  const lines = await sh(`for f in ${files.map((file) => `'./${file}'`).join(' ')}; do echo $(${command}); done`);
+  return Object.fromEntries(lines.split('\n').map((line, at) => [files[at] ?? '', line]));
+}
+
+/** An EXIF segment that says: turn this picture by 90° clockwise. */
+const exifRotation = String.raw`\xff\xe1\0\x22Exif\0\0MM\0\x2a\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0\x06\0\0\0\0\0\0`;
+
+const recipes: Readonly<Record<string, RecipeTest>> = {
+  pictures: {
+    needs: ['convert'],
+    async run(user) {
+      await user.sh(`mkdir 'summer trip'
+        convert -size 400x200 xc:red a.jpg
+        convert -size 200x400 xc:none a.png
+        convert -size 60x40 xc:red tiny.jpeg
+        for name in 'summer trip/a.JPG' '-dash.jpg' 'my%20dog [1].jpg'; do cp a.jpg "./$name"; done
+        { head -c 2 a.jpg; printf '${exifRotation}'; tail -c +3 a.jpg; } > turned.jpg`);
+      const size = 'identify -format %wx%h - < "$f"';
+      const sizes = {
+        'a-jpg-small.webp': '100x50',
+        'a-png-small.webp': '50x100',
+        'tiny-small.webp': '60x40',
+        'summer trip/a-small.webp': '100x50',
+        '-dash-small.webp': '100x50',
+        'my%20dog [1]-small.webp': '100x50',
+        'turned-small.webp': '50x100',
+      };
+      expect(await measured(user, await user.submit('size=100'), size)).toEqual(sizes);
+
+      const jpegs = Object.keys(sizes).map((name) => name.replace('.webp', '.jpg'));
+      expect(await user.submit('size=100 format=jpg')).toEqual(jpegs.toSorted());
+      expect(await user.sh("convert a-png-small.jpg -format '%[fx:round(mean)]' info:")).toBe('1');
+      expect(await user.submit('size=100')).toEqual([]);
+    },
+  },
+
+  videos: {
+    needs: ['ffmpeg'],
+    async run(user) {
+      await user.sh(`mkdir 'summer trip'
+        film() { ffmpeg -v error -f lavfi -i "testsrc=size=$1:duration=0.2" "\${@:2}"; }
+        film 320x180 -f lavfi -i sine=duration=0.2 a.mov
+        film 180x320 a.mp4
+        film 101x75 -c:v ffv1 './-odd 10:30.mkv'
+        film 321x181 -c:v png 'summer trip/a.MOV'
+        ffmpeg -v error -display_rotation 90 -i a.mov -c copy turned.mov ||
+          ffmpeg -v error -i a.mov -c copy -metadata:s:v rotate=90 turned.mov`);
+      const streams = 'ffprobe -v error -show_entries stream=codec_name,width,height,pix_fmt -of csv=p=0 "$f"';
+      const results = await user.submit('height=144');
+      expect(await measured(user, results, streams)).toEqual({
+        'a-mov-144p.mp4': 'h264,256,144,yuv420p aac',
+        'a-mp4-144p.mp4': expect.stringMatching(/^h264,8[02],144,yuv420p$/),
+        '-odd 10:30-144p.mp4': 'h264,100,74,yuv420p',
+        'summer trip/a-144p.mp4': expect.stringMatching(/^h264,25[46],144,yuv420p$/),
+        'turned-144p.mp4': expect.stringMatching(/^h264,8[02],144,yuv420p aac$/),
+      });
+      expect(await user.submit('height=72')).toEqual(results.map((name) => name.replace('144', '72')));
+    },
+  },
+
+  'text-of-scans': {
+    needs: ['convert', 'tesseract'],
+    async run({ sh, submit }) {
+      await sh(`mkdir 'part 2'
+        page() { convert -pointsize 32 "label:$1" -bordercolor white -border 20 "\${@:2}"; }
+        page 'Cover page' ./-cover.png
+        page 'First page' 'page 1.png'
+        page 'Second page' 'page 2.JPG'
+        page 'Tenth page' 'page 10.jpeg'
+        line='the quick brown fox jumps over the lazy dog'
+        page "Turned page\\n$line\\n$line\\n$line" -rotate 90 'part 2/page 1.png'`);
+      expect(await submit()).toEqual([
+        'all.txt',
+        'texts/-cover.txt',
+        'texts/page 1.txt',
+        'texts/page 10.txt',
+        'texts/page 2.txt',
+        'texts/part 2/page 1.txt',
+      ]);
+      expect((await sh('cat all.txt')).match(/\w+(?= page)/g)).toEqual(['Cover', 'First', 'Second', 'Tenth', 'Turned']);
+    },
+  },
+
+  sort: {
+    needs: [],
+    async run({ folder, sh, submit }) {
+      await writeFiles(folder, { 'a.txt': 'pear\nZebra\n', 'B b.TXT': 'fig\napple', '-c.txt': 'Öl\nfig\n' });
+      const sorted = 'Zebra\napple\nfig\nfig\npear\nÖl';
+      await submit('sorted=all.txt');
+      expect(await sh('cat all.txt')).toBe(sorted);
+      expect(await submit('sorted=all.txt')).toEqual([]);
+      expect(await sh('cat all.txt')).toBe(sorted);
+    },
+  },
+
+  everywhere: {
+    needs: [],
+    async run({ folder, sh, submit }) {
+      await writeFiles(folder, { 'say hello.sh': 'echo "hello from $SKEIN_PEER"\n' });
+      await submit("'script=say hello.sh'");
+      expect(new Set((await sh('skein logs last')).match(/hello from \S+/g)).size).toBe(2);
+    },
+  },
+
+  'test-shards': {
+    needs: [],
+    async run({ folder, sh, submit }) {
+      const test = (name: string): string => `test('${name}', () => console.log('ran ${name}'));\n`;
+      await writeFiles(folder, {
+        'package.json': '{ "type": "module" }',
+        'vitest.config.js': 'export default { test: { globals: true } };',
+        // The real Vitest, without sending its many files.
+        'node_modules/.bin/vitest': `#!/bin/sh\nexec node '${join(root, 'node_modules/vitest/vitest.mjs')}' "$@"\n`,
+        ...Object.fromEntries(['a', 'b', 'c'].map((name) => [`${name}.test.js`, test(name)])),
+      });
+      expect(await submit('shards=2')).toEqual([]);
+      expect((await sh('skein logs last')).match(/ran \w/g)?.toSorted()).toEqual(['ran a', 'ran b', 'ran c']);
+    },
+  },
+};
+
+const filesIn = async (folder: string): Promise<readonly string[]> =>
+  (await readdir(folder, { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)))
+    .toSorted();
+
+it('every shipped recipe has a test', async () => {
+  const shipped = (await readdir(join(root, 'examples', 'jobs'))).map((file) => basename(file, '.yaml'));
+  expect(Object.keys(recipes).toSorted()).toEqual(shipped.toSorted());
+});
+
+describe.skipIf(process.platform === 'win32')('the shipped recipe', () => {
+  let shell: UserShell;
+  let swarm: LocalSwarm;
+
+  beforeAll(async () => {
+    shell = await UserShell.create();
+    const build = (name: string, home: string) =>
+      new NodeProcess({ name, home, flags: ['--slots', '2'], environment: shell.environment });
+    swarm = await LocalSwarm.found({ name: 'home', machines: ['desk', 'laptop'], build });
+  }, 120_000);
+
+  afterAll(async () => {
+    shell.stopAll();
+    await swarm.dispose();
+    await rm(shell.home, { recursive: true, force: true });
+  });
+
+  async function userOf(recipe: string): Promise<User> {
+    const folder = await shell.folderWith();
+    const sh = async (script: string) => (await shell.run(script, folder, join(swarm.folder, 'desk'))).trimEnd();
+    const submit = async (args = '') => {
+      const before = await filesIn(folder);
+      await sh(`skein submit --saved ${recipe} ${args} --wait || { skein logs last; false; }`);
+      return (await filesIn(folder)).filter((file) => !before.includes(file));
+    };
+    return { folder, sh, submit };
+  }
+
+  it.for(Object.entries(recipes))(
+    '%s gives the right results',
+    { timeout: 120_000 },
+    async ([name, test], { skip }) => {
+      skip(!test.needs.every(isUsable), `needs ${test.needs.join(', ')}`);
+      await test.run(await userOf(name));
+    },
+  );
+
+  it('runs on a machine whose owner allows nothing but the recipes', async ({ skip }) => {
+    skip(!isUsable('convert'), 'needs convert');
+    const { sh, submit } = await userOf('pictures');
+    await sh(`on laptop skein accept commands --only saved:pictures,saved:videos,saved:text-of-scans,saved:sort
+      mkdir trip; convert rose: 'trip/a b.JPG'`);
+    expect(await submit('size=20 --on laptop')).toEqual(['trip/a b-small.webp']);
+  });
+});

@@ -22,6 +22,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import socket
 import sys
 import threading
@@ -97,8 +98,7 @@ class Skein:
             if lock.lost.is_set():
                 raise SkeinError("unknown-outcome", f"The lock {name} was lost.", "Another program may have held it meanwhile.")
         finally:
-            with contextlib.suppress(OSError):
-                line.shutdown(socket.SHUT_RDWR)
+            _hang_up(line)
 
     def _granted(self, wish):
         """Waits in a new line when the node was started again meanwhile."""
@@ -130,9 +130,30 @@ class Skein:
 
     def call(self, service, request=b"", path="/", timeout=None):
         """Asks a service and answers the bytes it answers."""
+        return b"".join(self.stream(service, request, path, timeout))
+
+    def stream(self, service, request=b"", path="/", timeout=None):
+        """The answer of a service in parts, as they come. `request` is bytes, text, or an iterable of either, such as a file."""
         headers = {} if timeout is None else {"skein-timeout-ms": str(int(timeout * 1000))}
-        with _whole(), self._open(f"/api/call/{service}{path}", request, headers) as answer:
-            return answer.read()
+        # Escapes that are already there stay as they are.
+        target = urllib.parse.quote(re.sub("%(?![0-9A-Fa-f]{2})", "%25", path), safe="%/?#[]@!$&'()*+,;=:")
+        target = f"/api/call/{urllib.parse.quote(service, safe='')}/{target.lstrip('/')}"
+        began, problems = time.monotonic(), []
+        try:
+            with self._open(target, request, headers, problems) as answer:
+                try:
+                    yield from iter(answer.read1, b"")
+                    if answer.length:
+                        raise http.client.IncompleteRead(b"", answer.length)
+                finally:
+                    _hang_up(answer.line)
+        except (ConnectionError, http.client.HTTPException):
+            if problems:
+                raise problems[0] from None
+            if timeout is not None and time.monotonic() - began >= timeout:
+                raise SkeinError("timed-out", f"The answer of {service} was not complete after {timeout} s.") from None
+            message = f"The answer of {service} broke off: its command failed, or the connection was lost."
+            raise SkeinError("unknown-outcome", message, "See what “skein serve” has printed there.") from None
 
     def offer(self, service, port, **more):
         """Offers an HTTP server at this port to the other machines, until this program ends. Returns when they know."""
@@ -145,13 +166,24 @@ class Skein:
     def _begin(self, procedure, given):
         return self._open(f"/api/v1/{procedure}", json.dumps(given).encode(), {"content-type": "application/json"})
 
-    def _open(self, path, body, headers):
+    def _open(self, path, body, headers, problems=None):
+        """Given a list for `problems`, the body is sent while the answer is read: a service may answer before it has read all."""
         connection = self._connect(patience=30)
-        connection.request("POST", path, body, {"authorization": f"Bearer {self.token}", **headers})
+        headers = {"authorization": f"Bearer {self.token}", **headers}
         line = connection.sock
+        if problems is None:
+            connection.request("POST", path, body, headers)
+        else:
+            framing, parts = _framed(body)
+            connection.request("POST", path, None, {**headers, **framing})
+            threading.Thread(target=_send, args=(line, parts, problems), daemon=True).start()
         answer = connection.getresponse()
         if answer.status >= 400:
-            raise _failure(answer.read().decode(errors="replace") or answer.reason, f"http-{answer.status}")
+            text, exit_code = answer.read().decode(errors="replace"), answer.getheader("skein-exit-code")
+            _hang_up(line)
+            if exit_code is not None:
+                raise SkeinError(f"http-{answer.status}", f"The command ended with exit code {exit_code}.", text)
+            raise _failure(text or answer.reason, f"http-{answer.status}")
         answer.line = line
         return answer
 
@@ -258,6 +290,39 @@ def _decoded(line, code_page):
         return line.decode()
     except UnicodeDecodeError:
         return line.decode(f"cp{code_page}" if code_page else "utf-8", errors="replace")
+
+
+def _framed(body):
+    """The header that delimits a request body, and the parts to send."""
+    if isinstance(body, dict):
+        raise TypeError("a request is bytes or text: use json.dumps()")
+    if body is None or isinstance(body, (str, bytes, bytearray, memoryview)):
+        whole = _bytes(body or b"")
+        return {"content-length": str(len(whole))}, [whole]
+    parts = iter(lambda: body.read1(65536), b"") if hasattr(body, "read1") else body
+    chunks = (b"%x\r\n%b\r\n" % (len(part), part) for part in map(_bytes, parts) if part)
+    return {"transfer-encoding": "chunked"}, itertools.chain(chunks, [b"0\r\n\r\n"])
+
+
+def _bytes(part):
+    return part.encode() if isinstance(part, str) else memoryview(part).tobytes()
+
+
+def _send(line, parts, problems):
+    try:
+        for part in parts:
+            try:
+                line.sendall(part)
+            except OSError:
+                return  # The answer, or its absence, says why.
+    except Exception as error:
+        problems.append(error)
+        _hang_up(line)
+
+
+def _hang_up(line):
+    with contextlib.suppress(OSError):
+        line.shutdown(socket.SHUT_RDWR)
 
 
 @contextlib.contextmanager

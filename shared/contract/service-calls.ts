@@ -14,6 +14,10 @@ export const callHeaders = {
   policy: 'skein-policy',
   /** The call is given up after so many milliseconds; the program is told the same. */
   timeoutMs: 'skein-timeout-ms',
+  /** If all slots are taken, answer 503 instead of waiting. A node sends it while there are other machines to try. */
+  noWait: 'skein-no-wait',
+  /** In a 503 answer: all slots were taken, and the call was not started. */
+  busy: 'skein-busy',
   /** In an answer: it is not the program's own, and this is the code of the failure. */
   failure: 'skein-failure',
   /** In an answer of `skein serve`, or after it: what the command ended with. */
@@ -27,6 +31,12 @@ export const brokeOff = (service: string): Failure => ({
   code: 'unknown-outcome',
   message: `the call of ${service} broke off, and may have taken effect`,
   hint: 'See who offers it now with “skein services”, and look before you ask again.',
+});
+
+/** A call that has reached its deadline. */
+export const timedOut = (timeoutMs: number): Failure => ({
+  code: 'timed-out',
+  message: `No answer came within ${timeoutMs} ms.`,
 });
 
 /** An answer whose command failed after it had begun to write. */

@@ -48,7 +48,11 @@ export const services = {
     .input(
       z.object({
         name: serviceName,
-        target: z.union([z.object({ port: portSchema }), z.object({ path: z.string().check(z.maxLength(1_000)) })]),
+        target: z.union([
+          /** Without `host`, both loopback addresses are tried for each connection. */
+          z.object({ port: portSchema, host: z.optional(z.enum(['127.0.0.1', '::1'])) }),
+          z.object({ path: z.string().check(z.maxLength(1_000)) }),
+        ]),
         /** `http` takes calls; `tcp` only connections. */
         speaks: z._default(z.enum(['http', 'tcp']), 'http'),
         version: z._default(z.string().check(z.maxLength(60)), ''),

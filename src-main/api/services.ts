@@ -59,8 +59,10 @@ export interface ServiceLine {
     closeWrite(): Promise<void>;
     abort(reason: string): void;
   }>;
-  /** Said once, when the call is over. */
-  end(succeeded: boolean): void;
+  /** No other instance could take the call. */
+  readonly isOnlyOne: boolean;
+  /** Said once, when the call is over. Null: the program was busy and did not start it. */
+  end(succeeded: boolean | null): void;
 }
 
 /** Beside the contract: calls of services, which are HTTP from end to end. Answers one after another for the same call. */

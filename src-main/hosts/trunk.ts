@@ -153,7 +153,9 @@ export const statusIn = (payload: Buffer): number => Number(payload.toString('la
 
 /** Headers that are about one connection (RFC 9110, 7.6.1), and what only this machine may know. */
 const notPassedOn = new Set(
-  'connection keep-alive proxy-connection te transfer-encoding upgrade host authorization skein-trunk'.split(' '),
+  'connection keep-alive proxy-connection te trailer transfer-encoding upgrade host authorization skein-trunk'.split(
+    ' ',
+  ),
 );
 
 export const isPassedOn = (header: string): boolean => !notPassedOn.has(header.toLowerCase());

@@ -1,7 +1,8 @@
 import type { ByteStream } from './streams.ts';
 
-/** Where a program of this machine listens: a port on loopback, or a socket file. */
-export type LocalTarget = { readonly port: number } | { readonly path: string };
+/** Where a program of this machine listens: a port on loopback (on either address unless `host` names one), or a socket file. */
+export type LocalTarget =
+  { readonly port: number; readonly host?: '127.0.0.1' | '::1' | undefined } | { readonly path: string };
 
 /** As a stream between members, but that it has no peer. */
 export type LocalSocket = Omit<ByteStream, 'peer'>;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { connect, createServer, type AddressInfo, type NetConnectOpts, type Socket } from 'node:net';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 import { ReusedRoom } from './reused-room.ts';
@@ -9,18 +9,21 @@ const connectionsMax = 1_024;
 
 export const localSockets: LocalSockets = {
   async connect(target, timeoutMs, isBulk = false) {
-    const where = 'port' in target ? { host: loopback, port: target.port } : { path: target.path };
-    const room = isBulk ? new ReusedRoom() : null;
-    const reading = room === null ? {} : { onread: room.onread };
-    const socket = connect({ ...where, ...reading, allowHalfOpen: true, noDelay: true });
-    try {
-      await once(socket, 'connect', { signal: AbortSignal.timeout(timeoutMs) });
-    } catch (cause) {
-      socket.on('error', () => undefined);
-      socket.destroy();
-      throw new FailureError(nobodyThere(target), { cause });
+    let cause: unknown;
+    for (const address of addressesOf(target)) {
+      const room = isBulk ? new ReusedRoom() : null;
+      const reading = room === null ? {} : { onread: room.onread };
+      const socket = connect({ ...address, ...reading, allowHalfOpen: true, noDelay: true });
+      try {
+        await once(socket, 'connect', { signal: AbortSignal.timeout(timeoutMs) });
+        return overSocket(socket, room === null ? undefined : () => room.parts(socket));
+      } catch (error) {
+        socket.on('error', () => undefined);
+        socket.destroy();
+        cause ??= error;
+      }
     }
-    return overSocket(socket, room === null ? undefined : () => room.parts(socket));
+    throw new FailureError(nobodyThere(target), { cause });
   },
 
   async listen(port, onConnection) {
@@ -38,6 +41,13 @@ export const localSockets: LocalSockets = {
     };
   },
 };
+
+/** A server that listens on “localhost” gets only one of the two addresses, and may get the other after a restart. */
+function addressesOf(target: LocalTarget): readonly NetConnectOpts[] {
+  if ('path' in target) return [{ path: target.path }];
+  const hosts = target.host === undefined ? [loopback, '::1'] : [target.host];
+  return hosts.map((host) => ({ host, port: target.port }));
+}
 
 function overSocket(
   socket: Socket,

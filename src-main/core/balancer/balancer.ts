@@ -62,9 +62,11 @@ export class Balancer {
     this.#last = id;
   }
 
-  ended(id: string, succeeded: boolean, nowMs: number): void {
+  /** `succeeded` is null for work that was not taken because it was busy: that counts neither way. */
+  ended(id: string, succeeded: boolean | null, nowMs: number): void {
     const account = this.#of(id);
     account.open = Math.max(0, account.open - 1);
+    if (succeeded === null) return;
     if (succeeded) {
       account.done += 1;
       account.restMs = 0;

@@ -1,61 +1,91 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { callHeaders } from '../../../shared/contract/service-calls.ts';
+import { abortResponse } from '../abort-response.ts';
+import { CallSlots, readAheadBytes } from '../call-slots.ts';
 import { listenPrivately, type PrivateSocket } from '../private-socket.ts';
 import { startGroup } from './process-group.ts';
 
-/** As much of an answer is kept back: a command that fails before it has written more can still say so in the first line. */
-const keptBytes = 65_536;
+/** The first output is held back this long, or up to this size, so that a command that fails at once can be answered with 500. */
+const holdMs = 100;
+const holdBytes = 65_536;
 const graceMs = 2_000;
 
 export interface ServedCommand {
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Runs at a time; further calls are told that it is busy, and go elsewhere. */
+  /** Runs at a time; further calls wait their turn. */
   readonly slots: number;
+  /** Called with the reason when the command cannot be started. */
+  readonly onProblem: (problem: string) => void;
 }
 
 /** Answers each HTTP request with a run of a command: the body is its standard input, its standard output the answer. */
 export async function serveCommand(command: ServedCommand): Promise<PrivateSocket> {
-  let running = 0;
-  const server = createServer({ requestTimeout: 0, keepAliveTimeout: 30_000 }, (request, response) => {
-    if (running >= command.slots) {
-      response.writeHead(503, { connection: 'close' }).end('busy\n');
-      return;
-    }
-    running += 1;
-    void answer(command, request, response).finally(() => (running -= 1));
+  const slots = new CallSlots(command.slots);
+  const options = { requestTimeout: 0, keepAliveTimeout: 30_000, highWaterMark: readAheadBytes };
+  const server = createServer(options, (request, response) => {
+    const gone = new AbortController();
+    response.once('close', () => gone.abort());
+    const slot = {
+      signal: gone.signal,
+      mayWait: request.headers[callHeaders.noWait] === undefined,
+      timeoutMs: Number(request.headers[callHeaders.timeoutMs]),
+    };
+    void slots
+      .run(slot, () => answer(command, request, response))
+      .then((hasRun) => {
+        if (!hasRun) response.writeHead(503, { connection: 'close', [callHeaders.busy]: '1' }).end('busy\n');
+      });
   });
   return listenPrivately(server);
 }
 
 async function answer(command: ServedCommand, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const env = { ...command.env, SKEIN_CALL_PATH: request.url ?? '/', SKEIN_CALL_METHOD: request.method ?? '' };
+  const { url = '/', method = '' } = request;
+  const env = { ...command.env, SKEIN_CALL_PATH: url, SKEIN_CALL_METHOD: method };
   const group = startGroup({ ...command, env, isPiped: true });
   // Whoever called has gone, or waits no longer: nobody needs the rest.
   response.once('close', () => group.stop(graceMs));
   // A command need not read its input.
   group.input?.on('error', () => undefined);
   if (group.input !== null) request.pipe(group.input);
-  const kept: Buffer[] = [];
-  let bytes = 0;
+
+  // Once the status has left, only a chunked body can still show a failure.
+  const isChunked = request.httpVersion !== '1.0' && method !== 'HEAD';
+  const held: Buffer[] = [];
+  let heldBytes = 0;
+  let timer: NodeJS.Timeout | undefined;
+  const release = async (): Promise<void> => {
+    if (!response.headersSent) await write(response, Buffer.concat(held));
+  };
   for await (const part of (group.output ?? []) as AsyncIterable<Buffer>) {
-    bytes += part.length;
     if (response.headersSent) await write(response, part);
-    else if (kept.push(part) > 0 && bytes >= keptBytes) {
-      response.writeHead(200, { trailer: callHeaders.exitCode });
-      await write(response, Buffer.concat(kept));
+    else if (method !== 'HEAD') {
+      held.push(part);
+      heldBytes += part.length;
+      if (heldBytes >= holdBytes) await release();
+      else if (isChunked) timer ??= setTimeout(() => void release(), holdMs);
     }
   }
-  const { code } = await group.exit;
+  const { code, problem } = await group.exit;
+  clearTimeout(timer);
+  if (problem !== '') command.onProblem(problem);
+
   if (!response.headersSent) {
     response.writeHead(code === 0 ? 200 : 500, { [callHeaders.exitCode]: code });
-    response.end(Buffer.concat(kept));
-    return;
-  }
-  response.addTrailers({ [callHeaders.exitCode]: String(code) });
-  response.end();
+    response.end(Buffer.concat(held));
+  } else if (code === 0 || isFromNode(request)) {
+    response.addTrailers({ [callHeaders.exitCode]: String(code) });
+    response.end();
+  } else abortResponse(response);
 }
+
+/**
+ * Nodes read the exit code in the trailer; clients behind a forwarded port would ignore it. Nodes of every release send this
+ * host, whereas those clients name their port too.
+ */
+const isFromNode = (request: IncomingMessage): boolean => request.headers.host === 'localhost';
 
 const write = (response: ServerResponse, bytes: Buffer): Promise<void> =>
   new Promise((resolve) => response.write(bytes, () => resolve()));

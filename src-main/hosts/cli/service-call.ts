@@ -1,8 +1,10 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { callHeaders, callPath } from '../../../shared/contract/service-calls.ts';
+import { callHeaders, callPath, timedOut } from '../../../shared/contract/service-calls.ts';
 import { failureSchema } from '../../../shared/contract/base.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { encodeTarget } from '../call-target.ts';
 import { pour, type CliContext } from './cli-context.ts';
 import { controlPath, notRunning } from './control-path.ts';
 import { exitCodes } from './exit-codes.ts';
@@ -19,41 +21,62 @@ export interface CallWish {
 
 /** Calls a service with standard input as the request, and writes its answer to standard output. Answers the exit code. */
 export async function callService(context: CliContext, wish: CallWish): Promise<number> {
-  const answer = await ask(context, wish);
-  const failed = answer.headers[callHeaders.failure] !== undefined;
-  if (failed) throw new FailureError(await failureIn(answer));
-  for await (const bytes of answer as AsyncIterable<Buffer>) await pour(context.world.stdout, bytes);
-  if (!answer.complete) throw new FailureError(brokenOff);
-  const exitCode = answer.headers[callHeaders.exitCode] ?? answer.trailers[callHeaders.exitCode];
-  if (exitCode !== undefined) return Number(exitCode);
-  const status = answer.statusCode ?? 0;
-  if (status < 400) return exitCodes.done;
-  context.note(`“${wish.name}” answered ${status} ${answer.statusMessage ?? ''}`.trimEnd());
-  return exitCodes.error;
-}
-
-async function ask(context: CliContext, wish: CallWish): Promise<IncomingMessage> {
-  const input = wish.passesInput ? givenInput(context.world) : null;
-  const socketPath = await controlPath(context.home);
   const leaving = new AbortController();
   context.world.onInterrupt(() => leaving.abort());
+  const input = wish.passesInput ? givenInput(context.world) : null;
+  const sentAt = performance.now();
+  let isAccepted = false;
+  try {
+    const answer = await ask(context, wish, input, leaving.signal);
+    if (answer.headers[callHeaders.failure] !== undefined) throw new FailureError(await failureIn(answer));
+    try {
+      for await (const bytes of answer as AsyncIterable<Buffer>) await pour(context.world.stdout, bytes);
+    } catch (cause) {
+      if (leaving.signal.aborted) throw interrupted();
+      const timeoutMs = Number(wish.headers[callHeaders.timeoutMs]);
+      const isLate = timeoutMs > 0 && performance.now() - sentAt >= timeoutMs;
+      throw new FailureError(isLate ? timedOut(timeoutMs) : brokenOff, { cause });
+    }
+    const commandExit = answer.headers[callHeaders.exitCode] ?? answer.trailers[callHeaders.exitCode];
+    if (commandExit !== undefined) return Number(commandExit);
+    const status = answer.statusCode ?? 0;
+    isAccepted = status < 400;
+    if (isAccepted) return exitCodes.done;
+    context.note(`“${wish.name}” answered ${status} ${answer.statusMessage ?? ''}`.trimEnd());
+    return exitCodes.error;
+  } finally {
+    // A web server may accept an upload before it has read it. In every other case nobody needs the rest of the input.
+    if (!isAccepted) input?.destroy();
+  }
+}
+
+async function ask(
+  context: CliContext,
+  wish: CallWish,
+  input: Readable | null,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  const isChunked = input !== null && wish.headers['content-length'] === undefined;
   const outgoing = httpRequest({
-    socketPath,
+    socketPath: await controlPath(context.home),
     method: wish.method ?? (input === null ? 'GET' : 'POST'),
-    path: `${callPath}${encodeURIComponent(wish.name)}${wish.path}`,
-    headers: { ...wish.headers, host: 'localhost' },
-    signal: leaving.signal,
+    path: `${callPath}${encodeURIComponent(wish.name)}${encodeTarget(wish.path)}`,
+    headers: {
+      ...wish.headers,
+      ...(isChunked ? { 'transfer-encoding': 'chunked' } : {}),
+      host: 'localhost',
+      te: 'trailers',
+    },
+    signal,
   });
   return new Promise((resolve, reject) => {
-    let answered = false;
-    outgoing.once('response', (answer) => {
-      answered = true;
-      resolve(answer);
-    });
-    outgoing.on('error', (error) => reject(leaving.signal.aborted ? interrupted() : notRunning(context.home, error)));
-    if (input === null) outgoing.end();
-    // A program may answer without having read everything.
-    else pipeline(input, outgoing).catch((error: unknown) => (answered ? undefined : reject(error as Error)));
+    outgoing.once('response', resolve);
+    outgoing.on('error', (error) => reject(signal.aborted ? interrupted() : notRunning(context.home, error)));
+    if (input === null) return void outgoing.end();
+    // The call, and its deadline, start even while the input is silent.
+    outgoing.flushHeaders();
+    // Without effect once there is an answer: a program need not read everything.
+    pipeline(input, outgoing).catch(reject);
   });
 }
 

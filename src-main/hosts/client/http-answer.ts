@@ -9,30 +9,41 @@ import { bodyOf, headersOf } from './web-messages.ts';
 /** Must be said of a body that is a stream; not all types know it. */
 const streamed = { duplex: 'half' } as const;
 
-export function answerByHttp(incoming: IncomingMessage, outgoing: ServerResponse, answering: Answering): void {
-  const isTaken = answering.inSlot(() => answer(incoming, outgoing, answering));
-  if (!isTaken) outgoing.writeHead(refusals.busy.status, { connection: 'close' }).end(refusals.busy.text);
-}
-
-async function answer(
+export async function answerByHttp(
   incoming: IncomingMessage,
   outgoing: ServerResponse,
-  { handler, onError }: Answering,
+  answering: Answering,
 ): Promise<void> {
   const gone = new AbortController();
   outgoing.once('close', () => {
     if (!outgoing.writableFinished) gone.abort();
   });
+  const slot = {
+    signal: gone.signal,
+    mayWait: incoming.headers[callHeaders.noWait] === undefined,
+    timeoutMs: Number(incoming.headers[callHeaders.timeoutMs]),
+  };
+  if (await answering.slots.run(slot, () => answer(incoming, outgoing, gone.signal, answering))) return;
+  const { status, headers, text } = refusals.busy;
+  outgoing.writeHead(status, { ...headers, connection: 'close' }).end(text);
+}
+
+async function answer(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  gone: AbortSignal,
+  { handler, onError }: Answering,
+): Promise<void> {
   try {
-    const response = await handler(requestOf(incoming, gone.signal));
-    if (gone.signal.aborted) return await response.body?.cancel();
+    const response = await handler(requestOf(incoming, gone));
+    if (gone.aborted) return await response.body?.cancel();
     outgoing.setHeaders(response.headers);
     outgoing.setHeader(callHeaders.trunk, '1');
     outgoing.writeHead(response.status, response.statusText);
     if (response.body === null) outgoing.end();
     else await pipeline(Readable.from(response.body), outgoing);
   } catch (error) {
-    if (gone.signal.aborted && isAboutLeaving(error)) return;
+    if (gone.aborted && isAboutLeaving(error)) return;
     onError(error);
     // An answer that has begun must not look like a whole one.
     if (outgoing.headersSent) outgoing.destroy();

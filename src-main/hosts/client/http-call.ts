@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { brokeOff, callHeaders, callPath, notWhole } from '../../../shared/contract/service-calls.ts';
+import { brokeOff, callHeaders, callPath, notWhole, timedOut } from '../../../shared/contract/service-calls.ts';
 import { isFailure } from '../../../shared/domain/failure.ts';
 import { controlPath } from '../cli/control-path.ts';
 import type { Failure } from './contract.ts';
@@ -27,11 +27,12 @@ export async function callByHttp(
   const { service, request, signal } = call;
   const { pathname, search } = new URL(request.url);
   const socket = await reach(link, signal, () => connectTo(link.home, signal));
+  const sentAt = performance.now();
   const outgoing = httpRequest({
     createConnection: () => socket,
     method: request.method,
     path: `${callPath}${encodeURIComponent(service)}${pathname}${search}`,
-    headers: { ...Object.fromEntries(request.headers), host: 'localhost', connection: 'close' },
+    headers: { ...Object.fromEntries(request.headers), host: 'localhost', connection: 'close', te: 'trailers' },
     signal,
   });
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -41,10 +42,13 @@ export async function callByHttp(
     );
     if (Buffer.isBuffer(body)) outgoing.end(body);
     // A program may answer without having read everything; before that, what the body throws is the caller's.
-    else pipeline(Readable.from(body), outgoing).catch(reject);
+    else {
+      outgoing.flushHeaders();
+      pipeline(Readable.from(body), outgoing).catch(reject);
+    }
   });
   if (answer.headers[callHeaders.failure] !== undefined) throw new SkeinError(await failureIn(answer, service));
-  return responseOf(answer, call);
+  return responseOf(answer, call, sentAt);
 }
 
 async function connectTo(home: string, signal: AbortSignal | undefined): Promise<Socket> {
@@ -58,24 +62,27 @@ async function connectTo(home: string, signal: AbortSignal | undefined): Promise
   }
 }
 
-function responseOf(answer: IncomingMessage, call: Call): Response {
+function responseOf(answer: IncomingMessage, call: Call, sentAt: number): Response {
   const { statusCode: status = 0, statusMessage: statusText = '' } = answer;
   const isEmpty = isWithoutBody(call.request.method, status);
   if (isEmpty) answer.resume();
-  const body = isEmpty ? null : bodyOf(answer, wholeAnswer(answer, call));
+  const body = isEmpty ? null : bodyOf(answer, wholeAnswer(answer, call, sentAt));
   return new Response(body, { status, statusText, headers: headersOf(answer) });
 }
 
 /** An answer that broke off, or whose command failed after it had begun, must not look like a whole one. */
 async function* wholeAnswer(
   answer: IncomingMessage,
-  { service, signal }: Call,
+  { service, request, signal }: Call,
+  sentAt: number,
 ): AsyncGenerator<Uint8Array, void, void> {
   try {
     yield* answer as AsyncIterable<Uint8Array>;
   } catch (cause) {
     signal?.throwIfAborted();
-    throw new SkeinError(brokeOff(service), { cause });
+    const timeoutMs = Number(request.headers.get(callHeaders.timeoutMs));
+    const isLate = timeoutMs > 0 && performance.now() - sentAt >= timeoutMs;
+    throw new SkeinError(isLate ? timedOut(timeoutMs) : brokeOff(service), { cause });
   }
   const exitCode = answer.trailers[callHeaders.exitCode] ?? '0';
   if (exitCode !== '0') throw new SkeinError(notWhole(service, exitCode));

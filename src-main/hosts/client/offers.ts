@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { CallSlots, readAheadBytes } from '../call-slots.ts';
 import { listenPrivately, type PrivateSocket } from '../private-socket.ts';
 import type { Answering } from './answering.ts';
 import type { Contract } from './contract.ts';
@@ -18,14 +19,7 @@ export async function offerService(
   handler: Answering['handler'],
   { slots = 256, onError = writeError, ...terms }: OfferOptions = {},
 ): Promise<Offer> {
-  let running = 0;
-  const inSlot: Answering['inSlot'] = (answer) => {
-    if (running >= slots) return false;
-    running += 1;
-    void answer().finally(() => (running -= 1));
-    return true;
-  };
-  const socket = await listen({ handler, onError, inSlot });
+  const socket = await listen({ handler, onError, slots: new CallSlots(slots) });
   const closing = new AbortController();
   const signal = link.until(closing.signal);
   const subscribe = async () => {
@@ -54,8 +48,9 @@ export async function offerService(
 /** Takes calls by HTTP, and many at once from a node that asks for a trunk. */
 async function listen(answering: Answering): Promise<PrivateSocket> {
   const trunks = new Set<Duplex>();
-  const server = createServer({ requestTimeout: 0 }, (incoming, outgoing) =>
-    answerByHttp(incoming, outgoing, answering),
+  const server = createServer(
+    { requestTimeout: 0, highWaterMark: readAheadBytes },
+    (incoming, outgoing) => void answerByHttp(incoming, outgoing, answering),
   );
   server.on('connect', (_request, trunk, head) => {
     trunks.add(trunk);

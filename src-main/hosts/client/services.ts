@@ -1,4 +1,5 @@
 import { callHeaders } from '../../../shared/contract/service-calls.ts';
+import { encodeMachine, encodeTarget } from '../call-target.ts';
 import { headBytesMax, headersIn, linesOf, packHead, partBytesMax, unpackHead } from '../trunk.ts';
 import { openTrunk, type Answered, type CallTrunk } from './call-trunk.ts';
 import { callByHttp } from './http-call.ts';
@@ -20,12 +21,12 @@ export class ServiceCaller {
     service: string,
     { path = '/', method, headers, body = null, timeoutMs, on, policy, signal }: CallOptions = {},
   ): Promise<Response> {
-    const url = new URL(path.replace(/^\/*/, '/'), 'http://localhost');
+    const url = new URL(encodeTarget(path.replace(/^\/*/, '/')), 'http://localhost');
     const request = new Request(url, {
       method: method ?? (body === null ? 'GET' : 'POST'),
       ...(headers === undefined ? {} : { headers }),
     });
-    if (on !== undefined) request.headers.set(callHeaders.on, on);
+    if (on !== undefined) request.headers.set(callHeaders.on, encodeMachine(on));
     if (policy !== undefined) request.headers.set(callHeaders.policy, policy);
     if (timeoutMs !== undefined) request.headers.set(callHeaders.timeoutMs, String(timeoutMs));
     if (isStream(body)) return callByHttp(this.#link, { service, request, body, signal });

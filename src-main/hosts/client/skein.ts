@@ -118,7 +118,7 @@ export interface CallOptions extends Cancellable {
 type OfferFields = Omit<Parameters<Contract['services']['offer']>[0], 'name' | 'target' | 'speaks' | 'checkPath'>;
 
 export interface OfferOptions extends OfferFields {
-  /** Calls at a time; more are told that it is busy, and go to other machines. 256 by default. */
+  /** Calls at a time; more go to other machines, or wait their turn. 256 by default. */
   readonly slots?: number | undefined;
   /** Told what the handler threw; its caller hears only that it failed. By default it is written to standard error. */
   readonly onError?: ((error: unknown) => void) | undefined;

@@ -1,5 +1,6 @@
 import { STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { callHeaders } from '../../../shared/contract/service-calls.ts';
 import { Reply } from '../trunk-reply.ts';
 import { bytesGranted, frameKinds, headersIn, linesOf, Trunk, unpackHead, type FrameKind } from '../trunk.ts';
 import { isAboutLeaving, refusals, type Answering } from './answering.ts';
@@ -22,12 +23,8 @@ export function answerTrunk(socket: Duplex, head: Buffer, answering: Answering):
     else if (kind === frameKinds.leave && call !== undefined) leave(call);
     else if (kind === frameKinds.ask && call === undefined) {
       const begun = { gone: new AbortController(), reply: new Reply(trunk, number) };
-      const isTaken = answering.inSlot(async () => {
-        calls.set(number, begun);
-        await answer(payload, begun, answering);
-        calls.delete(number);
-      });
-      if (!isTaken) void refuse(begun.reply, refusals.busy);
+      calls.set(number, begun);
+      void answerInSlot(payload, begun, answering).then(() => calls.delete(number));
     }
   };
   const trunk = new Trunk(socket, head, take);
@@ -35,6 +32,14 @@ export function answerTrunk(socket: Duplex, head: Buffer, answering: Answering):
     for (const call of calls.values()) leave(call);
   });
   socket.write('HTTP/1.1 200 OK\r\n\r\n');
+}
+
+async function answerInSlot(question: Buffer, call: Call, answering: Answering): Promise<void> {
+  const mayWait = !unpackHead(question).lines.includes(callHeaders.noWait, 3);
+  const hasRun = await answering.slots.run({ signal: call.gone.signal, mayWait }, () =>
+    answer(question, call, answering),
+  );
+  if (!hasRun) await refuse(call.reply, refusals.busy);
 }
 
 async function answer(question: Buffer, { gone, reply }: Call, { handler, onError }: Answering): Promise<void> {
@@ -76,5 +81,8 @@ function partsOf({ body }: Response): AsyncIterator<Uint8Array> {
   };
 }
 
-const refuse = (reply: Reply, { status, text }: (typeof refusals)[keyof typeof refusals]): Promise<void> =>
-  reply.send([String(status), STATUS_CODES[status] ?? ''], partsOf(new Response(text)));
+const refuse = (reply: Reply, { status, headers, text }: (typeof refusals)[keyof typeof refusals]): Promise<void> =>
+  reply.send(
+    [String(status), STATUS_CODES[status] ?? '', ...linesOf(Object.entries(headers))],
+    partsOf(new Response(text)),
+  );

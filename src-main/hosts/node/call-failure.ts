@@ -1,3 +1,4 @@
+import { timedOut } from '../../../shared/contract/service-calls.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 
 const timeoutMsMax = 86_400_000;
@@ -10,7 +11,7 @@ export function timeoutIn(header: string | string[] | undefined): number | null 
 
 /** Why a call has no answer. `lateMs`: it has waited for so long, which is why it was given up. */
 export function callFailure(error: unknown, lateMs: number | null): Failure {
-  if (lateMs !== null) return { code: 'timed-out', message: `No answer came within ${lateMs} ms.` };
+  if (lateMs !== null) return timedOut(lateMs);
   if (error instanceof FailureError) return error.failure;
   return { code: 'peer-unreachable', message: `The call broke off: ${String(error)}` };
 }

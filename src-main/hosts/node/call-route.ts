@@ -1,25 +1,16 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { unescape } from 'node:querystring';
 import { callHeaders, callPath } from '../../../shared/contract/service-calls.ts';
-import type { FailureCode } from '../../../shared/domain/failure.ts';
 import type { ServiceCalls } from '../../api/services.ts';
+import { abortResponse } from '../abort-response.ts';
 import { isPassedOn } from '../trunk.ts';
 import { callFailure, timeoutIn } from './call-failure.ts';
+import { failureStatus } from './failure-status.ts';
 import { firstAnswer } from './first-answer.ts';
 import type { LineAgent } from './line-agent.ts';
 import { answerTo, beginRequest, type HttpAnswer } from './line-request.ts';
+import { shortBody } from './short-body.ts';
 import { sendFailure } from './web-guard.ts';
-
-/** A request up to this size is kept until it is answered, so that it can be made again elsewhere. */
-const keptBytesMax = 1_048_576;
-
-const statusOf: Readonly<Partial<Record<FailureCode, number>>> = {
-  'bad-input': 400,
-  'not-authorised': 403,
-  'refused-by-owner': 403,
-  'not-found': 404,
-  'limit-reached': 503,
-  'timed-out': 504,
-};
 
 export type CallRoute = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
@@ -35,13 +26,19 @@ export function createCallRoute(calls: ServiceCalls, agent: LineAgent): CallRout
     const signal = late === null ? gone.signal : AbortSignal.any([gone.signal, late]);
     try {
       const answer = await answerOf({ agent, calls, request, signal, left: gone.signal });
-      if (!gone.signal.aborted) await passBack(answer, response);
+      if (!gone.signal.aborted) await passBack(answer, response, readsTrailers(request));
+      if (!request.complete) {
+        // Answered before the request has ended: only the connection still tells when its caller leaves.
+        const leave = (): void => gone.abort();
+        request.socket.once('close', leave);
+        request.once('end', () => request.socket.off('close', leave));
+      }
     } catch (error) {
       if (gone.signal.aborted) return;
       const failure = callFailure(error, late?.aborted === true ? timeoutMs : null);
       if (!response.headersSent) response.setHeader(callHeaders.failure, failure.code);
       request.unpipe();
-      sendFailure(response, statusOf[failure.code] ?? 502, failure.code, failure.message, failure.hint);
+      sendFailure(response, failureStatus[failure.code], failure.code, failure.message, failure.hint);
     }
   };
 }
@@ -58,16 +55,16 @@ interface Call {
 async function answerOf({ agent, calls, request, signal, left }: Call): Promise<IncomingMessage> {
   const url = new URL(request.url ?? '', 'http://localhost');
   const [name = '', ...path] = url.pathname.slice(callPath.length).split('/');
-  const kept = await keptBody(request);
+  const kept = await shortBody(request);
   const { method = 'GET' } = request;
   const { message } = await firstAnswer<HttpAnswer>(calls, {
-    service: decodeURIComponent(name),
+    service: unescape(name),
     headerOf: (header) => headerOf(request, header),
     method,
     isKept: kept !== null,
-    async begin(line) {
-      const headers = passedOn(request.headers);
-      const sent = { agent, line, method, path: `/${path.join('/')}${url.search}`, headers, signal };
+    async begin(line, mayWait) {
+      const headers = { ...passedOn(request.headers), ...framing(request, kept) };
+      const sent = { agent, line, method, path: `/${path.join('/')}${url.search}`, headers, mayWait, signal };
       const outgoing = await beginRequest(sent);
       return () => answerTo(outgoing, kept ?? request);
     },
@@ -77,7 +74,9 @@ async function answerOf({ agent, calls, request, signal, left }: Call): Promise<
   return message;
 }
 
-function passBack(answer: IncomingMessage, response: ServerResponse): Promise<void> {
+const readsTrailers = (request: IncomingMessage): boolean => /\btrailers\b/i.test(headerOf(request, 'te') ?? '');
+
+function passBack(answer: IncomingMessage, response: ServerResponse, isTrailerRead: boolean): Promise<void> {
   return new Promise((resolve, reject) => {
     // A short answer is here as a whole, and goes in one write when it ends.
     const { socket } = response;
@@ -87,26 +86,25 @@ function passBack(answer: IncomingMessage, response: ServerResponse): Promise<vo
     response.flushHeaders();
     answer.on('end', () => {
       response.addTrailers(answer.trailers);
-      response.end();
+      // Most clients ignore trailers, and would take the output of a failed command for a success.
+      if (isTrailerRead || (answer.trailers[callHeaders.exitCode] ?? '0') === '0') response.end();
+      else abortResponse(response);
       resolve();
     });
     // An answer that broke off must not look like a whole one.
     answer.on('error', reject);
     answer.on('close', () => {
-      if (!answer.complete) response.destroy();
+      if (!answer.complete) abortResponse(response);
       resolve();
     });
     answer.pipe(response, { end: false });
   });
 }
 
-/** The whole body where it is short and its length is known; null where it has to be passed on as it comes. */
-async function keptBody(request: IncomingMessage): Promise<Buffer | null> {
-  const { 'content-length': length, 'transfer-encoding': encoding } = request.headers;
-  if (encoding !== undefined || Number(length ?? 0) > keptBytesMax) return null;
-  const parts: Buffer[] = [];
-  for await (const part of request as AsyncIterable<Buffer>) parts.push(part);
-  return Buffer.concat(parts);
+/** Says how the body is delimited. By itself Node sends none of that with GET or DELETE. */
+function framing(request: IncomingMessage, kept: Buffer | null): IncomingMessage['headers'] {
+  if (request.headers['transfer-encoding'] === undefined) return {};
+  return kept === null ? { 'transfer-encoding': 'chunked' } : { 'content-length': String(kept.length) };
 }
 
 const passedOn = (headers: IncomingMessage['headers']): IncomingMessage['headers'] =>

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { unescape } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import { brokeOff, callHeaders, notWhole } from '../../../shared/contract/service-calls.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
@@ -10,6 +11,7 @@ import {
   frameKinds,
   headersIn,
   linesOf,
+  packHead,
   statusIn,
   Trunk,
   trunkProtocol,
@@ -117,12 +119,12 @@ class PassedCall {
     const late = timeoutMs === null ? undefined : setTimeout(() => this.#expire(), timeoutMs);
     let isAnswered = false;
     try {
-      const service = decodeURIComponent(name);
+      const service = unescape(name);
       const asked: Asked = { service, method, path, headers, body };
       const answer = await firstAnswer<PassableAnswer>(this.#ways.calls, {
         ...{ service, method, isKept: true },
         headerOf: (name) => headers.get(name),
-        begin: (line) => this.#begin(line, asked),
+        begin: (line, mayWait) => this.#begin(line, asked, mayWait),
         hasLeft: () => this.#hasLeft,
         isOver: () => this.#hasLeft || this.#isLate,
       });
@@ -143,20 +145,22 @@ class PassedCall {
     this.#giveUp();
   }
 
-  async #begin(line: ServiceLine, asked: Asked): Promise<() => Promise<PassableAnswer>> {
+  async #begin(line: ServiceLine, asked: Asked, mayWait: boolean): Promise<() => Promise<PassableAnswer>> {
     const program = this.#ways.programs.to(line);
-    return program === null ? this.#beginByHttp(line, asked) : () => this.#askByTrunk(program);
+    if (program === null) return this.#beginByHttp(line, asked, mayWait);
+    return () => this.#askByTrunk(program, mayWait ? this.#question : withoutWaiting(this.#question));
   }
 
-  #askByTrunk(program: ProgramTrunk): Promise<PassableAnswer> {
+  #askByTrunk(program: ProgramTrunk, question: Buffer): Promise<PassableAnswer> {
     return new Promise((resolve, reject) => {
       let end: (isWhole: boolean) => void = () => undefined;
       const ended = new Promise<boolean>((done) => (end = done));
-      const call = program.ask(this.#question, (kind, payload) => {
+      const call = program.ask(question, (kind, payload) => {
         if (kind === frameKinds.part) return this.#trunk.send(this.#number, kind, payload);
         if (kind === frameKinds.whole || kind === frameKinds.first)
           resolve({
             status: statusIn(payload),
+            isBusy: statusIn(payload) === 503 && unpackHead(payload).lines.includes(callHeaders.busy),
             ended,
             drop: leave,
             pass: async () => {
@@ -181,7 +185,7 @@ class PassedCall {
     });
   }
 
-  async #beginByHttp(line: ServiceLine, asked: Asked): Promise<() => Promise<PassableAnswer>> {
+  async #beginByHttp(line: ServiceLine, asked: Asked, mayWait: boolean): Promise<() => Promise<PassableAnswer>> {
     const { agent, programs } = this.#ways;
     const { service, method, path, body } = asked;
     const gone = new AbortController();
@@ -192,13 +196,18 @@ class PassedCall {
       reply.leave();
     };
     const headers = Object.fromEntries(asked.headers);
-    const outgoing = await beginRequest({ agent, line, method, path, headers, signal: gone.signal });
+    const outgoing = await beginRequest({ agent, line, method, path, headers, mayWait, signal: gone.signal });
     return async () => {
       const answer = await answerTo(outgoing, body);
       programs.note(line, answer.message);
       return { ...answer, pass: () => reply.send(headOf(answer.message), wholeBody(answer.message, service)) };
     };
   }
+}
+
+function withoutWaiting(question: Buffer): Buffer {
+  const { lines, body } = unpackHead(question);
+  return Buffer.concat([packHead([...lines, callHeaders.noWait, '1']), body]);
 }
 
 const headOf = ({ statusCode, statusMessage, rawHeaders }: IncomingMessage): string[] => [

@@ -1,11 +1,17 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { OpenAPIGenerator } from '@orpc/openapi';
+import { OpenAPIGenerator, toOpenAPISchema } from '@orpc/openapi';
 import { OpenAPIHandler } from '@orpc/openapi/node';
+import { ORPCError } from '@orpc/server';
 import { BodyLimitPlugin, RPCHandler } from '@orpc/server/node';
 import { ZodToJsonSchemaConverter } from '@orpc/zod/zod4';
+import * as z from 'zod/mini';
 import { newCaller, type ApiContext, type SkeinRouter } from '../../api/router.ts';
+import { failureSchema } from '../../../shared/contract/base.ts';
 import { contract } from '../../../shared/contract/contract.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
+import { isFailure } from '../../../shared/domain/failure.ts';
+import { throwEarlyFailure } from './early-failure.ts';
+import { failureStatus } from './failure-status.ts';
 import { requestBytesMax } from './rpc-socket.ts';
 
 /** Paths under which one request each is answered. */
@@ -21,8 +27,12 @@ export interface HttpApi {
 
 export function createHttpApi(router: SkeinRouter): HttpApi {
   const limits = (): BodyLimitPlugin<ApiContext> => new BodyLimitPlugin({ maxBodySize: requestBytesMax });
-  const rpc = new RPCHandler<ApiContext>(router, { plugins: [limits()] });
-  const rest = new OpenAPIHandler<ApiContext>(router, { plugins: [limits()] });
+  const rpc = new RPCHandler<ApiContext>(router, { plugins: [limits()], interceptors: [withFailureStatus] });
+  const rest = new OpenAPIHandler<ApiContext>(router, {
+    plugins: [limits()],
+    interceptors: [withFailureStatus],
+    clientInterceptors: [({ next }) => next().then(throwEarlyFailure)],
+  });
   let documentText: string | null = null;
   return {
     async handle(request, response) {
@@ -40,12 +50,53 @@ export function createHttpApi(router: SkeinRouter): HttpApi {
   };
 }
 
-function describeApi(): Promise<object> {
-  const generator = new OpenAPIGenerator({ schemaConverters: [new ZodToJsonSchemaConverter()] });
-  return generator.generate(contract, {
+/** The contract has one error for all failures, to which oRPC gives the status 500. */
+async function withFailureStatus<Result>(call: {
+  readonly request: { readonly url: URL };
+  next(): Promise<Result>;
+}): Promise<Result> {
+  try {
+    return await call.next();
+  } catch (error) {
+    if (!(error instanceof ORPCError) || error.code !== 'FAILURE' || !isFailure(error.data)) throw error;
+    const { defined, message, data } = error;
+    // A lock that someone else holds is a refusal, not a fault of the swarm.
+    const isLocked = data.code === 'timed-out' && call.request.url.pathname.includes('/locks/');
+    throw new ORPCError('FAILURE', { defined, message, data, status: isLocked ? 423 : failureStatus[data.code] });
+  }
+}
+
+const errorBodySchema = z.object({
+  defined: z.boolean(),
+  code: z.string(),
+  status: z.number(),
+  message: z.string(),
+  data: z.optional(failureSchema),
+});
+
+async function describeApi(): Promise<object> {
+  const converter = new ZodToJsonSchemaConverter();
+  const generator = new OpenAPIGenerator({ schemaConverters: [converter] });
+  const [, errorBody] = converter.convert(errorBodySchema, { strategy: 'output' });
+  const document = await generator.generate(contract, {
     info: { title: 'Skein', version: String(contractVersion) },
     servers: [{ url: httpPaths.rest }],
     security: [{ bearer: [] }],
-    components: { securitySchemes: { bearer: { type: 'http', scheme: 'bearer' } } },
+    components: {
+      securitySchemes: { bearer: { type: 'http', scheme: 'bearer' } },
+      responses: {
+        Failure: {
+          description: 'A refusal (4xx), or something that the node or the swarm could not do (5xx).',
+          content: { 'application/json': { schema: toOpenAPISchema(errorBody) } },
+        },
+      },
+    },
   });
+  for (const path of Object.values(document.paths ?? {})) {
+    const responses = path?.post?.responses;
+    if (responses === undefined) continue;
+    responses['default'] = { $ref: '#/components/responses/Failure' };
+    delete responses['500'];
+  }
+  return document;
 }

@@ -3,6 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { resultPath } from '../../../shared/contract/results.ts';
 import type { ResultDownload } from '../../api/services.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureStatus } from './failure-status.ts';
 import { sendFailure } from './web-guard.ts';
 
 /** Sends a result for the browser to save. Other machines made it: it must never be shown as a page of this server. */
@@ -28,7 +29,8 @@ export async function sendResult(
     await pipeline(chunks, response);
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    sendFailure(response, 404, error.failure.code, error.failure.message, error.failure.hint);
+    const { code, message, hint } = error.failure;
+    sendFailure(response, failureStatus[code], code, message, hint);
   }
 }
 

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TakeUpload } from '../../api/services.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureStatus } from './failure-status.ts';
 import { sendFailure, sendJson } from './web-guard.ts';
 
 /** Takes a part of a file from a page, as fast as the disk does. */
@@ -24,6 +25,6 @@ export async function takeUpload(
     const { code, message, hint } = error.failure;
     // The rest of it is not waited for.
     response.setHeader('connection', 'close');
-    sendFailure(response, 400, code, message, hint);
+    sendFailure(response, failureStatus[code], code, message, hint);
   }
 }

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { FailureCode } from '../../../shared/domain/failure.ts';
+import { abortResponse } from '../abort-response.ts';
 
 /**
  * Nothing but our own files may run or be loaded, nobody may frame the page, and it may talk to nothing but this server.
@@ -82,7 +83,7 @@ export function sendFailure(
   hint?: string,
 ): void {
   if (response.headersSent) {
-    response.destroy();
+    abortResponse(response);
     return;
   }
   sendJson(response, status, { error: { code, message, ...(hint === undefined ? {} : { hint }) } });

@@ -2,12 +2,13 @@ import { balancePolicies } from '../../../shared/domain/balance.ts';
 import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
 import type { ServiceCalls } from '../../api/services.ts';
 import { memberNamed, nodeRef } from '../common/names.ts';
-import { requirePeer, type PeerHolder } from '../common/running-peer.ts';
+import type { PeerHolder } from '../common/running-peer.ts';
+import { requireNonObserver } from './non-observer.ts';
 
 /** Who may be asked for one call, best first. Whoever could not be reached is not offered again. */
 export function createServiceCalls(holder: PeerHolder): ServiceCalls {
   return function* ({ name, on, policy: typed }) {
-    const { membership, switchboard } = requirePeer(holder);
+    const { membership, switchboard } = requireNonObserver(holder, 'call services');
     const policy = typed === undefined ? 'two-random' : balancePolicies.find((known) => known === typed);
     if (policy === undefined)
       throw new FailureError(
@@ -18,11 +19,11 @@ export function createServiceCalls(holder: PeerHolder): ServiceCalls {
     for (;;) {
       const place = switchboard.choose({ service: name.toLowerCase(), on: there, policy }, tried);
       if (place === null) return;
-      const { instance, reason, end } = place;
+      const { instance, reason, isOnlyOne, end } = place;
       tried.add(instance.id);
       const { id, node, speaks, isRepeatable } = instance;
       yield {
-        ...{ instance: id, machine: nodeRef(membership, node).name, speaks, isRepeatable, reason, end },
+        ...{ instance: id, machine: nodeRef(membership, node).name, speaks, isRepeatable, reason, isOnlyOne, end },
         open: () => switchboard.open(instance),
       };
     }

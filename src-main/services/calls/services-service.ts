@@ -7,6 +7,7 @@ import { memberNamed, nodeRef } from '../common/names.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { fromEachPeer, requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
 import { forward } from './forwards.ts';
+import { requireNonObserver } from './non-observer.ts';
 import { instancesIn } from './registry.ts';
 import type { Wanted } from './switchboard.ts';
 
@@ -28,13 +29,13 @@ export function createServicesService(
     },
     watch: ({ signal }) => changes.watch(view, signal),
     offer: ({ name, callers, checkPath, ...wish }, { signal }) => {
-      const { membership } = requirePeer(holder);
+      const { membership } = requireNonObserver(holder, 'offer services');
       const allowed = callers?.map((text) => valueOf(memberNamed(membership, text))) ?? null;
       const whole = { ...wish, service: name, checkPath: checkPath ?? null, callers: allowed };
       return fromEachPeer(holder, signal, ({ offers }, until) => offers.hold(whole, until));
     },
     forward: ({ name, on, policy, port }, { signal }) => {
-      const { membership } = requirePeer(holder);
+      const { membership } = requireNonObserver(holder, 'connect to services');
       const there = on === undefined ? null : valueOf(memberNamed(membership, on));
       const nameOf = (node: Parameters<typeof nodeRef>[1]): string => nodeRef(membership, node).name;
       const connect = (wanted: Wanted) => requirePeer(holder).switchboard.connect(wanted);

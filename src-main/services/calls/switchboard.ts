@@ -19,7 +19,10 @@ export interface Wanted {
 export interface Place {
   readonly instance: Instance;
   readonly reason: string;
-  end(succeeded: boolean): void;
+  /** No other instance could take the call. */
+  readonly isOnlyOne: boolean;
+  /** Null: it was busy. */
+  end(succeeded: boolean | null): void;
 }
 
 export interface SwitchboardOptions {
@@ -66,6 +69,7 @@ export class Switchboard {
     return {
       instance,
       reason: choice.reason,
+      isOnlyOne: there.length === 1,
       end: (succeeded) => {
         if (isOpen) this.#balancer.ended(instance.id, succeeded, clock.now());
         isOpen = false;

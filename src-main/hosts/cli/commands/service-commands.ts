@@ -3,11 +3,13 @@ import type { Command } from 'commander';
 import type { Service } from '../../../../shared/contract/services.ts';
 import { callHeaders } from '../../../../shared/contract/service-calls.ts';
 import { balancePolicies, type BalancePolicy } from '../../../../shared/domain/balance.ts';
+import { encodeMachine, encodeTarget } from '../../call-target.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { Run } from '../command-action.ts';
 import { serveCommand } from '../command-server.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { parseLocalAddress } from '../local-address.ts';
 import { callService } from '../service-call.ts';
 import { followUntilInterrupted } from '../reconnect.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
@@ -62,19 +64,22 @@ export function addServiceCommands(program: Command, run: Run): void {
     .argument('<name>', 'what others call it')
     .description('offer a command or a local server to the other machines, until Ctrl+C')
     .usage('NAME [options] -- COMMAND… | NAME --http PORT | NAME --tcp PORT')
-    .option('--http <port>', 'a web server of this machine')
+    .option('--http <port>', 'a web server of this machine: PORT, localhost:PORT or its URL')
     .option('--tcp <port>', 'any other server of this machine: a database, SSH, a game')
     .option('--check <path>', 'leave it out while a GET of this path does not answer 2xx or 3xx')
     .option('--for <machine...>', 'only these machines may call; may be repeated', gather)
     .option('--repeatable', 'a call that broke off may be made again elsewhere')
-    .option('--slots <n>', 'runs of the command at a time; as many as there are processors by default')
+    .option(
+      '--slots <n>',
+      'runs of the command at a time, further calls wait; as many as there are processors by default',
+    )
     .option('--release <text>', 'version of the program, for people')
     .option('--tag <text>', 'for people; may be repeated', gather)
     .addHelpText('after', serveHelp)
     .action(run(serve));
   addChoice(program.command('call').argument('<name>', 'which service').argument('[path]', 'what to ask for', '/'))
     .description('ask a service: standard input is the request, the answer goes to standard output')
-    .option('--timeout <duration>', 'give up after this long')
+    .option('--timeout <duration>', 'give up after this long, waiting for a free slot included')
     .option('--method <method>', 'POST where there is an input, else GET')
     .option('--header <line>', 'such as “accept: text/plain”; may be repeated', gather)
     .option('-n, --no-stdin', 'do not pass on standard input')
@@ -113,7 +118,6 @@ const rowsOf = ({ name, instances }: Service): readonly (readonly string[])[] =>
 
 async function serve(context: CliContext, flags: ServeFlags, name: string): Promise<number> {
   const { command } = context;
-  const port = wholeNumber('--http', flags.http, 1, 65_535) ?? wholeNumber('--tcp', flags.tcp, 1, 65_535);
   const ways = [flags.http, flags.tcp, command].filter((way) => way !== null && way !== undefined).length;
   if (ways !== 1 || command?.length === 0)
     throw usage(
@@ -122,15 +126,20 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
     );
   const slots = wholeNumber('--slots', flags.slots, 1, 10_000) ?? availableParallelism();
   const { cwd, env } = context.world;
-  const server = command === null ? null : await serveCommand({ argv: command, cwd, env, slots });
+  const onProblem = (problem: string): void => context.note(`A call failed: ${problem}`);
+  const server = command === null ? null : await serveCommand({ argv: command, cwd, env, slots, onProblem });
+  const target =
+    server !== null
+      ? { path: server.path }
+      : parseLocalAddress(flags.tcp === undefined ? '--http' : '--tcp', flags.tcp ?? flags.http ?? '');
   try {
     await followUntilInterrupted(context, async (client, signal) => {
       const states = await client.services.offer(
         {
           name: name.toLowerCase(),
-          target: server === null ? { port: port ?? 0 } : { path: server.path },
+          target,
           speaks: flags.tcp === undefined ? 'http' : 'tcp',
-          ...(flags.check === undefined ? {} : { checkPath: flags.check }),
+          ...(flags.check === undefined ? {} : { checkPath: encodeTarget(flags.check) }),
           ...(flags.for === undefined ? {} : { callers: [...flags.for] }),
           isRepeatable: flags.repeatable === true,
           version: flags.release ?? '',
@@ -168,12 +177,12 @@ async function forward(context: CliContext, flags: ChoiceFlags, name: string, ty
 function call(context: CliContext, flags: CallFlags, name: string, path: string): Promise<number> {
   const { on, policy } = choiceOf(flags);
   const headers = Object.fromEntries((flags.header ?? []).map(headerOf));
-  if (on !== undefined) headers[callHeaders.on] = on;
+  if (on !== undefined) headers[callHeaders.on] = encodeMachine(on);
   if (policy !== undefined) headers[callHeaders.policy] = policy;
   if (flags.timeout !== undefined) headers[callHeaders.timeoutMs] = String(parseDuration(flags.timeout, '--timeout'));
   return callService(context, {
     name: name.toLowerCase(),
-    path: path.startsWith('/') ? path : `/${path}`,
+    path,
     method: flags.method?.toUpperCase() ?? null,
     passesInput: flags.stdin !== false,
     headers,

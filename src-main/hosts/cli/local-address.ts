@@ -1,0 +1,41 @@
+import { usage } from '../../../shared/domain/failure.ts';
+import { wholeNumber } from '../../../shared/domain/whole-number.ts';
+
+export interface LocalAddress {
+  readonly port: number;
+  /** Left out where either loopback address will do. */
+  readonly host?: '127.0.0.1' | '::1';
+}
+
+/** Servers print the wildcard addresses too, as in “Serving HTTP on http://0.0.0.0:8000/”. */
+const hosts = new Map<string, LocalAddress['host']>([
+  ['', undefined],
+  ['localhost', undefined],
+  ['[::]', undefined],
+  ['0.0.0.0', '127.0.0.1'],
+  ['127.0.0.1', '127.0.0.1'],
+  ['[::1]', '::1'],
+]);
+
+/** Parses PORT, HOST:PORT or the URL of a server on this machine. */
+export function parseLocalAddress(flag: '--http' | '--tcp', typed: string): LocalAddress {
+  const refuse = (reason: string, hint: string): Error => usage(`${flag} cannot be “${typed}”: ${reason}`, hint);
+  const portIn = (text: string): number => wholeNumber(flag, text, 1, 65_535) ?? 0;
+  if (!typed.includes(':')) return { port: portIn(typed) };
+  const [, scheme, name = '', port, path = ''] =
+    /^(?:([a-z]+):\/\/)?(\[[^\]]*\]|[^:/]*)(?::(\d+))?(\/.*)?$/.exec(typed.toLowerCase()) ?? [];
+  if (flag === '--http' && scheme !== undefined && scheme !== 'http')
+    throw refuse(
+      'only plain HTTP can be called',
+      'Offer any other server with --tcp PORT, and reach it with skein forward.',
+    );
+  if (port === undefined && scheme !== 'http') throw refuse('it names no port', 'Give PORT or localhost:PORT.');
+  if (!hosts.has(name))
+    throw refuse(
+      'only servers on localhost can be offered',
+      'Run skein serve on the machine of that server, and give PORT.',
+    );
+  if (path.length > 1) throw refuse('a server is offered as a whole', 'Leave out the path: callers give it.');
+  const host = hosts.get(name);
+  return { port: portIn(port ?? '80'), ...(host === undefined ? {} : { host }) };
+}

@@ -1,0 +1,33 @@
+import type { FailureCode } from '../../../shared/domain/failure.ts';
+
+/** The HTTP status of each failure: 4xx where the request was refused, 5xx where the node or the swarm could not carry it out. */
+export const failureStatus: Readonly<Record<FailureCode, number>> = {
+  'bad-input': 400,
+  'invitation-malformed': 400,
+  'not-a-member': 403,
+  'not-authorised': 403,
+  'refused-by-owner': 403,
+  'invitation-wrong-secret': 403,
+  'invitation-foreign': 403,
+  'invitation-denied': 403,
+  'not-found': 404,
+  'already-exists': 409,
+  'precondition-failed': 409,
+  'port-in-use': 409,
+  'unsupported-version': 409,
+  cancelled: 409,
+  'invitation-expired': 410,
+  'invitation-used': 410,
+  malformed: 422,
+  'limit-reached': 429,
+  internal: 500,
+  corrupt: 500,
+  'disk-failed': 500,
+  'peer-unreachable': 502,
+  'unknown-outcome': 502,
+  'no-quorum': 503,
+  'no-coordinator': 503,
+  'not-running': 503,
+  'timed-out': 504,
+  'disk-full': 507,
+};

@@ -35,6 +35,9 @@ export const commandWords = (argv: readonly string[]): readonly CommandWord[] =>
 /** Replaces the script in one simple command by its words. */
 function withScripts(words: readonly CommandWord[]): readonly CommandWord[] {
   const argv = words.map(({ text }) => text);
+  // A line or cell that is only printed stays text, even if a file happens to have that name.
+  const program = words.find(({ role }) => role === 'program')?.text ?? '';
+  if (/^(echo|printf)$/.test(program)) return words.filter(({ text }) => !/\{[^{}]*\}/.test(text));
   const forCmd = cmdCommandIndex(argv);
   const [script] = forCmd < 0 ? shellScriptsIn(argv) : [{ language: 'cmd', from: forCmd, to: argv.length }];
   if (script === undefined) return words;

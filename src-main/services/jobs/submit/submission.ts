@@ -18,7 +18,7 @@ import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../co
 import { mayBeLong } from '../../../core/tasks/long-jobs.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileLooks } from '../../../ports/file-looks.ts';
-import type { PlaceholderValues } from '../../common/placeholders.ts';
+import { paddedIndex, type PlaceholderValues } from '../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../files/folder-walk.ts';
 import { longLines } from '../../files/long-list.ts';
 import { whyNoResults } from '../../files/results-place.ts';
@@ -102,7 +102,7 @@ export async function planSubmission(
 ): Promise<SubmissionPlan> {
   if (!isAbsolute(submission.cwd)) refuse(fail('bad-input', `The folder ${submission.cwd} is not an absolute path.`));
   const cwd = resolve(submission.cwd);
-  const table = submission.each.type === 'rows' ? readTable(submission.each.text) : null;
+  const table = submission.each.type === 'rows' ? readTable(submission.each.text, submission.each.header) : null;
   const wording = wordingOf(submission, table);
   checkOutputs(submission.outputs);
   if (submission.private === true && submission.resultsTo !== undefined)
@@ -242,7 +242,10 @@ const itemsFrom = ({ messages }: ClaimedMessages): SubmissionPlan['items'] =>
 function longListOf(each: CheckedSubmission['each']): LongList | undefined {
   if (each.type === 'range') {
     const count = countOf(each);
-    return count > tasksPerJobMax ? { type: 'range', from: each.from, step: each.step, count } : undefined;
+    const { from, step, digits } = each;
+    return count > tasksPerJobMax
+      ? { type: 'range', from, step, count, ...(digits === undefined ? {} : { digits }) }
+      : undefined;
   }
   if (each.type !== 'lines' || each.lines.length <= tasksPerJobMax) return undefined;
   return (
@@ -320,7 +323,12 @@ function itemsOf(
         named: wording.named({ row }),
       }));
     case 'numbers':
-      return each.numbers.map((index) => ({ file: null, line: null, index }));
+      return each.numbers.map((index, at) => ({
+        file: null,
+        line: null,
+        index,
+        ...paddedIndex(index, each.digits?.[at]),
+      }));
     case 'range': {
       const count = countOf(each);
       if (count < 1)
@@ -335,6 +343,7 @@ function itemsOf(
         file: null,
         line: null,
         index: each.from + place * each.step,
+        ...paddedIndex(each.from + place * each.step, each.digits),
       }));
     }
   }

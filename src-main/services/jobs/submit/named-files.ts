@@ -108,7 +108,7 @@ function isDeclaredOutput(path: string, outputs: readonly string[], task: Placeh
   });
 }
 
-function sentRemark(files: readonly SelectedFile[]): readonly string[] {
+export function sentRemark(files: readonly SelectedFile[]): readonly string[] {
   const sizes = new Map(files.map(({ path, bytes }) => [path, bytes]));
   const total = bytesText([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0));
   return sizes.size === 0 ? [] : [`Sending ${total} that the command names: ${nameList([...sizes.keys()])}.`];

@@ -134,17 +134,22 @@ export async function planSubmission(
   const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));
   const entries = [...asked, ...named.shared, ...input];
   const results = gathered.filter((entry) => entry.type === 'file');
-  const others = [...results, ...input, ...namedFiles.values(), ...items.flatMap(({ file }) => file ?? [])];
+  const others = [...input, ...namedFiles.values(), ...items.flatMap(({ file }) => file ?? [])];
   const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...others];
   // The shared ones were told apart as they were chosen.
   if (others.length > 0) checkPlaces(files);
+  // A gathered result may share its path with another input, which it then replaces.
+  checkPlaces(results);
   const spec = specOf(submission, wording, memberNamed, given);
   if (long !== undefined) checkLong(submission, spec, long);
   return {
     spec,
     long,
     taskCount: long?.count ?? items.length,
-    inputBytes: [...files, ...items.flatMap(({ input }) => input ?? [])].reduce((sum, { bytes }) => sum + bytes, 0),
+    inputBytes: [...files, ...results, ...items.flatMap(({ input }) => input ?? [])].reduce(
+      (sum, { bytes }) => sum + bytes,
+      0,
+    ),
     folder,
     overwrite: submission.overwrite === true,
     resultsTo: submission.resultsTo,

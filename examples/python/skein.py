@@ -115,18 +115,30 @@ class Skein:
 
     def take(self, queue, work):
         """Hands one message after the other to `work`. It is done when that returns; when it raises, the message comes again."""
-        for message in self.follow("queues/take", queue=queue):
+        for message in self.follow("queues/take", queue=queue, callsBegin=True):
+            delivery = {"queue": queue, "id": message["id"], "token": message["token"]}
+            # From `begin` on, a message that brings down this process uses up a try. Older nodes have no `begin`, and send no mark.
+            if "mark" in message and not self._report("queues/begin", **delivery):
+                continue
             try:
                 work(message)
                 outcome = {"type": "done"}
+            except KeyboardInterrupt:
+                self._report("queues/settle", **delivery, outcome={"type": "back"})
+                raise
             except Exception as error:
                 outcome = {"type": "failed", "reason": (str(error) or type(error).__name__)[:400]}
-            try:
-                self.ask("queues/settle", queue=queue, id=message["id"], token=message["token"], outcome=outcome)
-            except SkeinError as error:
-                # After a restart of the node somebody else may have the message, whose word counts.
-                if error.code not in ("precondition-failed", "unknown-outcome"):
-                    raise
+            self._report("queues/settle", **delivery, outcome=outcome)
+
+    def _report(self, procedure, **given):
+        """False if the message may be another taker's by now, as after a restart of the node."""
+        try:
+            self.ask(procedure, **given)
+            return True
+        except SkeinError as error:
+            if error.code not in ("precondition-failed", "unknown-outcome"):
+                raise
+            return False
 
     def call(self, service, request=b"", path="/", timeout=None):
         """Asks a service and answers the bytes it answers."""

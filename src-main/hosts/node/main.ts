@@ -89,6 +89,7 @@ async function live(options: NodeOptions, log: NodeLog, stop: PromiseWithResolve
     log.error('stopping took too long', { stopWithinMs });
     process.exit(1);
   }, stopWithinMs);
+  await skein.drain();
   await host.stop();
   await skein.stop();
   clearTimeout(overdue);

@@ -9,6 +9,7 @@ import { pour, type CliContext } from './cli-context.ts';
 import { controlPath, notRunning } from './control-path.ts';
 import { exitCodes } from './exit-codes.ts';
 import { givenInput } from './standard-input.ts';
+import { readingStdin } from './unfinished-files.ts';
 
 export interface CallWish {
   readonly name: string;
@@ -76,7 +77,7 @@ async function ask(
     // The call, and its deadline, start even while the input is silent.
     outgoing.flushHeaders();
     // Without effect once there is an answer: a program need not read everything.
-    pipeline(input, outgoing).catch(reject);
+    readingStdin(context, () => pipeline(input, outgoing)).catch(reject);
   });
 }
 

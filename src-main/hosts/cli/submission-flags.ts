@@ -81,7 +81,7 @@ export async function saidBy(context: CliContext, flags: SubmissionFlags): Promi
   const readList = async (list: TypedList): Promise<string> =>
     list.source === '-'
       ? listText(await readBytes(context, list.name, listBytesMax), list)
-      : readListFile(resolve(world.cwd, list.source), list);
+      : readListFile(resolve(world.cwd, list.source), list, (warning) => context.note(warning));
   const each = await eachOf(flags, { dashes: '--', readList });
   const said = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
     const typed = flags[keyOf(field)];

@@ -2,7 +2,6 @@ import type { SkeinServices } from '../../../api/services.ts';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { FailureError, fail, type FailureCode, valueOf } from '../../../../shared/domain/failure.ts';
-import { readableName } from '../../../../shared/domain/file-names.ts';
 import { eitherLevel, hasAlternatives } from '../../../../shared/domain/needs.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { inputLevel, longJobsLevel, longResultsLevel, namesLevel } from '../../../core/levels/feature-levels.ts';
@@ -11,6 +10,7 @@ import { tooEarlyFor } from '../../../core/node/level-gate.ts';
 import { commandTable } from '../../../core/state-machine/command-table.ts';
 import { notAllowed } from '../../../core/state-machine/rights.ts';
 import { isLong } from '../../../core/tasks/long-jobs.ts';
+import { unfinishedWarning } from '../../../file-writers.ts';
 import type { StagingOptions } from '../../../ports/content-store.ts';
 import { levelViewOf } from '../../common/level-view.ts';
 import { memberNamed } from '../../common/names.ts';
@@ -131,13 +131,10 @@ async function submit(
     warnings: [
       ...warningsOf(plan),
       ...outlookWarnings(peer, outlook),
-      ...restless.slice(0, warningsShown).map(restlessWords),
+      ...restless.slice(0, warningsShown).map(unfinishedWarning),
     ],
   };
 }
-
-const restlessWords = (path: string): string =>
-  `${readableName(path)} was written to all the time: what was sent may be half old and half new.`;
 
 /** The plan of a submission that the whole swarm can carry out. */
 export async function planFor(

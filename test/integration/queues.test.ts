@@ -223,3 +223,48 @@ it('what a program does not settle goes back when it leaves', async () => {
   await frames.return?.().catch(() => undefined);
   await until('the message to be back', waitMs, async () => ((await countsOf(ada, 'notes')).ready === 1 ? true : null));
 }, 60_000);
+
+it('a message that kills its taker ends among the failed, its command is ended each time, and its neighbour is done', async () => {
+  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  await ada.api.queues.put({ queue: 'traps', messages: ['poison', 'good'].map((body) => ({ body, retries: 1 })) });
+  // The poison's command holds a port for as long as it lives: its second try fails in another way unless the first is gone.
+  const source = `
+    const fs = require('node:fs');
+    const isPoison = fs.readFileSync(0, 'utf8') === 'poison';
+    const [folder] = process.argv.slice(1);
+    if (isPoison) {
+      const port = process.env.SKEIN_TRY === '1' ? 0 : Number(fs.readFileSync(folder + '/port', 'utf8'));
+      const server = require('node:net').createServer().listen(port, '127.0.0.1', () => {
+        fs.writeFileSync(folder + '/port', String(server.address().port));
+        setInterval(() => fs.existsSync(folder + '/neighbour') && process.kill(taker, 'SIGKILL'), 50);
+        process.on('uncaughtException', () => undefined);
+      });
+      const taker = process.ppid;
+    } else if (process.env.SKEIN_TRY === '1') {
+      fs.writeFileSync(folder + '/neighbour', '');
+      setInterval(() => undefined, 1_000);
+    }`;
+  const take = ['take', 'traps', '--jobs', '2', '--until-empty', '--', process.execPath, '-e', source, ben.home];
+  const codes: unknown[] = [];
+  while (codes.length < 4 && codes.at(-1) !== 0) codes.push((await once(skein(ben, ...take), 'exit'))[0]);
+  expect(codes).toHaveLength(3);
+  const { queue, messages } = await ada.api.queues.show({ queue: 'traps' });
+  expect(queue).toMatchObject({ done: 1, failed: 1 });
+  expect(messages).toMatchObject([{ body: 'poison', tries: 2, reason: expect.stringContaining('without finishing') }]);
+}, 60_000);
+
+it('a taker goes on after a restart of its node, which fails no message', async () => {
+  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  const bodies = ['1', '2', '3', '4', '5', '6'];
+  await ada.api.queues.put({ queue: 'steady', messages: bodies.map((body) => ({ body, retries: 0 })) });
+  const source = 'process.stdin.pipe(process.stdout); setTimeout(() => undefined, 100)';
+  const child = skein(ben, 'take', 'steady', '--until-empty', '--', process.execPath, '-e', source);
+  const exit = once(child, 'exit');
+  await once(child.stdout, 'readable');
+  const out = text(child.stdout);
+  await ben.stop();
+  await ben.start();
+  // On a slow machine the node may give up waiting for a command, whose message then comes again.
+  expect([(await exit)[0], new Set(await out)]).toEqual([0, new Set(bodies)]);
+  expect(await countsOf(ben, 'steady')).toMatchObject({ done: bodies.length, failed: 0 });
+}, 60_000);

@@ -68,6 +68,23 @@ it('a machine that was away hears what it missed', async () => {
   expect(heard).toEqual(['one', 'two', 'three', 'four']);
 }, 90_000);
 
+it('a subscriber that resumes after a restart of its node gets what it missed, and nothing twice', async () => {
+  const [ada, cleo] = [nodeAt(0), nodeAt(2)];
+  await say(cleo, 'doors', 'old', 'total');
+  await say(cleo, 'doors', 'older');
+  const first = await cleo.api.topics.subscribe({ topic: 'doors' }, { signal: leaving.signal });
+  const { value: listening } = await first.next();
+  if (listening?.type !== 'listening') throw new Error('it does not listen');
+  await first.return?.();
+  await cleo.stop();
+  await say(ada, 'doors', 'one');
+  await cleo.start();
+  await say(ada, 'doors', 'two');
+  const heard = await listen(cleo, 'doors', { cursor: listening.cursor });
+  await until('both to come', waitMs, async () => (heard.includes('two') ? true : null));
+  expect(heard).toEqual(['one', 'two']);
+}, 90_000);
+
 it('the total order is the same for everybody, whoever speaks', async () => {
   const heard = await Promise.all(swarm.nodes.map((node) => listen(node, 'moves')));
   const says = swarm.nodes.flatMap((node, who) =>

@@ -39,6 +39,8 @@ it('a machine that was invited as an observer sees all and changes nothing, and 
   });
   const refused: readonly [() => Promise<unknown>, string][] = [
     [() => api.kv.put({ key: 'k', value: 'other' }), 'change values'],
+    [() => api.services.offer({ name: 'wiki', target: { port: 8080 } }), 'offer services'],
+    [() => api.services.forward({ name: 'wiki' }), 'connect to services'],
     [() => api.kv.delete({ key: 'k' }), 'change values'],
     [() => api.locks.acquire({ name: 'window' }), 'take locks'],
     [() => api.locks.forceRelease({ name: 'door', token, reason: 'mine' }), 'take a lock from its holder'],

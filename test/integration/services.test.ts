@@ -1,13 +1,17 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { readFile, rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { connect, createServer as createTcpServer, type AddressInfo } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
+import { connect as connectClient, type Skein } from '../../src-main/hosts/client/main.ts';
+import { findProgram } from '../../scripts/programs.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 
@@ -93,7 +97,6 @@ it('a call that nobody waits for any more ends its program', async () => {
   await known('slow', ['ben']);
   const [code, , said] = await call(nodeAt(0), '', 'slow', '--timeout', '500ms');
   expect([code, said]).toEqual([8, 'skein: No answer came within 500 ms.\n']);
-  const { readFile } = await import('node:fs/promises');
   await until('the program to end', waitMs, () =>
     readFile(path).then(
       () => true as const,
@@ -174,11 +177,138 @@ it('is not offered while its check fails, and calls over the web port need the t
   expect((await frames.next()).value).toMatchObject({ isOffered: true });
   await known('checked', ['ben']);
   status = 200;
-  const { readFile } = await import('node:fs/promises');
   const token = (await readFile(join(nodeAt(0).home, 'api-token'), 'utf8')).trim();
   const url = new URL('/api/call/checked/x?y=1', nodeAt(0).address);
   expect((await fetch(url)).status).toBe(401);
   const answer = await fetch(url, { method: 'POST', body: 'hi', headers: { authorization: `Bearer ${token}` } });
   expect([answer.status, await answer.text()]).toEqual([200, 'well']);
   expect(seen.at(-1)?.authorization).toBeUndefined();
+}, 60_000);
+
+async function overHttp(path: string, body: object = {}): Promise<Response> {
+  const token = (await readFile(join(nodeAt(0).home, 'api-token'), 'utf8')).trim();
+  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+  return fetch(new URL(path, nodeAt(0).address), { method: 'POST', headers, body: JSON.stringify(body) });
+}
+
+async function forwarded(name: string): Promise<string> {
+  const leaving = new AbortController();
+  ends.push(() => leaving.abort());
+  const news = await nodeAt(0).api.services.forward({ name }, { signal: leaving.signal });
+  return `http://127.0.0.1:${((await news.next()).value as { readonly port: number }).port}`;
+}
+
+async function clientOf(node: NodeProcess): Promise<Skein> {
+  const client = await connectClient({ home: node.home });
+  ends.push(() => client.close());
+  return client;
+}
+
+it('calls to a busy command wait their turn, however they come', async () => {
+  // The folder cannot be made while another run is under way.
+  const script = 'mkdir "$0" || exit 9; sleep 0.2; rmdir "$0"; printf %s "$SKEIN_CALL_PATH"';
+  skein(nodeAt(1), 'serve', 'single', '--slots', '1', '--', 'sh', '-c', script, join(nodeAt(1).home, 'running'));
+  await known('single', ['ben']);
+  const [client, origin] = [await clientOf(nodeAt(0)), await forwarded('single')];
+  const answers = await Promise.all([
+    call(nodeAt(0), '', 'single', '/a ü').then(([, out]) => out),
+    client.call('single', { path: '/b ü' }).then((answer) => answer.text()),
+    overHttp('/api/call/single/c').then((answer) => answer.text()),
+    fetch(`${origin}/d`).then((answer) => answer.text()),
+  ]);
+  expect(answers).toEqual(['/a%20%C3%BC', '/b%20%C3%BC', '/c', '/d']);
+}, 60_000);
+
+it('a call prefers a free instance, and waits when all are busy', async () => {
+  const started: string[] = [];
+  const finish = Promise.withResolvers<void>();
+  for (const node of [nodeAt(1), nodeAt(2)]) {
+    const handler = async (): Promise<Response> => {
+      started.push(node.name);
+      await finish.promise;
+      return new Response('done');
+    };
+    await (await clientOf(node)).offer('pair', handler, { slots: 1 });
+  }
+  await known('pair', ['ben', 'cleo']);
+  const client = await clientOf(nodeAt(0));
+  const calls = [client.call('pair', { policy: 'nearest' }), client.call('pair', { policy: 'nearest' })];
+  await expect.poll(() => started.toSorted(), { timeout: waitMs }).toEqual(['ben', 'cleo']);
+  calls.push(client.call('pair'));
+  await expect(client.call('pair', { timeoutMs: 300 })).rejects.toMatchObject({ code: 'timed-out' });
+  finish.resolve();
+  expect((await Promise.all(calls)).map(({ status }) => status)).toEqual([200, 200, 200]);
+}, 60_000);
+
+it('output flows before the command ends, and a failure after it is one for every client', async () => {
+  // Each run fails only when its caller has seen the first line and removed the file.
+  const script = 'f="$0$SKEIN_CALL_PATH"; : >"$f"; echo first; while [ -e "$f" ]; do sleep 0.05; done; exit 3';
+  const { home } = nodeAt(1);
+  skein(nodeAt(1), 'serve', 'late', '--', 'sh', '-c', script, home);
+  await known('late', ['ben']);
+  const [client, origin] = [await clientOf(nodeAt(0)), await forwarded('late')];
+  const ways = {
+    library: () => client.call('late', { path: '/library' }),
+    http: () => overHttp('/api/call/late/http'),
+    port: () => fetch(`${origin}/port`),
+  };
+  for (const [name, ask] of Object.entries(ways)) {
+    const reader = (await ask()).body?.getReader();
+    expect(Buffer.from((await reader?.read())?.value as Uint8Array).toString()).toBe('first\n');
+    const failed = expect(reader?.read(), name).rejects.toThrow();
+    await Promise.all([rm(join(home, name)), failed]);
+  }
+
+  const child = skein(nodeAt(0), 'call', 'late', '/cli');
+  await once(child.stdout, 'data');
+  expect((await Promise.all([once(child, 'exit'), rm(join(home, 'cli'))]))[0]).toEqual([3, null]);
+
+  if (findProgram('python3') === null) return;
+  const python = `
+import os, sys, skein
+try:
+    for part in skein.Skein(sys.argv[1]).stream("late", path="/py"):
+        os.remove(sys.argv[2])
+except skein.SkeinError as error:
+    print(error.code, end="")`;
+  const cwd = fileURLToPath(new URL('../../examples/python', import.meta.url));
+  const running = spawn('python3', ['-B', '-c', python, nodeAt(0).home, join(home, 'py')], { cwd });
+  expect(await text(running.stdout)).toBe('unknown-outcome');
+}, 60_000);
+
+const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
+
+it.skipIf(!hasIpv6)(
+  'reaches a server on ::1, and the same port when it has moved to 127.0.0.1',
+  async () => {
+    const serverOn = async (host: string, port: number): Promise<Server> => {
+      const server = createServer((_request, response) => response.setHeader('connection', 'close').end(host));
+      ends.push(() => server.close());
+      await once(server.listen(port, host), 'listening');
+      return server;
+    };
+    const first = await serverOn('::1', 0);
+    const { port } = first.address() as AddressInfo;
+    await offer(nodeAt(1), 'vite', port);
+    await known('vite', ['ben']);
+    expect(await (await overHttp('/api/call/vite')).text()).toBe('::1');
+    first.close();
+    await serverOn('127.0.0.1', port);
+    expect(await (await overHttp('/api/call/vite')).text()).toBe('127.0.0.1');
+  },
+  60_000,
+);
+
+it('refusals over HTTP are 4xx, also those of subscriptions', async () => {
+  await nodeAt(1).api.locks.acquire({ name: 'door' });
+  const taken = await answering('');
+  const refusals = [
+    ['/api/v1/tasks/show', { selector: '999' }, 404],
+    ['/api/rpc/tasks/show', { json: { selector: '999' } }, 404],
+    ['/api/v1/kv/compareAndSet', { key: 'none', expected: 'a', value: 'b' }, 409],
+    ['/api/v1/locks/acquire', { name: 'door', waitMs: 100 }, 423],
+    ['/api/v1/services/forward', { name: 'any', port: taken }, 409],
+    ['/api/call/%zz', {}, 404],
+  ] as const;
+  for (const [path, body, status] of refusals) expect((await overHttp(path, body)).status, path).toBe(status);
 }, 60_000);

@@ -38,6 +38,8 @@ const planRunSchema = z.object({
   job: z.nullable(z.number()),
   /** Whatever is to be said of it, in a sentence; empty as a rule. */
   reason: z.string(),
+  /** Those of its submission, such as files that were left out. */
+  warnings: z.optional(z.array(z.string())),
 });
 export type PlanRun = z.infer<typeof planRunSchema>;
 
@@ -91,6 +93,8 @@ export const plans = {
         plan: planSchema,
         /** What would be in its way now, in sentences. */
         warnings: z.array(z.string()),
+        /** The same job was already planned for the same times: `plan` is that one, and nothing was added. */
+        existing: z.optional(z.boolean()),
       }),
     ),
   /**

@@ -47,6 +47,8 @@ it('a machine that was invited as an observer sees all and changes nothing, and 
     [() => api.tasks.cancel({ selector: String(job) }), 'cancel tasks'],
     [() => api.tasks.retry({ selector: String(job) }), 'run tasks again'],
     [() => api.tasks.submit({ argv: ['true'], env: {}, cwd: ada.home }), 'submit work'],
+    [() => api.plans.add({ submission: work, when: { type: 'every', text: 'hour', timeZone: 'UTC' } }), 'submit work'],
+    [() => api.plans.follow({ steps: [{ name: 'first', submission: work }] }), 'submit work'],
   ];
   for (const [ask, words] of refused) {
     const failure = await ask().then(() => null, failureOf);

@@ -26,7 +26,7 @@ export async function followJobs(
   const { plans, warnings, going } = await client.plans.follow({ name, steps, overlap: flags.overlap === true });
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (going) context.note('These are going already, and none begins twice. To begin them once more: --overlap');
-  if (flags.wait === true) return waitForSteps(context, plans);
+  if (flags.wait === true) return waitForSteps(context, plans, warnings);
   if (context.outJson('Plans', { plans, warnings, going })) return exitCodes.done;
   context.out(plans.map(({ id }) => id).join(' '));
   for (const plan of plans) context.note(`${nameOf(plan)}: ${whenWords(plan.when)}`);
@@ -35,11 +35,14 @@ export async function followJobs(
 }
 
 /** Until all are over, or can come no more. The exit code is that of the first that did not succeed. */
-async function waitForSteps(context: CliContext, plans: readonly Plan[]): Promise<number> {
+async function waitForSteps(context: CliContext, plans: readonly Plan[], noted: readonly string[]): Promise<number> {
   const codes: number[] = [];
   const jobs: unknown[] = [];
   for (const plan of plans) {
     const run = await begunRun(context, plan);
+    for (const warning of run.warnings ?? [])
+      if (!noted.some((text) => text.endsWith(warning)))
+        context.note(context.paint('warn', `${nameOf(plan)}: ${warning}`));
     if (run.job === null) {
       context.note(`${nameOf(plan)}: ${runWords[run.state]}. ${run.reason}`);
       codes.push(run.state === 'succeeded' ? exitCodes.done : exitCodes.taskCancelled);

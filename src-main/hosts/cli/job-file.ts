@@ -124,7 +124,7 @@ async function readSource(
   if (each !== undefined && first === undefined)
     throw usage(`no step of ${name} has such elements`, 'Say it in the file.');
   const steps = read.steps.map((step) => {
-    const flagged = each === undefined || step !== first ? said : { ...said, each };
+    const flagged = each === undefined || step !== first ? said : { ...said, each, list: undefined };
     const named = isOne && flags.saved !== undefined ? { name, ...step.submission } : step.submission;
     return { ...step, submission: merged(named, flagged, cwd) };
   });

@@ -9,6 +9,7 @@ import { commandWordsMax } from '../../../shared/domain/task.ts';
 import { fieldValue } from '../../../shared/domain/typed-fields.ts';
 import { listBytesMax, listText, readListFile } from '../../list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
+import { deferredList } from './deferred-list.ts';
 import { readBytes } from './standard-input.ts';
 
 /** The flags of `submit` and `run`, as commander hands them over. */
@@ -82,7 +83,8 @@ export async function saidBy(context: CliContext, flags: SubmissionFlags): Promi
     list.source === '-'
       ? listText(await readBytes(context, list.name, listBytesMax), list)
       : readListFile(resolve(world.cwd, list.source), list, (warning) => context.note(warning));
-  const each = await eachOf(flags, { dashes: '--', readList });
+  const list = await deferredList(flags, world.cwd);
+  const each = list === undefined ? await eachOf(flags, { dashes: '--', readList }) : undefined;
   const said = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
     const typed = flags[keyOf(field)];
     const typing = {
@@ -92,7 +94,7 @@ export async function saidBy(context: CliContext, flags: SubmissionFlags): Promi
     };
     return typed === undefined ? [] : [[name, fieldValue(field.kind, typed, typing)]];
   });
-  return { ...(each === undefined ? {} : { each }), ...(Object.fromEntries(said) as Partial<Submission>) };
+  return { ...(each && { each }), ...(list && { list }), ...(Object.fromEntries(said) as Partial<Submission>) };
 }
 
 /** Under which commander hands over what was typed. */

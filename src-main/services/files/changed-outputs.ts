@@ -10,7 +10,7 @@ import { isSameFile } from './same-bytes.ts';
  */
 export async function changedOutputs(
   selected: readonly SelectedEntry[],
-  { patterns, inputs, store, startedAt = 0 }: ChangeOptions,
+  { patterns, inputs, store, startedAt }: ChangeOptions,
 ): Promise<readonly SelectedEntry[]> {
   const named = new Set(patterns.map((pattern) => posix.normalize(pattern)));
   const placed = new Map<string, StagedEntry | null>();
@@ -26,7 +26,8 @@ export async function changedOutputs(
     if (
       before === undefined ||
       (entry.type === 'file' && named.has(entry.path)) ||
-      (!isUntouched(entry, before, startedAt) && (await differs(entry, before, store)))
+      isRewritten(entry, before, startedAt ?? Infinity) ||
+      (!isUntouched(entry, before, startedAt ?? 0) && (await differs(entry, before, store)))
     )
       changed.push(entry);
   }
@@ -40,6 +41,16 @@ interface ChangeOptions {
   /** When the program was started, by the wall clock. */
   readonly startedAt?: number | undefined;
 }
+
+/** An output of an earlier run may be among the inputs. Written again with the same bytes, it is still a result that later steps gather. */
+const isRewritten = (entry: SelectedEntry, before: StagedEntry | null, startedAt: number): boolean =>
+  entry.type === 'file' &&
+  before?.type === 'file' &&
+  entry.modifiedMs > startedAt - clockTickMs &&
+  Math.abs(entry.modifiedMs - (before.modifiedMs ?? entry.modifiedMs)) >= 1;
+
+/** File times come from a coarser clock than `startedAt`. */
+const clockTickMs = 20;
 
 /** Saves reading every input again. A program can set a file's modification time back, but not its change time. */
 const isUntouched = (entry: SelectedEntry, before: StagedEntry | null, startedAt: number): boolean =>

@@ -15,8 +15,8 @@ export interface SaidFields {
 }
 
 /**
- * Reads the keys of one job, with paths against `folder`. Lists in files of their own are only named for a step, whose turn comes
- * later. Throws `bad-input`, naming the line and the key.
+ * Reads the keys of one job, with paths against `folder`. Lists in files of their own are only named for a job that follows others,
+ * which may make them. Throws `bad-input`, naming the line and the key.
  */
 export async function readFields(
   entries: readonly TextEntry[],
@@ -39,7 +39,7 @@ export async function readFields(
       const field = fieldKeys.get(entry.key);
       if (field !== undefined) said[field.name] = fieldValue(field.kind, typed.get(entry.key), typingOf(entry, folder));
     });
-  const list = isStep ? listIn(typed, folder) : undefined;
+  const list = isStep || typed.has('after') || typed.has('gather') ? listIn(typed, folder) : undefined;
   const each = list ? undefined : await at(placeOf(eachKeys), () => readEach(entries, typed, folder));
   const later = await at(placeOf(laterKeys), () => laterOf(underFlags<LaterTyped>(typed, laterKeys), ''));
   return { submission: { ...said, ...(list && { list }), ...(each && { each }) }, later };

@@ -30,6 +30,8 @@ import type { RecentFolders } from '../files/recent-folders.ts';
 import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
 import { swarmTimelineOf, timelineOf } from './views/timeline.ts';
 import { unaskedFiles } from './output/unasked-files.ts';
+import { changedInputs } from './submit/changed-inputs.ts';
+import { withCurrentList } from './submit/current-inputs.ts';
 import { dryRunOf } from './submit/dry-run.ts';
 import { taskCommand } from './run/task-command.ts';
 import { checkAssigner, type SubmissionPlan } from './submit/submission.ts';
@@ -134,9 +136,10 @@ export function createTasksService(
       const { job, index } = readSelector(peer.replica.state(), peer.self, selector);
       await reopen(peer, job);
       const by = nodeRef(peer.membership, peer.self).name;
-      return {
-        retried: await changed(peer, { type: 'tasks-retried', job, indices: index === null ? null : [index], by }),
-      };
+      // Asked first: afterwards the tasks no longer count as failed.
+      const outdated = await changedInputs(peer, job, index);
+      const retried = await changed(peer, { type: 'tasks-retried', job, indices: index === null ? null : [index], by });
+      return { retried, ...(retried === 0 || outdated === undefined ? {} : { changedInputs: outdated }) };
     },
     arrange: async ({ selector, held, priority }) => {
       const peer = requirePeer(holder);
@@ -227,7 +230,7 @@ async function reopen(peer: RunningPeer, id: JobId): Promise<void> {
 
 /** The plan of a submission, without storing a file or claiming a message. */
 async function planOnly(peer: RunningPeer, asked: CheckedSubmission): Promise<SubmissionPlan> {
-  const input = await withList(asked);
+  const input = await withList(await withCurrentList(peer, asked));
   checkAssigner(input);
   checkFirst(input);
   return planFor(peer, input, waitingMessages(peer, input));

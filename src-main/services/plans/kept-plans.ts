@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { planSchema, type Plan } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import { reusedTasksSchema, type ReusedTasks } from '../../../shared/contract/workflow.ts';
 import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
 import { contentHash, wallTime, type ContentHash, type WallTime } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -22,6 +23,8 @@ export interface KeptPlan {
   readonly since: WallTime;
   /** The list of tasks of the run that is being submitted: by it the log tells whether it has that job already. */
   readonly manifest: ContentHash | null;
+  /** For a step that had nothing new to do: the earlier tasks whose results the steps after it get. */
+  readonly reused?: ReusedTasks | undefined;
 }
 
 type NewPlan = Omit<KeptPlan, 'shown'> & { readonly shown: Omit<Plan, 'id'> };
@@ -151,5 +154,6 @@ function planIn(document: unknown): KeptPlan | null {
     submission: submission.data,
     since: wallTime(since),
     manifest: typeof manifest === 'string' ? contentHash(manifest) : null,
+    reused: reusedTasksSchema.safeParse(document['reused']).data,
   };
 }

@@ -1,5 +1,6 @@
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { splitAfter } from '../../../shared/domain/after-jobs.ts';
+import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import { usage, valueOf } from '../../../shared/domain/failure.ts';
 import { nearestOf } from '../../../shared/domain/nearest.ts';
 import type { Awaited } from '../../../shared/domain/plan.ts';
@@ -19,6 +20,10 @@ export const followed = ({ submission, after }: NewStep): readonly string[] => [
   ...new Set([...(submission.gather ?? []), ...after]),
 ];
 
+/** `film/sheet`, unless the step names its job itself. Empty for a single step without a name. */
+export const jobNameOf = (workflow: string, { name, submission }: NewStep): string =>
+  submission.name ?? [workflow, name].filter((part) => part !== '').join('/');
+
 /** As far as that is known before it is submitted. */
 const elementsOf = ({ each, newOnly, firstOnly }: CheckedSubmission): number => {
   if (newOnly === true || firstOnly === true) return 0;
@@ -33,7 +38,7 @@ const isJob = (text: string): boolean => /^(last|\d+)$/.test(text);
  */
 export function linksOf(
   steps: readonly NewStep[],
-  jobOf: (selector: string) => { readonly id: number; readonly outputs: readonly string[]; readonly taskCount: number },
+  jobOf: (selector: string) => { readonly id: number; readonly hasResults: boolean; readonly taskCount: number },
 ): readonly (readonly Awaited[])[] {
   const places = new Map(steps.map(({ name }, place) => [name, place]));
   if (places.size < steps.length) throw usage('Two steps have the same name.', 'Give each its own.');
@@ -41,9 +46,12 @@ export function linksOf(
   const ended = gathered.find((text) => text.includes(':'));
   if (ended !== undefined)
     throw usage(`“${ended}” has no results to gather.`, 'Name the step or the job alone: it must succeed.');
-  const outputsOf = (text: string): readonly string[] | undefined =>
-    steps[places.get(text) ?? -1]?.submission.outputs ?? (isJob(text) ? jobOf(text).outputs : undefined);
-  const idle = gathered.find((text) => outputsOf(text)?.length === 0);
+  const isIdle = (text: string): boolean => {
+    const step = steps[places.get(text) ?? -1]?.submission;
+    if (step === undefined) return isJob(text) && !jobOf(text).hasResults;
+    return step.noOutput === true || !returnsFiles(step);
+  };
+  const idle = gathered.find(isIdle);
   if (idle !== undefined)
     throw usage(
       `${isJob(idle) ? `Job ${idle}` : idle} brings nothing back to gather.`,

@@ -6,6 +6,9 @@ import type { Call, SkeinServices } from '../../api/services.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Changes } from '../common/live-view.ts';
 import { requirePeer, type PeerHolder } from '../common/running-peer.ts';
+import { requireSubmitter } from '../jobs/submit/submit-job.ts';
+import { similarScheduleWarnings } from './duplicates.ts';
+import { jobNameOf } from './new-steps.ts';
 import { timesToCome } from './times.ts';
 
 const timesShown = 3;
@@ -30,19 +33,27 @@ export function createPlansService(
   const plans = () => requirePeer(holder).plans;
   return {
     add: async ({ submission, when, missed, overlap }, call) => {
-      requirePeer(holder);
+      requireSubmitter(requirePeer(holder));
       valueOf(timesToCome(when, clock.wall()));
       const { ticket: _ticket, isFollowed: _isFollowed, ...asked } = submission;
-      const warnings = await hindrances(preview, asked, call);
-      return { plan: await plans().add({ submission: asked, when, missed, overlap }), warnings };
+      const warnings = await hindrances(preview, { ...asked, skipOwnResults: true }, call);
+      const { plan, existing } = await plans().add({ submission: asked, when, missed, overlap });
+      if (existing)
+        return { plan, existing, warnings: [`This is already plan ${plan.id}; nothing was added.`, ...warnings] };
+      return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
     },
     follow: async (asked, call) => {
+      requireSubmitter(requirePeer(holder));
       const warnings: string[] = [];
+      const workflow = { jobNames: asked.steps.map((step) => jobNameOf(asked.name, step)), upstream: [] };
       for (const { name, submission, after } of asked.steps) {
         const { gather = [], ...alone } = submission;
         const isFirst = after.length === 0 && gather.length === 0;
         // A list that is not made yet says nothing of its elements.
-        const found = !isFirst && alone.list ? [] : await hindrances(preview, alone, call, isFirst);
+        const found =
+          !isFirst && alone.list
+            ? []
+            : await hindrances(preview, isFirst ? { ...alone, workflow } : alone, call, isFirst);
         // The others miss files that are not made yet.
         if (isFirst) warnings.push(...found.map((text) => (name === '' ? text : `${name}: ${text}`)));
       }

@@ -15,9 +15,11 @@ import { rulesOf } from '../../core/state-machine/state.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
+import { NothingNew } from '../jobs/submit/done-before.ts';
 import { untilAnsweredMs, type Replica } from '../log/replica.ts';
 import type { KeptPlan, KeptPlans } from './kept-plans.ts';
 import type { Times } from './cron-times.ts';
+import { isSameSchedule } from './duplicates.ts';
 import { hasNoMachineLeft } from './removed-machines.ts';
 import { isOpen, stateInLog } from './run-state.ts';
 import { Steps, type NewSteps } from './steps.ts';
@@ -43,6 +45,11 @@ const doneStepMs = 3_600_000;
 const waitsWords = 'It waits until a majority of the machines can accept it.';
 const offWords = 'This machine was off or asleep when it was due.';
 
+interface Submitted {
+  readonly job: number;
+  readonly warnings?: string[] | undefined;
+}
+
 export interface PlansOptions {
   readonly self: NodeId;
   readonly kept: KeptPlans;
@@ -56,7 +63,7 @@ export interface PlansOptions {
       readonly timeoutMs: number;
       readonly recorded: (manifest: ContentHash) => Promise<void>;
     },
-  ): Promise<{ readonly job: number }>;
+  ): Promise<Submitted>;
   /** Whether results of an ended job are still on their way into their folder. */
   readonly isDelivering: (job: JobId) => boolean;
   readonly changed: () => void;
@@ -127,20 +134,18 @@ export class Plans {
     return { plan: this.#shownNow(found), submission: found.submission };
   }
 
-  /** Throws `bad-input` for a time that cannot be read or does not come. */
-  async add({ submission, when, missed, overlap }: NewPlan): Promise<Plan> {
-    const since = this.#options.clock.wall();
+  /** `existing`: the same was planned already, and nothing is added. Throws `bad-input` for a time that cannot be read or does not come. */
+  async add({ submission, when, missed, overlap }: NewPlan): Promise<{ plan: Plan; existing: boolean }> {
+    const { kept, clock } = this.#options;
+    const since = clock.wall();
     const next = valueOf(timesToCome(when, since)).after(since);
     const { name = '', argv, cwd } = submission;
     const shown = { name, command: shellWords(argv), folder: cwd, when, nextAt: next, missed, overlap };
-    const added = await this.#options.kept.add({
-      shown: { ...shown, state: 'active', runs: [] },
-      submission,
-      since,
-      manifest: null,
-    });
+    const twin = kept.list().find((plan) => isSameSchedule(plan, { shown, submission }));
+    if (twin !== undefined) return { plan: this.#shownNow(twin), existing: true };
+    const added = await kept.add({ shown: { ...shown, state: 'active', runs: [] }, submission, since, manifest: null });
     this.#look();
-    return added.shown;
+    return { plan: added.shown, existing: false };
   }
 
   /** Jobs that follow others. `going`: the same are still going, and nothing was made. */
@@ -341,29 +346,34 @@ export class Plans {
     const plan = kept.get(id);
     if (plan === null) return null;
     try {
-      const job = (await this.#knownJob(plan)) ?? (await this.#newJob(plan));
+      const known = await this.#knownJob(plan);
+      const { job, warnings = [] }: Submitted = known === null ? await this.#newJob(plan) : { job: known };
       const waited = clock.wall() - begun > lateMs ? 'It came late: nobody could accept it when it was due.' : '';
-      await this.#noteRun(id, due, { state: 'going', job, reason: begun - due > lateMs ? offWords : waited });
+      const reason = begun - due > lateMs ? offWords : waited;
+      await this.#noteRun(id, due, { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) });
       return null;
     } catch (error) {
-      const failure = failureIn(error);
-      if (failure.code !== 'already-exists' || plan.submission.newOnly !== true) return failure;
-      // What follows a step goes on where all of that was done before.
-      const state = plan.shown.step === undefined ? 'left-out' : 'succeeded';
-      await this.#noteRun(id, due, { state, reason: failure.message });
+      if (!(error instanceof NothingNew)) return failureIn(error);
+      const reason = error.failure.message;
+      // The steps after it go on, with the results of earlier runs.
+      if (plan.shown.step === undefined) await this.#noteRun(id, due, { state: 'left-out', reason });
+      else await this.#noteRun(id, due, { state: 'succeeded', reason }, { reused: error.reused });
       return null;
     }
   }
 
-  async #newJob(plan: KeptPlan): Promise<number> {
+  async #newJob(plan: KeptPlan): Promise<Submitted> {
     const { kept, submit } = this.#options;
     const recorded = (manifest: ContentHash): Promise<void> => kept.change(plan.shown.id, { manifest });
-    const { job } = await submit(this.#steps.submission(plan), {
-      signal: this.#end.signal,
-      timeoutMs: untilAnsweredMs,
-      recorded,
-    });
-    return job;
+    const submission = plan.shown.step === undefined ? plan.submission : this.#steps.submission(plan);
+    return submit(
+      { ...submission, skipOwnResults: true },
+      {
+        signal: this.#end.signal,
+        timeoutMs: untilAnsweredMs,
+        recorded,
+      },
+    );
   }
 
   /** The job that was asked for before a restart, if it has come to the log. Throws while nobody can say. */
@@ -396,10 +406,16 @@ export class Plans {
     return this.#options.kept.get(id)?.shown.runs.find((run) => run.dueAt === due);
   }
 
-  async #noteRun(id: number, due: WallTime, change: Partial<PlanRun>): Promise<void> {
+  async #noteRun(
+    id: number,
+    due: WallTime,
+    change: Partial<PlanRun>,
+    more: Pick<KeptPlan, 'reused'> = {},
+  ): Promise<void> {
     const { kept } = this.#options;
     const runs = kept.get(id)?.shown.runs.map((run) => (run.dueAt === due ? { ...run, ...change } : run));
-    if (runs !== undefined) await this.#note(id, { runs }, change.state === undefined ? {} : { manifest: null });
+    if (runs !== undefined)
+      await this.#note(id, { runs }, change.state === undefined ? {} : { ...more, manifest: null });
   }
 
   /** In force at once. What a full disk does not take comes with the next change; no job is asked for before that. */

@@ -1,6 +1,6 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import type { Workflow } from '../../../shared/contract/workflow.ts';
+import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import { jobId, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { Awaited } from '../../../shared/domain/plan.ts';
 import { shellWords } from '../../../shared/domain/shell-words.ts';
@@ -9,8 +9,9 @@ import { resilientJobsLevel } from '../../core/levels/feature-levels.ts';
 import { firstLocalJob } from '../../core/machine/limits.ts';
 import { readSelector } from '../common/names.ts';
 import type { Replica } from '../log/replica.ts';
+import { isSameAsStored } from './duplicates.ts';
 import type { KeptPlan, KeptPlans } from './kept-plans.ts';
-import { followed, linksOf, type NewStep } from './new-steps.ts';
+import { followed, jobNameOf, linksOf, type NewStep } from './new-steps.ts';
 import { isOpen, stateInLog } from './run-state.ts';
 import { turnOf, type Standing, type Turn } from './turns.ts';
 
@@ -50,22 +51,23 @@ export class Steps {
     const links = linksOf(steps, (selector) => {
       const { job: id } = readSelector(replica.state(), self, selector);
       const job = replica.state().tasks.job(id);
-      return { id, outputs: job?.spec.outputs ?? [], taskCount: job?.taskCount ?? 0 };
+      return { id, hasResults: job !== null && returnsFiles(job.spec), taskCount: job?.taskCount ?? 0 };
     });
     const made = steps.map((step) => {
       const parts = [name, step.name].filter((part) => part !== '');
-      const { name: own = parts.join('/') } = step.submission;
+      const own = jobNameOf(name, step);
       const submission = own === '' ? step.submission : { ...step.submission, name: own };
       return { name: parts.length === 0 ? own : parts.join('/'), text: followed(step).join(', '), submission };
     });
-    const earlier = kept
-      .list()
-      .filter(({ shown }) => made.some((step) => step.name !== '' && step.name === shown.name));
-    for (const group of Map.groupBy(earlier, ({ shown }) => shown.step?.group).values()) {
-      const isSame = isDeepStrictEqual(group.map(definitionOf), made);
+    const namesakes = kept.list().filter(({ shown }) => made.some((step) => step.name === shown.name));
+    for (const [first = 0, group] of Map.groupBy(namesakes, ({ shown }) => shown.step?.group)) {
+      // “last” may be another job by now.
+      const wanted = made.map((step, place) => ({ ...step, after: links[place]?.map((link) => placed(link, first)) }));
+      const isSame = isSameAsStored(group.map(definitionOf), wanted);
       if (isSame && !overlap && group.some((plan) => this.#isToCome(plan))) return { plans: group, going: true };
     }
-    for (const plan of earlier) if (this.turn(plan)?.type === 'missed') await kept.remove(plan.shown.id);
+    for (const plan of namesakes)
+      if (plan.shown.name !== '' && this.turn(plan)?.type === 'missed') await kept.remove(plan.shown.id);
     const plans = await kept.addAll((first) =>
       made.map(({ name: shownName, text, submission }, place) => ({
         shown: {
@@ -96,17 +98,17 @@ export class Steps {
 
   /** Its job, with the numbers of those that it follows: by them all machines see what belongs together. */
   submission({ shown, submission }: KeptPlan): CheckedSubmission {
-    if (shown.step === undefined) return submission;
     const { gather = [], assign } = submission;
-    const jobs = shown.step.after.map((awaited) => ({ ...awaited, ...this.#standingOf(awaited) }));
+    const links = shown.step?.after ?? [];
+    const jobs = links.map((awaited) => ({ ...awaited, ...this.#standingOf(awaited) }));
     // What it gathers comes first in what it follows.
-    const gathered = jobs.slice(0, new Set(gather).size);
-    const empty = gathered.find(({ job }) => job === null);
-    if (empty !== undefined)
-      throw new FailureError(
-        fail('not-found', `${empty.name} has no results of its own: it had nothing new to do.`, 'Leave out new-only.')
-          .failure,
-      );
+    const gatheredCount = new Set(gather).size;
+    const gathered = jobs.slice(0, gatheredCount).flatMap(({ job }) => (job === null ? [] : String(job)));
+    const group = this.#options.kept.list().filter((plan) => plan.shown.step?.group === shown.step?.group);
+    const workflow = {
+      jobNames: group.flatMap((plan) => plan.submission.name ?? []),
+      upstream: this.#upstream(links, gatheredCount, new Set()),
+    };
     const { tasks, levels } = this.#options.replica.state();
     const known = jobs.filter(({ job }) => {
       const found = job === null ? null : tasks.job(jobId(job));
@@ -115,9 +117,23 @@ export class Steps {
     const after = known.map(({ job, end }) => `${job ?? ''}:${end}`);
     return {
       ...submission,
-      ...(gather.length === 0 ? {} : { gather: gathered.map(({ job }) => String(job)) }),
+      workflow,
+      ...(gather.length === 0 ? {} : { gather: gathered }),
       ...(after.length === 0 || assign === 'balanced' || levels.level < afterLevel ? {} : { after }),
     };
+  }
+
+  /** A job knows what it follows. A step that has no job is followed through to the steps before it. */
+  #upstream(links: readonly Awaited[], gatheredCount: number, visited: Set<number>): Workflow['upstream'] {
+    return links.flatMap((link, at): Workflow['upstream'] => {
+      const isGathered = at < gatheredCount;
+      const { job } = this.#standingOf(link);
+      if (job !== null) return [{ job, isGathered }];
+      const plan = this.#options.kept.get(link.plan ?? 0);
+      if (plan === null || (visited.has(plan.shown.id) && !isGathered)) return [];
+      visited.add(plan.shown.id);
+      return [...this.#upstream(plan.shown.step?.after ?? [], 0, visited), { reused: plan.reused ?? [], isGathered }];
+    });
   }
 
   #isToCome(plan: KeptPlan): boolean {
@@ -127,24 +143,25 @@ export class Steps {
     return isGoing || (turn !== null && turn.type !== 'missed');
   }
 
-  #standingOf({ plan: id, job }: Awaited): Standing {
-    if (id === undefined) return this.#jobStanding(job ?? 0, `job ${job ?? ''}`);
+  #standingOf({ plan: id, job, end }: Awaited): Standing {
+    if (id === undefined) return this.#jobStanding(job ?? 0, `job ${job ?? ''}`, end);
     const shown = this.#options.kept.get(id)?.shown;
     const run = shown?.runs[0];
     const name = shown?.name ?? `Plan ${id}`;
     if (shown === undefined) return { state: 'failed', name, job: null };
     if (run === undefined || run.state === 'submitting') return { state: 'open', name, job: null };
-    if (run.job !== null) return this.#jobStanding(run.job, `${name} (job ${run.job})`, run.state === 'succeeded');
+    if (run.job !== null) return this.#jobStanding(run.job, `${name} (job ${run.job})`, end, run.state === 'succeeded');
     return { state: run.state === 'succeeded' ? 'succeeded' : 'failed', name, job: null };
   }
 
   /** A job that the log has forgotten has ended as it was noted, or as it should. */
-  #jobStanding(job: number, name: string, succeeded = true): Standing {
+  #jobStanding(job: number, name: string, end: Awaited['end'], succeeded = true): Standing {
     const { replica, isDelivering } = this.#options;
     const state =
       stateInLog(replica, { dueAt: 0, state: 'going', job, reason: '' }) ?? (succeeded ? 'succeeded' : 'failed');
     if (state === 'going') return { state: 'open', name, job };
-    if (state === 'succeeded' && isDelivering(jobId(job))) return { state: 'open', name, job, isDelivering: true };
+    const readsResults = state === 'succeeded' || end === 'ended';
+    if (readsResults && isDelivering(jobId(job))) return { state: 'open', name, job, isDelivering: true };
     return { state: state === 'succeeded' ? state : 'failed', name, job };
   }
 }
@@ -152,6 +169,7 @@ export class Steps {
 const definitionOf = ({ shown, submission }: KeptPlan): unknown => ({
   name: shown.name,
   text: shown.when.text,
+  after: shown.step?.after,
   submission,
 });
 

@@ -7,12 +7,14 @@ import { sessionId } from '../../../shared/domain/ids.ts';
 import type { JobManifest, LongList } from '../../../shared/domain/task.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
+import { Delivery } from '../../../src-main/services/files/delivery.ts';
 import { itemOf, longLines } from '../../../src-main/services/files/long-list.ts';
 import { manifestDocument } from '../../../src-main/services/files/manifest.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
+import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
 import { withoutDone } from '../../../src-main/services/jobs/submit/done-before.ts';
 import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/submission.ts';
-import { LocalReplica, plainJob } from './fakes.ts';
+import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';
 
 const session = sessionId('self#aa.1');
 const range = (count: number): LongList => ({ type: 'range', from: 10, step: 2, count });
@@ -23,11 +25,20 @@ let home: string;
 let store: ContentStore;
 let replica: LocalReplica;
 let manifests: Manifests;
+let submissions: SubmissionRecords;
+let delivery: Delivery;
 beforeEach(async () => {
   home = await mkdtemp(join(tmpdir(), 'skein-done-'));
   store = valueOf(await openContentStore(home));
   manifests = new Manifests(store);
   replica = new LocalReplica();
+  submissions = new SubmissionRecords(join(home, 'submissions'));
+  delivery = new Delivery({
+    ...{ self: replica.self, replica, store, records: submissions, manifests },
+    ...{ clock: new ManualClock(), logger: silentLogger, changed: () => undefined },
+    keptBesides: () => expect.unreachable('these tasks have no results'),
+    forgotten: () => Promise.resolve(),
+  });
   const capacity = { slots: 8, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
   replica.apply({ type: 'session-opened', session, node: replica.self, name: 'w', ttlMs: 1_000, capacity });
 });
@@ -37,6 +48,7 @@ afterEach(() => rm(home, { recursive: true, force: true }));
 async function done(about: Pick<JobManifest, 'items' | 'long'>, taskCount: number, places: readonly number[]) {
   const document = manifestDocument({ version: 1, submission: String(taskCount), shared: [], ...about }, null);
   const manifest = valueOf(await store.putBytes(document)).hash;
+  await submissions.write(manifest, { folder: home, perTask: false });
   const accepted = replica.apply({
     type: 'job-submitted',
     submitter: replica.self,
@@ -62,10 +74,10 @@ async function done(about: Pick<JobManifest, 'items' | 'long'>, taskCount: numbe
 
 const left = (about: Partial<SubmissionPlan>): Promise<SubmissionPlan> =>
   withoutDone(
-    { self: replica.self, replica, manifests, store },
+    { self: replica.self, replica, manifests, store, submissions, delivery },
     {
       ...{ spec: plainJob, inputBytes: 0, folder: home, overwrite: false, resultsTo: undefined, shared: [] },
-      ...{ stdin: undefined, isFollowed: false, items: [], remarks: [] },
+      ...{ stdin: undefined, isFollowed: false, items: [], remarks: [], namedPaths: new Set(), awaitsWriters: false },
       taskCount: about.long?.count ?? about.items?.length ?? 0,
       ...about,
     },

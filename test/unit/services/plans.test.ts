@@ -6,7 +6,9 @@ import type { Plan } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
 import { FailureError, fail, valueOf, type Failure } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId, sessionId, type JobId } from '../../../shared/domain/ids.ts';
+import { NothingNew } from '../../../src-main/services/jobs/submit/done-before.ts';
 import { KeptPlans } from '../../../src-main/services/plans/kept-plans.ts';
+import { similarScheduleWarnings } from '../../../src-main/services/plans/duplicates.ts';
 import { Plans } from '../../../src-main/services/plans/plans.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';
 
@@ -30,6 +32,7 @@ async function start(): Promise<void> {
     kept: await KeptPlans.open(home, silentLogger),
     submit: async (asked, { signal, recorded }) => {
       if (refusal !== null) throw new FailureError(refusal);
+      if (asked.newOnly === true) throw new NothingNew(2, [{ job: 7, tasks: [0, 2] }]);
       submitted.push(asked);
       const manifest = contentHash(String(++lists).padStart(64, '0'));
       await recorded(manifest);
@@ -59,8 +62,8 @@ afterEach(async () => {
   await rm(home, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const add = (more: Partial<Parameters<Plans['add']>[0]> = {}): Promise<Plan> =>
-  plans.add({ submission, when: nightly, missed: 'run', overlap: false, ...more });
+const add = async (more: Partial<Parameters<Plans['add']>[0]> = {}): Promise<Plan> =>
+  (await plans.add({ submission, when: nightly, missed: 'run', overlap: false, ...more })).plan;
 
 /** Lets the clock come to a moment, awake; the rest of the time is skipped. */
 async function until(text: string): Promise<void> {
@@ -126,6 +129,21 @@ describe('a plan', () => {
       ['12-21T01:00', 'going', ''],
       ['12-22T01:00', 'going', ''],
       ['12-21T01:00', 'going', ''],
+    ]);
+  });
+
+  it('is not added twice, also after a restart, and a similar one is pointed out', async () => {
+    const later = { type: 'at', text: 'in 2 hours', timeZone: 'UTC' } as const;
+    const unnamed = { ...submission, name: undefined };
+    const first = [await add(), await add({ submission: unnamed, when: later })];
+    await plans.stop();
+    await start();
+    await clock.advance(5_000);
+    expect([await add(), await add({ submission: unnamed, when: later })]).toEqual(first);
+    const moved = await add({ when: { ...nightly, text: 'day at 03:00' } });
+    expect(similarScheduleWarnings(moved, plans.list())).toEqual([
+      'Plan 1 already has this name, and stays. To remove it: skein plan remove 1',
+      'Plan 2 already runs this command, and stays. To remove it: skein plan remove 2',
     ]);
   });
 
@@ -268,6 +286,32 @@ describe('steps', () => {
     expect(plans.list()).toHaveLength(2);
     expect(await plans.follow({ ...film, overlap: true })).toMatchObject({ going: false });
     expect(plans.list()).toHaveLength(4);
+  });
+
+  it('that gather a job are not added twice, unless “last” is another job by now', async () => {
+    const job = { submitter: replica.self, spec: { ...plainJob, outputs: ['*'] }, taskCount: 1 };
+    const gather = { name: '', overlap: false, steps: [step('', [], { gather: ['last'] })] };
+    const going: boolean[] = [];
+    for (const digit of ['a', 'b']) {
+      replica.apply({ type: 'job-submitted', ...job, manifest: contentHash(digit.repeat(64)) });
+      going.push((await plans.follow(gather)).going, (await plans.follow(gather)).going);
+    }
+    expect(going).toEqual([false, true, false, true]);
+  });
+
+  it('get the earlier results of one that had nothing new to do, also after a restart', async () => {
+    const sheet = step('sheet', ['slow'], { gather: ['shrink'] });
+    await plans.follow({ ...film, steps: [step('shrink', [], { newOnly: true }), step('slow'), sheet] });
+    await expect.poll(() => said().slice(0, 2)).toEqual(['succeeded', 'going']);
+    await plans.stop();
+    await start();
+    await end(1, 0);
+    await expect
+      .poll(() => submitted[1]?.workflow?.upstream)
+      .toEqual([
+        { reused: [{ job: 7, tasks: [0, 2] }], isGathered: true },
+        { job: 1, isGathered: false },
+      ]);
   });
 
   it.each([

@@ -56,7 +56,7 @@ export async function planJob(
     });
   const { client } = await context.node();
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  const { plan, warnings } = await client.plans.add({
+  const { plan, warnings, existing } = await client.plans.add({
     submission,
     when: { ...when, timeZone },
     missed,
@@ -64,9 +64,10 @@ export async function planJob(
   });
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (isListed(submission)) context.note('The list is kept as it is now; files are read anew each time.');
-  if (context.outJson('Plan', { ...plan, warnings })) return exitCodes.done;
+  if (context.outJson('Plan', { ...plan, warnings, existing })) return exitCodes.done;
   context.out(String(plan.id));
-  context.note(`${nextWords(plan)}, while Skein runs on this machine. Next: skein plan show ${plan.id}`);
+  if (plan.state === 'paused') context.note(nextWords(plan));
+  else context.note(`${nextWords(plan)}, while Skein runs on this machine. Next: skein plan show ${plan.id}`);
   return exitCodes.done;
 }
 
@@ -119,6 +120,7 @@ async function show(context: CliContext, selector: string): Promise<number> {
       run.reason,
     ]),
   );
+  for (const warning of plan.runs[0]?.warnings ?? []) context.note(context.paint('warn', `Last run: ${warning}`));
   return exitCodes.done;
 }
 

@@ -129,6 +129,7 @@ async function again(
   const submission = await askedBefore(context, selector);
   const wanted = {
     ...submission,
+    skipOwnResults: true,
     ...(flags.newOnly === true ? { newOnly: true } : {}),
     ...(memoryBytes === undefined ? {} : { memoryBytes }),
   };
@@ -320,12 +321,18 @@ async function cancel(context: CliContext, flags: { reason?: string }, selector:
 
 async function retry(context: CliContext, selector: string): Promise<number> {
   const { client } = await context.node();
-  const { retried } = await client.tasks.retry({ selector });
+  const { retried, changedInputs } = await client.tasks.retry({ selector });
   const words =
     retried === 0
       ? `Nothing to run again: no task of ${selector} has failed.`
       : `Running ${countWords(retried, 'task')} of ${selector} again. Next: skein wait ${selector}`;
-  if (!context.outJson('Retried', { selector, retried })) context.note(words);
+  if (!context.outJson('Retried', { selector, retried, changedInputs })) context.note(words);
+  if (changedInputs !== undefined) {
+    const { paths, count } = changedInputs;
+    const names = `${paths.join(', ')}${count > paths.length ? ` (+${count - paths.length})` : ''}`;
+    context.note(context.paint('warn', `Changed since the job was submitted: ${names}. A retry uses the old files.`));
+    context.note(`To run it with the files as they are now: skein again ${selector.replace(/\.\d+$/, '')} --new-only`);
+  }
   return exitCodes.done;
 }
 

@@ -1,107 +1,186 @@
+import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { isDeepStrictEqual } from 'node:util';
+import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
-import type { JobId } from '../../../../shared/domain/ids.ts';
-import type { JobManifest, JobSpec, LongList, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
-import type { Job } from '../../../core/tasks/job.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
-import type { SelectedEntry } from '../../files/folder-walk.ts';
+import type { StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
+import type { Task } from '../../../core/tasks/job.ts';
+import { isRecord } from '../../common/stream-messages.ts';
+import { fileAt, type SelectedEntry, type SelectedFile } from '../../files/folder-walk.ts';
 import { itemOf, someOf } from '../../files/long-list.ts';
-import { isSameFile } from '../../files/same-bytes.ts';
+import { differences, filesOfTask, withFiles, type PlannedItem } from './planned-files.ts';
+import {
+  isAsBrought,
+  locateResult,
+  realFolder,
+  RecordedResults,
+  succeededTasks,
+  type RecordedResult,
+  type ResultsPeer,
+} from './recorded-results.ts';
+import { isSameCommand, ownJobs, ResultIndex } from './result-index.ts';
 import type { SubmissionPlan } from './submission.ts';
 
-type PlannedItem = SubmissionPlan['items'][number];
-type Peer = Pick<RunningPeer, 'self' | 'replica' | 'manifests' | 'store'>;
+type Key = string | number;
 
-/** Elements looked at in one go: some milliseconds. */
+/** Elements that are processed without yielding: some milliseconds. */
 const placesAtOnce = 5_000;
 
-/**
- * Leaves out what this machine has had done: elements with which the same command succeeded in a job that the log still has, the
- * files being as they were then. Throws `already-exists` when nothing is left.
- */
-export async function withoutDone(peer: Peer, plan: SubmissionPlan): Promise<SubmissionPlan> {
-  const jobs = peer.replica
-    .state()
-    .tasks.jobs()
-    .filter((job) => job.submitter === peer.self && job.counts.succeeded > 0 && isSameCommand(job.spec, plan.spec))
-    .toSorted((one, other) => other.id - one.id);
-  let left = plan;
-  for (const job of jobs) if (left.taskCount > 0) left = await withoutThoseOf(peer, job, left);
-  const done = plan.taskCount - left.taskCount;
-  if (done === 0) return plan;
-  if (left.taskCount === 0)
-    throw new FailureError(
+/** Every task is up to date, so there is no job. */
+export class NothingNew extends FailureError {
+  readonly reused: ReusedTasks;
+
+  constructor(count: number, reused: ReusedTasks) {
+    super(
       fail(
         'already-exists',
-        `Nothing is new: ${done === 1 ? 'its one task has' : `all ${done} tasks have`} succeeded before.`,
+        `Nothing is new: ${count === 1 ? 'its one task has' : `all ${count} tasks have`} succeeded before.`,
         'To run them all the same, leave out --new-only.',
       ).failure,
     );
-  const inputBytes = plan.inputBytes - bytesOf(plan.items) + bytesOf(left.items);
-  return { ...left, inputBytes, remarks: [...plan.remarks, doneWords(done)] };
+    this.reused = reused;
+  }
+}
+
+/**
+ * Leaves out the tasks that are up to date, like make: the last time that the same command succeeded with the element, in a job that the
+ * log still has, its files were as they are now, and its results are still there. Throws `NothingNew` when no task is left.
+ */
+export async function withoutDone(peer: ResultsPeer, plan: SubmissionPlan): Promise<SubmissionPlan> {
+  const jobs = ownJobs(peer).filter(({ counts, spec }) => counts.succeeded > 0 && isSameCommand(spec, plan.spec));
+  if (jobs.length === 0 || plan.stdin !== undefined) return plan;
+  const keys = await keysOf(plan);
+  const check = new UpToDateCheck(peer, plan, keys, await realFolder(plan.folder));
+  const reused: ReusedTasks = [];
+  for (const job of jobs) {
+    if (check.isComplete) break;
+    const recorded = await RecordedResults.of(peer, job);
+    const tasks = recorded === null ? [] : await check.upToDateIn(recorded);
+    if (tasks.length > 0) reused.push(tasks.length === job.taskCount ? { job: job.id } : { job: job.id, tasks });
+  }
+  const places = keys.flatMap((key, at) => (check.done.has(key) ? [] : at));
+  const done = plan.taskCount - places.length;
+  if (done === 0) return plan;
+  if (places.length === 0) throw new NothingNew(done, reused);
+  const long = plan.long === undefined ? undefined : someOf(plan.long, places);
+  const items = places.flatMap((at) => plan.items[at] ?? []);
+  return withFiles({ ...plan, long, reused, remarks: [...plan.remarks, doneWords(done)] }, { items });
 }
 
 const doneWords = (done: number): string =>
   `${done === 1 ? 'One task has' : `${done} tasks have`} succeeded before, and ${done === 1 ? 'is' : 'are'} left out.`;
 
-const bytesOf = (items: readonly PlannedItem[]): number => items.reduce((sum, { file }) => sum + (file?.bytes ?? 0), 0);
+/** Compares the tasks of a plan with those of earlier jobs, which must come newest first. */
+class UpToDateCheck {
+  readonly done = new Set<Key>();
+  readonly #peer: ResultsPeer;
+  readonly #plan: SubmissionPlan;
+  readonly #folder: string;
+  readonly #undecided: Set<Key>;
+  readonly #items: ReadonlyMap<Key | undefined, PlannedItem>;
+  #ownResults: Promise<ResultIndex> | undefined;
+  #otherResults: Promise<ResultIndex> | undefined;
 
-const isSameCommand = (one: JobSpec, other: JobSpec): boolean =>
-  isDeepStrictEqual([one.argv, one.env, one.outputs], [other.argv, other.env, other.outputs]);
-
-async function withoutThoseOf(peer: Peer, job: Job, plan: SubmissionPlan): Promise<SubmissionPlan> {
-  const { manifests, store } = peer;
-  const manifest = await manifests.read(job.manifest);
-  // Without its list nobody knows what it was about.
-  if (manifest === null || manifest.stdin !== undefined || plan.stdin !== undefined) return plan;
-  const isNumbered = [...plan.spec.argv, ...plan.spec.outputs].some((part) => part.includes('{index}'));
-  const isSame = async (entry: SelectedEntry, before: StagedEntry | undefined): Promise<boolean> => {
-    if (entry.type !== 'file' || before?.type !== 'file') return isDeepStrictEqual(undated(entry), undated(before));
-    const looksTheSame = entry.bytes === before.bytes && entry.modifiedMs === before.modifiedMs;
-    return looksTheSame || isSameFile(entry.absolute, before, store);
-  };
-  if (manifest.shared.length !== plan.shared.length) return plan;
-  for (const [at, entry] of plan.shared.entries())
-    if (entry.path !== manifest.shared[at]?.path || !(await isSame(entry, manifest.shared[at]))) return plan;
-  const done = new Map<string | number, StagedEntry | undefined>();
-  for await (const items of doneIn(peer, job.id, manifest))
-    for (const item of items) done.set(keyOf(item, isNumbered), item.inputs[0]);
-  if (plan.long !== undefined) return { ...plan, ...(await notIn(done, plan.long, isNumbered)) };
-  const left: PlannedItem[] = [];
-  for (const item of plan.items) {
-    const key = keyOf({ ...item, file: item.file?.path }, isNumbered);
-    if (!done.has(key) || (item.file !== null && !(await isSame(item.file, done.get(key))))) left.push(item);
+  constructor(peer: ResultsPeer, plan: SubmissionPlan, keys: readonly Key[], folder: string) {
+    this.#peer = peer;
+    this.#plan = plan;
+    this.#folder = folder;
+    this.#undecided = new Set(keys);
+    this.#items = new Map(plan.items.map((item, at) => [keys[at], item]));
   }
-  return { ...plan, items: left, taskCount: left.length };
+
+  get isComplete(): boolean {
+    return this.#undecided.size === 0;
+  }
+
+  /** The tasks of a job that need not run again. */
+  async upToDateIn(recorded: RecordedResults): Promise<number[]> {
+    const { job, manifest } = recorded;
+    // Without its list nobody knows what it was about.
+    if (manifest === null || manifest.stdin !== undefined || (await this.#discardedResults(recorded))) return [];
+    const isNumbered = usesIndex(this.#plan);
+    let isSharedSame: Promise<boolean> | undefined;
+    const upToDate = async (task: Task): Promise<number[]> => {
+      const item = itemOf(manifest, task.index);
+      const key = item === undefined ? undefined : keyOf(item, isNumbered);
+      if (item === undefined || key === undefined || !this.#undecided.has(key)) return [];
+      isSharedSame ??= this.#isSame(this.#plan.shared, manifest.shared);
+      const isDone = (await isSharedSame) && (await this.#isUpToDate(recorded, task, key, item));
+      // An older success does not count once a newer one has replaced its results.
+      if (isDone || recorded.folder === this.#folder) this.#undecided.delete(key);
+      if (isDone) this.done.add(key);
+      return isDone ? [task.index] : [];
+    };
+    const tasks: number[] = [];
+    for (const batch of succeededTasks(this.#peer, job)) {
+      tasks.push(...(await Promise.all(batch.map(upToDate))).flat());
+      await setImmediate();
+    }
+    return tasks;
+  }
+
+  async #isUpToDate(recorded: RecordedResults, task: Task, key: Key, { inputs }: TaskItem): Promise<boolean> {
+    const planned = this.#items.get(key);
+    if (planned !== undefined && !(await this.#isSame(filesOfTask(planned), inputs))) return false;
+    const results = await recorded.ofTask(task);
+    if (results === 'pending') return recorded.folder === this.#folder;
+    if (results === 'unknown' || (results.length > 0 && recorded.folder !== this.#folder)) return false;
+    for (const result of results) if (!(await this.#isStillThere(result))) return false;
+    return true;
+  }
+
+  /** Whether the job ran with `noOutput`, and the results are wanted now. */
+  async #discardedResults({ job }: RecordedResults): Promise<boolean> {
+    if (returnsFiles(job.spec) || !returnsFiles(this.#plan.spec)) return false;
+    const asked = await this.#peer.submissions.readAsked(job.manifest);
+    return isRecord(asked) && asked['noOutput'] === true;
+  }
+
+  /** What the command itself has created or updated in place since is no change of its input. */
+  async #isSame(selected: readonly SelectedEntry[], sent: readonly StagedEntry[]): Promise<boolean> {
+    const peer = this.#peer;
+    for await (const { path, now } of differences(selected, sent, peer.store)) {
+      const file = now ?? (await this.#fileAt(path));
+      if (file?.type !== 'file') return false;
+      this.#ownResults ??= ResultIndex.of(peer, ({ spec }) => isSameCommand(spec, this.#plan.spec));
+      if (!(await this.#ownResults).has(file)) return false;
+    }
+    return true;
+  }
+
+  /** False if it was deleted, or a later job with another command has put its own result in that place. */
+  async #isStillThere(result: RecordedResult): Promise<boolean> {
+    const file = await locateResult(this.#peer, result);
+    if (file === null) return false;
+    if (file.absolute === result.target && isAsBrought(result, file)) return true;
+    const occupant = await this.#fileAt(result.name);
+    if (occupant === null) return false;
+    this.#otherResults ??= ResultIndex.of(this.#peer, ({ spec }) => !isSameCommand(spec, this.#plan.spec));
+    const other = (await this.#otherResults).find(occupant);
+    return other === undefined || other.submittedAt < result.submittedAt;
+  }
+
+  async #fileAt(name: string): Promise<SelectedFile | null> {
+    const absolute = join(this.#folder, name);
+    const [found] = await this.#peer.store.looks.look([absolute]).catch(() => []);
+    return found?.type === 'file' ? fileAt(name, absolute, found) : null;
+  }
 }
 
-/** What the tasks of a job were about that succeeded. Of a long one some at a time: this machine has other things to do. */
-async function* doneIn({ replica }: Peer, job: JobId, manifest: JobManifest): AsyncGenerator<readonly TaskItem[]> {
-  for (const { tasks } of replica.state().tasks.begunTasks(job)) {
-    const done = [...tasks()].filter(({ state }) => state === 'succeeded');
-    yield done.flatMap(({ index }) => itemOf(manifest, index) ?? []);
-    await setImmediate();
-  }
-}
+const usesIndex = ({ spec }: SubmissionPlan): boolean =>
+  [...spec.argv, ...spec.outputs].some((part) => part.includes('{index}'));
 
-async function notIn(
-  done: ReadonlyMap<string | number, unknown>,
-  long: LongList,
-  isNumbered: boolean,
-): Promise<Pick<SubmissionPlan, 'long' | 'taskCount'>> {
-  const places: number[] = [];
+async function keysOf(plan: SubmissionPlan): Promise<readonly Key[]> {
+  const { items, long } = plan;
+  const isNumbered = usesIndex(plan);
+  if (long === undefined) return items.map((item) => keyOf({ ...item, file: item.file?.path }, isNumbered));
+  const keys: Key[] = [];
   for (let at = 0; at < long.count; at++) {
     if (at % placesAtOnce === 0) await setImmediate();
-    const item = itemOf({ items: [], long }, at);
-    if (item !== undefined && !done.has(keyOf(item, isNumbered))) places.push(at);
+    keys.push(keyOf(itemOf({ items: [], long }, at) ?? { index: at }, isNumbered));
   }
-  return { long: places.length === long.count ? long : someOf(long, places), taskCount: places.length };
+  return keys;
 }
-
-/** The date of a folder changes with what is in it. */
-const undated = (entry: SelectedEntry | StagedEntry | undefined): unknown =>
-  entry?.type === 'folder' ? { ...entry, modifiedMs: null } : entry;
 
 interface Subject {
   readonly file?: string | undefined;
@@ -111,7 +190,7 @@ interface Subject {
 }
 
 /** What a task is about, wherever it stands in the list; `isNumbered`: its place counts, too. Short, for there may be a million. */
-function keyOf({ file, line, index, named = {} }: Subject, isNumbered: boolean): string | number {
+function keyOf({ file, line, index, named = {} }: Subject, isNumbered: boolean): Key {
   const isPlain = file === undefined && Object.keys(named).length === 0;
   if (isPlain && (line ?? null) === null) return index;
   if (isPlain && !isNumbered) return `=${line ?? ''}`;

@@ -3,6 +3,7 @@ import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
 import { itemOf } from '../../files/long-list.ts';
 import { workersOf } from '../views/jobs-view.ts';
+import { withFiles } from './planned-files.ts';
 import type { SubmissionPlan } from './submission.ts';
 
 /** Throws `bad-input` where a first element would cost the others something. */
@@ -26,15 +27,8 @@ export function firstAlone(peer: RunningPeer, plan: SubmissionPlan): SubmissionP
     among.findIndex((machine) => here.has(machine)),
   );
   const first = plan.items[at] ?? firstOfLong(plan);
-  const others = plan.items.filter((item) => item !== first);
-  return {
-    ...plan,
-    spec: eachMachine === true ? { ...plan.spec, among: among.slice(at, at + 1) } : plan.spec,
-    items: [first],
-    long: undefined,
-    taskCount: 1,
-    inputBytes: plan.inputBytes - others.reduce((sum, { file }) => sum + (file?.bytes ?? 0), 0),
-  };
+  const spec = eachMachine === true ? { ...plan.spec, among: among.slice(at, at + 1) } : plan.spec;
+  return withFiles({ ...plan, spec, long: undefined }, { items: [first] });
 }
 
 function firstOfLong({ long }: SubmissionPlan): SubmissionPlan['items'][number] {

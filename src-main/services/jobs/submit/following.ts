@@ -1,12 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
-import { afterText, splitAfter } from '../../../../shared/domain/after-jobs.ts';
+import { afterOf, afterText, splitAfter } from '../../../../shared/domain/after-jobs.ts';
 import { fail, FailureError, valueOf } from '../../../../shared/domain/failure.ts';
+import { jobId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { firstLocalJob } from '../../../core/machine/limits.ts';
 import { rulesOf } from '../../../core/state-machine/state.ts';
 import { missedEnd } from '../../../core/tasks/following.ts';
 import { readSelector } from '../../common/names.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
+import { isSameCommand, ownJobs } from './result-index.ts';
 import type { SubmissionPlan } from './submission.ts';
 
 /** Adds to a plan which jobs it follows. Throws a FailureError for one that is not there, or has ended otherwise. */
@@ -42,6 +45,20 @@ export function following(
         `Run it again with “skein retry ${missed.id}”, or follow it however it ended: --after ${missed.id}:ended`,
       ).failure,
     );
-  const remark = 'Files are sent as they are now. To work on results of a job: --gather JOB';
-  return { ...plan, spec, remarks: plan.inputBytes === 0 ? plan.remarks : [...plan.remarks, remark] };
+  return { ...plan, spec, remarks: [...plan.remarks, ...remarksOn({ replica, self }, spec, plan)] };
+}
+
+function remarksOn(peer: Pick<RunningPeer, 'replica' | 'self'>, spec: JobSpec, plan: SubmissionPlan): string[] {
+  const { tasks } = peer.replica.state();
+  const isWaiting = spec.after?.some((text) => tasks.job(afterOf(text)?.job ?? jobId(0))?.endedAt === null) === true;
+  if (!isWaiting) return [];
+  const twin = ownJobs(peer).find(
+    (job) => job.endedAt === null && isSameCommand(job.spec, spec) && isDeepStrictEqual(job.spec.after, spec.after),
+  );
+  return [
+    ...(plan.inputBytes === 0 ? [] : ['Files are sent as they are now. To work on results of a job: --gather JOB']),
+    ...(twin === undefined
+      ? []
+      : [`Job ${twin.id} already waits to run the same command. To run it only once: skein cancel ${twin.id}`]),
+  ];
 }

@@ -1,50 +1,67 @@
-import { FailureError, fail, valueOf } from '../../../../shared/domain/failure.ts';
+import { basename, posix } from 'node:path';
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-names.ts';
+import { jobId } from '../../../../shared/domain/ids.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
-import { readSelector } from '../../common/names.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
-import { selectFiles } from '../../files/file-selection.ts';
-import type { SelectedEntry } from '../../files/folder-walk.ts';
-import { JobResults } from '../../files/results.ts';
+import type { SelectedFile } from '../../files/folder-walk.ts';
+import { sortedNaturally } from '../../files/natural-order.ts';
+import type { RecordedResult, ResultsPeer } from './recorded-results.ts';
+import type { UpstreamStep } from './upstream.ts';
 
 /**
- * What jobs of this machine brought back, as inputs of another: under the names that it has in their folders. Throws
- * `precondition-failed` before all of it is there.
+ * The results of the gathered steps, under the names that their tasks gave them: step by step, and in natural order within each.
+ * Throws `precondition-failed` unless all of them are there.
  */
-export async function gatheredResults(
-  peer: RunningPeer,
-  selectors: readonly string[],
-): Promise<readonly SelectedEntry[]> {
-  const entries: SelectedEntry[] = [];
-  for (const selector of selectors) entries.push(...(await resultsOf(peer, selector)));
-  return entries;
+export async function gatheredFiles(
+  peer: ResultsPeer,
+  upstream: readonly UpstreamStep[],
+): Promise<readonly SelectedFile[]> {
+  const steps: (readonly SelectedFile[])[] = [];
+  for (const step of upstream) if (step.isGathered) steps.push(await filesOf(peer, step));
+  const files = [...new Map(steps.flat().map((file) => [file.absolute, file])).values()];
+  if (files.length > tasksPerJobMax)
+    refuse(`There are more than ${tasksPerJobMax} results to gather.`, 'Gather each part in a step of its own.');
+  // Results of one name are told apart as they are in their folder.
+  const byName = Map.groupBy(files, ({ path }) => path);
+  return files.map((file) =>
+    byName.get(file.path)?.length === 1
+      ? file
+      : { ...file, path: posix.join(posix.dirname(file.path), basename(file.absolute)) },
+  );
 }
 
-async function resultsOf(peer: RunningPeer, selector: string): Promise<readonly SelectedEntry[]> {
-  const state = peer.replica.state();
-  const { job: id, index } = readSelector(state, peer.self, selector);
-  const job = state.tasks.job(id);
-  if (index !== null) refuse(`${selector} is a task.`, 'Gather the results of whole jobs.');
+async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly SelectedFile[]> {
+  if (step.job !== undefined) requireSucceeded(peer, step.job);
+  const { files, jobs, pending, forgotten } = await step.results();
+  const id = step.job ?? jobs[0]?.job.id ?? '';
+  if (forgotten[0] !== undefined)
+    refuse(`The results of job ${forgotten[0]} are no longer on record.`, 'Submit the steps again.');
+  if (pending[0] !== undefined) refusePending(peer, pending[0].job.id);
+  if (files.length === 0) refuse(`Job ${id} has brought nothing back.`, 'Name what it makes with --output.');
+  const byName = Map.groupBy(
+    files.map(({ result, file }) => file ?? refuseGone(result)),
+    ({ path }) => path,
+  );
+  return sortedNaturally(byName.keys()).flatMap((name) => byName.get(name) ?? []);
+}
+
+function requireSucceeded(peer: ResultsPeer, id: number): void {
+  const job = peer.replica.state().tasks.job(jobId(id));
   if (job === null || job.submitter !== peer.self)
     refuse(`The results of job ${id} are not on this machine.`, 'Gather them on the machine that submitted the job.');
-  if (job.endedAt === null || (peer.delivery.stateOf(id)?.pending ?? 0) > 0)
-    refuse(`The results of job ${id} are not there yet.`, `Wait for them: skein wait ${id}`);
+  if (job.endedAt === null || (peer.delivery.stateOf(job.id)?.pending ?? 0) > 0) refusePending(peer, id);
   if (job.state !== 'succeeded')
     refuse(`Job ${id} has not succeeded: ${job.state}.`, `Run what failed again: skein retry ${id}`);
-  const results = await JobResults.of(peer, job);
-  const places: string[] = [];
-  for (let from: number | null = 0; results !== null && from !== null;) {
-    const page = await results.page(from);
-    for (const { task, name, place, state: now } of page.files) {
-      if (state.tasks.task(id, task)?.state !== 'succeeded') continue;
-      if (now === 'gone') refuse(`${name} of job ${id} is gone.`, `Have it made again: skein again ${id}`);
-      places.push(place);
-    }
-    from = page.next;
-  }
-  if (results === null || places.length === 0)
-    refuse(`Job ${id} has brought nothing back.`, 'Name what it makes with --output.');
-  const selecting = { looks: peer.store.looks, cwd: results.folder, foldersWhole: false, filesMax: tasksPerJobMax };
-  return valueOf(await selectFiles(places, selecting)).entries;
+}
+
+function refusePending({ delivery }: ResultsPeer, id: number): never {
+  if (delivery.stateOf(jobId(id))?.deferred !== undefined)
+    refuse(`The results of job ${id} are still on their workers.`, `Fetch them first: skein fetch ${id}`);
+  refuse(`The results of job ${id} are not there yet.`, `Wait for them: skein wait ${id}`);
+}
+
+export function refuseGone({ name, job }: RecordedResult): never {
+  refuse(`${readableName(name)} of job ${job.id} is gone.`, `Have it made again: skein again ${job.id}`);
 }
 
 function refuse(message: string, hint: string): never {

@@ -28,6 +28,7 @@ import {
 import type { ProposeOptions } from '../../log/replica.ts';
 import { withMessages, type ClaimedMessages } from './claimed-messages.ts';
 import { withCreatedFiles } from './created-files.ts';
+import { withCurrentInputs, withCurrentList } from './current-inputs.ts';
 import { withoutDone } from './done-before.ts';
 import { forEachMachine, withAll, withTheirMachines } from './each-machine.ts';
 import { filesOfJob } from './files-of-job.ts';
@@ -35,12 +36,13 @@ import { checkFirst, firstAlone } from './first-only.ts';
 import { following } from './following.ts';
 import { signJob } from '../job-signature.ts';
 import { outlookOf, outlookWarnings, passedOver } from '../program-questions.ts';
-import { gatheredResults } from './gathered.ts';
+import { gatheredFiles } from './gathered.ts';
 import { withList } from './listed.ts';
 import { checkOlderWorkers } from './older-workers.ts';
 import type { Readings } from './readings.ts';
 import { withResults } from './results-placeholder.ts';
 import { checkAssigner, planSubmission, storePlan, type SubmissionPlan } from './submission.ts';
+import { upstreamOf } from './upstream.ts';
 import { withPolicy } from './usual-policy.ts';
 
 const warningsShown = 20;
@@ -67,7 +69,7 @@ export async function submitJob(
   asked: CheckedSubmission,
   options: SubmitOptions,
 ): ReturnType<SkeinServices['tasks']['submit']> {
-  const input = await withList(asked);
+  const input = await withList(await withCurrentList(peer, asked));
   checkAssigner(input);
   checkFirst(input);
   return withMessages(peer, input, options.signal, (messages) => submit(peer, input, messages, options));
@@ -143,7 +145,8 @@ export async function planFor(
   messages: ClaimedMessages | null,
 ): Promise<SubmissionPlan> {
   const typed = await peer.jobUploads.settled(asked);
-  const results = await gatheredResults(peer, typed.gather ?? []);
+  const upstream = await upstreamOf(peer, typed);
+  const results = await gatheredFiles(peer, upstream);
   const submission = withPolicy(
     peer,
     withAll(peer, results.length === 0 ? typed : { ...typed, argv: withResults(typed, results) }),
@@ -156,8 +159,13 @@ export async function planFor(
     results,
   );
   const { level } = peer.replica.state().levels;
-  const all = forEachMachine(peer, submission, await withCreatedFiles(whole, submission, level));
-  const wanted = submission.newOnly === true ? withTheirMachines(await withoutDone(peer, all)) : all;
+  const selected = await withCreatedFiles(whole, submission, level);
+  const current = await withCurrentInputs(peer, submission, selected, { upstream, gathered: results });
+  const all = forEachMachine(peer, submission, current);
+  const wanted =
+    submission.newOnly === true
+      ? withTheirMachines(await withoutDone(peer, { ...all, isPerTask: collides(all) }))
+      : all;
   const few = submission.firstOnly === true ? firstAlone(peer, wanted) : wanted;
   const plan = following(peer, submission, few);
   if (plan.long !== undefined) requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks`, longJobsLevel);
@@ -210,7 +218,7 @@ async function record(
         listsResults: isLong(plan),
         listsFew: plan.taskCount >= manyTasks && level >= longResultsLevel,
       }),
-      peer.submissions.writeAsked(manifest, asked),
+      peer.submissions.writeAsked(manifest, { ...asked, reused: plan.reused }),
     ]);
     return manifest;
   } finally {
@@ -247,6 +255,7 @@ export const valuesOf = (plan: SubmissionPlan): readonly PlaceholderValues[] =>
       );
 
 const collides = (plan: SubmissionPlan): boolean =>
-  plan.long === undefined
+  plan.isPerTask ??
+  (plan.long === undefined
     ? outputsCollide(plan.spec.outputs, valuesOf(plan))
-    : longOutputsCollide(plan.spec.outputs, plan.long);
+    : longOutputsCollide(plan.spec.outputs, plan.long));

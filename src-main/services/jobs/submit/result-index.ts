@@ -1,0 +1,76 @@
+import { isDeepStrictEqual } from 'node:util';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
+import type { JobSpec } from '../../../../shared/domain/task.ts';
+import type { Job } from '../../../core/tasks/job.ts';
+import type { SelectedFile } from '../../files/folder-walk.ts';
+import { foldedPath } from '../../files/foreign-names.ts';
+import { isAsBrought, RecordedResults, type RecordedResult, type ResultsPeer } from './recorded-results.ts';
+
+/** Older jobs are not read once so many results are known: a schedule may have run a thousand times. */
+const resultsMax = 300_000;
+
+/** What `nameFrom` adds to the name of a result. */
+const renameSuffix = / \(from (?:job \d+|task \d+\.\d+)(?:, \d+)?\)(?=(?:\.[^./\\]*)?$)/;
+
+/** Equal for paths that the file system takes for the same. */
+export const pathKey = (path: string): string => foldedPath(path, process.platform);
+
+/** `page.txt` for `page (from job 81).txt`. */
+export const withoutRenameSuffix = (path: string): string => path.replace(renameSuffix, '');
+
+export const isSameCommand = (one: JobSpec, other: JobSpec): boolean =>
+  isDeepStrictEqual([one.argv, one.env, one.outputs], [other.argv, other.env, other.outputs]);
+
+/** Whether two jobs are runs of the same thing, perhaps with an edited command. */
+export const isSameJob = (one: JobSpec, other: JobSpec): boolean =>
+  isSameCommand(one, other) ||
+  (one.name === other.name && one.outputs.length > 0 && isDeepStrictEqual(one.outputs, other.outputs));
+
+/** The jobs of this machine, newest first. */
+export const ownJobs = ({ replica, self }: Pick<ResultsPeer, 'replica' | 'self'>): readonly Job[] =>
+  replica
+    .state()
+    .tasks.jobs()
+    .filter((job) => job.submitter === self)
+    .toSorted((one, other) => other.submittedAt - one.submittedAt || other.id - one.id);
+
+/** Recognises the files that some jobs of this machine created. */
+export class ResultIndex {
+  readonly #byTarget = new Map<string, RecordedResult[]>();
+
+  static async of(peer: ResultsPeer, isWanted: (job: Job) => boolean): Promise<ResultIndex> {
+    const index = new ResultIndex();
+    let count = 0;
+    for (const job of ownJobs(peer).filter((each) => returnsFiles(each.spec) && isWanted(each))) {
+      if (count > resultsMax) break;
+      for await (const results of (await RecordedResults.of(peer, job))?.all() ?? []) {
+        for (const result of results) index.#add(result);
+        count += results.length;
+      }
+    }
+    return index;
+  }
+
+  /** Whether a file is a result that nobody has edited since. */
+  has(file: SelectedFile): boolean {
+    return this.#resultsAt(file).some((result) => isAsBrought(result, file));
+  }
+
+  /** The newest result that a file is, unless it was edited since or jobs only ever updated it in place. */
+  find(file: SelectedFile): RecordedResult | undefined {
+    const results = this.#resultsAt(file);
+    if (results.every(({ wasInput, name }) => wasInput && name === file.path)) return undefined;
+    return results.find((result) => isAsBrought(result, file));
+  }
+
+  #resultsAt({ absolute }: SelectedFile): readonly RecordedResult[] {
+    return this.#byTarget.get(pathKey(withoutRenameSuffix(absolute))) ?? [];
+  }
+
+  #add(result: RecordedResult): void {
+    const key = pathKey(result.target);
+    const known = this.#byTarget.get(key);
+    if (known === undefined) this.#byTarget.set(key, [result]);
+    else known.push(result);
+  }
+}

@@ -1,0 +1,134 @@
+import { resolve } from 'node:path';
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-names.ts';
+import type { SelectedFile } from '../../files/folder-walk.ts';
+import { pathTest } from '../../files/path-pattern.ts';
+import { isSameFile } from '../../files/same-bytes.ts';
+import { pathWithin } from '../../files/selected-paths.ts';
+import { ExpectedOutputs, hasWildcard } from './expected-outputs.ts';
+import { refuseGone } from './gathered.ts';
+import type { RecordedResults, ResultsPeer } from './recorded-results.ts';
+import { isSameJob, pathKey, ResultIndex, withoutRenameSuffix } from './result-index.ts';
+import type { StepResults, UpstreamStep } from './upstream.ts';
+
+type Made = StepResults['files'][number];
+
+interface Producer {
+  readonly recorded: RecordedResults;
+  readonly expected: ExpectedOutputs;
+  readonly isPending: boolean;
+  /** Its wildcard outputs that the submission uses, word for word, to select files. */
+  readonly sharedPatterns: readonly ((name: string) => boolean)[];
+}
+
+/** How a submission came to select a file: by its own path, within a folder that it names, or by a glob or a word of the command. */
+export type SelectedBy = 'path' | 'folder' | 'match';
+
+/** Lays the results that upstream steps made in this run over the files of the submitter. */
+export class UpstreamOverlay {
+  readonly #byTarget = new Map<string, Made>();
+  readonly #byPlace = new Map<string, Made>();
+  readonly #producers: Producer[] = [];
+  #earlierRuns = new ResultIndex();
+
+  /** `globs` are the absolute patterns by which the submission selects files. */
+  static async of(
+    peer: ResultsPeer,
+    upstream: readonly UpstreamStep[],
+    globs: readonly string[],
+  ): Promise<UpstreamOverlay> {
+    const overlay = new UpstreamOverlay();
+    for (const step of upstream) {
+      const { files, jobs, pending } = await step.results();
+      for (const made of files) await overlay.#add(peer, made);
+      for (const recorded of jobs) {
+        const isShared = (output: string): boolean => globs.includes(resolve(recorded.folder, output));
+        overlay.#producers.push({
+          recorded,
+          expected: new ExpectedOutputs(recorded),
+          isPending: pending.includes(recorded),
+          sharedPatterns: recorded.job.spec.outputs.filter(hasWildcard).filter(isShared).map(pathTest),
+        });
+      }
+    }
+    const specs = overlay.#producers.map(({ recorded }) => recorded.job.spec);
+    overlay.#earlierRuns = await ResultIndex.of(peer, (job) => specs.some((spec) => isSameJob(job.spec, spec)));
+    return overlay;
+  }
+
+  /**
+   * The result of this run that takes the place of a selected file; `duplicate` for another copy of such a result, `left-over` for what
+   * only an earlier run made, and undefined for a file that upstream steps have nothing to do with. Throws `precondition-failed` where
+   * the task would get an outdated file that cannot be left out.
+   */
+  resolve(file: SelectedFile, selectedBy: SelectedBy): SelectedFile | 'duplicate' | 'left-over' | undefined {
+    const made = this.#byTarget.get(pathKey(file.absolute));
+    const awaited = this.#producers.find((producer) => producer.isPending && this.#mayMake(producer, file));
+    if (awaited !== undefined) refuseEarly(file, awaited.recorded.job.id);
+    if (made !== undefined) return { ...(made.file ?? refuseGone(made.result)), path: file.path };
+    if (this.#byTarget.has(pathKey(withoutRenameSuffix(file.absolute))))
+      return selectedBy === 'path' || this.#isSibling(file) ? file : 'duplicate';
+    const job = this.#staleFor(file, selectedBy);
+    if (job === undefined) return undefined;
+    if (selectedBy !== 'path') return 'left-over';
+    throw new FailureError(
+      fail(
+        'precondition-failed',
+        `Job ${job} did not make ${readableName(file.path)}; the file of that name is older.`,
+        `See what it did: skein show ${job}`,
+      ).failure,
+    );
+  }
+
+  /** Whether a renamed result had to give way to another task of the same step, so that both are current. */
+  #isSibling(file: SelectedFile): boolean {
+    const made = this.#byPlace.get(pathKey(file.absolute));
+    const winner = made === undefined ? undefined : this.#byTarget.get(pathKey(made.result.target));
+    return made !== undefined && winner !== undefined && winner !== made && areSiblings(made, winner);
+  }
+
+  /** The upstream job that was expected to make the file, and has not. */
+  #staleFor(file: SelectedFile, selectedBy: SelectedBy): number | undefined {
+    // A file that a step was given and left unchanged is still part of the run.
+    if (this.#producers.some(({ expected }) => expected.wasSent(file.path))) return undefined;
+    const earlier = this.#earlierRuns.find(file);
+    return this.#producers.findLast(({ recorded, expected, sharedPatterns }) => {
+      const name = pathWithin(recorded.folder, file.absolute);
+      if (name === null) return false;
+      if (expected.isNamed(name) || (selectedBy === 'match' && sharedPatterns.some((test) => test(name)))) return true;
+      // A result for an element that this run did not have may be asked for by its path.
+      const isAskedFor = selectedBy === 'path' && earlier?.isOfElement === true;
+      return earlier !== undefined && !isAskedFor && isSameJob(earlier.job.spec, recorded.job.spec);
+    })?.recorded.job.id;
+  }
+
+  #mayMake({ recorded, expected }: Producer, file: SelectedFile): boolean {
+    const name = pathWithin(recorded.folder, file.absolute);
+    if (name === null) return false;
+    const earlier = this.#earlierRuns.find(file);
+    return expected.isLikely(name) || (earlier !== undefined && isSameJob(earlier.job.spec, recorded.job.spec));
+  }
+
+  async #add({ store }: ResultsPeer, made: Made): Promise<void> {
+    const { result, file } = made;
+    const key = pathKey(result.target);
+    const before = this.#byTarget.get(key);
+    if (file !== null) this.#byPlace.set(pathKey(file.absolute), made);
+    if (before?.file && areSiblings(before, made) && pathKey(before.file.absolute) === key) return;
+    // A step that brought back its input unchanged has written no second copy of it.
+    if (file === null && before?.file && (await isSameFile(before.file.absolute, result.entry, store))) return;
+    this.#byTarget.set(key, made);
+  }
+}
+
+const areSiblings = (one: Made, other: Made): boolean => isSameJob(one.result.job.spec, other.result.job.spec);
+
+function refuseEarly({ path }: SelectedFile, job: number): never {
+  throw new FailureError(
+    fail(
+      'precondition-failed',
+      `Job ${job} may still replace ${readableName(path)}, and this job would get the file as it is now.`,
+      `To read the files once its results are there, use --gather ${job} instead of --after.`,
+    ).failure,
+  );
+}

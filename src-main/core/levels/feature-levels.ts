@@ -54,7 +54,8 @@
  * | 32    | those answers come as a tally; nothing in the log changes                              |
  * | 33    | attempts outlive sessions and may overlap; ordinary jobs are stored in job logs, with  |
  * |       | numbers from the consensus log (`job-numbered`, `job-unblocked`, `inputs-copied`)      |
- * | 34    | created files come back by default; placeholders are quoted for shells                  |
+ * | 34    | created files come back by default; placeholders are quoted for shells, `{{x}}` is     |
+ * |       | literal, `-name` gets `./`, long ranges keep zeros; lost queue messages back off       |
  *
  * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
  * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.

@@ -25,7 +25,7 @@ const nodeAt = (at: number): NodeProcess => {
 async function listen(node: NodeProcess, topic: string, before: object = {}): Promise<string[]> {
   const heard: string[] = [];
   const news = await node.api.topics.subscribe({ topic, ...before }, { signal: leaving.signal });
-  expect((await news.next()).value).toEqual({ type: 'listening' });
+  expect((await news.next()).value).toMatchObject({ type: 'listening' });
   void (async () => {
     for await (const one of news) heard.push(words(one));
   })().catch(() => undefined);

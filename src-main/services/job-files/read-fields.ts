@@ -39,7 +39,9 @@ export async function readFields(
       const field = fieldKeys.get(entry.key);
       if (field !== undefined) said[field.name] = fieldValue(field.kind, typed.get(entry.key), typingOf(entry, folder));
     });
-  const list = isStep || typed.has('after') || typed.has('gather') ? listIn(typed, folder) : undefined;
+  const isFollowing = isStep || typed.has('after') || typed.has('gather');
+  const isInline = entries.some(({ key, value }) => key === 'each-line' && Array.isArray(value));
+  const list = isFollowing && !isInline ? listIn(typed, folder) : undefined;
   const each = list ? undefined : await at(placeOf(eachKeys), () => readEach(entries, typed, folder));
   const later = await at(placeOf(laterKeys), () => laterOf(underFlags<LaterTyped>(typed, laterKeys), ''));
   return { submission: { ...said, ...(list && { list }), ...(each && { each }) }, later };

@@ -9,6 +9,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts';
 import type { ServiceLine } from '../../../src-main/api/services.ts';
+import { CallSlots } from '../../../src-main/hosts/call-slots.ts';
 import type { Answering } from '../../../src-main/hosts/client/answering.ts';
 import { openTrunk, type CallTrunk } from '../../../src-main/hosts/client/call-trunk.ts';
 import { answerByHttp } from '../../../src-main/hosts/client/http-answer.ts';
@@ -25,19 +26,25 @@ interface Program {
   /** Ends it as a crash would. */
   readonly kill: () => void;
   /** What the balancer was told of its calls. */
-  readonly told: boolean[];
+  readonly told: (boolean | null)[];
 }
 
 let folder: string;
 let programs: Program[];
 let ends: (() => unknown)[];
 let trunk: CallTrunk;
+/** How many calls the node has looked for programs for. */
+let routed = 0;
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'skein-trunk-'));
   [programs, ends] = [[], []];
   const agent = new LineAgent();
-  const node = new CallerTrunks({ calls: () => programs.map(lineTo), agent, programs: new ProgramTrunks(agent) });
+  const calls = (): ServiceLine[] => {
+    routed += 1;
+    return programs.map(lineTo);
+  };
+  const node = new CallerTrunks({ calls, agent, programs: new ProgramTrunks(agent) });
   const control = createServer().on('upgrade', (_request, socket, head) => node.serve(socket, head));
   control.listen(join(folder, 'socket'));
   await once(control, 'listening');
@@ -58,7 +65,7 @@ afterEach(async () => {
 });
 
 const lineTo = ({ name, isRepeatable, port, told }: Program): ServiceLine => ({
-  ...{ instance: name, machine: name, speaks: 'http', isRepeatable, reason: '' },
+  ...{ instance: name, machine: name, speaks: 'http', isRepeatable, reason: '', isOnlyOne: programs.length === 1 },
   open: () => localSockets.connect({ port }, 1_000),
   end: (succeeded) => void told.push(succeeded),
 });
@@ -68,19 +75,9 @@ async function start(
   handler: Answering['handler'],
   { slots = 1_000, isRepeatable = false } = {},
 ): Promise<Program> {
-  let running = 0;
-  const answering: Answering = {
-    handler,
-    onError: () => undefined,
-    inSlot(answer) {
-      if (running >= slots) return false;
-      running += 1;
-      void answer().finally(() => (running -= 1));
-      return true;
-    },
-  };
+  const answering: Answering = { handler, onError: () => undefined, slots: new CallSlots(slots) };
   const sockets = new Set<Duplex>();
-  const server: Server = createServer((incoming, outgoing) => answerByHttp(incoming, outgoing, answering))
+  const server: Server = createServer((incoming, outgoing) => void answerByHttp(incoming, outgoing, answering))
     .on('connect', (_request, socket, head) => answerTrunk(socket, head, answering))
     .on('connection', (socket) => sockets.add(socket));
   server.listen(0, '127.0.0.1');
@@ -136,19 +133,26 @@ it('goes by HTTP until the program has a trunk, then many at once, each with its
   expect(told).not.toContain(false);
 });
 
-it('goes on to the next program when one is busy, and says so when all are', async () => {
+it('goes on to the next program when one is busy, and waits its turn when all are', async () => {
   const held = Promise.withResolvers<Response>();
-  const busy = await start('ben', async (request) => (request.method === 'GET' ? echo(request) : held.promise), {
-    slots: 1,
-  });
+  const started: string[] = [];
+  const slow: Answering['handler'] = async (request) => {
+    if (request.method === 'GET') return echo(request);
+    started.push(await request.text());
+    return started.length === 1 ? held.promise : new Response('in turn');
+  };
+  const busy = await start('ben', slow, { slots: 1 });
   await untilByTrunk();
+  const before = routed;
   const first = answerTo('first');
-  await vi.waitFor(async () => expect((await ask('second')).status).toBe(503));
-  expect(busy.told.at(-1)).toBe(false);
+  await vi.waitFor(() => expect(started).toEqual(['first']));
+  const second = answerTo('second');
+  await vi.waitFor(() => expect(routed).toBe(before + 2));
   await start('cleo', echo);
   expect(await answerTo('third')).toBe('third');
+  expect(busy.told.at(-1)).toBeNull();
   held.resolve(new Response('late'));
-  expect(await first).toBe('late');
+  expect([await first, await second]).toEqual(['late', 'in turn']);
 });
 
 it('does not wait for the end of a refusal', async () => {

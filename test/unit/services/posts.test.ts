@@ -96,9 +96,10 @@ describe('among machines', () => {
   );
 
   test('what has no order is heard at once by those who are there, and by nobody later', async () => {
-    const [speaker, hearer] = [await machine(ada), await machine(ben)];
+    const [speaker, hearer] = [await machine(ada), await machine(ben, { connected: () => [ada.id] })];
     await speaker.publish('news', '21.5 °C', 'none', never);
     await speaker.publish('news', 'tea at four', 'sender', never);
+    await vi.waitFor(() => expect(heard(hearer)).toHaveLength(2));
     expect([heard(speaker), heard(hearer)]).toEqual([
       ['21.5 °C', 'tea at four'],
       ['21.5 °C', 'tea at four'],
@@ -123,10 +124,11 @@ describe('among machines', () => {
 
   test('an observer is not heard, whatever its own machine and those that kept its posts think', async () => {
     const trusting: Partial<TopicsOptions> = { roleOf: () => 'worker' };
-    const [strict, keeper] = [await machine(ada), await machine(ben, trusting)];
+    const strict = await machine(ada, { connected: () => [ben.id] });
+    const keeper = await machine(ben, { ...trusting, connected: () => [ada.id] });
     await (await machine(guest, trusting)).publish('news', 'psst', 'sender', never);
     await keeper.publish('news', 'tea at four', 'sender', never);
-    expect(heard(keeper)).toEqual(['psst', 'tea at four']);
+    await vi.waitFor(() => expect(heard(keeper).toSorted()).toEqual(['psst', 'tea at four']));
     expect(heard(strict)).toEqual(['tea at four']);
     const late = await machine(createSigner(), { connected: () => [ben.id] });
     await vi.waitFor(() => expect(heard(late)).toEqual(['tea at four']));

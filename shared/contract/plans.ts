@@ -14,7 +14,7 @@ export const planTimeSchema = z.object({
   /** `every`: again and again, such as `day at 02:00`, `15 minutes` or a cron line. `at`: once, such as `tomorrow 7:00`. */
   type: z.enum(['every', 'at']),
   text: text(200),
-  /** Such as Europe/Berlin. */
+  /** A name such as Europe/Berlin, or a POSIX rule such as `CET-1CEST,M3.5.0,M10.5.0/3`. */
   timeZone: text(100),
 });
 export type PlanTime = z.infer<typeof planTimeSchema>;

@@ -15,6 +15,12 @@ const hint = 'Give a duration such as 90s, 10 min, 1h30m or 1:30:00.';
  * throws `bad-input`.
  */
 export function parseDuration(text: string, flag: string): number {
+  const ms = millisecondsOf(text, flag);
+  if (!Number.isSafeInteger(ms)) throw usage(`${flag} cannot be “${text}”`, hint);
+  return ms;
+}
+
+function millisecondsOf(text: string, flag: string): number {
   const trimmed = text.trim().toLowerCase();
   if (/^\d+(\.\d+)?$/.test(trimmed)) return Math.round(Number(trimmed) * 1_000);
   const clock = /^(\d+):([0-5]\d):([0-5]\d)$/.exec(trimmed);

@@ -1,11 +1,10 @@
+import { setLongTimeout } from '../../shared/domain/long-timer.ts';
+
 /** Below the 256 connections that a machine accepts from another, since each waiting call may hold one. */
 export const waitingCallsMax = 200;
 
 /** How much of a waiting request is read. That its caller has gone shows only once all of it has been read. */
 export const readAheadBytes = 1_048_576;
-
-/** The longest delay that a timer takes. */
-const timerMsMax = 2 ** 31 - 1;
 
 export interface SlotRequest {
   /** Aborts when the caller has gone. */
@@ -43,13 +42,13 @@ export class CallSlots {
     return new Promise((resolve) => {
       const settle = (hasSlot: boolean): void => {
         this.#waiting.delete(admit);
-        clearTimeout(deadline);
+        cancelDeadline?.();
         signal.removeEventListener('abort', leave);
         resolve(hasSlot);
       };
       const admit = (): void => settle(true);
       const leave = (): void => settle(false);
-      const deadline = timeoutMs > 0 && timeoutMs <= timerMsMax ? setTimeout(leave, timeoutMs) : undefined;
+      const cancelDeadline = timeoutMs > 0 ? setLongTimeout(leave, timeoutMs) : undefined;
       this.#waiting.add(admit);
       signal.addEventListener('abort', leave);
     });

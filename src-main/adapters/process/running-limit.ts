@@ -1,12 +1,11 @@
-/** The runtime fires longer timers at once. */
-const timerMsMax = 2_147_483_647;
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 
 /** The time for which a program may run. It begins to count at once. */
 export class RunningLimit {
   readonly #onOver: () => void;
   #leftMs: number;
   #countsFrom: number | null = null;
-  #timer: NodeJS.Timeout | undefined;
+  #cancel: (() => void) | undefined;
 
   constructor(limitMs: number, onOver: () => void) {
     this.#leftMs = limitMs;
@@ -16,10 +15,10 @@ export class RunningLimit {
 
   /** Whether time counts from now on. */
   count(isRunning: boolean): void {
-    clearTimeout(this.#timer);
+    this.#cancel?.();
     const now = performance.now();
     if (this.#countsFrom !== null) this.#leftMs -= now - this.#countsFrom;
     this.#countsFrom = isRunning ? now : null;
-    if (isRunning) this.#timer = setTimeout(this.#onOver, Math.min(Math.max(0, this.#leftMs), timerMsMax));
+    if (isRunning) this.#cancel = setLongTimeout(this.#onOver, this.#leftMs);
   }
 }

@@ -1,5 +1,6 @@
 import { loadMinutesMax, type MachineLoad } from '../../../shared/contract/machine-load.ts';
 import { parseDuration } from '../../../shared/domain/duration.ts';
+import { clockText } from '../../local-zone.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { agoWords, bytesWords } from './words.ts';
 
@@ -26,7 +27,7 @@ export function showLoad(context: CliContext, { name, state, told }: MachineLoad
   if (told !== null) {
     const { cores, memoryBytes, tasks, lastAt, stepMs } = told;
     const rows = cores.map((share, at) => {
-      const from = timeWords(lastAt - (cores.length - 1 - at) * stepMs);
+      const from = clockText(lastAt - (cores.length - 1 - at) * stepMs);
       if (share === null) return [from, '—', '', '', ''];
       const bar = '▇'.repeat(Math.round(share * barChars));
       return [from, `${Math.round(share * 100)} %`, bar, bytesWords(memoryBytes[at] ?? 0), String(tasks[at] ?? 0)];
@@ -39,6 +40,3 @@ export function showLoad(context: CliContext, { name, state, told }: MachineLoad
   if (state === 'silent') context.note(`${name} did not answer in time.${before}`);
   if (state === 'older') context.note(`${name} runs an earlier version of Skein, which keeps no record of its load.`);
 }
-
-const timeWords = (at: number): string =>
-  new Date(at).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit', hour12: false });

@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MessageOutcome } from '../../../shared/contract/queues.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { CliContext } from './cli-context.ts';
 import type { ConfirmedOutput } from './confirmed-output.ts';
 import { startGroup, type ProcessGroup } from './process-group.ts';
@@ -11,7 +12,6 @@ import { spanWords } from './words.ts';
 const graceMs = 2_000;
 /** How long to wait for the rest of the output of a failed command: a process that left its group may hold the pipe open. */
 const lastOutputMs = 1_000;
-const timerMsMax = 2 ** 31 - 1;
 const reasonCharsMax = 400;
 
 interface MessageRun {
@@ -40,7 +40,8 @@ export async function runForMessage({ world, command }: CliContext, run: Message
   const giveBack = (): void => stop({ type: 'back' });
   signal.addEventListener('abort', giveBack, { once: true });
   const cleanUps = [() => signal.removeEventListener('abort', giveBack)];
-  if (timeoutMs !== undefined) cleanUps.push(after(timeoutMs, () => stop(failed(`took over ${spanWords(timeoutMs)}`))));
+  if (timeoutMs !== undefined)
+    cleanUps.push(setLongTimeout(() => stop(failed(`took over ${spanWords(timeoutMs)}`)), timeoutMs));
   if (group.pid !== undefined) {
     if (guard === undefined) cleanUps.push(killWithThisProcess(group.pid));
     else void guard.watch(group.pid).then((isGuarded) => isGuarded || giveBack(), giveBack);
@@ -85,16 +86,6 @@ async function copyOutput(group: ProcessGroup, output: ConfirmedOutput): Promise
     return false;
   }
   return isWritten;
-}
-
-/** `setTimeout` without its limit of 24.8 days. Returns the function that cancels it. */
-function after(ms: number, fire: () => void): () => void {
-  let timer: NodeJS.Timeout;
-  const wait = (leftMs: number): void => {
-    timer = leftMs > timerMsMax ? setTimeout(wait, timerMsMax, leftMs - timerMsMax) : setTimeout(fire, leftMs);
-  };
-  wait(ms);
-  return () => clearTimeout(timer);
 }
 
 /**

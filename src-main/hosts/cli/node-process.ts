@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { open, readFile, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { timeZoneFailure } from '../../local-zone.ts';
 import { homeFiles } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
@@ -37,8 +38,14 @@ function nodeProgram(): string {
 /** What Node is given to run the node. */
 export const nodeArguments = (): readonly string[] => [engineFlag, nodeProgram()];
 
+function warnOfTimeZone(context: CliContext): void {
+  const failure = timeZoneFailure(context.world.env);
+  if (failure !== null) context.note(context.paint('warn', `The node uses UTC: ${failure.message}. ${failure.hint}`));
+}
+
 /** Runs the node in the foreground with our streams and answers with its exit code. Ctrl+C reaches it by itself. */
 export function runNode(context: CliContext, args: readonly string[]): Promise<number> {
+  warnOfTimeZone(context);
   const json = context.format === 'json' ? ['--json'] : [];
   const child = spawn(process.execPath, [...nodeArguments(), ...args, ...json], {
     cwd: rootFolder(),
@@ -74,6 +81,7 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
       hint: 'Use it, or stop it first: skein daemon stop',
     });
   }
+  warnOfTimeZone(context);
   await makeHome(context.home);
   const logPath = join(context.home, homeFiles.log);
   const log = await open(logPath, 'a', 0o600);

@@ -1,5 +1,6 @@
 import type { ConsensusView } from '../../../shared/contract/consensus.ts';
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { CliContext } from './cli-context.ts';
 import { spanWords } from './words.ts';
 
@@ -43,7 +44,7 @@ export function lackLines({ couldConfirm, objectedBy, waitMs }: RecoveryOrderVie
 export async function waitForEpoch(context: CliContext, order: RecoveryOrderView, timeoutMs: number): Promise<Ending> {
   const { client } = await context.node();
   const leaving = new AbortController();
-  const timer = setTimeout(() => leaving.abort('timed-out'), timeoutMs);
+  const cancelTimeout = setLongTimeout(() => leaving.abort('timed-out'), timeoutMs);
   const unhook = context.world.onInterrupt(() => leaving.abort('interrupted'));
   let [said] = lackLines(order);
   try {
@@ -59,7 +60,7 @@ export async function waitForEpoch(context: CliContext, order: RecoveryOrderView
     if (!leaving.signal.aborted) throw error;
     return { type: leaving.signal.reason === 'timed-out' ? 'timed-out' : 'interrupted' };
   } finally {
-    clearTimeout(timer);
+    cancelTimeout();
     unhook();
     leaving.abort();
   }

@@ -1,5 +1,6 @@
 import type { Job, JobDetail } from '../../../shared/contract/tasks.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { CliContext } from './cli-context.ts';
 import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
 import { ProgressLine, transferWords } from './progress-line.ts';
@@ -14,7 +15,7 @@ export async function waitForJob(
   isDone = (detail: JobDetail): boolean => isOver(detail, selectsOneTask(selector)) && !isDelivering(detail),
 ): Promise<JobDetail> {
   const leaving = new AbortController();
-  const timer = timeoutMs === null ? null : setTimeout(() => leaving.abort(), timeoutMs);
+  const cancelTimeout = timeoutMs === null ? null : setLongTimeout(() => leaving.abort(), timeoutMs);
   const { client } = await context.node();
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
@@ -33,7 +34,7 @@ export async function waitForJob(
   } catch (error) {
     if (!leaving.signal.aborted) throw error;
   } finally {
-    if (timer !== null) clearTimeout(timer);
+    cancelTimeout?.();
     line.show('');
     notice.update('');
     handover.update('');

@@ -1,4 +1,7 @@
 /** How numbers, times and states are put for people. */
+import { clockText, localClock, timeZoneFailure } from '../../local-zone.ts';
+
+const halfYearMs = 183 * 24 * 3_600_000;
 
 /** “340 ms”, “12 s”, “3 min”, “2 h 5 min”, “4 d”. */
 export function spanWords(ms: number): string {
@@ -31,12 +34,14 @@ export const countWords = (count: number, one: string, many = `${one}s`): string
 /** A moment in the past, seen from now. */
 export const agoWords = (at: number, now: number): string => (now - at < 1_000 ? 'now' : `${spanWords(now - at)} ago`);
 
-/** “Mon 21 Dec 02:00”, by the clock of whoever looks. */
-export function momentWords(at: number): string {
-  const part = (options: Intl.DateTimeFormatOptions): string => new Date(at).toLocaleString('en-GB', options);
-  const day = [{ weekday: 'short' }, { day: 'numeric' }, { month: 'short' }] as const;
-  const time = part({ hour: '2-digit', minute: '2-digit', hour12: false });
-  return `${day.map(part).join(' ')} ${time}`;
+/** “Mon 21 Dec 02:00”, by the clock of whoever looks; with the year if it is more than half a year away. */
+export function momentWords(at: number, now = Date.now()): string {
+  const clock = localClock(at);
+  const parts = ([{ weekday: 'short' }, { day: 'numeric' }, { month: 'short' }] as const).map((options) =>
+    clock.toLocaleString('en-GB', { ...options, timeZone: 'UTC' }),
+  );
+  if (Math.abs(at - now) > halfYearMs) parts.push(String(clock.getUTCFullYear()));
+  return [...parts, clockText(at), ...(timeZoneFailure() === null ? [] : ['UTC'])].join(' ');
 }
 
 /** A command as a person would type it into a POSIX shell. */

@@ -1,12 +1,10 @@
 import { timedOut } from '../../../shared/contract/service-calls.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 
-const timeoutMsMax = 86_400_000;
-
 /** What a caller says of how long it waits; null: for ever. */
 export function timeoutIn(header: string | string[] | undefined): number | null {
   const timeoutMs = Number(header);
-  return timeoutMs > 0 && timeoutMs <= timeoutMsMax ? timeoutMs : null;
+  return timeoutMs > 0 && Number.isFinite(timeoutMs) ? timeoutMs : null;
 }
 
 /** Why a call has no answer. `lateMs`: it has waited for so long, which is why it was given up. */

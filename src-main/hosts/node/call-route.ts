@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { unescape } from 'node:querystring';
 import { callHeaders, callPath } from '../../../shared/contract/service-calls.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { ServiceCalls } from '../../api/services.ts';
 import { abortResponse } from '../abort-response.ts';
 import { isPassedOn } from '../trunk.ts';
@@ -22,8 +23,9 @@ export function createCallRoute(calls: ServiceCalls, agent: LineAgent): CallRout
       if (!response.writableFinished) gone.abort();
     });
     const timeoutMs = timeoutIn(request.headers[callHeaders.timeoutMs]);
-    const late = timeoutMs === null ? null : AbortSignal.timeout(timeoutMs);
-    const signal = late === null ? gone.signal : AbortSignal.any([gone.signal, late]);
+    const late = new AbortController();
+    const cancelDeadline = timeoutMs === null ? null : setLongTimeout(() => late.abort(), timeoutMs, { ref: false });
+    const signal = timeoutMs === null ? gone.signal : AbortSignal.any([gone.signal, late.signal]);
     try {
       const answer = await answerOf({ agent, calls, request, signal, left: gone.signal });
       if (!gone.signal.aborted) await passBack(answer, response, readsTrailers(request));
@@ -35,10 +37,12 @@ export function createCallRoute(calls: ServiceCalls, agent: LineAgent): CallRout
       }
     } catch (error) {
       if (gone.signal.aborted) return;
-      const failure = callFailure(error, late?.aborted === true ? timeoutMs : null);
+      const failure = callFailure(error, late.signal.aborted ? timeoutMs : null);
       if (!response.headersSent) response.setHeader(callHeaders.failure, failure.code);
       request.unpipe();
       sendFailure(response, failureStatus[failure.code], failure.code, failure.message, failure.hint);
+    } finally {
+      cancelDeadline?.();
     }
   };
 }

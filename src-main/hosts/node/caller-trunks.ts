@@ -3,6 +3,7 @@ import { unescape } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import { brokeOff, callHeaders, notWhole } from '../../../shared/contract/service-calls.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { ServiceCalls, ServiceLine } from '../../api/services.ts';
 import { Reply } from '../trunk-reply.ts';
 import {
@@ -116,7 +117,7 @@ class PassedCall {
     const [name = '', method = '', path = ''] = lines;
     const headers = new Map(headersIn(lines, 3));
     const timeoutMs = timeoutIn(headers.get(callHeaders.timeoutMs));
-    const late = timeoutMs === null ? undefined : setTimeout(() => this.#expire(), timeoutMs);
+    const cancelDeadline = timeoutMs === null ? null : setLongTimeout(() => this.#expire(), timeoutMs);
     let isAnswered = false;
     try {
       const service = unescape(name);
@@ -136,7 +137,7 @@ class PassedCall {
       const failure = isBroken ? brokeOff(name) : callFailure(error, this.#isLate ? timeoutMs : null);
       sendFailure(this.#trunk, this.#number, failure);
     } finally {
-      clearTimeout(late);
+      cancelDeadline?.();
     }
   }
 

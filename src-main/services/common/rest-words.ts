@@ -1,5 +1,6 @@
 import { wallTime } from '../../../shared/domain/ids.ts';
 import type { Rest } from '../../../shared/domain/lending.ts';
+import { clockText, localClock } from '../../local-zone.ts';
 import { isRecord } from './stream-messages.ts';
 
 const dayMs = 24 * 3_600_000;
@@ -8,9 +9,10 @@ const dayMs = 24 * 3_600_000;
 export function restWords(rest: Rest, now: number): string {
   if (rest.why === 'battery') return 'runs on battery';
   if (rest.why === 'person') return 'somebody is at it';
-  const until = new Date(rest.until);
-  const day = rest.until - now < dayMs ? '' : `${until.toLocaleDateString('en', { weekday: 'long' })}, `;
-  return `rests until ${day}${until.toTimeString().slice(0, 5)}`;
+  const until = localClock(rest.until);
+  const day =
+    rest.until - now < dayMs ? '' : `${until.toLocaleDateString('en', { weekday: 'long', timeZone: 'UTC' })}, `;
+  return `rests until ${day}${clockText(rest.until)}`;
 }
 
 /** For those whose work has to wait for it. */

@@ -9,9 +9,3 @@ export function transferText({ bytes, total, bytesPerSecond }: Transfer): string
   const left = seconds < 120 ? `${String(seconds)} s` : `${String(Math.ceil(seconds / 60))} min`;
   return `${far}, ${bytesText(Math.round(bytesPerSecond))}/s, ${left} left`;
 }
-
-/** The time of day on this machine, as “14:05”. */
-export function clockText(wall: number): string {
-  const at = new Date(wall);
-  return `${String(at.getHours()).padStart(2, '0')}:${String(at.getMinutes()).padStart(2, '0')}`;
-}

@@ -3,7 +3,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { SpaceReserve } from '../../ports/space-reserve.ts';
 import { bytesText } from '../../../shared/domain/sizes.ts';
-import { clockText } from '../common/size-words.ts';
+import { clockText } from '../../local-zone.ts';
 
 /** Between looks at the free space while some is missing, and while all is well. */
 const lookMs = 1_000;

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { FailureError, fail, type Failure, valueOf } from '../../../shared/domain/failure.ts';
 import { fencingToken, type SessionId } from '../../../shared/domain/ids.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import { kindProblem } from '../../core/locks/lock-rules.ts';
 import type { ProgramGuard } from '../../ports/process-runner.ts';
@@ -117,9 +118,9 @@ async function* hold(
 ): AsyncGenerator<HoldEvent> {
   const wish = wishOf(peer, input, input.wait, false);
   const { name } = wish;
-  const timeout = input.waitMs === undefined ? null : timeoutAfter(input.waitMs);
+  const timeout = input.waitMs === undefined ? null : deadlineAfter(input.waitMs);
   const leaving = new AbortController();
-  const giveUp = AbortSignal.any([signal, leaving.signal, ...(timeout === null ? [] : [timeout])]);
+  const giveUp = AbortSignal.any([signal, leaving.signal, ...(timeout === null ? [] : [timeout.signal])]);
   const told = Promise.withResolvers<number>();
   const isAlone = input.mode === 'exclusive' && input.also.length === 0;
   const granting = isAlone
@@ -150,11 +151,12 @@ async function* hold(
     await guarded.end(name, held.token, peer.keeper.graceMs);
     yield { type: 'lost', reason };
     // The caller needs a moment to stop. Until it has gone the lock is not given back, so that no other is let in.
-    await aborted(AbortSignal.any([signal, timeoutAfter(callerStopsMs)]));
+    await aborted(AbortSignal.any([signal, AbortSignal.timeout(callerStopsMs)]));
   } catch (error) {
-    if (timeout?.aborted === true && !signal.aborted) throw new FailureError(notInTime(name, input.waitMs ?? 0));
+    if (timeout?.signal.aborted === true && !signal.aborted) throw new FailureError(notInTime(name, input.waitMs ?? 0));
     throw input.wait ? error : withHolder(peer, wish, error);
   } finally {
+    timeout?.cancel();
     leaving.abort();
     // It may have been granted after its caller had left.
     held ??= await granting.catch(() => null);
@@ -185,14 +187,16 @@ async function acquireKept(
   signal: AbortSignal,
 ): Promise<{ token: number; names: string[] }> {
   const wish = wishOf(peer, input, input.waitMs > 0, true);
-  const timeout = timeoutAfter(Math.max(input.waitMs, releaseWaitMs));
+  const timeout = deadlineAfter(Math.max(input.waitMs, releaseWaitMs));
   try {
-    const held = await acquireLock(peer.replica, wish, AbortSignal.any([signal, timeout]), () => undefined);
+    const held = await acquireLock(peer.replica, wish, AbortSignal.any([signal, timeout.signal]), () => undefined);
     held.forget();
     return { token: held.token, names: namesOf(wish).map(String) };
   } catch (error) {
-    if (timeout.aborted && !signal.aborted) throw new FailureError(notInTime(input.name, input.waitMs));
+    if (timeout.signal.aborted && !signal.aborted) throw new FailureError(notInTime(input.name, input.waitMs));
     throw input.waitMs > 0 ? error : withHolder(peer, wish, error);
+  } finally {
+    timeout.cancel();
   }
 }
 
@@ -219,8 +223,10 @@ function heldSession(peer: RunningPeer): SessionId {
   throw new FailureError(noSession);
 }
 
-const timeoutAfter = (waitMs: number): AbortSignal =>
-  AbortSignal.timeout(Math.ceil(Math.max(1, Math.min(waitMs, 2_000_000_000))));
+function deadlineAfter(waitMs: number): { readonly signal: AbortSignal; cancel(): void } {
+  const late = new AbortController();
+  return { signal: late.signal, cancel: setLongTimeout(() => late.abort(), waitMs, { ref: false }) };
+}
 
 const notInTime = (name: string, waitMs: number): Failure =>
   fail('timed-out', `The lock ${name} was not granted within ${waitMs} ms.`, 'See who holds it with “skein lock list”.')

@@ -1,30 +1,33 @@
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { timeOfDay, weekdayOf, type TimeOfDay } from './day-words.ts';
-import { cron, timesOf, type Said, type Times } from './cron-times.ts';
+import { anyOf, cron, type Said, type Times } from './cron-times.ts';
 
 const minuteMs = 60_000;
 const hourMinutes = 60;
 const dayMinutes = 24 * hourMinutes;
+/** By the first letter of the unit. */
+const unitMinutes: Readonly<Record<string, number>> = { h: hourMinutes, d: dayMinutes, w: 7 * dayMinutes };
 
-/** “day at 02:00”, “monday and thursday at 9:00”, “month on the 15th at 6:00”, “15 minutes”; null for anything else. */
+/** “day at 02:00”, “monday and thursday at 9:00”, “month on the 15th at 6:00”, “15 minutes”, “30 days”; null for anything else. */
 export function repeatedTimes({ words, timeZone, since }: Said): Times | null {
   const said = words.replace(/^every /, '');
-  const step = /^(?:(\d{1,4}) ?)?(minute|min|hour|h)s?$/.exec(said);
-  if (step !== null) {
-    const minutes = Number(step[1] ?? 1) * (step[2]?.startsWith('h') === true ? hourMinutes : 1);
+  const step = /^(?:(\d{1,4}) ?)?(minute|min|hour|h|day|d|week)s?$/.exec(said);
+  // Without a number, “day” and “week” mean the calendar's.
+  if (step !== null && !/^(d|week)/.test(said)) {
+    const minutes = Number(step[1] ?? 1) * (unitMinutes[step[2]?.[0] ?? ''] ?? 1);
     return minutes === 0 ? null : steps(minutes, timeZone, since);
   }
   const turn = turnOf(said);
-  return turn && timesOf(turn.clock.map(({ hour, minute }) => cron(`${minute} ${hour} ${turn.dates}`, timeZone)));
+  return turn && anyOf(turn.clock.map(({ hour, minute }) => cron(`${minute} ${hour} ${turn.dates}`, timeZone)));
 }
 
 /** What divides the hour or the day falls on the clock; other steps are counted from when they were asked for. */
 function steps(minutes: number, timeZone: string, since: WallTime): Times {
-  if (minutes === hourMinutes) return timesOf([cron('0 * * * *', timeZone)]);
-  if (hourMinutes % minutes === 0) return timesOf([cron(`*/${minutes} * * * *`, timeZone)]);
+  if (minutes === hourMinutes) return cron('0 * * * *', timeZone);
+  if (hourMinutes % minutes === 0) return cron(`*/${minutes} * * * *`, timeZone);
   if (dayMinutes % minutes === 0 && minutes % hourMinutes === 0) {
     const hours = Array.from({ length: dayMinutes / minutes }, (_, at) => (at * minutes) / hourMinutes);
-    return timesOf([cron(`0 ${hours.join(',')} * * *`, timeZone)]);
+    return cron(`0 ${hours.join(',')} * * *`, timeZone);
   }
   const stepMs = minutes * minuteMs;
   return { after: (time) => wallTime(since + Math.max(1, Math.floor((time - since) / stepMs) + 1) * stepMs) };

@@ -1,14 +1,16 @@
-import { Cron } from 'croner';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import { timeOfClock, zoneOffsets } from '../../../shared/domain/time-zone.ts';
 import { timeOfDay, weekdayOf, type TimeOfDay } from './day-words.ts';
-import { cron, timesOf, type Said } from './cron-times.ts';
+import { cron, type Said } from './cron-times.ts';
 
 const dayMs = 24 * 3_600_000;
 const spansMs = new Map([
   ['minute', 60_000],
   ['min', 60_000],
   ['hour', 3_600_000],
+  ['h', 3_600_000],
   ['day', dayMs],
+  ['d', dayMs],
   ['week', 7 * dayMs],
 ]);
 
@@ -26,7 +28,7 @@ export function singleTime({ words, timeZone, since }: Said): WallTime | null {
   const time = timeOfDay(hours);
   if (time === null) return null;
   const weekday = day === '' ? '*' : weekdayOf(day);
-  if (weekday !== null) return timesOf([cron(`${time.minute} ${time.hour} * * ${weekday}`, timeZone)]).after(since);
+  if (weekday !== null) return cron(`${time.minute} ${time.hour} * * ${weekday}`, timeZone).after(since);
   const ahead = ['today', 'tomorrow'].indexOf(day);
   return momentOf(ahead < 0 ? day : dateAfter(since, ahead, timeZone), time, timeZone);
 }
@@ -37,14 +39,9 @@ const known = (time: number): WallTime | null => (Number.isNaN(time) ? null : wa
 function momentOf(date: string, { hour, minute }: TimeOfDay, timeZone: string): WallTime | null {
   const day = /^\d{4}-\d\d-\d\d$/.test(date) ? Date.parse(date) : NaN;
   if (Number.isNaN(day) || !new Date(day).toISOString().startsWith(date)) return null;
-  const clock = [hour, minute].map((part) => String(part).padStart(2, '0')).join(':');
-  return timesOf([new Cron(`${date}T${clock}:00`, { timezone: timeZone, paused: true })]).after(wallTime(0));
+  return wallTime(timeOfClock(zoneOffsets(timeZone), day + (hour * 60 + minute) * 60_000));
 }
 
 /** The date there, so many days later. */
-function dateAfter(time: WallTime, days: number, timeZone: string): string {
-  const shown = new Intl.DateTimeFormat('en', { timeZone, year: 'numeric', month: 'numeric', day: 'numeric' });
-  const parts = new Map(shown.formatToParts(time).map(({ type, value }) => [type, Number(value)]));
-  const at = Date.UTC(parts.get('year') ?? 0, (parts.get('month') ?? 1) - 1, (parts.get('day') ?? 1) + days);
-  return new Date(at).toISOString().slice(0, 10);
-}
+const dateAfter = (time: WallTime, days: number, timeZone: string): string =>
+  new Date(time + zoneOffsets(timeZone)(time) + days * dayMs).toISOString().slice(0, 10);

@@ -1,7 +1,8 @@
 import type { PlanTime } from '../../../shared/contract/plans.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { WallTime } from '../../../shared/domain/ids.ts';
-import { cron, timesOf, type Said, type Times } from './cron-times.ts';
+import { isTimeZone } from '../../../shared/domain/time-zone.ts';
+import { cron, type Said, type Times } from './cron-times.ts';
 import { repeatedTimes } from './repeated-times.ts';
 import { singleTime } from './single-time.ts';
 
@@ -39,16 +40,8 @@ function once(said: Said): Times | string {
 function ofCronLine({ words, timeZone }: Said): Times | string {
   if (!/^(@[a-z]+|[*\d]\S*( \S+){4})$/.test(words)) return '';
   try {
-    return timesOf([cron(words, timeZone)]);
+    return cron(words, timeZone);
   } catch (error) {
     return `: ${error instanceof Error ? error.message.replace(/^\w+: |\.$/g, '') : String(error)}`;
-  }
-}
-
-function isTimeZone(name: string): boolean {
-  try {
-    return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone !== '';
-  } catch {
-    return false;
   }
 }

@@ -1,5 +1,6 @@
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import { localClock, timeOfLocalClock } from '../../local-zone.ts';
 import { timeOfDay, weekdayOf } from '../plans/day-words.ts';
 
 const dayMinutes = 24 * 60;
@@ -46,30 +47,26 @@ export class WeekHours {
   }
 
   isIn(at: WallTime): boolean {
-    const minute = minuteOf(new Date(at));
+    const minute = minuteOf(localClock(at));
     return this.#stretches.length === 0 || this.#stretches.some(({ from, length }) => ahead(minute, from) < length);
   }
 
   /** When the next of them begins. */
   next(after: WallTime): WallTime {
-    const date = new Date(after);
+    const date = localClock(after);
     const minutes = Math.min(...this.#stretches.map(({ from }) => ahead(from, minuteOf(date)) || weekMinutes));
     // Counted on the calendar: a day may have 23 hours.
-    const begins = new Date(
-      date.getFullYear(),
-      date.getMonth(),
-      date.getDate(),
-      date.getHours(),
-      date.getMinutes() + minutes,
-    );
-    return wallTime(begins.getTime());
+    date.setUTCMinutes(date.getUTCMinutes() + minutes, 0, 0);
+    const begins = timeOfLocalClock(date);
+    // In the hour that comes twice, the first such reading of the clock may be over.
+    return wallTime(begins > after ? begins : after + date.getTime() - localClock(after).getTime());
   }
 }
 
 /** How far `minute` of a week lies after `from`. */
 const ahead = (minute: number, from: number): number => (minute - from + weekMinutes) % weekMinutes;
 
-const minuteOf = (date: Date): number => date.getDay() * dayMinutes + date.getHours() * 60 + date.getMinutes();
+const minuteOf = (date: Date): number => date.getUTCDay() * dayMinutes + date.getUTCHours() * 60 + date.getUTCMinutes();
 
 function stretchesOf(part: string): readonly Stretch[] | null {
   const [, days = part, from = 'midnight', to = 'midnight'] = withTimes.exec(part) ?? [];

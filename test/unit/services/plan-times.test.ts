@@ -39,6 +39,8 @@ describe('times that a person says', () => {
     ['15 minutes', '2026-12-16 13:15', '2026-12-16 13:30'],
     ['6 hours', '2026-12-16 18:00', '2026-12-17 00:00'],
     ['90 minutes', '2026-12-16 14:30', '2026-12-16 16:00'],
+    ['30 days', '2027-01-15 13:00', '2027-02-14 13:00'],
+    ['2 weeks', '2026-12-30 13:00', '2027-01-13 13:00'],
     ['0 2 * * MON', '2026-12-21 02:00', '2026-12-28 02:00'],
     ['*/20 9-17 * * 1-5', '2026-12-16 13:20', '2026-12-16 13:40'],
   ])('every %s', (text, first, second) => {
@@ -52,6 +54,8 @@ describe('times that a person says', () => {
     ['today at 6pm', '2026-12-16 18:00'],
     ['friday 18:30', '2026-12-18 18:30'],
     ['9:00', '2026-12-17 09:00'],
+    ['in 40d', '2027-01-25 13:00'],
+    ['2027-03-28 02:30', '2027-03-28 03:00'],
     ['in 2 hours', '2026-12-16 15:00'],
   ])('at %s, once', (text, only) => {
     expect(next('at', text)).toEqual([only]);
@@ -75,6 +79,34 @@ describe('times that a person says', () => {
       ok: false,
       failure: { code: 'bad-input', hint: expect.stringContaining('Say it like') as string },
     });
+  });
+});
+
+describe('a POSIX rule as the time zone', () => {
+  const said = [
+    ...['02:30', '0 1-3 * * *', '30 minutes', 'hour', '*/20 2 * * *', 'month', '0 0 29 2 *'].map(
+      (text) => ['every', text] as const,
+    ),
+    ...['tomorrow 2:30', 'sunday 1:45', '2031-07-01 12:00'].map((text) => ['at', text] as const),
+  ];
+
+  it.each([
+    ['CET-1CEST,M3.5.0,M10.5.0/3', berlin, '2027-03-28T01:00Z', '2027-10-31T01:00Z'],
+    ['AAA5BBB', 'America/New_York', '2027-03-14T07:00Z', '2027-11-07T06:00Z'],
+    ['<+1030>-10:30<+11>-11,M10.1.0,M4.1.0', 'Australia/Lord_Howe', '2027-04-03T15:00Z', '2027-10-02T15:30Z'],
+    ['IST-1GMT0,M10.5.0,M3.5.0/1', 'Europe/Dublin', '2027-03-28T01:00Z', '2027-10-31T01:00Z'],
+    ['<+0545>-5:45', 'Asia/Kathmandu', '2027-01-01T00:00Z'],
+    ['GMT+3', 'America/Sao_Paulo', '2027-01-01T00:00Z'],
+  ])('%s gives the times of %s, also around changes of the clocks', (rule, name, ...changes) => {
+    for (const change of changes)
+      for (const [type, text] of said)
+        for (const minutes of [-1_200, -31, -1, 0, 10, 45]) {
+          const from = wallTime(at(change) + minutes * 60_000);
+          const [byRule, byName] = [rule, name].map((timeZone) =>
+            valueOf(readTimes({ type, text, timeZone }, from)).after(from),
+          );
+          expect(byRule, `${type} ${text}, ${minutes} min after ${change}`).toBe(byName);
+        }
   });
 });
 

@@ -7,6 +7,7 @@ import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { startGroup } from '../process-group.ts';
 import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
+import { setLongTimeout } from '../../../../shared/domain/long-timer.ts';
 
 interface BarrierFlags {
   readonly parties: string;
@@ -33,11 +34,11 @@ export function addBarrierCommand(lock: Command, run: Run): void {
 async function meet(context: CliContext, flags: BarrierFlags, name: string): Promise<number> {
   const parties = wholeNumber('--parties', flags.parties, 1, 1_000) ?? 1;
   if (name.length > nameCharsMax) throw usage('the name is too long', `Use at most ${nameCharsMax} characters.`);
+  const timeoutMs = flags.timeout === undefined ? null : parseDuration(flags.timeout, '--timeout');
   const leaving = new AbortController();
   const unhook = context.world.onInterrupt(() => leaving.abort());
-  const timeout = flags.timeout === undefined ? null : AbortSignal.timeout(parseDuration(flags.timeout, '--timeout'));
-  const signal = timeout === null ? leaving.signal : AbortSignal.any([leaving.signal, timeout]);
-  const barrier = new Barrier(context, name, signal);
+  const cancelTimeout = timeoutMs === null ? null : setLongTimeout(() => leaving.abort('timed-out'), timeoutMs);
+  const barrier = new Barrier(context, name, leaving.signal);
   try {
     await barrier.enter(parties);
     const code = context.command === null ? exitCodes.done : await runCommand(context, context.command);
@@ -45,10 +46,11 @@ async function meet(context: CliContext, flags: BarrierFlags, name: string): Pro
     return code;
   } catch (error) {
     await barrier.withdraw();
-    if (timeout?.aborted === true) throw new FailureError(notAll(name, parties));
+    if (leaving.signal.reason === 'timed-out') throw new FailureError(notAll(name, parties));
     if (leaving.signal.aborted) return exitCodes.interrupted;
     throw error;
   } finally {
+    cancelTimeout?.();
     unhook();
     leaving.abort();
   }

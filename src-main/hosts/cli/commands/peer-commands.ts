@@ -3,6 +3,7 @@ import type { Peer } from '../../../../shared/contract/peers.ts';
 import { coordinationPins, type CoordinationPin } from '../../../../shared/domain/member.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
+import { localClock, timeOfLocalClock } from '../../../local-zone.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { Run } from '../command-action.ts';
 import { machineId } from '../machine-id.ts';
@@ -155,10 +156,10 @@ function untilClock(words: string): number | null {
   const [, hours, minutes = '0'] = /^until ([01]?\d|2[0-3])(?::([0-5]\d))?$/i.exec(words) ?? [];
   if (hours === undefined) return null;
   const now = Date.now();
-  const then = new Date(now);
-  then.setHours(Number(hours), Number(minutes), 0, 0);
-  if (then.getTime() <= now) then.setDate(then.getDate() + 1);
-  return then.getTime() - now;
+  const then = localClock(now);
+  then.setUTCHours(Number(hours), Number(minutes), 0, 0);
+  if (timeOfLocalClock(then) <= now) then.setUTCDate(then.getUTCDate() + 1);
+  return timeOfLocalClock(then) - now;
 }
 
 async function resume(context: CliContext): Promise<number> {

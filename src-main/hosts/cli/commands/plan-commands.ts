@@ -2,6 +2,8 @@ import type { Command } from 'commander';
 import type { Plan, PlanRun } from '../../../../shared/contract/plans.ts';
 import type { Submission } from '../../../../shared/contract/tasks.ts';
 import { planFlags, runWords, whenWords, type Later } from '../../../../shared/domain/plan.ts';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import { localTimeZone, timeZoneFailure } from '../../../local-zone.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { Run } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -54,8 +56,10 @@ export async function planJob(
           'Send a file along: skein submit --input FILE --every … -- sh -c "COMMAND < FILE"',
         );
     });
+  const failure = timeZoneFailure(context.world.env);
+  if (failure !== null) throw new FailureError(failure);
+  const timeZone = localTimeZone(context.world.env);
   const { client } = await context.node();
-  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   const { plan, warnings, existing } = await client.plans.add({
     submission,
     when: { ...when, timeZone },

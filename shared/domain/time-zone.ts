@@ -1,0 +1,47 @@
+/** A time zone is a name that Intl knows, such as Europe/Berlin, or a POSIX rule. */
+import { parsePosixZone, type PosixZone } from './posix-zone.ts';
+
+const dayMs = 24 * 3_600_000;
+
+export function isZoneName(timeZone: string): boolean {
+  try {
+    return new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone !== '';
+  } catch {
+    return false;
+  }
+}
+
+/** Null for a name. Some, such as EST5EDT, can be read both ways, and the name comes first as it does in the C library. */
+export function zoneRule(timeZone: string): PosixZone | null {
+  const rule = parsePosixZone(timeZone);
+  return rule === null || isZoneName(timeZone) ? null : rule;
+}
+
+export const isTimeZone = (timeZone: string): boolean => parsePosixZone(timeZone) !== null || isZoneName(timeZone);
+
+/** Gives what to add to a time to get the clock in a zone, in milliseconds. */
+export type OffsetAt = (time: number) => number;
+
+export function zoneOffsets(timeZone: string): OffsetAt {
+  const rule = zoneRule(timeZone);
+  if (rule !== null) return rule.offsetAt;
+  const format = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
+  return (time) => {
+    const [, sign, hours = '0', minutes = '0'] = /GMT([+-])(\d\d):(\d\d)/.exec(format.format(time)) ?? [];
+    return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+  };
+}
+
+/** The first time at which the clock shows `clock` (written as if it were UTC), or jumps over it. */
+export function timeOfClock(offsetAt: OffsetAt, clock: number): number {
+  const candidates = [clock - offsetAt(clock - dayMs), clock - offsetAt(clock + dayMs)];
+  let [early, late] = [Math.min(...candidates), Math.max(...candidates)];
+  const isReached = (time: number): boolean => time + offsetAt(time) >= clock;
+  if (isReached(early)) return early;
+  while (late - early > 1) {
+    const middle = Math.floor((early + late) / 2);
+    if (isReached(middle)) late = middle;
+    else early = middle;
+  }
+  return late;
+}

@@ -38,6 +38,7 @@ export class SubmitDraft {
   globs = $state('');
   lines = $state('');
   rows = $state('');
+  hasHeader = $state(true);
   queue = $state('');
   /** As on the command line, such as `1-100` or `1,3,5`. */
   numbers = $state('1-10');
@@ -188,7 +189,7 @@ export class SubmitDraft {
     this.each = each.type === 'numbers' ? 'range' : each.type;
     if (each.type === 'files') this.globs = each.globs.join('\n');
     else if (each.type === 'lines') this.lines = each.lines.join('\n');
-    else if (each.type === 'rows') this.rows = each.text;
+    else if (each.type === 'rows') [this.rows, this.hasHeader] = [each.text, each.header !== false];
     else if (each.type === 'messages') this.queue = each.queue;
     else if (each.type === 'numbers' || each.type === 'range') this.numbers = arrayText(each);
   }
@@ -256,6 +257,7 @@ export class SubmitDraft {
     this.exclude = this.needs = this.notOn = this.prefer = this.stopAfter = this.after = this.gather = '';
     this.outputFolder = this.resultsTo = this.env = this.on = this.lock = this.timeoutMinutes = '';
     this.each = 'once';
+    this.hasHeader = true;
     this.when = 'now';
     this.time = '';
     this.skipMissed = this.overlap = false;
@@ -426,7 +428,7 @@ function eachOf(draft: SubmitDraft): NonNullable<Submission['each']> {
     case 'lines':
       return { type: 'lines', lines: linesOf(draft.lines) };
     case 'rows':
-      return { type: 'rows', text: draft.rows };
+      return { type: 'rows', text: draft.rows, ...(draft.hasHeader ? {} : { header: false }) };
     case 'machines':
       return { type: 'machines' };
     case 'messages':

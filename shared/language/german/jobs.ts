@@ -218,4 +218,12 @@ export const jobs: Words = {
   'Memory per task': 'Speicher je Aufgabe',
   'Cores per task': 'Kerne je Aufgabe',
   'The most that it took at a time': 'Das meiste, was sie auf einmal brauchte',
+  'Large results ({1}, {2}) are still on {3}, and are deleted on {4}.':
+    'Große Ergebnisse ({1}, {2}) liegen noch auf {3} und werden am {4} gelöscht.',
+  'Fetch results': 'Ergebnisse holen',
+  'all files that its tasks create': 'alle Dateien, die seine Aufgaben erzeugen',
+  'The retry uses the files as they were submitted. Changed since: {1}.':
+    'Der neue Versuch nutzt die Dateien, wie sie eingereicht wurden. Seitdem geändert: {1}.',
+  'This job was not asked to bring files back. It made or changed':
+    'Dieser Auftrag sollte keine Dateien zurückbringen. Erzeugt oder geändert hat er',
 };

@@ -199,8 +199,6 @@ export const newJob: Words = {
   'Looking…': 'Wird nachgesehen…',
   'no input files': 'keine Eingabedateien',
   '{1} of input': '{1} Eingabe',
-  'Only what the tasks print comes back: files that they make go with their folders, unless “Bring back” names them, such as':
-    'Nur was die Aufgaben ausgeben, kommt zurück: Dateien, die sie erzeugen, verschwinden mit ihren Ordnern, wenn „Zurückbringen“ sie nicht nennt, etwa',
   'It can never run as things are': 'So kann es nie laufen',
   'It would wait': 'Es würde warten',
   'First tasks': 'Erste Aufgaben',
@@ -216,8 +214,6 @@ export const newJob: Words = {
   'after {1}': 'nach {1}',
   'Each begins when its turn comes, with the files as they are then, while Skein runs on this machine.':
     'Jeder beginnt, wenn er an der Reihe ist, mit den Dateien, wie sie dann sind, solange Skein auf diesem Rechner läuft.',
-  'Its files did not come back, as “Bring back” was empty: it made or changed':
-    'Die Dateien kamen nicht zurück, weil „Zurückbringen“ leer war:',
   ', and that went with the folders of its tasks.': ' verschwand mit den Ordnern der Aufgaben.',
   'Run again and bring back {1}…': 'Noch einmal starten und {1} zurückbringen…',
   Now: 'Jetzt',
@@ -248,4 +244,12 @@ export const newJob: Words = {
   'weekday at 18:30': 'werktags um 18:30',
   'monday at 9:00': 'montags um 9:00',
   hour: 'jede Stunde',
+  'all files that the tasks create': 'alle Dateien, die die Aufgaben erzeugen',
+  'Leave out what git ignores': 'Weglassen, was git ignoriert',
+  'No files, only what the tasks print': 'Keine Dateien, nur die Ausgabe der Aufgaben',
+  'Do not send': 'Nicht mitschicken',
+  '(one pattern per line, as in .gitignore)': '(ein Muster je Zeile, wie in .gitignore)',
+  'Such files come back by themselves. To get only some, choose them:':
+    'Solche Dateien kommen von selbst zurück. Wenn du nur einige willst, wähle sie aus:',
+  'The first row names the columns': 'Die erste Zeile nennt die Spalten',
 };

@@ -331,8 +331,6 @@ export const saidOfFiles: Words = {
     'Beobachter dürfen die Notizen anderer lesen, aber keine veröffentlichen.',
   'This machine has {1} records in the table.': 'Dieser Rechner hat {1} Notizen in der Tabelle.',
   'Remove one: skein dht rm NAME': 'Entferne eine: skein dht rm NAME',
-  'This machine keeps it and tries again within the hour.':
-    'Dieser Rechner behält sie und versucht es innerhalb einer Stunde noch einmal.',
   'Observers may read topics, and publish nothing.': 'Beobachter dürfen Themen lesen, aber nichts veröffentlichen.',
   'This machine has no valid session now, so no key can end with it.':
     'Dieser Rechner hat gerade keine gültige Sitzung, also kann kein Schlüssel mit ihr enden.',
@@ -354,4 +352,37 @@ export const saidOfFiles: Words = {
   '{1} pieces of {2} are missing': '{1} Stücke von {2} fehlen',
   '{1} got shorter while it was read.': '{1} wurde kürzer, während es gelesen wurde.',
   '{1} has gone from the content store.': '{1} ist aus dem Dateispeicher verschwunden.',
+  '{1} is still being written: what was read may be incomplete.':
+    '{1} wird noch geschrieben: Das Gelesene ist vielleicht unvollständig.',
+  'A signed record has at most {1} bytes.': 'Ein signierter Eintrag hat höchstens {1} Bytes.',
+  'No other machine has stored “{1}”: none is connected.':
+    'Kein anderer Rechner hat „{1}“ gespeichert: Keiner ist verbunden.',
+  'No other machine has stored “{1}”: they refused it or did not answer.':
+    'Kein anderer Rechner hat „{1}“ gespeichert: Sie haben abgelehnt oder nicht geantwortet.',
+  'The program that had it ended without finishing it.': 'Das Programm, das sie hatte, endete, ohne sie zu erledigen.',
+  'call services': 'Dienste aufrufen',
+  'offer services': 'Dienste anbieten',
+  'connect to services': 'sich mit Diensten verbinden',
+  'Results are on {1}, which is unreachable.':
+    'Die Ergebnisse liegen auf {1}, und dieser Rechner ist nicht erreichbar.',
+  'Turn on {1} and try again.': 'Schalte {1} ein und versuch es noch einmal.',
+  '{1} no longer has the results; they are kept for {2} days.':
+    '{1} hat die Ergebnisse nicht mehr; sie werden {2} Tage aufbewahrt.',
+  'Make them again: skein again {1}': 'Erzeuge sie neu: skein again {1}',
+  'Leave some out with --exclude or --gitignore, or split the job.':
+    'Lass mit --exclude oder --gitignore einige weg, oder teile den Auftrag.',
+  '{1} is left out by --exclude or an ignore file.': '{1} ist durch --exclude oder eine Ignore-Datei ausgeschlossen.',
+  '{1} would change your settings; the result is {2}.': '{1} würde deine Einstellungen ändern; das Ergebnis heißt {2}.',
+  'The results of job {1} go to {2}.': 'Die Ergebnisse von Auftrag {1} gehen an {2}.',
+  'Fetch them there.': 'Hol sie dort.',
+  'Message {1} of {2} went back into the queue, because this machine lost touch with the swarm or is stopping.':
+    'Nachricht {1} von {2} ging zurück in die Warteschlange, weil dieser Rechner den Kontakt zum Schwarm verloren hat oder beendet wird.',
+  'The note has {1} bytes in UTF-8; the limit is {2}.': 'Die Notiz hat in UTF-8 {1} Bytes; die Grenze ist {2}.',
+  'This machine keeps the note and tries again every minute.':
+    'Dieser Rechner behält die Notiz und versucht es jede Minute erneut.',
+  'The post has {1} bytes as a JSON string; the limit is {2}.':
+    'Der Beitrag hat als JSON-Zeichenkette {1} Bytes; die Grenze ist {2}.',
+  'Most control characters take six bytes.': 'Die meisten Steuerzeichen brauchen sechs Bytes.',
+  'Encode binary data first, such as with base64.': 'Kodiere Binärdaten vorher, etwa mit base64.',
+  'No answer came within {1} ms.': 'Innerhalb von {1} ms kam keine Antwort.',
 };

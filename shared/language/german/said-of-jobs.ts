@@ -234,9 +234,6 @@ export const saidOfJobs: Words = {
   'Job {1} of the run before is still going.': 'Auftrag {1} vom Lauf davor läuft noch.',
   'Plan {1} is over: its time does not come again.': 'Plan {1} ist vorbei: Seine Zeit kommt nicht wieder.',
   'Submit it anew.': 'Leg ihn neu an.',
-  '{1} has no results of its own: it had nothing new to do.':
-    '<1> hat keine eigenen Ergebnisse: Es gab nichts Neues zu tun.',
-  'Leave out new-only.': 'Lass new-only weg.',
   '{1} (job {2})': '{1} (Auftrag {2})',
   'Say it like “day at 02:00”, “monday at 9:00”, “weekday at 18:30”, “hour”, “15 minutes”, or a cron line: “0 2 * * *”.':
     'Schreib es wie „jeden Tag um 02:00“, „montags um 9:00“, „werktags um 18:30“, „jede Stunde“, „alle 15 Minuten“ oder als Cron-Zeile: „0 2 * * *“.',
@@ -382,4 +379,70 @@ export const saidOfJobs: Words = {
     'Nachrichten einer Warteschlange lassen sich nicht ausprobieren: Was gelingt, ist endgültig erledigt.',
   'Put a message for the trial into a queue of its own.': 'Leg eine Nachricht dafür in eine eigene Warteschlange.',
   'A job that says how large its files are': 'Ein Auftrag, der sagt, wie groß seine Dateien sind,',
+  'A job that brings back whatever it creates': 'Ein Auftrag, der alle erzeugten Dateien zurückbringt',
+  'A command of several lines is run by a POSIX shell, not by {1}.':
+    'Ein mehrzeiliger Befehl wird von einer POSIX-Shell ausgeführt, nicht von {1}.',
+  'Give the program and its script as a list, such as: command: [python3, -c, …]':
+    'Gib das Programm und sein Skript als Liste an, etwa: command: [python3, -c, …]',
+  'Plan {1} already has this name, and stays.': 'Plan {1} hat schon diesen Namen und bleibt bestehen.',
+  'To remove it: skein plan remove {1}': 'Zum Entfernen: skein plan remove {1}',
+  'Plan {1} already runs this command, and stays.': 'Plan {1} führt diesen Befehl schon aus und bleibt bestehen.',
+  'This is already plan {1}; nothing was added.': 'Das ist schon Plan {1}; nichts wurde hinzugefügt.',
+  '--output and --no-output cannot be used together.': '--output und --no-output gehen nicht zusammen.',
+  'Until Skein is updated on every machine, only files named with --output come back.':
+    'Bis Skein auf allen Rechnern aktualisiert ist, kommen nur Dateien zurück, die --output nennt.',
+  'Only results of earlier runs match: {1}.': 'Es passen nur Ergebnisse früherer Läufe: {1}.',
+  'To work on one of them, give its full name.': 'Um eines davon zu bearbeiten, gib seinen vollen Namen an.',
+  'Not used as input, because it is left from an earlier run: {1}.':
+    'Nicht als Eingabe verwendet, weil es von einem früheren Lauf stammt: {1}.',
+  'Job {1} already waits to run the same command.': 'Auftrag {1} wartet schon darauf, denselben Befehl auszuführen.',
+  'To run it only once: skein cancel {1}': 'Um ihn nur einmal auszuführen: skein cancel {1}',
+  'There are more than {1} results to gather.': 'Es gibt mehr als {1} Ergebnisse einzusammeln.',
+  'Gather each part in a step of its own.': 'Sammle jeden Teil in einem eigenen Schritt ein.',
+  'The results of job {1} are no longer on record.': 'Die Ergebnisse von Auftrag {1} sind nicht mehr verzeichnet.',
+  'Submit the steps again.': 'Reiche die Schritte noch einmal ein.',
+  'The results of job {1} are still on their workers.':
+    'Die Ergebnisse von Auftrag {1} liegen noch auf den Rechnern, die sie erzeugt haben.',
+  'Fetch them first: skein fetch {1}': 'Hol sie zuerst: skein fetch {1}',
+  'Left out by --exclude or an ignore file: {1}.': 'Durch --exclude oder eine Ignore-Datei ausgeschlossen: {1}.',
+  'Sending files that look like secrets: {1}.': 'Es gehen Dateien mit, die wie Geheimnisse aussehen: {1}.',
+  'To leave them out: {1}': 'Zum Weglassen: {1}',
+  'Sending folders that are usually ignored: {1}.': 'Es gehen Ordner mit, die man meist ignoriert: {1}.',
+  'Not sent, because it looks like a secret: {1}.': 'Nicht mitgeschickt, weil es wie ein Geheimnis aussieht: {1}.',
+  'To send it: {1}': 'Zum Mitschicken: {1}',
+  'Not sent, because it is a folder: {1}.': 'Nicht mitgeschickt, weil es ein Ordner ist: {1}.',
+  'Not sent, because --output names it: {1}.': 'Nicht mitgeschickt, weil --output es nennt: {1}.',
+  'If the command reads it: {1}': 'Falls der Befehl es liest: {1}',
+  'Not sent, because it is excluded: {1}.': 'Nicht mitgeschickt, weil es ausgeschlossen ist: {1}.',
+  'Not sent, because it is a pattern: {1}.': 'Nicht mitgeschickt, weil es ein Muster ist: {1}.',
+  'To send what it matches: {1}': 'Um die passenden Dateien mitzuschicken: {1}',
+  'Not sent, because a link leads out of this folder: {1}.':
+    'Nicht mitgeschickt, weil ein Link aus diesem Ordner herausführt: {1}.',
+  'Not sent, because it is outside this folder: {1}.':
+    'Nicht mitgeschickt, weil es außerhalb dieses Ordners liegt: {1}.',
+  'To send it, add {1} and use its bare name in the command.':
+    'Zum Mitschicken ergänze {1} und nenne im Befehl nur den Dateinamen.',
+  'Not sent, because its path is absolute: {1}.': 'Nicht mitgeschickt, weil der Pfad absolut ist: {1}.',
+  'To send it, use a path relative to this folder.': 'Zum Mitschicken gib den Pfad relativ zu diesem Ordner an.',
+  'Sending {1} that the command names: {2}.': 'Es gehen {1} mit, die der Befehl nennt: {2}.',
+  'A range of this length with leading zeros': 'Ein Bereich dieser Länge mit führenden Nullen',
+  'The literal text {1}': 'Der wörtliche Text {1}',
+  'Quoting “{1}” in this command': 'Das Maskieren von „{1}“ in diesem Befehl',
+  'Give at least one row, or add --no-header if the first row is data.':
+    'Gib mindestens eine Zeile an, oder ergänze --no-header, wenn die erste Zeile Daten enthält.',
+  'Job {1} did not make {2}; the file of that name is older.':
+    'Auftrag {1} hat {2} nicht erzeugt; die Datei dieses Namens ist älter.',
+  'See what it did: skein show {1}': 'Sieh nach, was er getan hat: skein show {1}',
+  'Job {1} may still replace {2}, and this job would get the file as it is now.':
+    'Auftrag {1} kann {2} noch ersetzen, und dieser Auftrag bekäme die Datei, wie sie jetzt ist.',
+  'To read the files once its results are there, use --gather {1} instead of --after.':
+    'Um die Dateien erst zu lesen, wenn seine Ergebnisse da sind, nimm --gather {1} statt --after.',
+  'The script uses neither {1} nor "$1", so every task runs the same command.':
+    'Das Skript nutzt weder {1} noch "$1", also führt jede Aufgabe denselben Befehl aus.',
+  'The first row ({1}) was taken as the header and has no task.':
+    'Die erste Zeile ({1}) gilt als Kopfzeile und bekommt keine Aufgabe.',
+  'If it is data, add --no-header.': 'Wenn sie Daten enthält, ergänze --no-header.',
+  'Use {1}, or write {{{2}}} for the literal text.': 'Nimm <1>, oder schreib {{{2}}} für den wörtlichen Text.',
+  '{1}no-header has no table to read': '{1}no-header hat keine Tabelle zu lesen',
+  'Use it with {1}each-row.': 'Nimm es zusammen mit {1}each-row.',
 };

@@ -175,10 +175,7 @@ export const saidOfMachines: Words = {
     'Der einladende Rechner hat etwas geantwortet, das hier nicht hingehört.',
   'Do not join; ask for a new invitation.': 'Tritt nicht bei; bitte um eine neue Einladung.',
   'The network is not running.': 'Das Netz läuft nicht.',
-  'A table record holds at most {1} bytes.': 'Eine Notiz in der Tabelle fasst höchstens {1} Bytes.',
-  'A machine has at most {1} records in the table.': 'Ein Rechner hat höchstens {1} Notizen in der Tabelle.',
   'The record {1} was not stored: {2}.': 'Die Notiz {1} wurde nicht gespeichert: <2>.',
-  'Try again once other members are reachable.': 'Versuch es noch einmal, sobald andere Mitglieder erreichbar sind.',
   'Whether there is a record {1} is not known: the table did not answer in time.':
     'Ob es eine Notiz {1} gibt, ist nicht bekannt: Die Tabelle hat nicht rechtzeitig geantwortet.',
   'No record {1} of {2} was found: {3}.': 'Eine Notiz {1} von {2} fand sich nicht: <3>.',

@@ -195,7 +195,6 @@ export const saidOfTasks: Words = {
     'Starte ihn noch einmal mit „skein retry {1}“, oder folge ihm, wie auch immer er endete: --after {2}:ended',
   'Files are sent as they are now.': 'Dateien werden so geschickt, wie sie jetzt sind.',
   'To work on results of a job: --gather JOB': 'Um mit Ergebnissen eines Auftrags zu arbeiten: --gather JOB',
-  'Gather the results of whole jobs.': 'Sammle die Ergebnisse ganzer Aufträge ein.',
   'The results of job {1} are not on this machine.': 'Die Ergebnisse von Auftrag {1} sind nicht auf diesem Rechner.',
   'Gather them on the machine that submitted the job.':
     'Sammle sie auf dem Rechner ein, der den Auftrag abgeschickt hat.',
@@ -248,7 +247,6 @@ export const saidOfTasks: Words = {
     'kein Rechner hat, was es braucht; {1} kommt am nächsten, aber: <2>',
   'The work was given up before it began.': 'Die Arbeit wurde abgebrochen, bevor sie begann.',
   'The table has no rows below the names of its columns.': 'Die Tabelle hat unter den Spaltennamen keine Zeilen.',
-  'Give at least one row.': 'Gib mindestens eine Zeile an.',
   'The table has {1} rows: a job may have {2} tasks.':
     'Die Tabelle hat {1} Zeilen: Ein Auftrag darf {2} Aufgaben haben.',
   'Split it, and submit a job for each part.': 'Teile sie und mach für jeden Teil einen Auftrag.',
@@ -306,8 +304,6 @@ export const saidOfTasks: Words = {
   'Name outputs relative to the folder the program runs in.':
     'Nenne Ergebnisse vom Ordner aus, in dem das Programm läuft.',
   'The log gave the job no number.': 'Das Protokoll hat dem Auftrag keine Nummer gegeben.',
-  '{1} was written to all the time: what was sent may be half old and half new.':
-    'In {1} wurde die ganze Zeit geschrieben: Was geschickt wurde, kann halb alt und halb neu sein.',
   'A need with alternatives': 'Ein Bedarf mit Alternativen',
   'A job over rows': 'Ein Auftrag über Tabellenzeilen',
   'A job with {dir}, {noext} or the like': 'Ein Auftrag mit {dir}, {noext} oder Ähnlichem',
@@ -352,9 +348,21 @@ export const saidOfTasks: Words = {
   'The command uses no column of the table.': 'Der Befehl benutzt keine Spalte der Tabelle.',
   '{{1}} is no column and stays as it is.': '{{1}} ist keine Spalte und bleibt, wie es ist.',
   '{{1}} stands for nothing here: the job has no {2}.': '{{1}} steht hier für nichts: Der Auftrag hat keine <2>.',
-  'Use {1}, or take the placeholder out.': 'Nimm <1>, oder nimm den Platzhalter heraus.',
   'full: {1}{2}': 'voll: <1><2>',
   'free, but others are done sooner: {1}{2}': 'frei, aber andere sind eher fertig: <1><2>',
   'free: {1}{2}{3}': 'frei: <1><2><3>',
   'has {1} of its files already': 'hat schon {1} seiner Dateien',
+  'The value “{1}” cannot be quoted inside {2}.': 'Der Wert „{1}“ lässt sich innerhalb von {2} nicht maskieren.',
+  'Move the placeholder elsewhere in the script, or pass the value with --env.':
+    'Setz den Platzhalter an eine andere Stelle im Skript, oder übergib den Wert mit --env.',
+  'The command contains a zero character, which no program can be given.':
+    'Der Befehl enthält ein Nullzeichen, das sich keinem Programm übergeben lässt.',
+  'A task created more than {1} files, and none came back.':
+    'Eine Aufgabe hat mehr als {1} Dateien erzeugt, und keine kam zurück.',
+  'Name those you need with --output.': 'Nenne mit --output die, die du brauchst.',
+  'The files of a task did not come back: {1}': 'Die Dateien einer Aufgabe kamen nicht zurück: <1>',
+  '{1} is saved as UTF-16; save it as UTF-8 with LF line ends':
+    '{1} ist als UTF-16 gespeichert; speichere es als UTF-8 mit LF-Zeilenenden',
+  '{1} begins with a byte order mark (BOM); save it as UTF-8 without one, with LF line ends':
+    '{1} beginnt mit einer Byte-Order-Mark (BOM); speichere es als UTF-8 ohne sie, mit LF-Zeilenenden',
 };

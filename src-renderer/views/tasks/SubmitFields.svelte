@@ -125,6 +125,11 @@
           placeholder="name,size&#10;holiday,1200"
           spellcheck="false"></textarea></label
       >
+      <CheckBox
+        checked={draft.hasHeader}
+        text={t`The first row names the columns`}
+        onchange={(on) => (draft.hasHeader = on)}
+      />
       <label
         ><span class="label">{t`Or take them from a file`}</span><input
           type="file"

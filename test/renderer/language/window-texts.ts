@@ -13,7 +13,7 @@ const readAttributes =
 const notWords = /^(code|kbd|style|script)$/;
 /** Names, commands and what is typed: the same in every language. */
 const sameEverywhere =
-  /^(Skein|Language \/ Sprache|V|GiB|&[a-z]+;|skein[ :].*|ffmpeg.*|\*\..*|settings\.json|name,size\nholiday,1200|photos|nightly-backup|config\/colour|studio, fast|gpu, ram.*|command: .*|cwebp .*|\{stem\}.*)$/s;
+  /^(Skein|Language \/ Sprache|V|GiB|&[a-z]+;|skein[ :].*|ffmpeg.*|\*\..*|settings\.json|name,size\nholiday,1200|photos|node_modules|nightly-backup|config\/colour|studio, fast|gpu, ram.*|command: .*|cwebp .*|\{stem\}.*)$/s;
 
 export interface WindowTexts {
   /** The English of every text that is given in the reader's language, and a file that has it. */

@@ -25,6 +25,13 @@ function draftAt(cwd: string): SubmitDraft {
   return draft;
 }
 
+test('a table without a header keeps its first row when the form is filled from a job', () => {
+  const draft = draftAt('/home');
+  const each = { type: 'rows', text: 'a,1\nb,2', header: false } as const;
+  draft.fill({ argv: ['echo', '{1}'], cwd: '/home', each });
+  expect(draft.submission).toMatchObject({ each });
+});
+
 describe('files for a new job', () => {
   test.each<[readonly Chosen[], string, string]>([
     [[chosenPlace('/home/ada/a.txt'), chosenPlace('/home/ada/trip/b.txt')], '/home/ada', 'a.txt\ntrip/b.txt'],

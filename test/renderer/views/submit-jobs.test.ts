@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { submitJobs, type WantedJobs } from '../../../src-renderer/views/tasks/submit-jobs.ts';
 
-const submission = { argv: ['sort', '{file}'], cwd: '/home/ada' };
+const submission = { argv: ['sort', '{file}'], cwd: '/home/ada', createdFiles: true, namedFiles: true };
 
 /** What the node was asked for, and where the window goes. */
 async function asked(wanted: WantedJobs) {
@@ -26,6 +26,12 @@ async function asked(wanted: WantedJobs) {
   await submitJobs(app as unknown as Parameters<typeof submitJobs>[0], wanted);
   return calls;
 }
+
+test('a job from the window sends the files that it names and returns those that it creates', async () => {
+  const { argv, cwd } = submission;
+  const [call] = await asked({ name: '', steps: [{ name: '', submission: { argv, cwd } }] });
+  expect(call).toEqual(['submit', submission]);
+});
 
 test('a job runs now, at the time that its file says, or once others are done', async () => {
   const one = { name: '', steps: [{ name: '', submission }] };

@@ -1,9 +1,11 @@
 import { execFile } from 'node:child_process';
 import { lstat, mkdtemp, readdir, realpath, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import type { ProcessRequest } from '../../ports/process-runner.ts';
 import type { Sandbox, SandboxPlace } from '../../ports/sandbox.ts';
+import { HomeTools, isWithin, type Mount } from './home-tools.ts';
+import { commandForEnv } from './program-names.ts';
 
 const trialMs = 10_000;
 /** What a system has for all its users. Their own files, other disks and the sockets of services are not among it. */
@@ -24,6 +26,7 @@ export const bubblewrap: Sandbox = {
   async flaw() {
     if (process.platform !== 'linux') return 'Skein has a sandbox on Linux only.';
     secrets = null;
+    lastTools = null;
     const folder = await mkdtemp(join(tmpdir(), 'skein-sandbox-'));
     try {
       const [canary, temporary] = [join(folder, 'canary'), await mkdtemp(join(folder, 'own-'))];
@@ -50,10 +53,9 @@ async function inside(
   { temporary, files, hidden }: SandboxPlace,
   network: boolean,
 ): Promise<Inside> {
+  const tools = await homeTools();
   const ownPath = process.env['PATH'] ?? '';
   const devices = (await readdir('/dev')).filter((name) => cards.test(name)).map((name) => `/dev/${name}`);
-  // Programs of the user's own, such as those in ~/.local/bin, are what its folders are searched for.
-  const searched = ownPath.split(delimiter).filter((path) => isAbsolute(path) && !isOfSystem(path));
   const names = network ? [await realpath('/etc/resolv.conf').catch(() => '/etc/resolv.conf')] : [];
   const options = [
     ...[
@@ -72,25 +74,45 @@ async function inside(
     ...(network ? ['--share-net'] : []),
     ...[...systemFolders, ...systemParts, ...names].flatMap((path) => ['--ro-bind-try', path, path]),
     ...(await secretsOfRoot()).flatMap(({ path, isFolder }) =>
-      isFolder ? ['--tmpfs', path] : ['--ro-bind', '/dev/null', path],
+      mounting(path, isFolder ? 'masked-folder' : 'masked-file'),
     ),
     ...devices.flatMap((path) => ['--dev-bind-try', path, path]),
     ...['--bind', temporary, '/tmp'],
-    ...searched.flatMap((path) => ['--ro-bind-try', path, path]),
-    ...['--tmpfs', hidden],
+    ...tools.mounts.flatMap(([path, mount]) => mounting(path, mount)),
+    ...tools.links.flatMap(([path, target]) => ['--symlink', target, path]),
+    ...[...new Set([await realpath(hidden), hidden])].flatMap((path) => mounting(path, 'masked-folder')),
     ...[cwd, ...files].flatMap((path) => ['--bind', path, path]),
     ...['--remount-ro', '/', '--chdir', cwd],
-    ...Object.entries({ ...env, HOME: '/tmp', TMPDIR: '/tmp' }).flatMap(([name, value]) => ['--setenv', name, value]),
+    ...Object.entries({ ...tools.env, ...env, HOME: '/tmp', TMPDIR: '/tmp' }).flatMap(([name, value]) => [
+      '--setenv',
+      name,
+      value,
+    ]),
   ];
   return {
-    argv: [...untilItsEnd, 'bwrap', ...options, '--', ...hearing, ...argv],
+    argv: [...untilItsEnd, 'bwrap', ...options, '--', ...hearing, ...commandForEnv(argv)],
     // What runs outside must not be found or led by what the job brings: its variables hold inside only.
     cwd: '/',
     env: { PATH: ownPath },
   };
 }
 
-const isOfSystem = (path: string): boolean => systemFolders.some((folder) => `${path}/`.startsWith(`${folder}/`));
+function mounting(path: string, mount: Mount): readonly string[] {
+  if (mount === 'shown') return ['--ro-bind-try', path, path];
+  return mount === 'masked-folder' ? ['--tmpfs', path] : ['--ro-bind', '/dev/null', path];
+}
+
+const isOfSystem = (path: string): boolean => ['/etc', ...systemFolders].some((folder) => isWithin(path, folder));
+
+let lastTools: Promise<HomeTools> | null = null;
+
+/** Only the node's own PATH counts: with that of a job, its submitter could choose what the sandbox shows. */
+async function homeTools(): Promise<HomeTools> {
+  const last = lastTools;
+  if (last !== null && (await (await last).isStale()) && lastTools === last) lastTools = null;
+  const folders = (process.env['PATH'] ?? '').split(delimiter).filter((path) => isAbsolute(path));
+  return (lastTools ??= HomeTools.find({ home: homedir(), folders, isOfSystem }));
+}
 
 interface Secret {
   readonly path: string;

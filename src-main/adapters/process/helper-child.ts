@@ -6,6 +6,7 @@ import { lowerPriority, lowerSession } from './low-priority.ts';
 import { preferAsOomVictim } from './oom-score.ts';
 import { memoryWatch, type WatchedMemory } from './memory-watch.ts';
 import { membersOf, ProcessTable, signal, signalTree, treeVariable } from './process-tree.ts';
+import { withoutDashedPath } from './program-names.ts';
 import { ProgramOutput } from './program-output.ts';
 import { quickStart } from './quick-start.ts';
 import { RunningLimit } from './running-limit.ts';
@@ -84,7 +85,7 @@ export class HelperChild {
     let input: number | null = null;
     let endUse = (): void => undefined;
     try {
-      const binding = bindingFor(order);
+      const binding = bindingFor({ ...order, argv: withoutDashedPath(order.argv) });
       endUse = binding.use();
       input = order.input.type === 'file' ? openSync(order.input.path, 'r') : null;
       const stdin = input ?? (order.input.type === 'fed' ? 'pipe' : 'ignore');

@@ -1,5 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { expect, it } from 'vitest';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { nameFromBytes } from '../../../shared/domain/file-names.ts';
 import { passableCommand } from '../../../src-main/services/jobs/run/raw-arguments.ts';
 
@@ -11,4 +14,13 @@ it.skipIf(process.platform === 'win32')('hands a program arguments of any bytes,
   const expected = Buffer.concat([raw, Buffer.from(`|${others.map((text) => `${text}|`).join('')}`)]);
   expect(execFileSync(program, rest)).toEqual(expected);
   expect(passableCommand(others)).toBe(others);
+});
+
+it.skipIf(process.platform === 'win32').each(['-c', '-a=b', 'lr=1'])('starts a program named %s with them', (name) => {
+  const folder = mkdtempSync(join(tmpdir(), 'skein-raw-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  symlinkSync('/bin/echo', join(folder, name));
+  const [shell = '', ...rest] = passableCommand([name, nameFromBytes(Buffer.from([0xe9]))]);
+  for (const program of [shell, '/bin/bash'])
+    expect(execFileSync(program, rest, { env: { PATH: folder, SHLVL: '1' }, encoding: 'latin1' })).toBe('é\n');
 });

@@ -1,9 +1,9 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { SandboxChoice, SandboxState } from '../../../../shared/contract/sandbox.ts';
 import { fail, FailureError, ok } from '../../../../shared/domain/failure.ts';
 import type { SkeinServices } from '../../../api/services.ts';
-import type { ProcessRunner } from '../../../ports/process-runner.ts';
+import type { ProcessExit, ProcessRunner } from '../../../ports/process-runner.ts';
 import type { ProgramVersion } from '../../../ports/program-version.ts';
 import type { Sandbox } from '../../../ports/sandbox.ts';
 import { readSmallFile, writeFileAtomically } from '../../../swarm/atomic-file.ts';
@@ -14,6 +14,8 @@ import { isRecord } from '../../common/stream-messages.ts';
 import type { AttemptFolder } from '../../files/attempt-folder.ts';
 
 const fileBytesMax = 1_024;
+/** Longer error output may be split into several files, of which the first must not grow. */
+const annotatedBytesMax = 1_024 * 1_024;
 
 /** What is not said stays. */
 type SandboxWish = { readonly [Name in keyof SandboxChoice]?: boolean | undefined };
@@ -89,10 +91,27 @@ export class Confinement {
           await tidied();
           return started;
         }
-        return ok({ ...started.value, exit: started.value.exit.then((how) => tidied().then(() => how)) });
+        const exit = started.value.exit.then(async (how) => {
+          await Promise.all([tidied(), succeeds(mentionSandbox(how, request.stderrPath))]);
+          return how;
+        });
+        return ok({ ...started.value, exit });
       },
     };
   }
+}
+
+/** A program that misses an interpreter, a library or a file cannot know that the sandbox hides it, so its error output says so. */
+async function mentionSandbox(exit: ProcessExit, stderrPath: string): Promise<void> {
+  if (exit.type !== 'exited' || exit.exitCode === 0) return;
+  const { size } = await stat(stderrPath);
+  if (size === 0 || size > annotatedBytesMax) return;
+  // Summaries of a job quote the last line that is not indented: after other failures that stays the program's own.
+  const note =
+    exit.exitCode === 126 || exit.exitCode === 127
+      ? 'skein: a program could not be found or started in the sandbox of this machine, which hides most files of its owner'
+      : '  skein: this task ran in the sandbox of this machine, which hides most files of its owner';
+  await appendFile(stderrPath, `${note}\n`);
 }
 
 export const createSandboxService = (confinement: Confinement): SkeinServices['sandbox'] => ({

@@ -12,6 +12,8 @@ export function passableCommand(
   const raws = argv.flatMap((part, at) => (hasRawBytes(part) ? [`r${at}=$(printf '${octal(part)}_')`] : []));
   const words = argv.map((part, at) => (hasRawBytes(part) ? `"\${r${at}%_}"` : `"\${${at}}"`));
   const texts = argv.map((part) => (hasRawBytes(part) ? '' : part));
+  // The `exec` of bash takes a leading dash for an option, and that of dash has no `--`.
+  if (argv[0]?.startsWith('-') === true) words.unshift('/usr/bin/nice -n 0 --');
   return ['/bin/sh', '-c', [...raws, `exec ${words.join(' ')}`].join('\n'), ...texts];
 }
 

@@ -1,0 +1,162 @@
+import { spawnSync } from 'node:child_process';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { bubblewrap } from '../../src-main/adapters/process/bubblewrap.ts';
+import { ChildProcessRunner } from '../../src-main/adapters/process/child-process-runner.ts';
+import type { AttemptFolder } from '../../src-main/services/files/attempt-folder.ts';
+import { errorLine } from '../../src-main/services/jobs/output/last-errors.ts';
+import { Confinement } from '../../src-main/services/jobs/run/confinement.ts';
+
+const works = (program: string, ...args: string[]): boolean => spawnSync(program, args).status === 0;
+const hasSandbox = works('bwrap', '--unshare-all', '--ro-bind', '/', '/', 'true');
+const hasVenv = works('/usr/bin/python3', '-c', 'import venv');
+const secrets = [
+  ...['.ssh/id_ed25519', '.cargo/credentials.toml', '.local/share/keyrings/login', '.config/gh/hosts.yml'],
+  ...['.nvm/.npmrc', 'bin/.env', 'bin/.git/config', 'bin/token', 'project/.env', 'project/notes', 'share/letter'],
+  ...['Documents/letter', '.local/share/skein/key'],
+];
+const onPath = [
+  ...['', 'bin', '.local/bin', '.cargo/bin', '.nvm/current/bin', '.pyenv/shims', 'project/.venv/bin'],
+  ...['bin/.more', 'later/bin'],
+];
+
+let home: string;
+let runner: ChildProcessRunner;
+let confinement: Confinement;
+
+async function put(path: string, text: string, mode = 0o644): Promise<void> {
+  await mkdir(dirname(join(home, path)), { recursive: true });
+  await writeFile(join(home, path), text, { mode });
+}
+const script = (path: string, text: string): Promise<void> => put(path, `#!/bin/sh\n${text}\n`, 0o755);
+async function link(path: string, target: string): Promise<void> {
+  await mkdir(dirname(join(home, path)), { recursive: true });
+  await symlink(target, join(home, path));
+}
+
+interface Ran {
+  readonly code: number | string;
+  readonly out: string;
+  readonly error: string;
+}
+
+/** `brought`: a script in the task's folder, which prints its arguments. */
+async function run(argv: string[], { brought = 'a.sh', isConfined = true, path = '' } = {}): Promise<Ran> {
+  const root = await mkdtemp(join(home, '.local/share/skein/task-'));
+  const [cwd, stdoutPath, stderrPath] = [join(root, 'work'), join(root, 'stdout'), join(root, 'stderr')];
+  await mkdir(dirname(join(cwd, brought)), { recursive: true });
+  await writeFile(join(cwd, brought), '#!/bin/sh\necho ran "$@"\n', { mode: 0o755 });
+  const folder = { root, progress: join(root, 'progress') } as AttemptFolder;
+  const started = await (isConfined ? confinement.within(runner, folder) : runner).start({
+    ...{ argv, cwd, stdoutPath, stderrPath, outputBytesMax: 2 ** 26, timeoutMs: null, cores: 1 },
+    env: { PATH: `${process.env['PATH'] ?? ''}:${path}` },
+  });
+  if (!started.ok) return { code: started.failure.code, out: '', error: started.failure.message };
+  const exit = await started.value.exit;
+  const read = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
+  const code = exit.type === 'exited' ? exit.exitCode : exit.type;
+  return { code, out: (await read(stdoutPath)).trim(), error: await read(stderrPath) };
+}
+
+describe.skipIf(!hasSandbox)('the sandbox', () => {
+  beforeAll(async () => {
+    home = await mkdtemp(join(tmpdir(), 'skein-owner-'));
+    for (const path of secrets) await put(path, 'secret', path === 'bin/token' ? 0o600 : 0o644);
+    await link('bin/keys', '../.ssh');
+    await link('bin/key', '../.ssh/id_ed25519');
+    await script('bin/plain', 'echo plain');
+    await script('bin/.more/nested', 'echo nested');
+    await script('Documents/linked.sh', 'echo linked');
+    await link('.local/bin/linked', join(home, 'Documents/linked.sh'));
+    await script('apps/prefix-1/bin/prefix', 'cat "$(dirname "$(readlink -f "$0")")/../share/data"');
+    await put('apps/prefix-1/share/data', 'prefix');
+    await link('apps/prefix', 'prefix-1');
+    await link('.local/bin/prefix', '../../apps/prefix/bin/prefix');
+    await script('.nvm/v24/lib/node_modules/npm/cli.js', 'cat "$(dirname "$(readlink -f "$0")")/data"');
+    await put('.nvm/v24/lib/node_modules/npm/data', 'npm');
+    await link('.nvm/v24/bin/npm', '../lib/node_modules/npm/cli.js');
+    await link('.nvm/current', join(home, '.nvm/v24'));
+    await script('.cargo/bin/rustup', 'exec "$RUSTUP_HOME/toolchains/stable/bin/cargo"');
+    await link('.cargo/bin/cargo', 'rustup');
+    await script('.rustup/toolchains/stable/bin/cargo', 'echo cargo');
+    await script('.pyenv/shims/shim', `exec ${home}/.pyenv/libexec/pyenv`);
+    await script('.pyenv/libexec/pyenv', `exec ${home}/.pyenv/versions/3/bin/shim`);
+    await script('.pyenv/versions/3/bin/shim', 'echo shim');
+    await script('project/.venv/bin/venv', `cat ${home}/project/.venv/lib/data`);
+    await put('project/.venv/lib/data', 'venv');
+    await script('bin/wrapper', `exec ${home}/private/tool`);
+    await script('private/tool', 'echo private');
+    await put('bin/no-interpreter', '#!/nowhere/python\n', 0o755);
+    await put('bin/not-executable', 'echo no');
+    await put('.local/share/skein/sandbox.json', '{"on":true}');
+    vi.stubEnv('HOME', home);
+    vi.stubEnv('RUSTUP_HOME', undefined);
+    vi.stubEnv('PATH', [...onPath.map((path) => join(home, path)), '/usr/bin', '/bin'].join(':'));
+    runner = new ChildProcessRunner({ stateDir: home });
+    confinement = await Confinement.open(join(home, '.local/share/skein'), bubblewrap);
+    expect(confinement.refusal()).toBeNull();
+  });
+
+  afterAll(async () => {
+    vi.unstubAllEnvs();
+    await runner.stop();
+    await rm(home, { recursive: true });
+  });
+
+  it.each(['plain', 'nested', 'linked', 'prefix', 'npm', 'cargo', 'shim', 'venv'])(
+    'runs the tool %s from the home',
+    async (tool) => expect(await run([tool])).toEqual({ code: 0, out: tool, error: '' }),
+  );
+
+  it.skipIf(!hasVenv)('runs a script whose Python is in a virtual environment, as with pipx', async () => {
+    const venv = '.local/share/pipx/venvs/tool';
+    expect(works('/usr/bin/python3', '-m', 'venv', '--without-pip', join(home, venv))).toBe(true);
+    const python = join(home, venv, 'bin/python');
+    const install = 'import site; open(site.getsitepackages()[0] + "/tool.py", "w").write("print(42)")';
+    expect(works(python, '-c', install)).toBe(true);
+    await put('.local/bin/pytool', `#!${python}\nimport tool\n`, 0o755);
+    expect(await run(['pytool'])).toEqual({ code: 0, out: '42', error: '' });
+  });
+
+  it('finds a tool that was installed after the last task', async () => {
+    expect(await run(['later'])).toMatchObject({ code: 127 });
+    await script('later/bin/later', 'echo later');
+    expect(await run(['later'])).toMatchObject({ code: 0, out: 'later' });
+  });
+
+  it('hides the secrets beside the tools, and lets no tool be changed', async () => {
+    const paths = [...secrets, 'bin/keys/id_ed25519', 'bin/key'].map((path) => join(home, path));
+    expect(await run(['grep', '-ls', 'secret', ...paths])).toMatchObject({ code: 2, out: '' });
+    expect((await run(['touch', join(home, 'bin/plain')])).error).toContain('Read-only');
+  });
+
+  it('is named when a program is hidden, missing or not executable', async () => {
+    const hidden = [['tool'], [join(home, 'private/tool')], ['wrapper']];
+    for (const argv of [...hidden, ['./a=1'], ['no-interpreter'], ['not-executable'], ['sh', '-c', 'nothing']]) {
+      const { code, error } = await run(argv, { path: join(home, 'private') });
+      expect(code).toBe(argv[0] === 'not-executable' ? 126 : 127);
+      expect(errorLine(error)).toContain('sandbox');
+    }
+  });
+
+  it("is named after other errors without displacing the program's own, and not after a silent failure", async () => {
+    const { error } = await run(['cat', join(home, 'Documents/letter')]);
+    expect(error).toContain('sandbox');
+    expect(errorLine(error)).toMatch(/^cat: /);
+    expect(await run(['false'])).toEqual({ code: 1, out: '', error: '' });
+  });
+
+  it.each(['./lr=1.sh', 'lr=1/a.sh', 'lr=1', '-i', '-', '--', '-a=b', '-d/a.sh'])(
+    'runs a program named %s, as happens without it',
+    async (name) => {
+      for (const isConfined of [true, false])
+        expect(await run([name, 'x=1', '-v'], { brought: name, isConfined, path: '.' })).toEqual({
+          code: 0,
+          out: 'ran x=1 -v',
+          error: '',
+        });
+    },
+  );
+});

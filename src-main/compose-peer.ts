@@ -12,6 +12,7 @@ import { systemClock } from './adapters/system/system-clock.ts';
 import type { Capacity } from './core/state-machine/command.ts';
 import { keptContents, reasonsToKeep } from './services/disk/kept-contents.ts';
 import { removeEarlierWork } from './services/files/ended-folders.ts';
+import { fetchResults } from './services/files/fetch-results.ts';
 import { JobUploads } from './services/files/job-uploads.ts';
 import { Uploads } from './services/files/uploads.ts';
 import type { SwarmView } from './services/jobs/assign/swarm-view.ts';
@@ -173,6 +174,7 @@ export async function openPeer(machine: Machine, opening: PeerOpening): Promise<
         readings: new Readings(systemClock),
       }),
     isDelivering: (id) => (files.delivery.stateOf(id)?.pending ?? 0) > 0,
+    fetchResults: (id, signal) => fetchResults(peer, id, signal),
     changed: () => machine.changes.changed(),
     say: (text) => activity.note('task', text),
   });

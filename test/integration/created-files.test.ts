@@ -93,6 +93,8 @@ describe('without output patterns', { timeout: 60_000 }, () => {
     expect(await listing()).toEqual([]);
 
     const selector = String(id);
+    for (const link of [{ after: [selector] }, { gather: [selector] }])
+      await expect(run('ls', link)).rejects.toThrow('still on their workers');
     await ben.stop();
     await expect(ada.api.results.fetch({ selector })).rejects.toThrow('ben, which is unreachable');
     await ben.start();

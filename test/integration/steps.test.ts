@@ -211,6 +211,46 @@ describe.concurrent('new-only', { timeout: 120_000 }, () => {
   });
 });
 
+describe.concurrent('a command that is run again', { timeout: 120_000 }, () => {
+  // Like ffmpeg, it refuses to write a file that exists.
+  const convert = (from: string, to: string) => sh(`test ! -e ${to} && cp ${from} ${to}`);
+
+  it('is not sent the file that it wrote, unless that was edited or is asked for', async () => {
+    const folder = await folderWith({ 'a.mov': '1' });
+    const asked = { argv: convert('a.mov', 'a.mp4') };
+    await folder.submit(asked);
+    await folder.write({ 'a.mov': '22' });
+    expect((await folder.submit(asked)).warnings).toEqual([
+      'Sending 2 B that the command names: a.mov.',
+      'Not sent, because an earlier run made it: a.mp4. If the command reads it: --input a.mp4',
+    ]);
+    expect(await folder.read('a.mp4')).toBe('22');
+    expect((await folder.submit({ ...asked, inputs: ['a.mp4'] })).inputBytes).toBe(4);
+    await folder.write({ 'a.mp4': '333' });
+    expect((await folder.submit(asked)).inputBytes).toBe(5);
+  });
+
+  it('is sent a result that was made for another row', async () => {
+    const folder = await folderWith({ a: 'text' });
+    for (const row of ['a,b', 'a,b', 'b,c']) {
+      const each = { type: 'rows' as const, text: `from,to\n${row}\n` };
+      const { job } = await folder.start({ argv: convert('{from}', '{to}'), each });
+      expect(await ended(job)).toBe('succeeded');
+    }
+    expect(await folder.read('c')).toBe('text');
+  });
+
+  it('warns when its pattern matches its own results, which new-only leaves out', async () => {
+    const folder = await folderWith({ 'a.txt': 'a' });
+    const asked = { argv: convert('{file}', '{stem}-2.txt'), each: eachFile('*.txt') };
+    await folder.submit(asked);
+    await expect(folder.start({ ...asked, newOnly: true })).rejects.toThrow('its one task has succeeded');
+    expect((await folder.submit(asked)).warnings).toEqual([
+      'Results of an earlier run get tasks too: a-2.txt. To leave them out: --new-only',
+    ]);
+  });
+});
+
 it('a retry names the inputs of failed tasks that have changed since', async () => {
   const folder = await folderWith({ 'good.txt': 'yes', 'bad.txt': 'no', 'lib/one': '1' });
   const { job } = await folder.submit({ argv: ['grep', 'yes', '{file}'], each: eachFile('*.txt'), inputs: ['lib'] });

@@ -69,7 +69,8 @@ async function begunRun(context: CliContext, { id }: Plan): Promise<PlanRun> {
       const run = plan?.runs[0];
       if (plan === undefined) return { dueAt: 0, state: 'cancelled', job: null, reason: 'It was removed.' };
       if (run !== undefined && run.state !== 'submitting') return run;
-      const words = `${nameOf(plan)}: ${plan.step?.waits ?? ''}`;
+      const reason = [plan.step?.waits, run?.reason].find(Boolean) ?? 'Its files are being collected.';
+      const words = `${nameOf(plan)}: ${reason}`;
       if (line.seen) line.show(words);
       else notice.update(words);
     }

@@ -66,6 +66,8 @@ export interface PlansOptions {
   ): Promise<Submitted>;
   /** Whether results of an ended job are still on their way into their folder. */
   readonly isDelivering: (job: JobId) => boolean;
+  /** Asks workers for the large results of a job that they have kept. Throws a FailureError if one cannot send them. */
+  readonly fetchResults: (job: JobId, signal: AbortSignal) => Promise<unknown>;
   readonly changed: () => void;
   /** Tells whoever looks at what happened lately. */
   readonly say: (text: string) => void;
@@ -363,17 +365,17 @@ export class Plans {
   }
 
   async #newJob(plan: KeptPlan): Promise<Submitted> {
-    const { kept, submit } = this.#options;
+    const { kept, submit, fetchResults, isDelivering, clock } = this.#options;
+    const { signal } = this.#end;
+    const sources = this.#steps.sourcesOf(plan);
+    for (const job of sources) await fetchResults(job, signal);
+    while (sources.some(isDelivering) && !signal.aborted) await pause(clock, soonMs, signal);
+    // Fetching may take long.
+    if (signal.aborted || kept.get(plan.shown.id) === null)
+      throw new FailureError(fail('cancelled', 'The step was stopped while it waited for results.').failure);
     const recorded = (manifest: ContentHash): Promise<void> => kept.change(plan.shown.id, { manifest });
     const submission = plan.shown.step === undefined ? plan.submission : this.#steps.submission(plan);
-    return submit(
-      { ...submission, skipOwnResults: true },
-      {
-        signal: this.#end.signal,
-        timeoutMs: untilAnsweredMs,
-        recorded,
-      },
-    );
+    return submit({ ...submission, skipOwnResults: true }, { signal, timeoutMs: untilAnsweredMs, recorded });
   }
 
   /** The job that was asked for before a restart, if it has come to the log. Throws while nobody can say. */

@@ -123,6 +123,14 @@ export class Steps {
     };
   }
 
+  /** The jobs whose results a step may read. One that runs because a job failed needs none of them. */
+  sourcesOf({ shown }: KeptPlan): readonly JobId[] {
+    return (shown.step?.after ?? []).flatMap((link) => {
+      const { job } = this.#standingOf(link);
+      return job === null || link.end === 'failed' ? [] : jobId(job);
+    });
+  }
+
   /** A job knows what it follows. A step that has no job is followed through to the steps before it. */
   #upstream(links: readonly Awaited[], gatheredCount: number, visited: Set<number>): Workflow['upstream'] {
     return links.flatMap((link, at): Workflow['upstream'] => {

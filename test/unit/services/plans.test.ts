@@ -24,6 +24,8 @@ let lists = 0;
 let submitted: Submission[];
 /** Jobs whose results are on their way. */
 const arriving = new Set<number>();
+/** Jobs whose results stay on a worker until they are fetched, and why that fails. */
+const deferred = new Map<number, Failure | null>();
 
 /** What a start of the program does. */
 async function start(): Promise<void> {
@@ -41,6 +43,11 @@ async function start(): Promise<void> {
       return answer.type === 'job-accepted' ? answer : expect.unreachable('a job');
     },
     isDelivering: (job) => arriving.has(job),
+    fetchResults: async (job) => {
+      const failure = deferred.get(job);
+      if (failure) throw new FailureError(failure);
+      if (deferred.delete(job)) arriving.add(job);
+    },
     changed: () => undefined,
     say: () => undefined,
   });
@@ -54,6 +61,7 @@ beforeEach(async () => {
   replica = new LocalReplica();
   refusal = null;
   submitted = [];
+  deferred.clear();
   await start();
 });
 
@@ -261,6 +269,28 @@ describe('steps', () => {
     await clock.advance(200);
     await expect.poll(said).toEqual(['succeeded', 'going']);
     expect(submitted[1]).toMatchObject({ name: 'film/sheet', gather: ['1'] });
+  });
+
+  it('fetch results that stayed on a worker, and wait for them', async () => {
+    await plans.follow({ ...film, steps: [step('shrink'), step('pack', ['shrink'])] });
+    await expect.poll(() => said()[0]).toBe('going');
+    deferred.set(1, null);
+    await end(1, 0);
+    await expect.poll(() => arriving.has(1)).toBe(true);
+    await clock.advance(1_000);
+    expect(submitted).toHaveLength(1);
+    arriving.clear();
+    await clock.advance(200);
+    await expect.poll(said).toEqual(['succeeded', 'going']);
+  });
+
+  it('are refused when such results are lost, unless they only report a failure', async () => {
+    await plans.follow({ ...film, steps: [step('a'), step('pack', ['a:ended']), step('tell', ['a:failed'])] });
+    await expect.poll(() => said()[0]).toBe('going');
+    deferred.set(1, fail('not-found', 'ben no longer has the results.').failure);
+    await end(1, 1);
+    await expect.poll(said).toEqual(['failed', 'refused', 'going']);
+    expect(plans.find('film/pack').plan.runs[0]?.reason).toBe('ben no longer has the results.');
   });
 
   it('are left out after one that failed, and begin when that has succeeded after all', async () => {

@@ -8,8 +8,9 @@ import { systemPath } from '../../../system-path.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { inputPath } from '../standard-input.ts';
-import { differences, filesOfTask } from './planned-files.ts';
+import { differences } from './planned-files.ts';
 import { isSameJob, ResultIndex } from './result-index.ts';
+import { filesOfItem } from './submission.ts';
 import { planFor } from './submit-job.ts';
 
 const pathsShown = 10;
@@ -40,7 +41,7 @@ export async function changedInputs(
   if (plan === null) for (const path of await missingFiles(asked, sent)) paths.add(path);
   else {
     const ownPaths = new Set(own.map(({ path }) => path));
-    const files = new Map(plan.items.flatMap(filesOfTask).map((file) => [file.path, file]));
+    const files = new Map(plan.items.flatMap(filesOfItem).map((file) => [file.path, file]));
     const selected = [...plan.shared, ...[...ownPaths].flatMap((path) => files.get(path) ?? [])];
     const results = await ResultIndex.of(peer, ({ spec }) => isSameJob(spec, job.spec));
     for await (const { path, now } of differences(selected, sent, peer.store))

@@ -4,13 +4,14 @@ import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { partsOfPath } from '../../common/placeholders.ts';
 import { fileAt, realPath, type SelectedFile } from '../../files/folder-walk.ts';
 import { pathWithin } from '../../files/selected-paths.ts';
+import { withheldRemark } from './earlier-results.ts';
 import { literalOutputs } from './expected-outputs.ts';
 import { gatheredFiles } from './gathered.ts';
 import { nameList } from './name-list.ts';
-import { filesOfPlan, withFiles, type PlannedItem } from './planned-files.ts';
+import { filesOfPlan, withFiles } from './planned-files.ts';
 import { realFolder, type ResultsPeer } from './recorded-results.ts';
 import { isSameJob, pathKey, ResultIndex, withoutRenameSuffix } from './result-index.ts';
-import type { SubmissionPlan } from './submission.ts';
+import type { PlannedItem, SubmissionPlan } from './submission.ts';
 import { withUniqueNames } from './unique-names.ts';
 import { UpstreamOverlay, type SelectedBy } from './upstream-overlay.ts';
 import { upstreamOf, type UpstreamStep } from './upstream.ts';
@@ -68,6 +69,8 @@ export async function withCurrentInputs(
   const shared = plan.shared.flatMap((entry): SubmissionPlan['shared'] =>
     entry.type === 'file' ? current(entry) : [entry],
   );
+  const sent = new Set(shared.map(({ path }) => path));
+  const withheld = plan.shared.flatMap(({ path }) => (plan.namedPaths.has(path) && !sent.has(path) ? path : []));
   let items = plan.items.flatMap((item): PlannedItem[] => {
     const [file] = item.file === null ? [null] : current(item.file, true);
     if (file === undefined) return [];
@@ -91,7 +94,7 @@ export async function withCurrentInputs(
   const remarks = skipped.size === 0 ? [] : [`Not used as input, because it is left from an earlier run: ${names}.`];
   const isComplete = items.length === plan.items.length;
   return withFiles(
-    { ...plan, remarks: [...plan.remarks, ...remarks] },
+    { ...plan, remarks: [...plan.remarks, ...remarks, ...withheldRemark(withheld)] },
     { shared, items: isComplete ? items : renumbered(items) },
   );
 }

@@ -8,7 +8,7 @@ import type { Task } from '../../../core/tasks/job.ts';
 import { isRecord } from '../../common/stream-messages.ts';
 import { fileAt, type SelectedEntry, type SelectedFile } from '../../files/folder-walk.ts';
 import { itemOf, someOf } from '../../files/long-list.ts';
-import { differences, filesOfTask, withFiles, type PlannedItem } from './planned-files.ts';
+import { differences, withFiles } from './planned-files.ts';
 import {
   isAsBrought,
   locateResult,
@@ -19,7 +19,7 @@ import {
   type ResultsPeer,
 } from './recorded-results.ts';
 import { isSameCommand, ownJobs, ResultIndex } from './result-index.ts';
-import type { SubmissionPlan } from './submission.ts';
+import { filesOfItem, type PlannedItem, type SubmissionPlan } from './submission.ts';
 
 type Key = string | number;
 
@@ -121,7 +121,7 @@ class UpToDateCheck {
 
   async #isUpToDate(recorded: RecordedResults, task: Task, key: Key, { inputs }: TaskItem): Promise<boolean> {
     const planned = this.#items.get(key);
-    if (planned !== undefined && !(await this.#isSame(filesOfTask(planned), inputs))) return false;
+    if (planned !== undefined && !(await this.#isSame(filesOfItem(planned), inputs))) return false;
     const results = await recorded.ofTask(task);
     if (results === 'pending') return recorded.folder === this.#folder;
     if (results === 'unknown' || (results.length > 0 && recorded.folder !== this.#folder)) return false;

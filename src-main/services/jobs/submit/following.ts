@@ -1,16 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { afterOf, afterText, splitAfter } from '../../../../shared/domain/after-jobs.ts';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError, valueOf } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { firstLocalJob } from '../../../core/machine/limits.ts';
 import { rulesOf } from '../../../core/state-machine/state.ts';
 import { missedEnd } from '../../../core/tasks/following.ts';
-import { readSelector } from '../../common/names.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
 import { isSameCommand, ownJobs } from './result-index.ts';
 import type { SubmissionPlan } from './submission.ts';
+import { wholeJob } from './upstream.ts';
 
 /** Adds to a plan which jobs it follows. Throws a FailureError for one that is not there, or has ended otherwise. */
 export function following(
@@ -22,9 +23,7 @@ export function following(
   const state = replica.state();
   const texts = after.map((typed) => {
     const { selector, end } = valueOf(splitAfter(typed));
-    const { job, index } = readSelector(state, self, selector);
-    if (index !== null)
-      throw new FailureError(fail('bad-input', `${selector} is a task.`, 'A job can follow whole jobs.').failure);
+    const job = wholeJob({ replica, self }, selector);
     if (job >= firstLocalJob && !rulesOf(state).isResilient)
       throw new FailureError(
         fail(
@@ -50,13 +49,17 @@ export function following(
 
 function remarksOn(peer: Pick<RunningPeer, 'replica' | 'self'>, spec: JobSpec, plan: SubmissionPlan): string[] {
   const { tasks } = peer.replica.state();
-  const isWaiting = spec.after?.some((text) => tasks.job(afterOf(text)?.job ?? jobId(0))?.endedAt === null) === true;
-  if (!isWaiting) return [];
+  const awaited = (spec.after ?? [])
+    .flatMap((text) => tasks.job(afterOf(text)?.job ?? jobId(0)) ?? [])
+    .filter(({ endedAt }) => endedAt === null);
+  if (awaited.length === 0) return [];
+  // An argument may name a result that does not exist yet.
+  const mayReadResults = plan.inputBytes > 0 || (spec.argv.length > 1 && awaited.some((job) => returnsFiles(job.spec)));
   const twin = ownJobs(peer).find(
     (job) => job.endedAt === null && isSameCommand(job.spec, spec) && isDeepStrictEqual(job.spec.after, spec.after),
   );
   return [
-    ...(plan.inputBytes === 0 ? [] : ['Files are sent as they are now. To work on results of a job: --gather JOB']),
+    ...(mayReadResults ? ['Files are sent as they are now. To work on results of a job: --gather JOB'] : []),
     ...(twin === undefined
       ? []
       : [`Job ${twin.id} already waits to run the same command. To run it only once: skein cancel ${twin.id}`]),

@@ -6,7 +6,7 @@ import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { SelectedFile } from '../../files/folder-walk.ts';
 import { sortedNaturally } from '../../files/natural-order.ts';
 import type { RecordedResult, ResultsPeer } from './recorded-results.ts';
-import type { UpstreamStep } from './upstream.ts';
+import { requireFetched, type UpstreamStep } from './upstream.ts';
 
 /**
  * The results of the gathered steps, under the names that their tasks gave them: step by step, and in natural order within each.
@@ -54,9 +54,8 @@ function requireSucceeded(peer: ResultsPeer, id: number): void {
     refuse(`Job ${id} has not succeeded: ${job.state}.`, `Run what failed again: skein retry ${id}`);
 }
 
-function refusePending({ delivery }: ResultsPeer, id: number): never {
-  if (delivery.stateOf(jobId(id))?.deferred !== undefined)
-    refuse(`The results of job ${id} are still on their workers.`, `Fetch them first: skein fetch ${id}`);
+function refusePending(peer: ResultsPeer, id: number): never {
+  requireFetched(peer, id);
   refuse(`The results of job ${id} are not there yet.`, `Wait for them: skein wait ${id}`);
 }
 

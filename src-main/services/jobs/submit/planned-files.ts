@@ -3,16 +3,11 @@ import type { ContentStore } from '../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../files/folder-walk.ts';
 import { isSameFile } from '../../files/same-bytes.ts';
 import { sentRemark } from './named-files.ts';
-import type { SubmissionPlan } from './submission.ts';
-
-export type PlannedItem = SubmissionPlan['items'][number];
-
-export const filesOfTask = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
-  file === null ? namedFiles : [file, ...namedFiles];
+import { filesOfItem, type SubmissionPlan } from './submission.ts';
 
 export const filesOfPlan = ({ shared, items }: Pick<SubmissionPlan, 'shared' | 'items'>): readonly SelectedFile[] => [
   ...shared.filter((entry) => entry.type === 'file'),
-  ...items.flatMap(filesOfTask),
+  ...items.flatMap(filesOfItem),
 ];
 
 /** The plan with other files or tasks, and with what it says about them brought up to date. */

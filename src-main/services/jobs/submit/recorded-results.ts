@@ -1,6 +1,6 @@
 import { join, posix } from 'node:path';
 import { unlessFailure } from '../../../../shared/domain/failure.ts';
-import type { JobManifest, StagedFile } from '../../../../shared/domain/task.ts';
+import type { JobManifest, StagedFile, TaskItem } from '../../../../shared/domain/task.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { Found } from '../../../ports/file-looks.ts';
 import type { RunningPeer } from '../../common/running-peer.ts';
@@ -30,8 +30,8 @@ export interface RecordedResult {
   readonly target: string;
   /** The task was given a file of this name. */
   readonly wasInput: boolean;
-  /** The task was for a file, line or row. */
-  readonly isOfElement: boolean;
+  /** What the task was for; undefined once the manifest has left the content store. */
+  readonly item: TaskItem | undefined;
 }
 
 /** Whether a file is the result as it was brought. Results are placed with the date that they had on the worker. */
@@ -96,12 +96,11 @@ export class RecordedResults {
     const own = await delivery.ownFolder({ ...job, record: this.#record }, { index, failed });
     const item = manifest === null ? undefined : itemOf(manifest, index);
     const shared = (this.#sharedPaths ??= new Set(manifest?.shared.map(({ path }) => path)));
-    const isOfElement = (item?.file ?? item?.line ?? item?.named) !== undefined;
     const { submittedAt = job.submittedAt } = this.#record;
     return filesOf(entries).map((entry) => {
       const name = posix.join(own ?? '', holdablePath(entry.path, process.platform));
       const wasInput = shared.has(name) || item?.inputs.some(({ path }) => path === name) === true;
-      return { job, submittedAt, task: index, entry, name, target: join(this.folder, name), wasInput, isOfElement };
+      return { job, submittedAt, task: index, entry, name, target: join(this.folder, name), wasInput, item };
     });
   }
 }

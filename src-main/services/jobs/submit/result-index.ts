@@ -38,10 +38,12 @@ export const ownJobs = ({ replica, self }: Pick<ResultsPeer, 'replica' | 'self'>
 export class ResultIndex {
   readonly #byTarget = new Map<string, RecordedResult[]>();
 
-  static async of(peer: ResultsPeer, isWanted: (job: Job) => boolean): Promise<ResultIndex> {
+  /** Reads the newest `jobsMax` of the wanted jobs. */
+  static async of(peer: ResultsPeer, isWanted: (job: Job) => boolean, jobsMax = Infinity): Promise<ResultIndex> {
     const index = new ResultIndex();
     let count = 0;
-    for (const job of ownJobs(peer).filter((each) => returnsFiles(each.spec) && isWanted(each))) {
+    const jobs = ownJobs(peer).filter((job) => returnsFiles(job.spec) && isWanted(job));
+    for (const job of jobs.slice(0, jobsMax)) {
       if (count > resultsMax) break;
       for await (const results of (await RecordedResults.of(peer, job))?.all() ?? []) {
         for (const result of results) index.#add(result);

@@ -204,13 +204,13 @@ export async function storePlan(
   return manifests.write(manifest, { hold: options.hold, level: options.level, owner });
 }
 
-type PlannedItem = SubmissionPlan['items'][number];
+export type PlannedItem = SubmissionPlan['items'][number];
 
 /** The task's own file comes first. */
-const filesOfItem = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
+export const filesOfItem = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
   file === null ? namedFiles : [file, ...namedFiles];
 
-const valuesOfItem = ({ index, file, line, named }: PlannedItem): PlaceholderValues => ({
+export const valuesOfItem = ({ index, file, line, named }: PlannedItem): PlaceholderValues => ({
   index,
   named,
   ...(file === null ? {} : { file: file.path }),

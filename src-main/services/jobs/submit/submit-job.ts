@@ -31,6 +31,7 @@ import { withCreatedFiles } from './created-files.ts';
 import { withCurrentInputs, withCurrentList } from './current-inputs.ts';
 import { withoutDone } from './done-before.ts';
 import { forEachMachine, withAll, withTheirMachines } from './each-machine.ts';
+import { withoutEarlierResults } from './earlier-results.ts';
 import { filesOfJob } from './files-of-job.ts';
 import { checkFirst, firstAlone } from './first-only.ts';
 import { following } from './following.ts';
@@ -41,7 +42,7 @@ import { withList } from './listed.ts';
 import { checkOlderWorkers } from './older-workers.ts';
 import type { Readings } from './readings.ts';
 import { withResults } from './results-placeholder.ts';
-import { checkAssigner, planSubmission, storePlan, type SubmissionPlan } from './submission.ts';
+import { checkAssigner, planSubmission, storePlan, valuesOfItem, type SubmissionPlan } from './submission.ts';
 import { upstreamOf } from './upstream.ts';
 import { withPolicy } from './usual-policy.ts';
 
@@ -161,7 +162,7 @@ export async function planFor(
   const { level } = peer.replica.state().levels;
   const selected = await withCreatedFiles(whole, submission, level);
   const current = await withCurrentInputs(peer, submission, selected, { upstream, gathered: results });
-  const all = forEachMachine(peer, submission, current);
+  const all = forEachMachine(peer, submission, await withoutEarlierResults(peer, current));
   const wanted =
     submission.newOnly === true
       ? withTheirMachines(await withoutDone(peer, { ...all, isPerTask: collides(all) }))
@@ -244,12 +245,7 @@ export function warningsOf(plan: SubmissionPlan): string[] {
 /** What the placeholders of its tasks stand for; of a long job those of the first tasks. */
 export const valuesOf = (plan: SubmissionPlan): readonly PlaceholderValues[] =>
   plan.long === undefined
-    ? plan.items.map(({ index, file, line, named }) => ({
-        index,
-        named,
-        ...(file === null ? {} : { file: file.path }),
-        ...(line === null ? {} : { line }),
-      }))
+    ? plan.items.map(valuesOfItem)
     : Array.from({ length: valuesOfLong }, (_, at) => itemOf({ items: [], long: plan.long }, at)).filter(
         (item) => item !== undefined,
       );

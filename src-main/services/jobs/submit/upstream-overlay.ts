@@ -97,7 +97,8 @@ export class UpstreamOverlay {
       if (name === null) return false;
       if (expected.isNamed(name) || (selectedBy === 'match' && sharedPatterns.some((test) => test(name)))) return true;
       // A result for an element that this run did not have may be asked for by its path.
-      const isAskedFor = selectedBy === 'path' && earlier?.isOfElement === true;
+      const item = earlier?.item;
+      const isAskedFor = selectedBy === 'path' && (item?.file ?? item?.line ?? item?.named) !== undefined;
       return earlier !== undefined && !isAskedFor && isSameJob(earlier.job.spec, recorded.job.spec);
     })?.recorded.job.id;
   }

@@ -3,7 +3,7 @@ import { submissionSchema, type CheckedSubmission } from '../../../../shared/con
 import { reusedTasksSchema, type ReusedTasks, type Workflow } from '../../../../shared/contract/workflow.ts';
 import { afterOf, splitAfter } from '../../../../shared/domain/after-jobs.ts';
 import { FailureError, fail, valueOf } from '../../../../shared/domain/failure.ts';
-import { jobId } from '../../../../shared/domain/ids.ts';
+import { jobId, type JobId } from '../../../../shared/domain/ids.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { readSelector } from '../../common/names.ts';
 import type { SelectedFile } from '../../files/folder-walk.ts';
@@ -51,7 +51,12 @@ export async function upstreamOf(
 ): Promise<readonly UpstreamStep[]> {
   const direct = workflow?.upstream ?? [
     ...gather.map((selector) => ({ job: wholeJob(peer, selector), isGathered: true })),
-    ...after.map((text) => ({ job: wholeJob(peer, valueOf(splitAfter(text)).selector), isGathered: false })),
+    ...after.map((text) => {
+      const { selector, end } = valueOf(splitAfter(text));
+      const job = wholeJob(peer, selector);
+      if (end !== 'failed') requireFetched(peer, job);
+      return { job, isGathered: false };
+    }),
   ];
   const steps: UpstreamStep[] = [];
   const visited = new Map<number, UpstreamStep>();
@@ -74,10 +79,21 @@ export async function upstreamOf(
     if (link.isGathered) gathered.add(step);
   }
   // Gathered steps come last and in the order in which they were named, which is that of `{results}`.
-  return [...steps.filter((step) => !gathered.has(step)), ...[...gathered].map((step) => ({ ...step, isGathered: true }))];
+  return [
+    ...steps.filter((step) => !gathered.has(step)),
+    ...[...gathered].map((step) => ({ ...step, isGathered: true })),
+  ];
 }
 
-function wholeJob({ replica, self }: ResultsPeer, selector: string): number {
+/** Throws `precondition-failed` while large results of a job are kept on their workers. */
+export function requireFetched({ delivery }: ResultsPeer, id: number): void {
+  if (delivery.stateOf(jobId(id))?.deferred === undefined) return;
+  const message = `The results of job ${id} are still on their workers.`;
+  throw new FailureError(fail('precondition-failed', message, `Fetch them first: skein fetch ${id}`).failure);
+}
+
+/** Throws `bad-input` for a selector that names a task. */
+export function wholeJob({ replica, self }: Pick<ResultsPeer, 'replica' | 'self'>, selector: string): JobId {
   const { job, index } = readSelector(replica.state(), self, selector);
   if (index === null) return job;
   throw new FailureError(fail('bad-input', `${selector} is a task.`, 'A job can follow whole jobs.').failure);

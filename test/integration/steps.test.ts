@@ -78,10 +78,11 @@ describe.concurrent('a step', { timeout: 120_000 }, () => {
   each: { after: write, each-file: 'site/p*', command: "sh -c 'cat {file} > each-{stem}'" }
   line: { after: write, each-line: list.txt, command: "sh -c 'printf {line} > line'" }
   gathered: { gather: write, input: site, command: "sh -c 'cat site/* > gathered'" }
+  inline: { after: write, each-line: [x], command: "sh -c 'printf {line} > inline'" }
   named: { after: file, command: cp site/page.txt named }`);
-    const names = ['file', 'folder', 'glob', 'each-page', 'line', 'gathered', 'named', 'site/page.txt'];
+    const names = ['file', 'folder', 'glob', 'each-page', 'line', 'gathered', 'named', 'site/page.txt', 'inline'];
     const texts = await Promise.all(names.map(folder.read));
-    expect(texts).toEqual(['new', 'logonew', 'new', 'new', 'new', 'logonew', 'new', 'old']);
+    expect(texts).toEqual(['new', 'logonew', 'new', 'new', 'new', 'logonew', 'new', 'old', 'x']);
   });
 
   it.each([

@@ -32,6 +32,7 @@ import { swarmTimelineOf, timelineOf } from './views/timeline.ts';
 import { unaskedFiles } from './output/unasked-files.ts';
 import { changedInputs } from './submit/changed-inputs.ts';
 import { withCurrentList } from './submit/current-inputs.ts';
+import { NothingNew } from './submit/done-before.ts';
 import { dryRunOf } from './submit/dry-run.ts';
 import { taskCommand } from './run/task-command.ts';
 import { checkAssigner, type SubmissionPlan } from './submit/submission.ts';
@@ -92,7 +93,10 @@ export function createTasksService(
   };
   const submitted: SkeinServices['tasks']['submit'] = async (input, { signal }) => {
     const peer = requirePeer(holder);
-    const answer = await submitJob(peer, input, { signal, readings });
+    const answer = await submitJob(peer, input, { signal, readings }).catch((error: unknown) => {
+      if (error instanceof NothingNew) peer.plans.noteUpToDate(error);
+      throw error;
+    });
     if (!peer.jobUploads.holds(input.cwd)) await recentFolders.used(resolve(input.cwd));
     return answer;
   };

@@ -158,6 +158,11 @@ export class Plans {
     return { plans: plans.map((plan) => this.#shownNow(this.#options.kept.get(plan.shown.id) ?? plan)), going };
   }
 
+  /** A submission made no job, because earlier jobs have made all its results. */
+  noteUpToDate({ reused }: NothingNew): void {
+    this.#steps.noteUpToDate(reused);
+  }
+
   async pause(selector: string): Promise<Plan> {
     const { plan } = this.find(selector);
     if (plan.state === 'over') throw isOver(plan);
@@ -357,9 +362,12 @@ export class Plans {
     } catch (error) {
       if (!(error instanceof NothingNew)) return failureIn(error);
       const reason = error.failure.message;
-      // The steps after it go on, with the results of earlier runs.
       if (plan.shown.step === undefined) await this.#noteRun(id, due, { state: 'left-out', reason });
-      else await this.#noteRun(id, due, { state: 'succeeded', reason }, { reused: error.reused });
+      else {
+        // The steps after it go on, with the results of earlier runs.
+        this.noteUpToDate(error);
+        await this.#noteRun(id, due, { state: 'succeeded', reason }, { reused: error.reused });
+      }
       return null;
     }
   }

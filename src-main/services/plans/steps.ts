@@ -1,5 +1,5 @@
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import type { Workflow } from '../../../shared/contract/workflow.ts';
+import type { ReusedTasks, Workflow } from '../../../shared/contract/workflow.ts';
 import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import { jobId, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { Awaited } from '../../../shared/domain/plan.ts';
@@ -8,6 +8,7 @@ import { afterLevel } from '../../../shared/domain/task.ts';
 import { resilientJobsLevel } from '../../core/levels/feature-levels.ts';
 import { firstLocalJob } from '../../core/machine/limits.ts';
 import { readSelector } from '../common/names.ts';
+import { ownJobs } from '../jobs/submit/result-index.ts';
 import type { Replica } from '../log/replica.ts';
 import { isSameAsStored } from './duplicates.ts';
 import type { KeptPlan, KeptPlans } from './kept-plans.ts';
@@ -34,9 +35,16 @@ export interface NewSteps {
 /** Plans that follow others: when it is their turn, and what they are then. */
 export class Steps {
   readonly #options: StepsOptions;
+  /** The latest submission that made no job because it was up to date, and which job was the last then. */
+  #upToDate: { readonly lastJob: JobId | undefined; readonly reused: ReusedTasks } | undefined;
 
   constructor(options: StepsOptions) {
     this.#options = options;
+  }
+
+  /** Until there is another job, `--gather last` means these results. */
+  noteUpToDate(reused: ReusedTasks): void {
+    this.#upToDate = { lastJob: this.#lastJob(), reused };
   }
 
   /**
@@ -44,20 +52,25 @@ export class Steps {
    * an earlier time since something failed gives way.
    */
   async add(
-    { name, steps, overlap }: NewSteps,
+    { name, steps: asked, overlap }: NewSteps,
     since: WallTime,
   ): Promise<{ plans: readonly KeptPlan[]; going: boolean }> {
     const { kept, replica, self } = this.#options;
+    const steps = asked.map((step) => this.#withUpToDate(step));
     const links = linksOf(steps, (selector) => {
       const { job: id } = readSelector(replica.state(), self, selector);
       const job = replica.state().tasks.job(id);
       return { id, hasResults: job !== null && returnsFiles(job.spec), taskCount: job?.taskCount ?? 0 };
     });
-    const made = steps.map((step) => {
+    const made = steps.map((step, place) => {
       const parts = [name, step.name].filter((part) => part !== '');
       const own = jobNameOf(name, step);
       const submission = own === '' ? step.submission : { ...step.submission, name: own };
-      return { name: parts.length === 0 ? own : parts.join('/'), text: followed(step).join(', '), submission };
+      return {
+        name: parts.length === 0 ? own : parts.join('/'),
+        text: followed(asked[place] ?? step).join(', '),
+        submission,
+      };
     });
     const namesakes = kept.list().filter(({ shown }) => made.some((step) => step.name === shown.name));
     for (const [first = 0, group] of Map.groupBy(namesakes, ({ shown }) => shown.step?.group)) {
@@ -107,7 +120,7 @@ export class Steps {
     const group = this.#options.kept.list().filter((plan) => plan.shown.step?.group === shown.step?.group);
     const workflow = {
       jobNames: group.flatMap((plan) => plan.submission.name ?? []),
-      upstream: this.#upstream(links, gatheredCount, new Set()),
+      upstream: [...(submission.workflow?.upstream ?? []), ...this.#upstream(links, gatheredCount, new Set())],
     };
     const { tasks, levels } = this.#options.replica.state();
     const known = jobs.filter(({ job }) => {
@@ -129,6 +142,18 @@ export class Steps {
       const { job } = this.#standingOf(link);
       return job === null || link.end === 'failed' ? [] : jobId(job);
     });
+  }
+
+  #withUpToDate(step: NewStep): NewStep {
+    const { gather = [] } = step.submission;
+    const latest = this.#upToDate;
+    if (latest === undefined || latest.lastJob !== this.#lastJob() || !gather.includes('last')) return step;
+    const workflow = { jobNames: [], upstream: [{ reused: latest.reused, isGathered: true }] };
+    return { ...step, submission: { ...step.submission, gather: gather.filter((text) => text !== 'last'), workflow } };
+  }
+
+  #lastJob(): JobId | undefined {
+    return ownJobs(this.#options)[0]?.id;
   }
 
   /** A job knows what it follows. A step that has no job is followed through to the steps before it. */

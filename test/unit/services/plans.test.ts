@@ -329,6 +329,15 @@ describe('steps', () => {
     expect(going).toEqual([false, true, false, true]);
   });
 
+  it('take “last” for a submission that had nothing new to do, until there is another job', async () => {
+    const gather = { name: '', overlap: true, steps: [step('', [], { gather: ['last'] })] };
+    plans.noteUpToDate(new NothingNew(1, [{ job: 7 }]));
+    await plans.follow(gather);
+    await expect.poll(said).toEqual(['going']);
+    expect(submitted[0]?.workflow?.upstream).toEqual([{ reused: [{ job: 7 }], isGathered: true }]);
+    expect((await plans.follow(gather)).plans[0]?.step?.after).toEqual([{ job: 1, end: 'succeeded' }]);
+  });
+
   it('get the earlier results of one that had nothing new to do, also after a restart', async () => {
     const sheet = step('sheet', ['slow'], { gather: ['shrink'] });
     await plans.follow({ ...film, steps: [step('shrink', [], { newOnly: true }), step('slow'), sheet] });

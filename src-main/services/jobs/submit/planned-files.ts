@@ -18,7 +18,11 @@ export function withFiles(
   const changed = { ...plan, ...change };
   const files = new Map(filesOfPlan(changed).map((file) => [file.path, file]));
   const all = [...files.values(), ...changed.items.flatMap(({ input }) => input ?? [])];
-  const remarkOn = (of: SubmissionPlan) => sentRemark(filesOfPlan(of).filter(({ path }) => plan.namedPaths.has(path)));
+  const remarkOn = ({ shared, items }: SubmissionPlan) =>
+    sentRemark([
+      ...filesOfPlan({ shared, items: [] }).filter(({ path }) => plan.namedPaths.has(path)),
+      ...items.flatMap(({ namedFiles = [] }) => namedFiles),
+    ]);
   const [outdated] = remarkOn(plan);
   return {
     ...changed,

@@ -226,7 +226,9 @@ it.each(['trunk', 'HTTP'])(
     if (way === 'trunk') await untilByTrunk();
     await expect(ask('', { headers: { 'skein-timeout-ms': '30' } })).rejects.toMatchObject({ code: 'timed-out' });
     await vi.waitFor(() => expect(left).toBe(1));
-    await expect(ask('', { signal: AbortSignal.timeout(30) })).rejects.toHaveProperty('name', 'TimeoutError');
+    // A deadline beyond the range of one timer must not end the call before its caller leaves.
+    const headers = { 'skein-timeout-ms': String(2 ** 33) };
+    await expect(ask('', { headers, signal: AbortSignal.timeout(30) })).rejects.toHaveProperty('name', 'TimeoutError');
     await vi.waitFor(() => expect(left).toBe(2));
   },
 );

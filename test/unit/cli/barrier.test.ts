@@ -37,7 +37,7 @@ const meet = (parties: number, code: string, ...flags: string[]) =>
 describe('skein lock barrier', () => {
   it('lets nobody begin before all have come, passes on exit codes and leaves nothing behind', async () => {
     const replica = await start();
-    const first = meet(2, 'process.exit(3)');
+    const first = meet(2, 'process.exit(3)', '--timeout', '30d');
     await expect.poll(() => first.err(), { timeout: 10_000 }).toContain('1 of 2 have come');
     const second = meet(2, 'process.exit(0)');
     expect([(await first.result).code, (await second.result).code]).toEqual([3, 0]);

@@ -73,8 +73,8 @@ it('a subscriber that resumes after a restart of its node gets what it missed, a
   await say(cleo, 'doors', 'old', 'total');
   await say(cleo, 'doors', 'older');
   const first = await cleo.api.topics.subscribe({ topic: 'doors' }, { signal: leaving.signal });
-  const { value: listening } = await first.next();
-  if (listening?.type !== 'listening') throw new Error('it does not listen');
+  const { done, value: listening } = await first.next();
+  if (done === true || listening.type !== 'listening') throw new Error('it does not listen');
   await first.return?.();
   await cleo.stop();
   await say(ada, 'doors', 'one');

@@ -445,4 +445,12 @@ export const saidOfJobs: Words = {
   'Use {1}, or write {{{2}}} for the literal text.': 'Nimm <1>, oder schreib {{{2}}} für den wörtlichen Text.',
   '{1}no-header has no table to read': '{1}no-header hat keine Tabelle zu lesen',
   'Use it with {1}each-row.': 'Nimm es zusammen mit {1}each-row.',
+  'the environment variable TZ is “{1}”, which is not a time zone':
+    'die Umgebungsvariable TZ ist „{1}“, und das ist keine Zeitzone',
+  'Set it to a name such as Europe/Berlin, a time zone file or a POSIX rule, or unset it.':
+    'Setz sie auf einen Namen wie Europe/Berlin, eine Zeitzonendatei oder eine POSIX-Regel, oder entferne sie.',
+  'The step was stopped while it waited for results.': 'Der Schritt wurde beendet, während er auf Ergebnisse wartete.',
+  'Not sent, because an earlier run made it: {1}.': 'Nicht mitgeschickt, weil ein früherer Lauf es erzeugt hat: {1}.',
+  'Results of an earlier run get tasks too: {1}.': 'Auch Ergebnisse eines früheren Laufs bekommen Aufgaben: {1}.',
+  'To leave them out: --new-only': 'Zum Weglassen: --new-only',
 };

@@ -365,4 +365,8 @@ export const saidOfTasks: Words = {
     '{1} ist als UTF-16 gespeichert; speichere es als UTF-8 mit LF-Zeilenenden',
   '{1} begins with a byte order mark (BOM); save it as UTF-8 without one, with LF line ends':
     '{1} beginnt mit einer Byte-Order-Mark (BOM); speichere es als UTF-8 ohne sie, mit LF-Zeilenenden',
+  'skein: a program could not be found or started in the sandbox of this machine, which hides most files of its owner':
+    'skein: Ein Programm ließ sich in der Sandbox dieses Rechners nicht finden oder starten; sie verbirgt die meisten Dateien des Besitzers',
+  'skein: this task ran in the sandbox of this machine, which hides most files of its owner':
+    'skein: Diese Aufgabe lief in der Sandbox dieses Rechners; sie verbirgt die meisten Dateien des Besitzers',
 };

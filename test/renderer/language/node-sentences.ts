@@ -15,7 +15,7 @@ const notForPeopleCalls =
 
 /** Texts with spaces that are no words: names of files and messages, lists of programs, lines for a shell. */
 const notWords =
-  /^(--why=|\/\{1\} \(deleted\)|skein-pairing|exec |r\{1\}=|\.\{1\} |\(\?:|(lock|message) \{1\}\/|(result|received|delivered|private list of) \{1\}[^a-z]*$|(sh|python|env|make|awk|blender) \w+ |Not in this archive|month on the last)/;
+  /^(--why=|\/usr\/|\/\{1\} \(deleted\)|skein-pairing|exec |r\{1\}=|\.\{1\} |\(\?:|(lock|message) \{1\}\/|(result|received|delivered|private list of) \{1\}[^a-z]*$|(sh|python|env|make|awk|blender) \w+ |Not in this archive|month on the last)/;
 
 /** Every sentence, or part of one, that the sources of the node process and the contract make, with where it is made. */
 export function nodeSentences(): ReadonlyMap<string, string> {

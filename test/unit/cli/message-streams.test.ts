@@ -144,7 +144,7 @@ describe('after a restart of the node', () => {
   });
 
   it('mail read --follow confirms, but does not print again, a message whose confirmation was cut off', async () => {
-    const confirm = vi.fn(() => new Promise<never>(() => undefined));
+    const confirm = vi.fn(() => new Promise<Record<string, never>>(() => undefined));
     const message = { type: 'message', id: 1, from: anna, at: noon, body: 'one' } as const;
     const node: Fakes = { mail: { read: (_input, call) => stayOpen([message], call), confirm } };
     cli = await cliHarness(node);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { deferredMs } from '../../../shared/domain/created-files.ts';
 import { valueOf } from '../../../shared/domain/failure.ts';
-import { contentHash, fencingToken, jobId, nodeId, sessionId } from '../../../shared/domain/ids.ts';
+import { contentHash, fencingToken, jobId, nodeId, sessionId, wallTime } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { KeptResults } from '../../../src-main/services/files/kept-results.ts';
@@ -76,7 +76,7 @@ it('deferred results are not offered, take no more than their room, and are dele
   expect(await keep(results, 1, 'defer')).toBeNull();
   await clock.advance(2_000);
   expect(results.waiting.tasks).toBe(1);
-  vi.spyOn(clock, 'wall').mockReturnValue(clock.wall() + deferredMs);
+  vi.spyOn(clock, 'wall').mockReturnValue(wallTime(clock.wall() + deferredMs));
   await clock.advance(2_000);
   await vi.waitFor(async () => expect(await readdir(join(root, 'kept'))).toEqual([]));
   expect(came).toEqual([]);

@@ -12,7 +12,7 @@ import {
   taskStates,
 } from '../domain/task.ts';
 import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
-import { workflowSchema } from './workflow.ts';
+import { reusedTasksSchema, workflowSchema } from './workflow.ts';
 
 const text = (charsMax: number) => z.string().check(z.maxLength(charsMax));
 const countOf = ({ least, most }: { readonly least: number; readonly most: number }) =>
@@ -183,6 +183,13 @@ export const submissionSchema = z.object({
   ticket: z.optional(text(100)),
 });
 export type Submission = z.input<typeof submissionSchema>;
+
+/** The part of a stored submission that links its job to earlier jobs. */
+export const lineageSchema = z.object({
+  ...z.pick(submissionSchema, { gather: true, workflow: true }).shape,
+  reused: z.optional(reusedTasksSchema),
+});
+
 /** Defaults filled in. */
 export type CheckedSubmission = z.output<typeof submissionSchema>;
 

@@ -1,5 +1,8 @@
+import { execFile } from 'node:child_process';
 import { chmod, chown, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
@@ -141,3 +144,16 @@ it('a dry run lists every task with its command and files, and submits nothing',
   });
   expect(await jobs()).toBe(before);
 });
+
+it.skipIf(process.platform === 'win32')(
+  'run exits when its job ends while a new file on standard input is still settling',
+  async () => {
+    const skein = fileURLToPath(new URL('../../scripts/skein.cjs', import.meta.url));
+    const script =
+      '(for n in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15; do echo $n; sleep 0.1; done) > list & "$@" < list; wait';
+    await writeFile(join(cwd, 'list'), '');
+    const command = [process.execPath, skein, '--home', ada.home, 'run', '--', 'echo', 'done'];
+    const { stdout } = await promisify(execFile)('sh', ['-c', script, 'sh', ...command], { cwd });
+    expect(stdout).toBe('done\n');
+  },
+);

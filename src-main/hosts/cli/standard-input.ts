@@ -72,6 +72,8 @@ export const feedInput = (context: CliContext, job: number, signal: AbortSignal)
   readingStdin(context, () => feedAll(context, job, signal));
 
 async function feedAll(context: CliContext, job: number, signal: AbortSignal): Promise<void> {
+  // A short job can end during the wait for the file's writer. A connection opened after that would keep the process alive.
+  signal.throwIfAborted();
   const { client } = await context.node();
   let parts: AsyncIterator<Buffer> | null = null;
   const input = givenInput(context.world);

@@ -1,6 +1,5 @@
-import * as z from 'zod/mini';
-import { submissionSchema, type CheckedSubmission } from '../../../../shared/contract/tasks.ts';
-import { reusedTasksSchema, type ReusedTasks, type Workflow } from '../../../../shared/contract/workflow.ts';
+import { lineageSchema, type CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import type { ReusedTasks, Workflow } from '../../../../shared/contract/workflow.ts';
 import { afterOf, splitAfter } from '../../../../shared/domain/after-jobs.ts';
 import { FailureError, fail, valueOf } from '../../../../shared/domain/failure.ts';
 import { jobId, type JobId } from '../../../../shared/domain/ids.ts';
@@ -37,12 +36,6 @@ export interface UpstreamStep {
   /** Read on the first call. */
   results(): Promise<StepResults>;
 }
-
-/** What is stored with each job besides the submission. */
-const lineageSchema = z.object({
-  ...z.pick(submissionSchema, { gather: true, workflow: true }).shape,
-  reused: z.optional(reusedTasksSchema),
-});
 
 /** The steps that a submission follows, each after those that it follows itself. Throws for a selector that names no job. */
 export async function upstreamOf(

@@ -66,19 +66,19 @@ export async function growTree(root: string, nodes: readonly RandomNode[]): Prom
 }
 
 /** Everything of a tree that is to arrive, a line for each entry. */
-export async function describeTree(root: string, path = ''): Promise<readonly string[]> {
+export async function describeTree(root: string, umask = 0, path = ''): Promise<readonly string[]> {
   const lines: string[] = [];
   const names = await readdir(systemPath(join(root, path)), { encoding: 'buffer' });
   for (const bytes of names.toSorted((left, right) => left.compare(right))) {
     const inner = posix.join(path, nameFromBytes(bytes));
     const place = systemPath(join(root, inner));
     const found = await lstat(place);
-    const shown = `${JSON.stringify(inner)} ${(found.mode & 0o777).toString(8)} ${Math.round(found.mtimeMs)}`;
+    const shown = `${JSON.stringify(inner)} ${(found.mode & 0o777 & ~umask).toString(8)} ${Math.round(found.mtimeMs)}`;
     if (found.isSymbolicLink())
       lines.push(
         `${JSON.stringify(inner)} -> ${JSON.stringify(nameFromBytes(await readlink(place, { encoding: 'buffer' })))}`,
       );
-    else if (found.isDirectory()) lines.push(`${shown}/`, ...(await describeTree(root, inner)));
+    else if (found.isDirectory()) lines.push(`${shown}/`, ...(await describeTree(root, umask, inner)));
     else
       lines.push(
         `${shown} ${createHash('sha256')

@@ -151,14 +151,14 @@ async function thereAndBack(cwd: string): Promise<void> {
   }
 }
 
-it('a folder comes back from another machine as it was sent', async () => {
+it('a folder comes back from another machine as it was sent, apart from the umask', async () => {
   await fc.assert(
     fc.asyncProperty(randomTree, async (nodes) => {
       const cwd = join(root, `run-${runs++}`);
       await mkdir(join(cwd, 'in'), { recursive: true });
       await growTree(join(cwd, 'in'), nodes);
       await thereAndBack(cwd);
-      expect(await describeTree(join(cwd, 'out'))).toEqual(await describeTree(join(cwd, 'in')));
+      expect(await describeTree(join(cwd, 'out'))).toEqual(await describeTree(join(cwd, 'in'), process.umask()));
     }),
     { seed: 20_261_218, numRuns: 15, endOnFailure: true },
   );

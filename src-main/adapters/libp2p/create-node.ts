@@ -21,7 +21,7 @@ import { boundNotes } from './library-notes.ts';
 import type { ListenAt } from './listening.ts';
 import { announcedHosts } from './local-addresses.ts';
 import { NetworkCable } from './network-cable.ts';
-import type { RecordStore } from './record-store.ts';
+import { RecordStore } from './record-store.ts';
 import { withRemovalNotices } from './removal-notice.ts';
 import { sharedTcp } from './shared-port.ts';
 import {
@@ -50,7 +50,7 @@ export interface NodeOptions {
   readonly cable?: NetworkCable | undefined;
   readonly listen: ListenAt;
   readonly topics: readonly string[];
-  readonly records: RecordStore;
+  readonly records?: RecordStore;
   readonly validators: Record<string, ValidateFn>;
   readonly selectors: Record<string, SelectFn>;
 }
@@ -155,7 +155,11 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
           networkDialTimeout: { minTimeout: 400, maxTimeout: 1_000 },
           validators: options.validators,
           selectors: options.selectors,
-        })(overriding(withoutDialling(components), { datastore: options.records.over(components.datastore) }));
+        })(
+          overriding(withoutDialling(components), {
+            datastore: (options.records ?? new RecordStore()).over(components.datastore),
+          }),
+        );
         return withoutTagging(table);
       },
     },

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { Tree } from '../../ports/process-runner.ts';
 import { membersOf, ProcessTable } from './process-tree.ts';
 import { jobMembers } from '../../windows/job-object.ts';
@@ -9,8 +9,6 @@ const lookMs = 250;
 const lookShare = 0.05;
 /** A process that is only beginning still has the memory of whoever started it. */
 const ageMs = 100;
-/** Whom Linux ends first when a machine has no memory left, from -1000 to 1000: proc(5). */
-const endedFirst = '500';
 
 /** How much memory a program may take. */
 export interface MemoryLimits {
@@ -48,7 +46,6 @@ class MemoryWatch {
   watch(tree: Tree, limits: MemoryLimits, exceeded: Exceeded): WatchedMemory {
     const watched: Watched = { tree, sinceMs: performance.now(), limits, exceeded, peakBytes: 0, bytes: 0 };
     if (process.platform !== 'linux' && process.platform !== 'win32') return { peakBytes: 0, stop: () => undefined };
-    endFirst(tree.pid);
     this.#all.add(watched);
     this.#timer ??= setTimeout(() => this.#look(), lookMs);
     return {
@@ -83,8 +80,6 @@ class MemoryWatch {
     const processes = grown.length === 0 ? [] : this.#table.look([...this.#all].map(({ tree }) => tree));
     for (const watched of grown) {
       const pids = pidsOf(watched, processes);
-      // What it started before it was marked has not inherited that.
-      if (watched.peakBytes === 0) for (const pid of pids) endFirst(pid);
       const bytes = bytesOf(pids, watched.peakBytes);
       // Of what forks between two of its readings more may be seen than there is.
       const { bytes: most } = watched.limits;
@@ -132,15 +127,5 @@ function readOf(pid: number, file: string): string {
   } catch {
     // It has ended meanwhile.
     return '';
-  }
-}
-
-/** Where a machine runs out of memory, a task is to end, and not what its owner works with. */
-function endFirst(pid: number): void {
-  if (process.platform !== 'linux') return;
-  try {
-    writeFileSync(`/proc/${String(pid)}/oom_score_adj`, endedFirst);
-  } catch {
-    // It is over already.
   }
 }

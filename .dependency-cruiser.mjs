@@ -150,33 +150,50 @@ const rooms = {
   ],
 };
 
-/**
- * The rooms of services, lowest first, and which of the others each may use. Types are free: `running-peer.ts` names one of
- * each, and a type alone ties nothing together.
- */
+/** The folders of services, lowest first, and which of the earlier ones each may import. Type imports count too. */
 const serviceRooms = {
   common: [],
   log: ['common'],
   locks: ['common', 'log'],
-  values: ['common', 'log'],
+  values: ['common', 'log', 'locks'],
   calls: ['common', 'log'],
+  files: ['common', 'log'],
   queues: ['common', 'log', 'locks', 'files'],
   topics: ['common', 'log'],
-  table: ['common'],
+  table: ['common', 'files'],
   mail: ['common'],
   load: ['common'],
-  outages: ['common'],
+  outages: ['common', 'log'],
   recovery: ['common', 'log'],
-  files: ['common', 'log'],
   disk: ['common', 'log', 'files'],
   sending: ['common', 'log', 'files'],
-  jobs: ['common', 'log', 'locks', 'files'],
-  'job-files': ['common'],
+  jobs: ['common', 'log', 'locks', 'files', 'queues'],
+  'job-files': ['common', 'log'],
   plans: ['common', 'log', 'jobs'],
-  consensus: ['common', 'log', 'locks', 'recovery'],
+  consensus: ['common', 'log', 'locks', 'recovery', 'disk'],
   doctor: ['common'],
-  swarm: ['common', 'log', 'locks', 'recovery', 'jobs', 'job-files', 'plans', 'consensus', 'doctor'],
+  swarm: [
+    'common',
+    'log',
+    'locks',
+    'files',
+    'load',
+    'recovery',
+    'disk',
+    'sending',
+    'jobs',
+    'job-files',
+    'plans',
+    'consensus',
+    'doctor',
+  ],
 };
+
+for (const [index, [room, may]] of Object.entries(serviceRooms).entries()) {
+  const later = may.find((other) => !Object.keys(serviceRooms).slice(0, index).includes(other));
+  if (later !== undefined)
+    throw new Error(`serviceRooms: ${room} may not import ${later}, which is not listed before it`);
+}
 
 /** Types that every room may name: ports hold nothing but types, and may name the words of core. */
 const typeRooms = { ports: ['^src-main/ports/', [...domain, '^src-main/core/']] };
@@ -205,7 +222,6 @@ const serviceFence = ([room, may]) => ({
   to: {
     path: '^src-main/services/',
     pathNot: `^src-main/services/(${[room, ...may].join('|')})/`,
-    dependencyTypesNot: ['type-only'],
   },
 });
 
@@ -219,9 +235,19 @@ export default {
       comment: 'a new folder of services needs a row in serviceRooms; only what puts them together lies outside',
       from: {
         path: '^src-main/services/',
-        pathNot: [`^src-main/services/(${Object.keys(serviceRooms).join('|')})/`, '/(services|peer-life)\\.ts$'],
+        pathNot: [
+          `^src-main/services/(${Object.keys(serviceRooms).join('|')})/`,
+          '/services/(services|peer-life|running-peer)\\.ts$',
+        ],
       },
       to: {},
+    },
+    {
+      name: 'running-peer-only-in-composition',
+      severity: 'error',
+      comment: 'a service declares the dependencies it uses; only the composition code sees the whole peer',
+      from: { pathNot: ['^src-main/services/(services|peer-life)\\.ts$', rooms.compose[0]] },
+      to: { path: '^src-main/services/running-peer\\.ts$' },
     },
     {
       ...fence(Object.entries(typeRooms)[0]),
@@ -261,7 +287,7 @@ export default {
       name: 'no-cycles',
       severity: 'error',
       from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+      to: { circular: true },
     },
     { name: 'no-unresolved', severity: 'error', from: {}, to: { couldNotResolve: true } },
     {

@@ -10,7 +10,7 @@ import { folderBirth } from './services/swarm/folder-birth.ts';
 import { beginBoot, bindJournal, newIncarnation, type NodeRecord } from './services/common/node-record.ts';
 import type { PeerOpening } from './services/peer-life.ts';
 import { becomeSuspect } from './services/disk/suspect-home.ts';
-import type { SwarmHome } from './services/swarm/swarm-home.ts';
+import type { SwarmHome } from './services/common/home-paths.ts';
 import { fail, FailureError, ok, type Failure, type Result, valueOf } from '../shared/domain/failure.ts';
 
 /** What the disk says about this machine's past in one membership. */

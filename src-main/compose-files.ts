@@ -23,7 +23,7 @@ import { Inputs } from './services/jobs/inputs.ts';
 import { Logs } from './services/jobs/output/logs.ts';
 import { SharedResults } from './services/files/shared-results.ts';
 import { SubmissionRecords } from './services/files/submission-records.ts';
-import type { SwarmHome } from './services/swarm/swarm-home.ts';
+import type { SwarmHome } from './services/common/home-paths.ts';
 import type { Machine } from './compose-base.ts';
 import type { Joined } from './compose-jobs.ts';
 

@@ -17,7 +17,7 @@ import { JoinedReplica } from './services/jobs/log/joined-replica.ts';
 import type { LogFolder } from './services/jobs/log/log-disk.ts';
 import type { Replica } from './services/log/replica.ts';
 import type { SessionKeeper } from './services/log/session-keeper.ts';
-import type { SwarmHome } from './services/swarm/swarm-home.ts';
+import type { SwarmHome } from './services/common/home-paths.ts';
 
 /** The same, with a replica that also shows the jobs of all job logs. */
 export interface Joined extends Omit<Base, 'replica'> {

@@ -7,7 +7,7 @@ import { queueBytesInLog } from './core/machine/limits.ts';
 import { tooEarlyFor } from './core/node/level-gate.ts';
 import { levelViewOf } from './services/common/level-view.ts';
 import { nodeRef } from './services/common/names.ts';
-import type { RunningPeer } from './services/common/running-peer.ts';
+import type { RunningPeer } from './services/running-peer.ts';
 import type { PromisedCopies } from './services/files/promised-copies.ts';
 import { CopyKeepers } from './services/queues/copy-keepers.ts';
 import { LargeBodies } from './services/queues/large-bodies.ts';

@@ -15,7 +15,7 @@ import { OutgoingMail } from './services/mail/outgoing-mail.ts';
 import { Topics } from './services/topics/topics.ts';
 import type { SessionKeeper } from './services/log/session-keeper.ts';
 import type { Hints } from './services/swarm/hints.ts';
-import type { SwarmHome } from './services/swarm/swarm-home.ts';
+import type { SwarmHome } from './services/common/home-paths.ts';
 
 /** Messages for programs of one machine. */
 export async function createMailParts(

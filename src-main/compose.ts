@@ -28,7 +28,7 @@ import type { Logger } from './ports/logger.ts';
 import { createServiceCalls } from './services/calls/service-calls.ts';
 import { DiskCare } from './services/disk/disk-care.ts';
 import { Changes } from './services/common/live-view.ts';
-import type { RunningPeer } from './services/common/running-peer.ts';
+import type { RunningPeer } from './services/running-peer.ts';
 import { PairingRequests } from './services/swarm/pairing-requests.ts';
 import { PeerLife } from './services/peer-life.ts';
 import { createHost } from './services/swarm/host-service.ts';

@@ -1,5 +1,3 @@
-import type { Words } from './words.ts';
-
 /** More texts than a window shows in a while. */
 const knownMax = 5_000;
 const sentenceMax = 400;
@@ -35,7 +33,7 @@ interface Pattern {
  * cannot be translated whole stays as it is.
  */
 export class Sentences {
-  readonly #words: Words;
+  readonly #words: Readonly<Record<string, string>>;
   readonly #decimalSign: string;
   /** By a word that each needs: to try them all would take longer than to draw the list that they are in. */
   readonly #patterns: ReadonlyMap<string, readonly Pattern[]>;
@@ -44,7 +42,7 @@ export class Sentences {
   readonly #parts = new Map<string, string | null>();
 
   /** `decimalSign` stands where the English has a point. */
-  constructor(words: Words, decimalSign = '.') {
+  constructor(words: Readonly<Record<string, string>>, decimalSign = '.') {
     this.#words = words;
     this.#decimalSign = decimalSign;
     const patterns = Object.entries(words)

@@ -11,9 +11,11 @@ import type { Changes } from './common/live-view.ts';
 import { memberNamed } from './common/names.ts';
 import { selfRemoved } from './common/removal.ts';
 import { handOverSeat } from './consensus/seat-handover.ts';
-import type { PeerHolder, RunningPeer } from './common/running-peer.ts';
+import type { PeerHolder } from './common/peer-holder.ts';
+import type { RunningPeer } from './running-peer.ts';
 import type { InvitationWish, SwarmDoor } from './swarm/swarm-service.ts';
-import { lastSetAside, setAside, type SwarmHome } from './swarm/swarm-home.ts';
+import { lastSetAside, setAside } from './swarm/swarm-home.ts';
+import type { SwarmHome } from './common/home-paths.ts';
 
 /** How long a voter that leaves for good waits until the others have chosen voters without it. */
 const leaveMs = 8_000;
@@ -60,7 +62,7 @@ export interface PeerLifeOptions {
 }
 
 /** The peer of this machine across its memberships: none, then one, then perhaps none again, in one process. */
-export class PeerLife implements PeerHolder, SwarmDoor {
+export class PeerLife implements PeerHolder<RunningPeer>, SwarmDoor {
   readonly self: NodeId;
   readonly #options: PeerLifeOptions;
   #opened: OpenedPeer | null = null;

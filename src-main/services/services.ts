@@ -24,7 +24,8 @@ import { createPeersService, createPolicyService } from './swarm/peers-service.t
 import type { Lending } from './swarm/lending.ts';
 import type { PolicyFile } from './swarm/policy.ts';
 import type { RecentFolders } from './files/recent-folders.ts';
-import type { PeerHolder } from './common/running-peer.ts';
+import type { PeerHolder } from './common/peer-holder.ts';
+import type { RunningPeer } from './running-peer.ts';
 import { createSwarmService, type IssuedInvitations, type Neighbours, type SwarmDoor } from './swarm/swarm-service.ts';
 import { createStartupService } from './swarm/startup-service.ts';
 import { createOutagesService } from './outages/outages-service.ts';
@@ -35,7 +36,7 @@ import { createSandboxService, type Confinement } from './jobs/run/confinement.t
 import { createTasksService } from './jobs/tasks-service.ts';
 
 export interface ServicesOptions {
-  readonly holder: PeerHolder;
+  readonly holder: PeerHolder<RunningPeer>;
   readonly door: SwarmDoor;
   readonly invitations: IssuedInvitations;
   readonly requests: PairingRequests;

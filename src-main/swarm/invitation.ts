@@ -2,28 +2,12 @@ import { assert } from '../../shared/assert.ts';
 import { ok } from '../../shared/domain/failure.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
-import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+import type { SwarmId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
 import { packAddresses, unpackAddresses } from './address-bytes.ts';
-import { contentOf, damaged, linkTo, newer, unquote } from './link-text.ts';
+import { contentOf, damaged, linkTo, newer, unquote, type InvitationLink } from './link-text.ts';
 import { readOlderInvitation } from './older-invitation.ts';
 import { nodeIdOf, publicKeyOf } from './signature.ts';
-
-/**
- * What a link tells the machine that joins with it. The shorter it is, the easier its code is to scan: all else the inviter
- * says itself, over a channel that has proved its key.
- */
-export interface InvitationLink {
-  readonly inviter: NodeId;
-  /** Where the inviter listens for pairing, without its id. */
-  readonly addresses: readonly string[];
-  /** 128 bits in hex. Whoever has them before they are used may ask to join: they are a secret for minutes. */
-  readonly secret: string;
-  /** A link has it in whole seconds. */
-  readonly expiresAt: WallTime;
-  /** Named by older links only. */
-  readonly swarm?: SwarmId;
-}
 
 /** An invitation as the inviter knows it. */
 export interface Invitation extends InvitationLink {

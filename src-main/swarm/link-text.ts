@@ -2,6 +2,23 @@ import { createHash } from 'node:crypto';
 import { base32 } from 'multiformats/bases/base32';
 import { fail, ok } from '../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
+import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+
+/**
+ * What a link tells the machine that joins with it. The shorter it is, the easier its code is to scan: all else the inviter
+ * says itself, over a channel that has proved its key.
+ */
+export interface InvitationLink {
+  readonly inviter: NodeId;
+  /** Where the inviter listens for pairing, without its id. */
+  readonly addresses: readonly string[];
+  /** 128 bits in hex. Whoever has them before they are used may ask to join: they are a secret for minutes. */
+  readonly secret: string;
+  /** A link has it in whole seconds. */
+  readonly expiresAt: WallTime;
+  /** Named by older links only. */
+  readonly swarm?: SwarmId;
+}
 
 const prefix = 'skein://join/';
 const linkCharsMax = 4_096;

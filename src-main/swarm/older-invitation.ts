@@ -2,8 +2,7 @@ import { ok } from '../../shared/domain/failure.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import { swarmId, wallTime } from '../../shared/domain/ids.ts';
 import { invitationAddressesMax } from './address-bytes.ts';
-import type { InvitationLink } from './invitation.ts';
-import { damaged, newer } from './link-text.ts';
+import { damaged, newer, type InvitationLink } from './link-text.ts';
 import { parseJson } from './records.ts';
 import { isNodeId } from './signature.ts';
 

@@ -5,7 +5,7 @@ import { openJournal } from '../../../src-main/adapters/disk/segment-journal.ts'
 import { LogCopy } from '../../../src-main/core/job-log/log-copy.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { firstLocalJob } from '../../../src-main/core/machine/limits.ts';
-import type { MutableJob } from '../../../src-main/core/tasks/job.ts';
+import type { MutableJob } from '../../../src-main/core/tasks/mutable-job.ts';
 import { TaskTable } from '../../../src-main/core/tasks/task-table.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
 import { LogDisk } from '../../../src-main/services/jobs/log/log-disk.ts';

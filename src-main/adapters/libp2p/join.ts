@@ -6,7 +6,7 @@ import { swarmId } from '../../../shared/domain/ids.ts';
 import type { SwarmId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { parseInvitation } from '../../swarm/invitation.ts';
-import type { InvitationLink } from '../../swarm/invitation.ts';
+import type { InvitationLink } from '../../swarm/link-text.ts';
 import { decodeMembership } from '../../swarm/membership-set.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import {

@@ -7,7 +7,7 @@ import { apply } from '../state-machine/apply.ts';
 import type { Command, LoggedRequest } from '../state-machine/command.ts';
 import { restoreSnapshot, snapshotTexts } from '../state-machine/snapshot.ts';
 import { createState, type SwarmState } from '../state-machine/state.ts';
-import type { MutableJob } from '../tasks/job.ts';
+import type { MutableJob } from '../tasks/mutable-job.ts';
 import { TaskTable } from '../tasks/task-table.ts';
 
 export interface LogSnapshot {

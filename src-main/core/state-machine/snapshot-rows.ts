@@ -2,7 +2,8 @@ import type { ContentHash, FencingToken, NodeId, SessionId, WallTime } from '../
 import { taskStates } from '../../../shared/domain/task.ts';
 import type { Attempt, AttemptOutcome, TaskState } from '../../../shared/domain/task.ts';
 import { tasksPerBlock } from '../tasks/job.ts';
-import type { MutableJob, MutableTask } from '../tasks/job.ts';
+import type { MutableTask } from '../tasks/job.ts';
+import type { MutableJob } from '../tasks/mutable-job.ts';
 import { inOrder, variantShape } from './record.ts';
 import { branded, isCount, isNumber, isText, listOf, oneOf, optional, orNull, tupleOf } from './shape.ts';
 import type { Shape } from './shape.ts';

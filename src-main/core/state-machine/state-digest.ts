@@ -1,6 +1,7 @@
 import { digestOf } from '../machine/digest.ts';
 import { recordsPerCheckpoint } from '../machine/limits.ts';
-import { tasksPerBlock, type MutableJob } from '../tasks/job.ts';
+import { tasksPerBlock } from '../tasks/job.ts';
+import type { MutableJob } from '../tasks/mutable-job.ts';
 import { jobToSnapshot } from './snapshot.ts';
 import { taskRow } from './snapshot-rows.ts';
 import type { SwarmState } from './state.ts';

@@ -1,7 +1,8 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Attempt, TaskState } from '../../../shared/domain/task.ts';
 import { attemptsKeptMax } from '../machine/limits.ts';
-import { isOpen, type MutableJob, type MutableTask, type Task } from './job.ts';
+import { isOpen, type MutableTask, type Task } from './job.ts';
+import type { MutableJob } from './mutable-job.ts';
 import { avoidedMachinesMax } from './retry.ts';
 import type { Verdict } from './retry.ts';
 import type { Rules } from './rules.ts';

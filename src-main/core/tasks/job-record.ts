@@ -1,8 +1,9 @@
 import type { JobId, NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobSpec, type TaskState } from '../../../shared/domain/task.ts';
 import type { InputCopy, TaskCommand } from './commands.ts';
-import { emptyCounts, forgetRows, jobState, liveCount, tasksPerBlock, type Untouched } from './job.ts';
-import type { Job, MutableJob, MutableTask, Task, TaskCounts } from './job.ts';
+import { emptyCounts, jobState, liveCount, tasksPerBlock, type Untouched } from './job.ts';
+import { forgetRows, type MutableJob } from './mutable-job.ts';
+import type { Job, MutableTask, Task, TaskCounts } from './job.ts';
 import { isLong } from './long-jobs.ts';
 import { isPlain, PackedTasks } from './packed-tasks.ts';
 import { whyStopped } from './stopping.ts';

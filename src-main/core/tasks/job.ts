@@ -2,7 +2,6 @@ import type { ContentHash, JobId, NodeId, SessionId, WallTime } from '../../../s
 import type { Attempt, JobPriority, JobSpec, TaskState } from '../../../shared/domain/task.ts';
 import { taskStates } from '../../../shared/domain/task.ts';
 import type { Arrangement, AttemptKey, InputCopy, OutputSummary } from './commands.ts';
-import type { PackedTasks } from './packed-tasks.ts';
 import type { Share } from './share.ts';
 
 /** How many tasks of a job are in each state; the sum is the job's task count. */
@@ -130,49 +129,8 @@ export interface Untouched extends Pick<Task, 'reason' | 'round'> {
   readonly state: UntouchedState;
 }
 
-export interface MutableJob {
-  readonly id: JobId;
-  readonly submitter: NodeId;
-  readonly spec: JobSpec;
-  readonly taskCount: number;
-  readonly manifest: ContentHash;
-  readonly signature?: string | undefined;
-  readonly submittedAt: WallTime;
-  endedAt: WallTime | null;
-  state: TaskState;
-  readonly counts: Record<TaskState, number>;
-  extraAttempts: number;
-  refusedResults: number;
-  readonly where: Set<NodeId>;
-  readonly rejectedBy: Map<NodeId, string>;
-  readonly lacking: Set<NodeId>;
-  arranged?: Arrangement | undefined;
-  /** Orders arrangements in a merge: the later one wins. */
-  arrangedAt?: number | undefined;
-  readonly attended?: boolean | undefined;
-  blocked?: boolean | undefined;
-  readonly copies: Map<NodeId, InputCopy>;
-  readonly tallies: Map<NodeId, Tally>;
-  /** Tasks that something has happened to. The others cost nothing: they are all in `untouched`. */
-  readonly touched: Map<number, MutableTask>;
-  /** Those of them in a long job that are over and done, and in `touched` no more. */
-  readonly packed: PackedTasks;
-  untouched: Untouched;
-  /** Something has happened to every task below it. */
-  cursor: number;
-  /** Touched tasks that wait, the one that waits longest first. */
-  readonly waiting: Set<number>;
-  /** Texts of blocks of tasks for the next snapshot, kept while nothing in them moves; null or absent: not known. */
-  readonly rows: (string | null)[];
-}
-
 /** Tasks whose text for a snapshot is kept together. */
 export const tasksPerBlock = 256;
-
-/** A task of this block is about to change or has changed: its text is not known any more. */
-export function forgetRows(job: MutableJob, index: number): void {
-  job.rows[Math.floor(index / tasksPerBlock)] = null;
-}
 
 /** A task with a machine in one of these has a live attempt. */
 export const liveTaskStates: ReadonlySet<TaskState> = new Set<TaskState>([

@@ -1,7 +1,8 @@
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { waitingAgain } from './job-record.ts';
-import { isExclusive, isOpen, type MutableJob, type Task } from './job.ts';
+import { isExclusive, isOpen, type Task } from './job.ts';
+import type { MutableJob } from './mutable-job.ts';
 import { lostAttemptsMax } from './retry.ts';
 
 const delayMsMax = 3_600_000;

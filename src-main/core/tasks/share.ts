@@ -3,7 +3,6 @@ import type { MachineFacts } from '../../../shared/domain/machine-facts.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { bytesText } from '../../../shared/domain/sizes.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import type { Job } from './job.ts';
 
 /** What tasks take of a machine, or what it has for them. */
 export interface Share {
@@ -22,7 +21,10 @@ export interface Wish extends Share {
   readonly submitter: NodeId;
 }
 
-export const wishOf = ({ spec, submitter }: Pick<Job, 'spec' | 'submitter'>): Wish => ({ ...shareOf(spec), submitter });
+export const wishOf = ({ spec, submitter }: { readonly spec: JobSpec; readonly submitter: NodeId }): Wish => ({
+  ...shareOf(spec),
+  submitter,
+});
 
 /** The rest stays for the system. */
 const forTasks = 0.9;

@@ -26,7 +26,8 @@ import type {
 } from './commands.ts';
 import { awaitedEnd } from './following.ts';
 import { attemptWith, hasRoom, isFor, isLeased, isOpen, liveAttemptOf } from './job.ts';
-import type { Job, LiveAttempt, MutableJob, MutableTask, Task } from './job.ts';
+import type { Job, LiveAttempt, MutableTask, Task } from './job.ts';
+import type { MutableJob } from './mutable-job.ts';
 import { advanceCursor, createJob, moveTask, setUntouched, taskOf, tasksInState, touch } from './job-record.ts';
 import { KnownFiles, type FilesOfJob } from './known-files.ts';
 import { describeAttempt, LiveAttempts } from './live-attempts.ts';

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { Job, MutableJob } from './job.ts';
+import type { Job } from './job.ts';
+import type { MutableJob } from './mutable-job.ts';
 import { liveCount, priorityOf } from './job.ts';
 import { MinHeap } from './min-heap.ts';
 

@@ -1,7 +1,8 @@
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import { nextRound } from './attempts.ts';
-import type { Job, MutableJob, MutableTask, Tally } from './job.ts';
+import type { Job, MutableTask, Tally } from './job.ts';
+import type { MutableJob } from './mutable-job.ts';
 import { inOrder, moveTask } from './job-record.ts';
 import type { Rules } from './rules.ts';
 

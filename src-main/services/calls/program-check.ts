@@ -1,6 +1,5 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
-import type { LocalSocket, LocalSockets } from '../../ports/local-sockets.ts';
-import type { OfferWish } from './offers.ts';
+import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 
 const answerWithinMs = 2_000;
 const statusBytes = 64;
@@ -8,7 +7,7 @@ const statusBytes = 64;
 /** Whether a program can take calls: it accepts a connection and, where a path is to be asked for, answers it with 2xx or 3xx. */
 export async function checkProgram(
   sockets: LocalSockets,
-  { target, checkPath }: Pick<OfferWish, 'target' | 'checkPath'>,
+  { target, checkPath }: { readonly target: LocalTarget; readonly checkPath: string | null },
 ): Promise<Failure | null> {
   try {
     const socket = await sockets.connect(target, answerWithinMs);

@@ -1,12 +1,21 @@
 import { balancePolicies } from '../../../shared/domain/balance.ts';
 import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { ServiceCalls } from '../../api/services.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { memberNamed, nodeRef } from '../common/names.ts';
-import type { PeerHolder } from '../common/running-peer.ts';
+import type { PeerHolder } from '../common/peer-holder.ts';
 import { requireNonObserver } from './non-observer.ts';
+import type { Switchboard } from './switchboard.ts';
+
+export interface ServiceCallsDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly switchboard: Switchboard;
+}
 
 /** Who may be asked for one call, best first. Whoever could not be reached is not offered again. */
-export function createServiceCalls(holder: PeerHolder): ServiceCalls {
+export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>): ServiceCalls {
   return function* ({ name, on, policy: typed }) {
     const { membership, switchboard } = requireNonObserver(holder, 'call services');
     const policy = typed === undefined ? 'two-random' : balancePolicies.find((known) => known === typed);

@@ -1,19 +1,33 @@
 import { valueOf } from '../../../shared/domain/failure.ts';
 import type { Service } from '../../../shared/contract/services.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import type { LocalSockets } from '../../ports/local-sockets.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Changes } from '../common/live-view.ts';
 import { memberNamed, nodeRef } from '../common/names.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
-import { fromEachPeer, requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import type { Replica } from '../log/replica.ts';
 import { forward } from './forwards.ts';
 import { requireNonObserver } from './non-observer.ts';
+import type { Offers } from './offers.ts';
 import { instancesIn } from './registry.ts';
-import type { Wanted } from './switchboard.ts';
+import type { Wanted, Switchboard } from './switchboard.ts';
+
+export interface ServicesDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly hints: PeerHints;
+  readonly offers: Offers;
+  readonly switchboard: Switchboard;
+}
 
 /** What programs offer and use of each other, for people and scripts. */
 export function createServicesService(
-  holder: PeerHolder,
+  holder: PeerHolder<ServicesDependencies>,
   changes: Changes,
   sockets: LocalSockets,
 ): SkeinServices['services'] {
@@ -44,7 +58,7 @@ export function createServicesService(
   };
 }
 
-function servicesOf(peer: RunningPeer): Service[] {
+function servicesOf(peer: ServicesDependencies): Service[] {
   const byName = Map.groupBy(instancesIn(peer.replica.state()), ({ service }) => service);
   return [...byName].map(([name, instances]) => ({
     name,

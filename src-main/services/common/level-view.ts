@@ -1,9 +1,14 @@
 import type { LevelView } from '../../core/node/level-gate.ts';
 import { rulesOf, type KnownState } from '../../core/state-machine/state.ts';
-import type { RunningPeer } from './running-peer.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+
+export interface LevelViewDependencies {
+  readonly membership: MembershipSet;
+  readonly replica: { state(): KnownState };
+}
 
 /** What tells whether every machine of the swarm understands something new. */
-export const levelViewOf = ({ replica, membership }: Pick<RunningPeer, 'replica' | 'membership'>): LevelView => ({
+export const levelViewOf = ({ replica, membership }: LevelViewDependencies): LevelView => ({
   state: replica.state(),
   members: new Set(membership.members().map(({ id }) => id)),
 });

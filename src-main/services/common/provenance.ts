@@ -1,4 +1,5 @@
-import type { RunningPeer } from './running-peer.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { PeerHints } from './peer-hints.ts';
 
 export interface Provenance {
   readonly consistency: 'quorum' | 'local' | 'gossip' | 'stale';
@@ -13,8 +14,13 @@ export interface Frame<View> {
   readonly view: View;
 }
 
+export interface ProvenanceDependencies {
+  readonly replica: { status(): { readonly applied: number; readonly coordinator: NodeId | null } };
+  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+}
+
 /** How far what the replicated state says can be relied on now. */
-export function provenanceOf(peer: RunningPeer | null): Provenance {
+export function provenanceOf(peer: ProvenanceDependencies | null): Provenance {
   if (peer === null) return { consistency: 'local', ageMs: 0, slot: 0 };
   const { applied, coordinator } = peer.replica.status();
   const ageMs = peer.hints.coordinatorSilentMs();

@@ -2,20 +2,23 @@ import type { LogEntry } from '../../../shared/contract/consensus.ts';
 import { ownerOf } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import type { CommandResult } from '../../core/state-machine/command.ts';
-import { consensusView } from './consensus-view.ts';
+import { consensusView, type ConsensusViewDependencies } from './consensus-view.ts';
 import type { AppliedEntry } from './coordination-record.ts';
 import type { Changes } from '../common/live-view.ts';
 import { nodeRef } from '../common/names.ts';
 import { wordsOf } from '../log/command-words.ts';
 import { provenanceOf, type Frame } from '../common/provenance.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 
 type LogTail = Awaited<ReturnType<SkeinServices['consensus']['log']>>['view'];
 type Status = Awaited<ReturnType<SkeinServices['consensus']['status']>>['view'];
 
 /** How the log is agreed on, for people who want to see it, and for those who must find out what is wrong. */
-export function createConsensusService(holder: PeerHolder, changes: Changes): SkeinServices['consensus'] {
-  const frame = <View>(view: (peer: RunningPeer) => View): Frame<View> => {
+export function createConsensusService(
+  holder: PeerHolder<ConsensusViewDependencies>,
+  changes: Changes,
+): SkeinServices['consensus'] {
+  const frame = <View>(view: (peer: ConsensusViewDependencies) => View): Frame<View> => {
     const peer = requirePeer(holder);
     return { sequence: changes.sequence, provenance: provenanceOf(peer), view: view(peer) };
   };
@@ -29,7 +32,7 @@ export function createConsensusService(holder: PeerHolder, changes: Changes): Sk
   };
 }
 
-function tail(peer: RunningPeer, limit: number): LogTail {
+function tail(peer: ConsensusViewDependencies, limit: number): LogTail {
   const entries = peer.coordination.entries(limit);
   return {
     entries: entries.map((entry) => entryView(peer, entry)),
@@ -37,7 +40,7 @@ function tail(peer: RunningPeer, limit: number): LogTail {
   };
 }
 
-function entryView(peer: RunningPeer, { slot, at, request, result }: AppliedEntry): LogEntry {
+function entryView(peer: ConsensusViewDependencies, { slot, at, request, result }: AppliedEntry): LogEntry {
   if (request === null) {
     const text = 'An entry without a command: a barrier, a filled gap or a change of voters';
     return { slot, at, type: 'barrier', node: null, text, outcome: '', refused: false };

@@ -1,15 +1,33 @@
 import type { ConsensusView, ReplicaView } from '../../../shared/contract/consensus.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
 import { quorumOf, voterIn, type VoterConfig } from '../../core/paxos/voters.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { DiskTiming } from '../disk/disk-timing.ts';
+import type { Replica } from '../log/replica.ts';
+import type { Recovery } from '../recovery/recovery.ts';
+import type { CoordinationRecord } from './coordination-record.ts';
 import { divergenceReason, divergenceText, isRecent } from './divergence-words.ts';
 import { waitersOf } from '../locks/locks-view.ts';
 import { nodeRef } from '../common/names.ts';
 import { pinAndRank } from './pins.ts';
 import { recoveriesView } from '../recovery/recovery-view.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+
+export interface ConsensusViewDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly network: Pick<PeerNetwork, 'peers'>;
+  readonly replica: Replica;
+  readonly hints: PeerHints;
+  readonly coordination: CoordinationRecord;
+  readonly diskTiming: DiskTiming;
+  journalBytes(): number;
+  readonly recovery: Recovery;
+}
 
 /** Ballot, configuration, replicas and history as this machine knows them. */
-export function consensusView(peer: RunningPeer): ConsensusView {
+export function consensusView(peer: ConsensusViewDependencies): ConsensusView {
   const { role, coordinator, config, committed, applied, ...known } = peer.replica.status();
   const ballot = known.ballot ?? peer.coordination.lastBallot;
   const since = peer.hints.coordinatorSince();
@@ -46,7 +64,7 @@ export function consensusView(peer: RunningPeer): ConsensusView {
   };
 }
 
-function divergencesOf(peer: RunningPeer, committed: Slot): ConsensusView['divergences'] {
+function divergencesOf(peer: ConsensusViewDependencies, committed: Slot): ConsensusView['divergences'] {
   return peer.coordination
     .divergences()
     .filter((divergence) => isRecent(divergence, committed))
@@ -59,12 +77,12 @@ function divergencesOf(peer: RunningPeer, committed: Slot): ConsensusView['diver
     }));
 }
 
-const connectedTo = (peer: RunningPeer): ReadonlySet<string> =>
+const connectedTo = (peer: ConsensusViewDependencies): ReadonlySet<string> =>
   new Set([peer.self, ...peer.network.peers().flatMap((link) => (link.connected ? [link.id] : []))]);
 
 /** Voters in the order of their configuration, then learners by name. */
 function replicasOf(
-  peer: RunningPeer,
+  peer: ConsensusViewDependencies,
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
 ): ConsensusView['replicas'] {
@@ -77,7 +95,12 @@ function replicasOf(
   return [...voters, ...learners].map((node) => replicaView(peer, node, config, connected.has(node)));
 }
 
-function replicaView(peer: RunningPeer, node: NodeId, config: VoterConfig | null, reachable: boolean): ReplicaView {
+function replicaView(
+  peer: ConsensusViewDependencies,
+  node: NodeId,
+  config: VoterConfig | null,
+  reachable: boolean,
+): ReplicaView {
   const { committed: here, coordinator } = peer.replica.status();
   const self = node === peer.self;
   const seat = config === null ? undefined : voterIn(config, node);
@@ -105,7 +128,7 @@ function replicaView(peer: RunningPeer, node: NodeId, config: VoterConfig | null
 }
 
 function quorumOfView(
-  peer: RunningPeer,
+  peer: ConsensusViewDependencies,
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
 ): ConsensusView['quorum'] {
@@ -124,7 +147,10 @@ function quorumOfView(
 }
 
 /** A machine that is alone has one copy of everything, and is shown as alone instead. */
-function singleCopiesOf(peer: RunningPeer, config: VoterConfig | null): ConsensusView['log']['singleCopies'] {
+function singleCopiesOf(
+  peer: ConsensusViewDependencies,
+  config: VoterConfig | null,
+): ConsensusView['log']['singleCopies'] {
   const only = config?.voters.length === 1 ? config.voters[0]?.node : undefined;
   const others = peer.membership.members().filter((member) => member.id !== only);
   if (only === undefined || others.length === 0) return null;
@@ -136,7 +162,7 @@ function singleCopiesOf(peer: RunningPeer, config: VoterConfig | null): Consensu
 }
 
 /** The name of the only voter, where there is one. */
-function loneVoter(peer: RunningPeer, config: VoterConfig): string {
+function loneVoter(peer: ConsensusViewDependencies, config: VoterConfig): string {
   const [only] = config.voters;
   if (only === undefined || config.voters.length !== 1) return '';
   const { name } = nodeRef(peer.membership, only.node);
@@ -159,7 +185,7 @@ function failureWords(count: number, reachable: number, needed: number, mayFail:
 
 /** One sentence per missing voter, and what waits here meanwhile. */
 function waitsOf(
-  peer: RunningPeer,
+  peer: ConsensusViewDependencies,
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
 ): ConsensusView['waits'] {

@@ -2,10 +2,15 @@ import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { CoordinationPin } from '../../../shared/domain/member.ts';
 import { voterIn } from '../../core/paxos/voters.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/names.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { Replica } from '../log/replica.ts';
 
-type Pinning = Pick<RunningPeer, 'self' | 'replica' | 'membership'>;
+interface Pinning {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly membership: MembershipSet;
+}
 
 /** What is asked of a machine as coordinator, and how much it is wanted, as the log says. */
 export function pinAndRank(peer: Pinning, node: NodeId): { pin: CoordinationPin; rank: number | null } {

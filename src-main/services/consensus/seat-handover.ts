@@ -2,13 +2,19 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Departure } from '../../core/membership/choice.ts';
 import { voterIn } from '../../core/paxos/voters.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { Replica } from '../log/replica.ts';
 
 /** Between looks at whether the seat has another holder. */
 const lookMs = 50;
 
 /** What a hand-over looks at and says. */
-type DepartingPeer = Pick<RunningPeer, 'self' | 'replica' | 'network' | 'announceDeparture'>;
+interface DepartingPeer {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly network: Pick<PeerNetwork, 'peers'>;
+  announceDeparture(departure: Departure | null): void;
+}
 
 /**
  * Says goodbye while it can still be heard and waits, at most `withinMs`, until the others go on without this seat:

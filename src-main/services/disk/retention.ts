@@ -11,7 +11,7 @@ import type { Replica } from '../log/replica.ts';
 import { pruneSuspects } from './suspect-home.ts';
 import { PromisedCopies } from '../files/promised-copies.ts';
 import { SubmissionRecords } from '../files/submission-records.ts';
-import type { SwarmHome } from '../swarm/swarm-home.ts';
+import type { SwarmHome } from '../common/home-paths.ts';
 
 const firstLookMs = 60_000;
 const lookMs = 3_600_000;

@@ -4,7 +4,7 @@ import { FailureError } from '../../../shared/domain/failure.ts';
 import { readFailure } from '../common/file-failure.ts';
 import { newIncarnation, type NodeRecord } from '../common/node-record.ts';
 import { removeFolder } from '../common/remove-folder.ts';
-import type { SwarmHome } from '../swarm/swarm-home.ts';
+import type { SwarmHome } from '../common/home-paths.ts';
 
 /** Earlier journals kept, for a person or a recovery of the swarm to look at. */
 const suspectKept = 3;

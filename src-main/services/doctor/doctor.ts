@@ -1,28 +1,37 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/names.ts';
-import type { PeerHolder, RunningPeer } from '../common/running-peer.ts';
+import type { PeerHolder } from '../common/peer-holder.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
 import { findingsOf, type Facts } from './findings.ts';
+import type { ReachQuestions } from './reach-questions.ts';
 
-export interface DoctorOptions {
-  readonly holder: PeerHolder;
+export interface DoctorDependencies {
+  readonly membership: MembershipSet;
+  readonly network: PeerNetwork;
+  readonly reach: ReachQuestions;
+}
+
+export interface DoctorOptions<Peer> {
+  readonly holder: PeerHolder<Peer>;
   readonly probe: NetworkProbe;
   readonly nearby: () => Facts['nearby'];
   /** What waits for machines with an earlier version, in words; empty as a rule. */
-  readonly versions: (peer: RunningPeer) => string;
+  readonly versions: (peer: Peer) => string;
   /** What is found beyond the network. */
-  readonly others: (peer: RunningPeer) => readonly Finding[];
+  readonly others: (peer: Peer) => readonly Finding[];
 }
 
 /** Finds out why machines do not see or reach each other. */
-export function createDoctor({
+export function createDoctor<Peer extends DoctorDependencies>({
   holder,
   probe,
   nearby,
   versions,
   others,
-}: DoctorOptions): Pick<SkeinServices['swarm'], 'diagnose'> {
+}: DoctorOptions<Peer>): Pick<SkeinServices['swarm'], 'diagnose'> {
   return {
     diagnose: async () => {
       const peer = holder.current;
@@ -45,15 +54,19 @@ export function createDoctor({
   };
 }
 
-const nameOf = (peer: RunningPeer | null, node: Parameters<typeof nodeRef>[1]): string =>
+const nameOf = (peer: DoctorDependencies | null, node: Parameters<typeof nodeRef>[1]): string =>
   peer === null ? node : nodeRef(peer.membership, node).name;
 
-function portOf(peer: RunningPeer | null): number | null {
+function portOf(peer: DoctorDependencies | null): number | null {
   const port = /\/tcp\/(\d+)/.exec(peer?.network.addresses()[0] ?? '')?.[1];
   return port === undefined ? null : Number(port);
 }
 
-function membersOf({ membership, network }: RunningPeer): { name: string; away: readonly string[]; members: number } {
+function membersOf({ membership, network }: DoctorDependencies): {
+  name: string;
+  away: readonly string[];
+  members: number;
+} {
   const away = network.peers().filter(({ connected }) => !connected);
   return {
     name: membership.genesis.name,

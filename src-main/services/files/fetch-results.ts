@@ -1,15 +1,23 @@
 import { deferredDays } from '../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import type { JobId } from '../../../shared/domain/ids.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/names.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { Delivery } from './delivery.ts';
+import type { KeptResults } from './kept-results.ts';
+
+export interface FetchResultsDependencies {
+  readonly membership: MembershipSet;
+  readonly keptResults: KeptResults;
+  readonly delivery: Delivery;
+}
 
 /**
  * Asks the workers that keep large results of a job to send them. Resolves with the number of tasks once they have agreed; the files
  * then arrive like any other results. Throws for a worker that is unreachable or has dropped them, after asking all the others.
  */
 export async function fetchResults(
-  { delivery, keptResults, membership }: Pick<RunningPeer, 'delivery' | 'keptResults' | 'membership'>,
+  { delivery, keptResults, membership }: FetchResultsDependencies,
   job: JobId,
   signal: AbortSignal,
 ): Promise<number> {

@@ -6,14 +6,18 @@ import type { Folder } from '../../../shared/contract/files.ts';
 import { FailureError, fail, type FailureCode } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../api/services.ts';
-import { requirePeer, type PeerHolder } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { succeeds } from '../common/succeeds.ts';
+import type { JobUploads } from './job-uploads.ts';
 import type { RecentFolders } from './recent-folders.ts';
 
 const entriesMax = 500;
 
 /** Shows this machine's folders to whoever fills in a form here, and keeps what a browser hands over for it. */
-export function createFilesService(recent: RecentFolders, holder: PeerHolder): SkeinServices['files'] {
+export function createFilesService(
+  recent: RecentFolders,
+  holder: PeerHolder<{ readonly jobUploads: JobUploads }>,
+): SkeinServices['files'] {
   return {
     places: async () => ({ home: homedir(), recent: [...recent.list()] }),
     look: async ({ path }) => lookInto(path),

@@ -6,14 +6,17 @@ import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import type { ResultDownload, SkeinServices } from '../../api/services.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { requireReadable } from '../common/may-read.ts';
 import { nodeRef, readSelector } from '../common/names.ts';
 import { parseJson } from '../common/node-record.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { isRecord } from '../common/stream-messages.ts';
 import { fetchResults } from './fetch-results.ts';
+import type { KeptResults } from './kept-results.ts';
 import { readerOf, wholeFile, type ResultsReader } from './results-reader.ts';
-import { JobResults } from './results.ts';
+import { JobResults, type ResultsParts } from './results.ts';
+import type { SharedResults } from './shared-results.ts';
 
 /** Long enough for a browser that asks where to save it. */
 const ticketMs = 10 * 60_000;
@@ -27,8 +30,14 @@ interface Found {
   readonly reader: ResultsReader;
 }
 
+export interface ResultsDependencies extends ResultsParts {
+  readonly membership: MembershipSet;
+  readonly keptResults: KeptResults;
+  readonly sharedResults: SharedResults;
+}
+
 /** Shows the files that jobs brought back to whoever sits at this machine. */
-export function createResultsService(holder: PeerHolder, clock: Clock): SkeinServices['results'] {
+export function createResultsService(holder: PeerHolder<ResultsDependencies>, clock: Clock): SkeinServices['results'] {
   return {
     list: async ({ selector, from }) => {
       const peer = requirePeer(holder);
@@ -62,7 +71,7 @@ export function createResultsService(holder: PeerHolder, clock: Clock): SkeinSer
 }
 
 export const createResultDownload =
-  (holder: PeerHolder, clock: Clock): ResultDownload =>
+  (holder: PeerHolder<ResultsDependencies>, clock: Clock): ResultDownload =>
   async (ticket) => {
     const wanted = wantedIn(ticket, clock.wall());
     if (wanted === null) return null;
@@ -74,7 +83,7 @@ export const createResultDownload =
   };
 
 /** Throws `not-found` for a job of this machine of which it does not know where its results are. */
-async function resultsOf(peer: RunningPeer, selector: string): Promise<Found> {
+async function resultsOf(peer: ResultsDependencies, selector: string): Promise<Found> {
   const state = peer.replica.state();
   const job = state.tasks.job(readSelector(state, peer.self, selector).job);
   if (job === null) throw new FailureError(fail('not-found', `There is no job ${selector} any more.`).failure);

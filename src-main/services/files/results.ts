@@ -4,19 +4,22 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import type { ResultFile, ResultPage, ResultRef } from '../../../shared/contract/results.ts';
 import { readableName } from '../../../shared/domain/file-names.ts';
 import { FailureError, fail, unlessFailure } from '../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import { decidingNumber, type Job } from '../../core/tasks/job.ts';
+import type { ContentStore } from '../../ports/content-store.ts';
 import { systemPath } from '../../system-path.ts';
 import { readFailure } from '../common/file-failure.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { Replica } from '../log/replica.ts';
 import { attemptNamed } from './attempt-numbers.ts';
+import type { Delivery } from './delivery.ts';
 import { realPath } from './folder-walk.ts';
 import { holdablePath } from './foreign-names.ts';
 import { readOutputList } from './manifest.ts';
 import { nameFrom } from './result-folder.ts';
 import { wordsOf } from './result-placer.ts';
 import { filesOf } from './staged-entries.ts';
-import type { SubmissionHistory } from './submission-records.ts';
+import type { SubmissionHistory, SubmissionRecords } from './submission-records.ts';
 
 /** Files after which a page of results ends, with those of its last task. */
 const pageFiles = 200;
@@ -34,7 +37,13 @@ interface Found extends Pick<ResultFile, 'place' | 'bytes' | 'state'> {
   readonly entry: StagedEntry;
 }
 
-export type ResultsParts = Pick<RunningPeer, 'self' | 'replica' | 'store' | 'delivery' | 'submissions'>;
+export interface ResultsParts {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly store: ContentStore;
+  readonly delivery: Delivery;
+  readonly submissions: SubmissionRecords;
+}
 
 /** Results of one job of this machine, in its folder. */
 export class JobResults {

@@ -1,4 +1,5 @@
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
+import { bytesText } from '../../../shared/domain/sizes.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
@@ -19,6 +20,15 @@ export interface Transfer {
   readonly bytes: number;
   readonly total: number;
   readonly bytesPerSecond: number;
+}
+
+/** “1.2 GiB of 3.0 GiB, 30.1 MiB/s, 60 s left”. What is only beginning has no rate yet. */
+export function transferText({ bytes, total, bytesPerSecond }: Transfer): string {
+  const far = `${bytesText(bytes)} of ${bytesText(total)}`;
+  if (bytesPerSecond === 0) return far;
+  const seconds = Math.ceil((total - bytes) / bytesPerSecond);
+  const left = seconds < 120 ? `${String(seconds)} s` : `${String(Math.ceil(seconds / 60))} min`;
+  return `${far}, ${bytesText(Math.round(bytesPerSecond))}/s, ${left} left`;
 }
 
 /** Something whose speed is worked out from time to time. */

@@ -8,7 +8,7 @@ import type { TakeUpload } from '../../api/services.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { readFailure } from '../common/file-failure.ts';
 import { removeTree } from '../common/remove-folder.ts';
-import { requirePeer, type PeerHolder } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { isInnerPath } from './staged-entries.ts';
 
 /** A page that was closed half-way leaves its files for so long. */
@@ -80,6 +80,6 @@ export class Uploads {
 }
 
 export const createTakeUpload =
-  (holder: PeerHolder): TakeUpload =>
+  (holder: PeerHolder<{ readonly uploads: Uploads }>): TakeUpload =>
   (part, bytes) =>
     requirePeer(holder).uploads.write(part, bytes);

@@ -1,16 +1,24 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
-import { kvKey } from '../../../shared/domain/ids.ts';
+import { kvKey, type NodeId } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import { kvValueBytesMax } from '../../core/machine/limits.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/names.ts';
-import { requirePeer, type PeerHolder } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import type { Replica } from '../log/replica.ts';
 import { aboutJobs, readJobs } from './read-job.ts';
 import { keyOfSaved, savedJobs } from './saved-jobs.ts';
 import { jobText } from './write-job.ts';
 
+export interface JobFilesDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+}
+
 /** Jobs as texts, and those that the swarm keeps. */
 export function createJobFilesService(
-  holder: PeerHolder,
+  holder: PeerHolder<JobFilesDependencies>,
   values: Pick<SkeinServices['kv'], 'compareAndSet' | 'delete'>,
 ): SkeinServices['jobFiles'] {
   return {

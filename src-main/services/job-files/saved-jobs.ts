@@ -4,8 +4,9 @@ import { basename, extname, join } from 'node:path';
 import type { SavedJob } from '../../../shared/contract/job-files.ts';
 import { unlessFailure } from '../../../shared/domain/failure.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/names.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { Replica } from '../log/replica.ts';
 import { aboutJobs } from './read-job.ts';
 
 const prefix = 'skein/jobs/';
@@ -20,7 +21,13 @@ const examplesFolder = ['jobs', '../../../examples/jobs']
   .find((folder) => existsSync(folder));
 
 /** What the swarm has under names, and the examples, by their names. One that somebody saved takes the place of an example. */
-export async function savedJobs({ replica, membership }: RunningPeer): Promise<readonly SavedJob[]> {
+export async function savedJobs({
+  replica,
+  membership,
+}: {
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+}): Promise<readonly SavedJob[]> {
   const found = new Map((await examples()).map((job) => [job.name, job]));
   for (const { key, value, by, at } of replica.state().kv.list(prefixRange(prefix), savedMax)) {
     const name = key.slice(prefix.length);

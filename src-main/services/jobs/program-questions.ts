@@ -9,12 +9,14 @@ import type { Worker } from '../../core/tasks/placement.ts';
 import type { ProgramSearch } from '../../ports/program-search.ts';
 import type { ProgramVersion } from '../../ports/program-version.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { askOne } from '../common/question.ts';
 import type { PlaceholderValues } from '../common/placeholders.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
 import { isRecord, StreamReader, writeMessage } from '../common/stream-messages.ts';
+import type { Replica } from '../log/replica.ts';
+import type { Jobs } from './jobs.ts';
 import { workersOf } from './views/jobs-view.ts';
-import { whoHas } from './run/needed-programs.ts';
+import { whoHas, type ProgramAnswer } from './run/needed-programs.ts';
 import { prospectOf } from './views/prospects.ts';
 import { isOfMachine } from './run/programs.ts';
 
@@ -26,11 +28,6 @@ const versionCharsMax = 50;
 const questionBytesMax = 16 * 1_024;
 /** Machines asked for one job. Of the others its tasks find out. */
 const askedMax = 64;
-
-export interface ProgramAnswer {
-  readonly has: boolean | null;
-  readonly version: string | null;
-}
 
 export interface ProgramQuestionsOptions {
   readonly self: NodeId;
@@ -120,9 +117,17 @@ export class ProgramQuestions {
 /** A job that is not in the log yet, and where its program is as far as machines have said. */
 export type Outlook = Pick<Job, 'spec' | 'submitter' | 'rejectedBy' | 'lacking' | 'where'>;
 
+export interface OutlookDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: Jobs;
+  readonly programs: ProgramQuestions;
+}
+
 /** `first`: what its placeholders stand for in one of its tasks. `isUrgent`: nobody is asked about what this machine has. */
 export async function outlookOf(
-  peer: RunningPeer,
+  peer: OutlookDependencies,
   spec: JobSpec,
   first: PlaceholderValues | undefined,
   isUrgent = false,
@@ -147,7 +152,7 @@ export async function outlookOf(
 }
 
 /** For whoever submits it: that it will wait or never run, or where its program is. Empty where nothing is known against any machine. */
-export function outlookWarnings(peer: RunningPeer, job: Outlook): readonly string[] {
+export function outlookWarnings(peer: OutlookDependencies, job: Outlook): readonly string[] {
   const prospect = prospectOf(peer, job);
   if (prospect !== null)
     return [`${prospect.isHopeless ? 'It can never run as things are' : 'It waits'}: ${prospect.words}.`];
@@ -159,7 +164,7 @@ export function outlookWarnings(peer: RunningPeer, job: Outlook): readonly strin
  * Machines that the job need not try. When its program is nowhere one of them is left to say so, if possible one that can at once.
  * Where each has a task of its own, each says it for itself.
  */
-export function passedOver(peer: RunningPeer, job: Outlook): readonly NodeId[] | undefined {
+export function passedOver(peer: OutlookDependencies, job: Outlook): readonly NodeId[] | undefined {
   if (job.spec.eachMachine === true) return undefined;
   const workers = workersOf(peer);
   const lacking = workers.filter(({ node }) => job.lacking.has(node));

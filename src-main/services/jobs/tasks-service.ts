@@ -3,18 +3,20 @@ import type { SkeinServices } from '../../api/services.ts';
 import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId } from '../../../shared/domain/ids.ts';
 import { submissionSchema, type CheckedSubmission, type JobDetail } from '../../../shared/contract/tasks.ts';
+import type { Command } from '../../core/state-machine/command.ts';
 import { hasStarted, priorityOf, type Job } from '../../core/tasks/job.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { abandonment } from './assign/housekeeping.ts';
+import type { Inputs } from './inputs.ts';
 import type { JobStore } from './log/job-store.ts';
 import { readOutputs } from './output/both-outputs.ts';
 import { waitingMessages } from './submit/claimed-messages.ts';
 import { attemptOf } from './output/bulk-output.ts';
 import { lastErrors } from './output/last-errors.ts';
-import { explain } from './views/explain.ts';
+import { explain, type ExplainDependencies } from './views/explain.ts';
 import { checkFirst } from './submit/first-only.ts';
 import { JobList, ToldJobs, type JobChanges } from './views/job-list.ts';
-import { jobDetail, jobView, jobsView, workersOf, type TaskPage } from './views/jobs-view.ts';
+import { jobDetail, jobView, jobsView, workersOf, type TaskPage, type JobViewDependencies } from './views/jobs-view.ts';
 import type { Changes } from '../common/live-view.ts';
 import { nodeRef, readSelector } from '../common/names.ts';
 import { labelOf } from '../common/placeholders.ts';
@@ -27,30 +29,36 @@ import { whyNotNow } from './views/why-not-now.ts';
 import { prospectOf } from './views/prospects.ts';
 import { Readings } from './submit/readings.ts';
 import type { RecentFolders } from '../files/recent-folders.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { swarmTimelineOf, timelineOf } from './views/timeline.ts';
-import { unaskedFiles } from './output/unasked-files.ts';
+import { unaskedFiles, type UnaskedFilesDependencies } from './output/unasked-files.ts';
 import { changedInputs } from './submit/changed-inputs.ts';
 import { withCurrentList } from './submit/current-inputs.ts';
 import { NothingNew } from './submit/done-before.ts';
 import { dryRunOf } from './submit/dry-run.ts';
 import { taskCommand } from './run/task-command.ts';
 import { checkAssigner, type SubmissionPlan } from './submit/submission.ts';
-import { planFor, submitJob, valuesOf, warningsOf } from './submit/submit-job.ts';
+import { planFor, submitJob, valuesOf, warningsOf, type SubmitDependencies } from './submit/submit-job.ts';
 
 const previewTasks = 5;
 /** About as many as a page reads and draws at once without a pause. */
 const timelineAttempts = 10_000;
 
+export interface TasksDependencies
+  extends SubmitDependencies, JobViewDependencies, ExplainDependencies, UnaskedFilesDependencies {
+  readonly inputs: Inputs;
+  readonly plans: { noteUpToDate(outcome: NothingNew): void };
+}
+
 /** Submits, shows, cancels and explains work. */
 export function createTasksService(
-  holder: PeerHolder,
+  holder: PeerHolder<TasksDependencies>,
   changes: Changes,
   recentFolders: RecentFolders,
   clock: Clock,
 ): SkeinServices['tasks'] {
   const readings = new Readings(clock);
-  const frame = <View>(peer: RunningPeer, view: View): Frame<View> => ({
+  const frame = <View>(peer: TasksDependencies, view: View): Frame<View> => ({
     sequence: changes.sequence,
     provenance: jobsProvenance(peer),
     view,
@@ -201,7 +209,7 @@ interface ShowInput {
 }
 
 /** Without a coordinator, only unfinished jobs in the consensus log may be out of date. */
-function jobsProvenance(peer: RunningPeer | null): Provenance {
+function jobsProvenance(peer: TasksDependencies | null): Provenance {
   const provenance = provenanceOf(peer);
   const isBehind = ({ writer, state }: JobStore): boolean =>
     writer === null && state.tasks.jobs().some(({ endedAt }) => endedAt === null);
@@ -210,7 +218,7 @@ function jobsProvenance(peer: RunningPeer | null): Provenance {
 }
 
 /** A command that is killed cannot cancel its job, which would then run later with nobody watching. */
-function cancelIfAbandoned(peer: RunningPeer, selector: string, signal: AbortSignal): void {
+function cancelIfAbandoned(peer: TasksDependencies, selector: string, signal: AbortSignal): void {
   const { id } = selected(peer, selector).job;
   signal.addEventListener('abort', () => {
     const { tasks } = peer.replica.state();
@@ -218,12 +226,16 @@ function cancelIfAbandoned(peer: RunningPeer, selector: string, signal: AbortSig
   });
 }
 
-async function* wantedParts(peer: RunningPeer, job: JobId, signal: AbortSignal): AsyncGenerator<{ offset: number }> {
+async function* wantedParts(
+  peer: TasksDependencies,
+  job: JobId,
+  signal: AbortSignal,
+): AsyncGenerator<{ offset: number }> {
   for await (const offset of peer.inputs.wanted(job, signal)) yield { offset };
 }
 
 /** For a job of this machine that is run again: throws `not-found` when its files had to make room since it ended. */
-async function reopen(peer: RunningPeer, id: JobId): Promise<void> {
+async function reopen(peer: TasksDependencies, id: JobId): Promise<void> {
   const job = peer.replica.state().tasks.job(id);
   if (job === null || job.submitter !== peer.self || job.counts.succeeded === job.taskCount) return;
   const { manifest } = job;
@@ -233,7 +245,7 @@ async function reopen(peer: RunningPeer, id: JobId): Promise<void> {
 }
 
 /** The plan of a submission, without storing a file or claiming a message. */
-async function planOnly(peer: RunningPeer, asked: CheckedSubmission): Promise<SubmissionPlan> {
+async function planOnly(peer: TasksDependencies, asked: CheckedSubmission): Promise<SubmissionPlan> {
   const input = await withList(await withCurrentList(peer, asked));
   checkAssigner(input);
   checkFirst(input);
@@ -241,7 +253,7 @@ async function planOnly(peer: RunningPeer, asked: CheckedSubmission): Promise<Su
 }
 
 async function preview(
-  peer: RunningPeer,
+  peer: TasksDependencies,
   asked: CheckedSubmission,
 ): Promise<Awaited<ReturnType<SkeinServices['tasks']['preview']>>> {
   const plan = await planOnly(peer, asked);
@@ -273,14 +285,14 @@ async function preview(
   };
 }
 
-function selected(peer: RunningPeer, selector: string): { job: Job; index: number | null } {
+function selected(peer: TasksDependencies, selector: string): { job: Job; index: number | null } {
   const selection = readSelector(peer.replica.state(), peer.self, selector);
   const job = peer.replica.state().tasks.job(selection.job);
   if (job === null) throw new FailureError(fail('not-found', `There is no job ${selection.job}.`).failure);
   return { job, index: selection.index };
 }
 
-async function changed(peer: RunningPeer, command: Parameters<RunningPeer['replica']['propose']>[0]): Promise<number> {
+async function changed(peer: TasksDependencies, command: Command): Promise<number> {
   const answer = valueOf(await peer.replica.propose(command));
   return answer.type === 'tasks-changed' ? answer.count : 0;
 }
@@ -288,7 +300,7 @@ async function changed(peer: RunningPeer, command: Parameters<RunningPeer['repli
 type ReadLog = SkeinServices['tasks']['readLog'];
 
 async function readLog(
-  peer: RunningPeer,
+  peer: TasksDependencies,
   input: Parameters<ReadLog>[0],
   signal: AbortSignal,
 ): Promise<Awaited<ReturnType<ReadLog>>> {

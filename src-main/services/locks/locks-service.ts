@@ -5,13 +5,16 @@ import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import { kindProblem } from '../../core/locks/lock-rules.ts';
 import type { ProgramGuard } from '../../ports/process-runner.ts';
+import type { SessionKeeper } from '../log/session-keeper.ts';
 import { GuardedProcesses } from './guarded-processes.ts';
 import type { Changes } from '../common/live-view.ts';
-import { lockView, locksView } from './locks-view.ts';
+import { lockView, locksView, type LocksViewDependencies } from './locks-view.ts';
 import { nodeRef } from '../common/names.ts';
 import { provenanceOf } from '../common/provenance.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { checkedLock } from './lock-names.ts';
+import type { LostLocks } from './lost-locks.ts';
+import type { OwnLocks } from './own-locks.ts';
 import { acquireLock, namesOf, noSession, releaseWaitMs, type HeldLock, type LockWish } from './task-locks.ts';
 
 type LocksFrame = Awaited<ReturnType<SkeinServices['locks']['list']>>;
@@ -27,8 +30,18 @@ type Holds = Map<string, { readonly session: SessionId; readonly owner: string }
 /** A caller that was told of a loss has this long to stop and hang up. */
 const callerStopsMs = 10_000;
 
+export interface LocksDependencies extends LocksViewDependencies {
+  readonly keeper: SessionKeeper;
+  readonly ownLocks: OwnLocks;
+  readonly lostLocks: LostLocks;
+}
+
 /** Locks for people and scripts: each hold lives exactly as long as its caller keeps reading. */
-export function createLocksService(holder: PeerHolder, changes: Changes, guard: ProgramGuard): SkeinServices['locks'] {
+export function createLocksService(
+  holder: PeerHolder<LocksDependencies>,
+  changes: Changes,
+  guard: ProgramGuard,
+): SkeinServices['locks'] {
   const guarded = new GuardedProcesses(guard);
   const holds: Holds = new Map();
   const listed = (): LocksFrame => {
@@ -110,7 +123,7 @@ export function createLocksService(holder: PeerHolder, changes: Changes, guard: 
 }
 
 async function* hold(
-  peer: RunningPeer,
+  peer: LocksDependencies,
   input: HoldInput,
   signal: AbortSignal,
   guarded: GuardedProcesses,
@@ -182,7 +195,7 @@ const aborted = (signal: AbortSignal): Promise<void> =>
 
 /** Takes a lock for good; whoever gives up waiting takes nothing. */
 async function acquireKept(
-  peer: RunningPeer,
+  peer: LocksDependencies,
   input: Parameters<SkeinServices['locks']['acquire']>[0],
   signal: AbortSignal,
 ): Promise<{ token: number; names: string[] }> {
@@ -200,7 +213,12 @@ async function acquireKept(
   }
 }
 
-function wishOf(peer: RunningPeer, input: Omit<HoldInput, 'wait' | 'waitMs'>, wait: boolean, keeps: boolean): LockWish {
+function wishOf(
+  peer: LocksDependencies,
+  input: Omit<HoldInput, 'wait' | 'waitMs'>,
+  wait: boolean,
+  keeps: boolean,
+): LockWish {
   const { permits, delayMs, label } = input;
   return {
     name: checkedLock(input.name),
@@ -217,7 +235,7 @@ function wishOf(peer: RunningPeer, input: Omit<HoldInput, 'wait' | 'waitMs'>, wa
   };
 }
 
-function heldSession(peer: RunningPeer): SessionId {
+function heldSession(peer: LocksDependencies): SessionId {
   const session = peer.keeper.held;
   if (session !== null) return session;
   throw new FailureError(noSession);
@@ -233,7 +251,7 @@ const notInTime = (name: string, waitMs: number): Failure =>
     .failure;
 
 /** The refusal of a lock that somebody else has, with the name of the machine and what it is for. */
-function withHolder(peer: RunningPeer, wish: LockWish, error: unknown): unknown {
+function withHolder(peer: LocksDependencies, wish: LockWish, error: unknown): unknown {
   if (!(error instanceof FailureError) || error.failure.code !== 'precondition-failed') return error;
   const locks = namesOf(wish).flatMap((name) => peer.replica.state().locks.get(name) ?? []);
   const held = locks.find(({ holders }) => holders.length > 0);
@@ -256,7 +274,7 @@ const noSuchLock = (name: string): Failure =>
   fail('not-found', `Nobody has used the lock ${name} lately.`, 'See all of them with “skein lock list”.').failure;
 
 /** Resolves with why the lock may no longer be relied on; null when the caller is gone. */
-function loss(peer: RunningPeer, held: HeldLock, signal: AbortSignal): Promise<string | null> {
+function loss(peer: LocksDependencies, held: HeldLock, signal: AbortSignal): Promise<string | null> {
   return new Promise((resolve) => {
     const settle = (reason: string | null): void => {
       stopWatching();

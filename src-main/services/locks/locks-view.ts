@@ -1,18 +1,29 @@
 import type { Lock as LockView } from '../../../shared/contract/locks.ts';
-import type { SessionId } from '../../../shared/domain/ids.ts';
+import type { SessionId, NodeId } from '../../../shared/domain/ids.ts';
 import type { Lock, LockDelay, LockHolder, LockWaiter } from '../../core/locks/records.ts';
 import { isKeptReady } from '../../core/locks/turns.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/names.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { Replica } from '../log/replica.ts';
 
-export const locksView = (peer: RunningPeer): { locks: LockView[] } => ({
+export interface LocksViewDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly network: Pick<PeerNetwork, 'peers'>;
+  readonly replica: Replica;
+  readonly hints: PeerHints;
+}
+
+export const locksView = (peer: LocksViewDependencies): { locks: LockView[] } => ({
   locks: peer.replica
     .state()
     .locks.list()
     .map((lock) => lockView(peer, lock)),
 });
 
-export function lockView(peer: RunningPeer, lock: Lock): LockView {
+export function lockView(peer: LocksViewDependencies, lock: Lock): LockView {
   const coordinator = peer.replica.status().coordinator;
   const reachable = new Set([peer.self, ...peer.network.peers().flatMap((link) => (link.connected ? [link.id] : []))]);
   const holderView = (holder: LockHolder): LockView['holders'][number] => ({
@@ -69,7 +80,7 @@ export function lockView(peer: RunningPeer, lock: Lock): LockView {
 /** Whoever waits, without the places that machines keep ready for programs that may come back. */
 export const waitersOf = (lock: Lock): readonly LockWaiter[] => lock.waiters.filter((waiter) => !isKeptReady(waiter));
 
-function readyPlaces(peer: RunningPeer, lock: Lock): LockView['ready'] {
+function readyPlaces(peer: LocksViewDependencies, lock: Lock): LockView['ready'] {
   const ready = lock.waiters.filter(isKeptReady).map(({ node }) => node);
   return [...new Set(ready)].map((node) => ({
     node: nodeRef(peer.membership, node),
@@ -84,10 +95,10 @@ function stateOf(lock: Lock, isHeard: boolean): LockView['state'] {
 }
 
 /** The coordinator counts a lease down; the others know when they saw its renewal applied, which is never earlier. */
-const leaseLeft = (peer: RunningPeer, session: SessionId): number | null =>
+const leaseLeft = (peer: LocksViewDependencies, session: SessionId): number | null =>
   peer.replica.leaseLeftMs(session) ??
   peer.hints.leaseLeftMs(session, peer.replica.state().sessions.get(session)?.ttlMs ?? 0);
 
 /** Only the coordinator counts a delay; elsewhere null. */
-const delayLeft = (peer: RunningPeer, lock: Lock, { since, delayMs }: LockDelay): number | null =>
+const delayLeft = (peer: LocksViewDependencies, lock: Lock, { since, delayMs }: LockDelay): number | null =>
   peer.replica.delayLeftMs(lock.name, since, delayMs);

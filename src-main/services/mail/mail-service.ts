@@ -5,11 +5,17 @@ import type { SkeinServices } from '../../api/services.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Changes } from '../common/live-view.ts';
 import { memberNamed, nodeRef } from '../common/names.ts';
-import { fromEachPeer, requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { Letter } from './mail-state.ts';
+import type { Mail } from './mail.ts';
+
+export interface MailDependencies {
+  readonly membership: MembershipSet;
+  readonly mail: Mail;
+}
 
 /** Mailboxes for programs and people. */
-export function createMailService(holder: PeerHolder, changes: Changes): SkeinServices['mail'] {
+export function createMailService(holder: PeerHolder<MailDependencies>, changes: Changes): SkeinServices['mail'] {
   const view = async () => {
     const peer = holder.current;
     await peer?.mail.store.ready();
@@ -17,7 +23,7 @@ export function createMailService(holder: PeerHolder, changes: Changes): SkeinSe
     const provenance = { consistency: 'local' as const, ageMs: 0, slot: 0 };
     return { sequence: changes.sequence, provenance, view: peer === null ? nothing : viewOf(peer) };
   };
-  const readyPeer = async (): Promise<RunningPeer> => {
+  const readyPeer = async (): Promise<MailDependencies> => {
     const peer = requirePeer(holder);
     await peer.mail.store.ready();
     return peer;
@@ -66,7 +72,7 @@ export function createMailService(holder: PeerHolder, changes: Changes): SkeinSe
 
 const nothing: MailView = { boxes: [], outbox: [] };
 
-function viewOf({ membership, mail: { store, incoming, outgoing } }: RunningPeer): MailView {
+function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDependencies): MailView {
   const boxes = [...store.state.boxes].map(([name, { messages, bytes, letters, from }]): Mailbox => {
     const [oldest] = letters.values();
     const senders = Array.from(from, ([node, amount]) => ({

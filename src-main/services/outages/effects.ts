@@ -1,14 +1,23 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { quorumOf, voterIn } from '../../core/paxos/voters.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { withoutMajority } from '../common/level-view.ts';
 import { nodeRef } from '../common/names.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { Replica } from '../log/replica.ts';
 
 const locksNamedMax = 3;
 
+export interface OutageEffectsDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly network: Pick<PeerNetwork, 'peers'>;
+  readonly replica: Replica;
+}
+
 /** What would stop while a machine is away, and what would change. */
 export function effectsOf(
-  peer: RunningPeer,
+  peer: OutageEffectsDependencies,
   node: NodeId,
 ): { readonly stops: string | null; readonly effects: readonly string[] } {
   const state = peer.replica.state();
@@ -43,7 +52,7 @@ export function effectsOf(
 
 const seconds = (ms: number): number => Math.round(ms / 1_000);
 
-function whatStops({ self, network, replica }: RunningPeer, node: NodeId): string | null {
+function whatStops({ self, network, replica }: OutageEffectsDependencies, node: NodeId): string | null {
   const { config } = replica.status();
   if (config === null || voterIn(config, node) === undefined) return null;
   const here = new Set([self, ...network.peers().flatMap(({ id, connected }) => (connected ? [id] : []))]);

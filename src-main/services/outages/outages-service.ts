@@ -2,13 +2,23 @@ import { valueOf } from '../../../shared/domain/failure.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import type { Changes } from '../common/live-view.ts';
 import { memberNamed } from '../common/names.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
-import { requirePeer, type PeerHolder } from '../common/running-peer.ts';
-import { effectsOf } from './effects.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { effectsOf, type OutageEffectsDependencies } from './effects.ts';
+import type { Outages } from './outages.ts';
 
 type Frame = ReturnType<SkeinServices['outages']['watch']> extends AsyncIterable<infer One> ? One : never;
 
-export function createOutagesService(holder: PeerHolder, changes: Changes): SkeinServices['outages'] {
+export interface OutagesDependencies extends OutageEffectsDependencies {
+  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly outages: Outages;
+}
+
+export function createOutagesService(
+  holder: PeerHolder<OutagesDependencies>,
+  changes: Changes,
+): SkeinServices['outages'] {
   const shown = (): Frame => ({
     sequence: changes.sequence,
     provenance: provenanceOf(holder.current),

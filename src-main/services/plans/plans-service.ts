@@ -1,14 +1,16 @@
 import type { PlansView } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { FailureError, fail, failureIn, valueOf } from '../../../shared/domain/failure.ts';
-import type { WallTime } from '../../../shared/domain/ids.ts';
+import type { WallTime, NodeId } from '../../../shared/domain/ids.ts';
 import type { Call, SkeinServices } from '../../api/services.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Changes } from '../common/live-view.ts';
-import { requirePeer, type PeerHolder } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { requireSubmitter } from '../jobs/submit/submit-job.ts';
 import { similarScheduleWarnings } from './duplicates.ts';
 import { jobNameOf } from './new-steps.ts';
+import type { Plans } from './plans.ts';
 import { timesToCome } from './times.ts';
 
 const timesShown = 3;
@@ -18,9 +20,15 @@ export interface PlansServiceOptions {
   readonly preview: SkeinServices['tasks']['preview'];
 }
 
+export interface PlansDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly plans: Plans;
+}
+
 /** Jobs that this machine submits when their time comes. */
 export function createPlansService(
-  holder: PeerHolder,
+  holder: PeerHolder<PlansDependencies>,
   changes: Changes,
   { clock, preview }: PlansServiceOptions,
 ): SkeinServices['plans'] {

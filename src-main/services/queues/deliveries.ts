@@ -4,9 +4,9 @@ import { takerDiedReason, type Taken } from '../../core/queues/records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ProgramGuard } from '../../ports/process-runner.ts';
 import { pause } from '../common/backoff.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
 import { GuardedProcesses } from '../locks/guarded-processes.ts';
-import { untilAnsweredMs } from '../log/replica.ts';
+import { untilAnsweredMs, type Replica } from '../log/replica.ts';
+import type { SessionKeeper } from '../log/session-keeper.ts';
 
 /** How long a stopping node waits for messages in progress to be settled. */
 const drainMs = 2_000;
@@ -14,7 +14,10 @@ const drainMs = 2_000;
 const freeReturns = 2;
 const abandonedMax = 1_000;
 
-type Peer = Pick<RunningPeer, 'replica' | 'keeper'>;
+interface Peer {
+  readonly replica: Replica;
+  readonly keeper: SessionKeeper;
+}
 
 /** One delivery of a message, as clients name it. */
 interface DeliveryRef {

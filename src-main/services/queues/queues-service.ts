@@ -1,26 +1,42 @@
 import type { Queue as QueueView, QueueMessage as MessageView } from '../../../shared/contract/queues.ts';
 import { FailureError, fail, failureIn, valueOf } from '../../../shared/domain/failure.ts';
-import { fencingToken, ownerOf, queueName, type QueueName } from '../../../shared/domain/ids.ts';
+import { fencingToken, ownerOf, queueName, type QueueName, type NodeId } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../api/services.ts';
 import type { MessageOutcome, NewMessage, QueueCommand } from '../../core/queues/commands.ts';
 import type { Queue } from '../../core/queues/queue.ts';
 import { machineLostReason, takerDiedReason, type QueueMessage, type Taken } from '../../core/queues/records.ts';
-import type { ContentHold } from '../../ports/content-store.ts';
+import type { ContentHold, ContentStore } from '../../ports/content-store.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { letGoSoon } from '../common/keeping-times.ts';
 import type { Changes } from '../common/live-view.ts';
 import { nodeRef } from '../common/names.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
-import { fromEachPeer, requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import type { OwnLocks } from '../locks/own-locks.ts';
 import { readBarrier } from '../log/read-barrier.ts';
+import type { Replica } from '../log/replica.ts';
+import type { SessionKeeper } from '../log/session-keeper.ts';
 import type { Deliveries } from './deliveries.ts';
-import type { WholeBody } from './large-bodies.ts';
+import type { WholeBody, LargeBodies } from './large-bodies.ts';
 import { takeMessages } from './taking.ts';
 
 const answerWithinMs = 30_000;
 
+export interface QueuesDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly keeper: SessionKeeper;
+  readonly ownLocks: OwnLocks;
+  readonly store: ContentStore;
+  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly largeBodies: LargeBodies;
+}
+
 /** Queues for people and scripts. */
 export function createQueuesService(
-  holder: PeerHolder,
+  holder: PeerHolder<QueuesDependencies>,
   changes: Changes,
   deliveries: Deliveries,
 ): SkeinServices['queues'] {
@@ -125,12 +141,12 @@ export function createQueuesService(
 const isSuspect = ({ tries, retries, reason }: QueueMessage): boolean =>
   tries > retries && (reason === takerDiedReason || reason === machineLostReason);
 
-async function ask(peer: RunningPeer, command: QueueCommand, signal: AbortSignal) {
+async function ask(peer: QueuesDependencies, command: QueueCommand, signal: AbortSignal) {
   return valueOf(await peer.replica.propose(command, { signal, timeoutMs: answerWithinMs }));
 }
 
 const settle = (
-  peer: RunningPeer,
+  peer: QueuesDependencies,
   { queue, session, message, token }: Omit<Taken, 'owner'>,
   outcome: MessageOutcome,
   signal: AbortSignal,
@@ -138,7 +154,7 @@ const settle = (
 
 /** Null where its bytes cannot be had now: then it has failed here, and rests before somebody else tries. */
 async function wholeOf(
-  peer: RunningPeer,
+  peer: QueuesDependencies,
   { content: { body, large }, ...taken }: Taken & { readonly content: QueueMessage },
   hold: ContentHold,
   signal: AbortSignal,
@@ -152,7 +168,11 @@ async function wholeOf(
   }
 }
 
-async function counted(peer: RunningPeer, command: QueueCommand, signal: AbortSignal): Promise<{ count: number }> {
+async function counted(
+  peer: QueuesDependencies,
+  command: QueueCommand,
+  signal: AbortSignal,
+): Promise<{ count: number }> {
   const result = await ask(peer, command, signal);
   return { count: result.type === 'messages-changed' ? result.count : 0 };
 }
@@ -171,7 +191,7 @@ function firstOfEach(queue: Queue, limit: number): readonly QueueMessage[] {
 }
 
 /** `text`: of a small one that the log does not hold. */
-function messageView({ membership }: RunningPeer, message: QueueMessage, text?: string): MessageView {
+function messageView({ membership }: QueuesDependencies, message: QueueMessage, text?: string): MessageView {
   const { id, body, large, place, priority, key, tries, retries, reason, by, at } = message;
   return {
     ...{ id, body: text ?? body, priority, key, tries, reason, at },

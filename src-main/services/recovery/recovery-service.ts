@@ -1,11 +1,14 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import { ownerOf, type NodeId } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../api/services.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { aloneAfterMs } from '../../swarm/recovery-rule.ts';
 import { nodeRef } from '../common/names.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
 import { wordsOf } from '../log/command-words.ts';
 import { adminsView, recoveriesView, recoveryView } from './recovery-view.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import type { Recovery } from './recovery.ts';
 
 /** What a person must know before a quorum is forced; one sentence, shown wherever it is asked for. */
 const warning =
@@ -13,8 +16,16 @@ const warning =
 
 type RecoveryMethods = Pick<SkeinServices['swarm'], 'recoverPlan' | 'recover' | 'recoverObject' | 'recoverReview'>;
 
+export interface RecoveryDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly network: Pick<PeerNetwork, 'peers'>;
+  readonly activity: { note(kind: 'config', text: string): void };
+  readonly recovery: Recovery;
+}
+
 /** A forced new quorum as callers see it. */
-export function createRecoveryService(holder: PeerHolder): RecoveryMethods {
+export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>): RecoveryMethods {
   return {
     recoverPlan: async () => {
       const peer = requirePeer(holder);
@@ -64,7 +75,7 @@ export function createRecoveryService(holder: PeerHolder): RecoveryMethods {
 
 /** Whose signature beside this machine's an order would need, or how much time instead. */
 function secondWord(
-  peer: RunningPeer,
+  peer: RecoveryDependencies,
   abandon: readonly NodeId[],
 ): { otherAdmins: RecoveryOrderView['couldConfirm']; aloneAfterMs: number } {
   const { now, settled } = peer.recovery.admins;

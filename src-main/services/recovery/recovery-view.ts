@@ -4,10 +4,15 @@ import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { SignedOrder } from '../../swarm/recovery-record.ts';
 import { confirmedBy, couldConfirm } from '../../swarm/recovery-rule.ts';
 import { nodeRef } from '../common/names.ts';
-import type { PendingOrder } from './recovery.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { PendingOrder, Recovery } from './recovery.ts';
 
-type Peer = Pick<RunningPeer, 'self' | 'membership' | 'network' | 'recovery'>;
+interface Peer {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly network: Pick<PeerNetwork, 'peers'>;
+  readonly recovery: Recovery;
+}
 
 /** What was asked for and has not begun, the earliest first. */
 export const recoveriesView = (peer: Peer): RecoveryOrderView[] =>

@@ -5,18 +5,32 @@ import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { isOver } from '../../../shared/domain/parcel.ts';
 import type { SkeinServices } from '../../api/services.ts';
+import type { ContentStore } from '../../ports/content-store.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Changes } from '../common/live-view.ts';
 import { memberNamed, nodeRef } from '../common/names.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { selectFiles } from '../files/file-selection.ts';
+import type { Uploads } from '../files/uploads.ts';
 import { filesMax } from './file-list.ts';
 import type { Load } from './outbox.ts';
 import type { KeptParcel } from './parcels.ts';
+import type { Sending } from './sending.ts';
 
 type Content = Parameters<SkeinServices['sending']['send']>[0]['content'];
 
+export interface SendingDependencies {
+  readonly membership: MembershipSet;
+  readonly store: ContentStore;
+  readonly sending: Sending;
+  readonly uploads: Uploads;
+}
+
 /** Files and texts that people send each other. */
-export function createSendingService(holder: PeerHolder, changes: Changes): SkeinServices['sending'] {
+export function createSendingService(
+  holder: PeerHolder<SendingDependencies>,
+  changes: Changes,
+): SkeinServices['sending'] {
   const view = () => {
     const peer = holder.current;
     // This machine's own truth: no coordinator is asked for it.
@@ -74,7 +88,7 @@ export function createSendingService(holder: PeerHolder, changes: Changes): Skei
 
 const nothing: SendingView = { parcels: [], always: [] };
 
-function viewOf({ membership, sending: { parcels } }: RunningPeer): SendingView {
+function viewOf({ membership, sending: { parcels } }: SendingDependencies): SendingView {
   const shown = parcels.list().filter(({ forgotten }) => !forgotten);
   return {
     parcels: shown.map(({ shown: parcel }): Parcel => ({
@@ -93,7 +107,7 @@ function known(parcel: KeptParcel | null, id: number): KeptParcel {
 }
 
 /** Finds what is to be sent. Throws a FailureError that names what is missing. */
-async function loadOf({ store, uploads }: RunningPeer, content: Content): Promise<Load> {
+async function loadOf({ store, uploads }: SendingDependencies, content: Content): Promise<Load> {
   if (content.type === 'text') return content;
   const options = { looks: store.looks, foldersWhole: true, filesMax, byName: true };
   if (content.type === 'upload') {

@@ -16,9 +16,10 @@ import {
 import { FailureError, valueOf } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { tooEarlyFor } from '../../core/node/level-gate.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { levelViewOf } from '../common/level-view.ts';
 import { nodeRef } from '../common/names.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { Replica } from '../log/replica.ts';
 
 export interface LimitWish {
   readonly only?: readonly string[] | undefined;
@@ -32,11 +33,16 @@ export interface LimitWish {
   readonly memoryBytes?: number | null | undefined;
 }
 
+export interface AcceptTermsDependencies {
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+}
+
 /** The limits that an owner asks for; null where nothing is said of them. Throws a FailureError. */
 export function limitsAsked(
   before: AcceptLimits,
   { only, saved, asks, answers, cores, memoryBytes }: LimitWish,
-  peer: RunningPeer | null,
+  peer: AcceptTermsDependencies | null,
 ): AcceptLimits | null {
   if ([only, saved, asks, answers, cores, memoryBytes].every((wish) => wish === undefined)) return null;
   const checkLevel = (what: string, level: number): void => {
@@ -72,7 +78,7 @@ export const choicesIn = (typed: readonly string[]): readonly string[] => [
 ];
 
 /** What was answered for good, as people read it. */
-export const standingAnswers = ({ answers }: AcceptLimits, peer: RunningPeer | null): StandingAnswer[] =>
+export const standingAnswers = ({ answers }: AcceptLimits, peer: AcceptTermsDependencies | null): StandingAnswer[] =>
   answers.flatMap(({ about, value, yes }) => {
     if (about === 'job') return [];
     const name = about === 'machine' && peer !== null ? nodeRef(peer.membership, nodeId(value)).name : value;

@@ -8,6 +8,7 @@ import type { SwarmState } from '../../core/state-machine/state.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { parseJson } from '../common/node-record.ts';
+import type { PeerHints, ReplicaStatement } from '../common/peer-hints.ts';
 import { restIn } from '../common/rest-words.ts';
 import { isRecord } from '../common/stream-messages.ts';
 
@@ -41,13 +42,6 @@ export interface LoadStatement {
   readonly heardAt: Instant;
 }
 
-/** What a machine says of its copy of the log. */
-export interface ReplicaStatement {
-  readonly slot: number;
-  readonly sync: { readonly p50Ms: number; readonly p99Ms: number } | null;
-  readonly ageMs: number;
-}
-
 export interface HintsOptions {
   readonly self: NodeId;
   readonly clock: Clock;
@@ -75,7 +69,7 @@ export interface HintsOptions {
 const isAbsence = (word: unknown): word is Absence => absences.some((absence) => absence === word);
 
 /** What is known of other machines without any promise: load, round trips, when they were last here. */
-export class Hints {
+export class Hints implements PeerHints {
   readonly #options: HintsOptions;
   readonly #loads = new Map<NodeId, LoadStatement>();
   readonly #replicas = new Map<NodeId, Omit<ReplicaStatement, 'ageMs'> & { readonly heardAt: Instant }>();

@@ -6,14 +6,22 @@ import { showBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import { liveCount } from '../../core/tasks/job.ts';
 import { withoutMajority } from '../common/level-view.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { CoordinationRecord } from '../consensus/coordination-record.ts';
+import type { Executor } from '../jobs/run/executor.ts';
+import type { LocalFaults } from '../jobs/run/local-faults.ts';
 import { faultNotice } from '../jobs/views/job-findings.ts';
-import { jobView, whyWaiting, workersOf } from '../jobs/views/jobs-view.ts';
+import { jobView, whyWaiting, workersOf, type JobViewDependencies } from '../jobs/views/jobs-view.ts';
 import { divergenceReason, divergenceText, isRecent } from '../consensus/divergence-words.ts';
 import { waitersOf } from '../locks/locks-view.ts';
 import { nodeRef } from '../common/names.ts';
 import { restWords } from '../common/rest-words.ts';
 import { recoveriesView } from '../recovery/recovery-view.ts';
-import type { PeerHolder, RunningPeer } from '../common/running-peer.ts';
+import type { PeerHolder } from '../common/peer-holder.ts';
+import type { Recovery } from '../recovery/recovery.ts';
+import type { Sending } from '../sending/sending.ts';
+import type { Activity } from './activity.ts';
+import type { Hints } from './hints.ts';
 import { outdatedNotice, versionsView } from './version-words.ts';
 
 const latestMax = 5;
@@ -40,13 +48,24 @@ export interface SelfFacts {
 /** All but what other machines ask of it. */
 type MachineView = Omit<Overview, 'requests' | 'nearby' | 'questions'>;
 
+export interface OverviewDependencies extends JobViewDependencies {
+  readonly network: PeerNetwork;
+  readonly faults: LocalFaults;
+  readonly executor: Executor;
+  readonly hints: Hints;
+  readonly activity: Activity;
+  readonly sending: Sending;
+  readonly coordination: CoordinationRecord;
+  readonly recovery: Recovery;
+}
+
 /** The overview of a machine, in a swarm or not. */
-export function overviewOf(holder: PeerHolder, facts: SelfFacts): MachineView {
+export function overviewOf(holder: PeerHolder<OverviewDependencies>, facts: SelfFacts): MachineView {
   const { current } = holder;
   return current === null ? withoutSwarm(holder, facts) : withSwarm(current, facts);
 }
 
-function withoutSwarm(holder: PeerHolder, facts: SelfFacts): MachineView {
+function withoutSwarm(holder: PeerHolder<OverviewDependencies>, facts: SelfFacts): MachineView {
   return {
     version: facts.version,
     self: {
@@ -79,7 +98,7 @@ function withoutSwarm(holder: PeerHolder, facts: SelfFacts): MachineView {
   };
 }
 
-function withSwarm(peer: RunningPeer, facts: SelfFacts): MachineView {
+function withSwarm(peer: OverviewDependencies, facts: SelfFacts): MachineView {
   const status = peer.replica.status();
   const members = peer.membership.members();
   const role = peer.membership.member(peer.self)?.role;
@@ -127,13 +146,13 @@ function withSwarm(peer: RunningPeer, facts: SelfFacts): MachineView {
   };
 }
 
-function latestJobs(peer: RunningPeer): NonNullable<Overview['latest']> {
+function latestJobs(peer: OverviewDependencies): NonNullable<Overview['latest']> {
   const jobs = peer.replica.state().tasks.jobs();
   const [open, over] = [jobs.filter(({ endedAt }) => endedAt === null), jobs.filter(({ endedAt }) => endedAt !== null)];
   return [...open, ...over].slice(0, latestMax).map((job) => jobView(peer, job));
 }
 
-function quorumView(peer: RunningPeer, connected: ReadonlySet<string>): Overview['quorum'] {
+function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>): Overview['quorum'] {
   const { config } = peer.replica.status();
   if (config === null) return { voters: [], reachable: 0, needed: 1, mayFail: 0 };
   const voters = config.voters.map((voter) => ({
@@ -147,7 +166,7 @@ function quorumView(peer: RunningPeer, connected: ReadonlySet<string>): Overview
 }
 
 function stateOf(
-  peer: RunningPeer,
+  peer: OverviewDependencies,
   quorum: Overview['quorum'],
   memberCount: number,
 ): { state: Overview['state']; message: string } {
@@ -192,7 +211,7 @@ function stateOf(
 }
 
 /** Somebody wants to go on without a majority: whoever is here should know, and any admin can stop it. */
-function askedText(peer: RunningPeer): string {
+function askedText(peer: OverviewDependencies): string {
   const asked = recoveriesView(peer).find(({ waitMs }) => waitMs !== null);
   if (asked === undefined) return '';
   const names = asked.abandon.map(({ name }) => name).join(' and ');
@@ -200,7 +219,7 @@ function askedText(peer: RunningPeer): string {
 }
 
 /** Two copies differ and nobody can tell which is right: that is for people. Null as a rule. */
-function disputeText(peer: RunningPeer): string | null {
+function disputeText(peer: OverviewDependencies): string | null {
   const { committed } = peer.replica.status();
   const disputed = peer.coordination.divergences().find((one) => !one.settled && isRecent(one, committed));
   if (disputed === undefined) return null;
@@ -222,7 +241,7 @@ function withDisk(
   return { state, message: shown.message === '' ? notice : `${notice} ${shown.message}` };
 }
 
-function coordinatorView(peer: RunningPeer): Overview['coordinator'] {
+function coordinatorView(peer: OverviewDependencies): Overview['coordinator'] {
   const { coordinator, ballot } = peer.replica.status();
   if (coordinator === null) return null;
   const since = peer.hints.coordinatorSince();
@@ -234,7 +253,7 @@ function coordinatorView(peer: RunningPeer): Overview['coordinator'] {
   };
 }
 
-function taskNumbers(peer: RunningPeer): Overview['tasks'] {
+function taskNumbers(peer: OverviewDependencies): Overview['tasks'] {
   const { tasks } = peer.replica.state();
   const numbers = { waiting: 0, running: 0, succeeded: 0, failed: 0, slotsUsed: 0, slotsTotal: 0 };
   for (const { counts } of tasks.jobs()) {
@@ -251,7 +270,7 @@ function taskNumbers(peer: RunningPeer): Overview['tasks'] {
   return numbers;
 }
 
-function lockNumbers(peer: RunningPeer): Overview['locks'] {
+function lockNumbers(peer: OverviewDependencies): Overview['locks'] {
   const locks = peer.replica.state().locks.list();
   return {
     held: locks.filter((lock) => lock.holders.length > 0).length,
@@ -260,7 +279,7 @@ function lockNumbers(peer: RunningPeer): Overview['locks'] {
 }
 
 /** Only worth a line when machines are idle and work waits all the same. */
-function insightOf(peer: RunningPeer): string {
+function insightOf(peer: OverviewDependencies): string {
   const { tasks } = peer.replica.state();
   const idle = workersOf(peer).filter((worker) => worker.slots > tasks.takenOn(worker.node).slots);
   if (idle.length === 0) return '';

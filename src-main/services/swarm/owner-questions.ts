@@ -9,14 +9,16 @@ import {
   type OwnerAnswer,
 } from '../../../shared/domain/accept-limits.ts';
 import { fail, FailureError, valueOf } from '../../../shared/domain/failure.ts';
-import { jobId, type WallTime } from '../../../shared/domain/ids.ts';
+import { jobId, type WallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { shellWords } from '../../../shared/domain/shell-words.ts';
 import { awaitedEnd } from '../../core/tasks/following.ts';
 import { forTask, programOf, whyHeldBack, type Job } from '../../core/tasks/job.ts';
 import { whyNot } from '../../core/tasks/placement.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/names.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { Jobs } from '../jobs/jobs.ts';
 import { workersFor } from '../jobs/views/jobs-view.ts';
+import type { Replica } from '../log/replica.ts';
 import type { OwnerPolicy } from './policy.ts';
 
 /** What other machines take at once is no question. */
@@ -26,8 +28,15 @@ const commandCharsMax = 1_000;
 
 type Owner = Pick<OwnerPolicy, 'accepts' | 'limits'>;
 
+export interface QuestionDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: Jobs;
+}
+
 /** What waits until the owner of this machine says yes: one question for all that a machine submits to one program. */
-export function questionsOf(peer: RunningPeer, owner: Owner, now: WallTime): OwnerQuestion[] {
+export function questionsOf(peer: QuestionDependencies, owner: Owner, now: WallTime): OwnerQuestion[] {
   if (!owner.limits.asks) return [];
   const questions = new Map<string, OwnerQuestion>();
   for (const job of peer.replica.state().tasks.jobs()) {
@@ -51,7 +60,7 @@ export function questionsOf(peer: RunningPeer, owner: Owner, now: WallTime): Own
 }
 
 /** Whether nothing but the word of the owner is missing for this machine to run what waits of a job. */
-function isAsked(peer: RunningPeer, { accepts, limits }: Owner, job: Job): boolean {
+function isAsked(peer: QuestionDependencies, { accepts, limits }: Owner, job: Job): boolean {
   const { tasks } = peer.replica.state();
   const here = workersFor(peer, job).find(({ node }) => node === peer.self);
   if (job.counts.waiting === 0 || here === undefined) return false;
@@ -71,7 +80,7 @@ export interface Word {
 }
 
 /** The limits of an owner who has said this. Throws `not-found` for what waits for no word. */
-export function withAnswer(peer: RunningPeer, owner: Owner, word: Word, now: WallTime): AcceptLimits {
+export function withAnswer(peer: QuestionDependencies, owner: Owner, word: Word, now: WallTime): AcceptLimits {
   const { tasks } = peer.replica.state();
   const job = tasks.job(jobId(word.job));
   const question = questionsOf(peer, owner, now).find(({ jobs }) => jobs.includes(word.job));

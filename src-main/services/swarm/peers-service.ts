@@ -7,21 +7,33 @@ import type { SkeinServices } from '../../api/services.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Changes } from '../common/live-view.ts';
 import { memberNamed, nodeRef } from '../common/names.ts';
-import { peersView } from './peers-view.ts';
+import type { ProgramQuestions } from '../jobs/program-questions.ts';
+import type { Executor } from '../jobs/run/executor.ts';
+import type { LoadQuestions } from '../load/load-questions.ts';
+import type { SelfDescription } from '../log/self-description.ts';
+import type { SessionKeeper } from '../log/session-keeper.ts';
+import type { Activity } from './activity.ts';
+import type { Hints } from './hints.ts';
+import { peersView, type PeersViewDependencies } from './peers-view.ts';
 import { pinMachine } from '../consensus/pins.ts';
 import type { Lending } from './lending.ts';
 import { choicesIn, limitsAsked, standingAnswers } from './accept-terms.ts';
-import { questionsOf, withAnswer } from './owner-questions.ts';
+import { questionsOf, withAnswer, type QuestionDependencies } from './owner-questions.ts';
 import { inForce, type OwnerPolicy, type PolicyFile } from './policy.ts';
 import { commandsAsked, savedChoices, savedOffers } from './saved-choices.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { restWords } from '../common/rest-words.ts';
-import { requirePeer, type PeerHolder } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 
 type PeersFrame = Awaited<ReturnType<SkeinServices['peers']['list']>>;
 
+export interface PeersDependencies extends PeersViewDependencies {
+  readonly programs: ProgramQuestions;
+  readonly loads: LoadQuestions;
+}
+
 /** Who is here, and how far away. */
-export function createPeersService(holder: PeerHolder, changes: Changes): SkeinServices['peers'] {
+export function createPeersService(holder: PeerHolder<PeersDependencies>, changes: Changes): SkeinServices['peers'] {
   const listed = (): PeersFrame => {
     const peer = holder.current;
     return {
@@ -82,8 +94,16 @@ export function createPeersService(holder: PeerHolder, changes: Changes): SkeinS
   };
 }
 
+export interface PolicyDependencies extends QuestionDependencies {
+  readonly keeper: SessionKeeper;
+  readonly description: SelfDescription;
+  readonly executor: Executor;
+  readonly hints: Hints;
+  readonly activity: Activity;
+}
+
 export interface PolicyServiceOptions {
-  readonly holder: PeerHolder;
+  readonly holder: PeerHolder<PolicyDependencies>;
   readonly policy: PolicyFile;
   readonly lending: Pick<Lending, 'look' | 'onChange' | 'check'>;
   readonly changes: Changes;
@@ -222,7 +242,7 @@ function tagsAsked(typed: readonly string[]): readonly string[] {
 
 /** Members may be listed by name; what is kept is their id, so that nobody can take over a name. */
 function acceptedOf(
-  holder: PeerHolder,
+  holder: PeerHolder<PolicyDependencies>,
   accepts: { from: 'nobody' } | { from: 'everyone' } | { from: 'listed'; members: string[] },
 ): AcceptPolicy {
   if (accepts.from !== 'listed') return accepts;

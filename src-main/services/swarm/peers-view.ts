@@ -5,19 +5,31 @@ import type { MachineFacts } from '../../../shared/domain/machine-facts.ts';
 import { bytesText } from '../../../shared/domain/sizes.ts';
 import type { Capacity } from '../../core/state-machine/command.ts';
 import { voterIn } from '../../core/paxos/voters.ts';
-import type { Member } from '../../swarm/membership-set.ts';
+import type { Member, MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/names.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
 import { restWords } from '../common/rest-words.ts';
 import { pinAndRank } from '../consensus/pins.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { Replica } from '../log/replica.ts';
+import type { Hints } from './hints.ts';
 import { versionsView } from './version-words.ts';
+import type { Waker } from './waker.ts';
 
-export const peersView = (peer: RunningPeer): PeersView => ({
+export interface PeersViewDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly network: PeerNetwork;
+  readonly replica: Replica;
+  readonly hints: Hints;
+  readonly waker: Waker;
+}
+
+export const peersView = (peer: PeersViewDependencies): PeersView => ({
   peers: peer.membership.members().map((member) => peerView(peer, member)),
   versions: versionsView(peer),
 });
 
-function peerView(peer: RunningPeer, member: Member): Peer {
+function peerView(peer: PeersViewDependencies, member: Member): Peer {
   const { id } = member;
   const self = id === peer.self;
   const status = peer.replica.status();
@@ -67,13 +79,13 @@ function factsView(facts: MachineFacts | null): Pick<Peer, 'facts'> {
   return { facts: { ...others, graphics: [...graphics], tags: [...tags] } };
 }
 
-function wakeableOf(peer: RunningPeer, node: NodeId): Pick<Peer, 'wakeable'> {
+function wakeableOf(peer: PeersViewDependencies, node: NodeId): Pick<Peer, 'wakeable'> {
   if (peer.waker.wakeableOf(node) === null) return {};
   const last = peer.waker.lastOf(node);
   return { wakeable: { wokenAgoMs: last?.agoMs ?? null, times: last?.times ?? 0 } };
 }
 
-function acceptWords(peer: RunningPeer, node: NodeId, capacity: Capacity): string {
+function acceptWords(peer: PeersViewDependencies, node: NodeId, capacity: Capacity): string {
   const { accepts, limits, slots } = capacity;
   if (slots === 0) return 'runs no tasks';
   const rest = peer.hints.restOf(node);

@@ -5,8 +5,9 @@ import { allowedCharsMax, allowedCommandsMax, type AllowedCommand } from '../../
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import { shellWords } from '../../../shared/domain/shell-words.ts';
 import { startsOthers } from '../../../shared/domain/starter-programs.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { savedJobs } from '../job-files/saved-jobs.ts';
+import type { Replica } from '../log/replica.ts';
 import { commandsOf } from './saved-commands.ts';
 
 /** A saved job that an owner allows as it is now. */
@@ -16,12 +17,17 @@ export interface AllowedAnew {
   readonly mark?: string | undefined;
 }
 
+export interface SavedChoicesDependencies {
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+}
+
 /**
  * The commands of the saved jobs among these choices. Those that were chosen before stay as they were then, whatever has been saved
  * since, unless they are allowed anew. Throws a FailureError.
  */
 export async function commandsAsked(
-  peer: RunningPeer,
+  peer: SavedChoicesDependencies,
   before: AcceptLimits,
   only: readonly string[],
   anew: readonly AllowedAnew[],
@@ -54,7 +60,10 @@ export async function commandsAsked(
 }
 
 /** What an owner has allowed, and whether the saved jobs are still the same. */
-export async function savedChoices(peer: RunningPeer | null, limits: AcceptLimits): Promise<SavedChoice[]> {
+export async function savedChoices(
+  peer: SavedChoicesDependencies | null,
+  limits: AcceptLimits,
+): Promise<SavedChoice[]> {
   const names = limits.only.flatMap((choice) => savedIn(choice) ?? []);
   if (names.length === 0) return [];
   // Without a swarm nobody saves anything.
@@ -70,7 +79,7 @@ export async function savedChoices(peer: RunningPeer | null, limits: AcceptLimit
 }
 
 /** What there is to choose from. */
-export async function savedOffers(peer: RunningPeer): Promise<SavedOffer[]> {
+export async function savedOffers(peer: SavedChoicesDependencies): Promise<SavedOffer[]> {
   return Promise.all(
     (await savedJobs(peer)).map(async ({ name, text, about }) => {
       try {

@@ -5,11 +5,14 @@ import type { Invitation, JoinEvent, NearbyMachine } from '../../../shared/contr
 import type { SkeinServices } from '../../api/services.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Comparison } from '../../swarm/pairing.ts';
 import type { Changes } from '../common/live-view.ts';
 import { memberNamed } from '../common/names.ts';
+import type { ReachQuestions } from '../doctor/reach-questions.ts';
+import type { KeptResults } from '../files/kept-results.ts';
 import { jobFindings } from '../jobs/views/job-findings.ts';
-import { majorityFindings, overviewOf, type SelfFacts } from './overview-view.ts';
+import { majorityFindings, overviewOf, type SelfFacts, type OverviewDependencies } from './overview-view.ts';
 import { questionsOf } from './owner-questions.ts';
 import type { PairingRequests } from './pairing-requests.ts';
 import type { PolicyFile } from './policy.ts';
@@ -17,7 +20,7 @@ import { versionsView } from './version-words.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { createDoctor } from '../doctor/doctor.ts';
 import { createRecoveryService } from '../recovery/recovery-service.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 
 export interface InvitationWish {
   readonly role: Role;
@@ -26,15 +29,24 @@ export interface InvitationWish {
   readonly machines: number;
 }
 
+export interface SwarmDependencies extends OverviewDependencies {
+  readonly keptResults: KeptResults;
+  readonly reach: ReachQuestions;
+}
+
 /** How a machine comes into a swarm and out of it. Each leaves a running peer behind, or none. */
 export interface SwarmDoor {
   /** Fails with `already-exists` while this machine is in a swarm. */
-  found(name: string): Promise<RunningPeer>;
+  found(name: string): Promise<{ readonly membership: MembershipSet }>;
   join(
     link: string,
     signal: AbortSignal,
     onWords: (shown: Comparison) => void,
-  ): Promise<{ readonly peer: RunningPeer; readonly role: Role; readonly words: readonly string[] }>;
+  ): Promise<{
+    readonly peer: { readonly membership: MembershipSet };
+    readonly role: Role;
+    readonly words: readonly string[];
+  }>;
   invite(wish: InvitationWish): Promise<Result<Invitation>>;
   leave(): Promise<void>;
   /** Puts the key of this machine aside, too; it takes part again after a start. */
@@ -58,7 +70,7 @@ export interface Neighbours {
 }
 
 export interface SwarmServiceOptions {
-  readonly holder: PeerHolder;
+  readonly holder: PeerHolder<SwarmDependencies>;
   readonly door: SwarmDoor;
   readonly invitations: IssuedInvitations;
   readonly requests: PairingRequests;
@@ -177,7 +189,7 @@ async function* joining(door: SwarmDoor, link: string, signal: AbortSignal): Asy
 }
 
 /** A swarm whose last admin left could never admit anyone again. */
-function refuseToOrphan(peer: RunningPeer): void {
+function refuseToOrphan(peer: SwarmDependencies): void {
   const others = peer.membership.members().filter((member) => member.id !== peer.self);
   const isAdmin = peer.membership.member(peer.self)?.role === 'admin';
   if (!isAdmin || others.length === 0 || others.some((member) => member.role === 'admin')) return;

@@ -2,10 +2,11 @@ import type { Versions } from '../../../shared/contract/peers.ts';
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import { supportedLevel } from '../../core/levels/feature-levels.ts';
 import { membersBelow, type Outdated } from '../../core/node/level-gate.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { levelViewOf } from '../common/level-view.ts';
 import { nodeRef } from '../common/names.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
 import { version } from '../common/version.ts';
+import type { Replica } from '../log/replica.ts';
 
 /** Why this machine takes no part any more, and what to do about it. */
 export function outdatedFailure({ level, supports }: Outdated): Failure {
@@ -24,7 +25,7 @@ export function outdatedNotice(outdated: Outdated): string {
 }
 
 /** What waits until every machine is updated; null where nothing does. */
-export function versionsView(peer: Pick<RunningPeer, 'replica' | 'membership'>): Versions | null {
+export function versionsView(peer: { readonly membership: MembershipSet; readonly replica: Replica }): Versions | null {
   const { level } = peer.replica.state().levels;
   if (level >= supportedLevel || peer.replica.status().config === null) return null;
   const late = membersBelow(supportedLevel, levelViewOf(peer));

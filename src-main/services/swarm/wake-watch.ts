@@ -6,15 +6,24 @@ import { whyHeldBack, type Job } from '../../core/tasks/job.ts';
 import { isFreeFor, whyNot } from '../../core/tasks/placement.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
-import type { RunningPeer } from '../common/running-peer.ts';
+import type { Jobs } from '../jobs/jobs.ts';
 import { asFirstWaiting, workersFor } from '../jobs/views/jobs-view.ts';
+import type { Replica } from '../log/replica.ts';
+import type { Waker } from './waker.ts';
 
 const lookMs = 10_000;
 /** So long every machine that is awake and could run a job has been full before another is woken for it. */
 const fullMs = 5 * 60_000;
 
+export interface WakeWatchDependencies {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly jobs: Jobs;
+  readonly waker: Pick<Waker, 'sleepers' | 'mayCall' | 'wake'>;
+}
+
 export interface WakeWatchOptions {
-  readonly peer: () => RunningPeer;
+  readonly peer: () => WakeWatchDependencies;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -78,9 +87,9 @@ export class WakeWatch {
   }
 }
 
-const isOurs = (peer: RunningPeer, job: Job): boolean => peer.jobs.view.assigners(job)?.writer === peer.self;
+const isOurs = (peer: WakeWatchDependencies, job: Job): boolean => peer.jobs.view.assigners(job)?.writer === peer.self;
 
-function mayBegin(peer: RunningPeer, job: Job): boolean {
+function mayBegin(peer: WakeWatchDependencies, job: Job): boolean {
   const { tasks, locks } = peer.replica.state();
   const { lock } = job.spec;
   if (job.counts.waiting === 0 || whyHeldBack(job) !== null || awaitedEnd(tasks, job.spec) !== null) return false;

@@ -2,12 +2,25 @@ import type { TableRecord } from '../../../shared/contract/table.ts';
 import { ok, valueOf, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../api/services.ts';
+import type { ContentStore } from '../../ports/content-store.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { memberNamed, nodeRef } from '../common/names.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
-import { recordsMax } from './own-records.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { ContentExchange } from '../files/content-exchange.ts';
+import { recordsMax, type OwnRecords } from './own-records.ts';
+
+export interface TableDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly network: PeerNetwork;
+  readonly store: ContentStore;
+  readonly exchange: ContentExchange;
+  readonly table: OwnRecords;
+}
 
 /** The hash table for people and scripts. */
-export function createTableService(holder: PeerHolder): SkeinServices['table'] {
+export function createTableService(holder: PeerHolder<TableDependencies>): SkeinServices['table'] {
   return {
     own: async () => {
       const peer = requirePeer(holder);
@@ -62,7 +75,7 @@ export function createTableService(holder: PeerHolder): SkeinServices['table'] {
 }
 
 async function recordOf(
-  { network, membership, self, table }: RunningPeer,
+  { network, membership, self, table }: TableDependencies,
   id: NodeId,
   name: string,
 ): Promise<Result<readonly TableRecord[]>> {

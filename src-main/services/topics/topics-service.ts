@@ -1,19 +1,30 @@
 import { Readable } from 'node:stream';
 import type { Topic as TopicView, TopicNews } from '../../../shared/contract/topics.ts';
 import type { SkeinServices } from '../../api/services.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Changes } from '../common/live-view.ts';
 import { nodeRef } from '../common/names.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
-import { fromEachPeer, requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import type { Replica } from '../log/replica.ts';
 import { Cursor, sourceOf } from './cursor.ts';
 import type { Shelf, Shown } from './shelf.ts';
+import type { Topics } from './topics.ts';
 
 const minuteMs = 60_000;
 /** Posts buffered for a subscriber. In a burst they arrive faster than they are sent on, and would fall off the shelf unread. */
 const readAheadMax = 4_000;
 
+export interface TopicsDependencies {
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly topics: Topics;
+}
+
 /** Topics for people and scripts. */
-export function createTopicsService(holder: PeerHolder, changes: Changes): SkeinServices['topics'] {
+export function createTopicsService(holder: PeerHolder<TopicsDependencies>, changes: Changes): SkeinServices['topics'] {
   const view = () => {
     const peer = holder.current;
     const topics = peer === null ? [] : topicsOf(peer);
@@ -61,7 +72,7 @@ export function createTopicsService(holder: PeerHolder, changes: Changes): Skein
   };
 }
 
-function newsOf(membership: RunningPeer['membership'], item: Shown): TopicNews {
+function newsOf(membership: MembershipSet, item: Shown): TopicNews {
   const sender = nodeRef(membership, item.sender);
   if (item.type === 'missed') return { type: 'missed', sender, count: item.count };
   const { at, order, number, body } = item;
@@ -69,7 +80,7 @@ function newsOf(membership: RunningPeer['membership'], item: Shown): TopicNews {
   return { type: 'post', sender, at, order, number, body, ...(source === undefined ? {} : { source }) };
 }
 
-function topicsOf({ topics, membership }: RunningPeer): TopicView[] {
+function topicsOf({ topics, membership }: TopicsDependencies): TopicView[] {
   const now = Date.now();
   return [...topics.shelves]
     .flatMap(([name, { items }]): TopicView[] => {

@@ -1,6 +1,6 @@
 import type { SkeinServices } from '../../api/services.ts';
 import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
-import { fencingToken, kvKey, lockName, slot } from '../../../shared/domain/ids.ts';
+import { fencingToken, kvKey, lockName, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import type { SessionId } from '../../../shared/domain/ids.ts';
 import type { KvCompare, KvOperation } from '../../core/kv/commands.ts';
 import type { KvEntry } from '../../core/kv/records.ts';
@@ -9,12 +9,17 @@ import type { KeyRange } from '../../core/kv/sorted-keys.ts';
 import { isAheadOfLog } from '../../core/locks/turns.ts';
 import { kvBytesMax, kvKeysMax } from '../../core/machine/limits.ts';
 import type { CommandResult } from '../../core/state-machine/command.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
+import type { OwnLocks } from '../locks/own-locks.ts';
+import type { Replica } from '../log/replica.ts';
+import type { SessionKeeper } from '../log/session-keeper.ts';
 import { KvWatches } from './kv-watch.ts';
 import { answerView, entryView, type NameOf } from './kv-view.ts';
 import { nodeRef } from '../common/names.ts';
 import type { Provenance } from '../common/provenance.ts';
 import { readBarrier } from '../log/read-barrier.ts';
-import { fromEachPeer, requirePeer, type PeerHolder, type RunningPeer } from '../common/running-peer.ts';
+import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 
 type Kv = SkeinServices['kv'];
 type Outcome = Extract<CommandResult, { type: 'kv-transacted' }>;
@@ -27,8 +32,17 @@ const inLogWithinMs = 1_000;
 /** UTF-16 units of values after which a page of a range ends. */
 const pageCharsMax = 1_024 * 1_024;
 
+export interface KvDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly keeper: Pick<SessionKeeper, 'held'>;
+  readonly ownLocks: OwnLocks;
+  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+}
+
 /** The swarm's small values, for people and scripts. */
-export function createKvService(holder: PeerHolder): Kv {
+export function createKvService(holder: PeerHolder<KvDependencies>): Kv {
   const watches = new KvWatches();
   return {
     get: async ({ key, stale }, { signal }) => {
@@ -106,18 +120,18 @@ export function createKvService(holder: PeerHolder): Kv {
 }
 
 const namesOf =
-  (peer: RunningPeer): NameOf =>
+  (peer: KvDependencies): NameOf =>
   (node) =>
     nodeRef(peer.membership, node);
 
 /** Waits until a read is linearizable, unless a stale one will do; answers what the reader may rely on. */
-async function freshness(peer: RunningPeer, stale: boolean, signal: AbortSignal): Promise<Provenance> {
+async function freshness(peer: KvDependencies, stale: boolean, signal: AbortSignal): Promise<Provenance> {
   if (stale) return ownCopy(peer);
   await readBarrier(peer, signal);
   return { consistency: 'quorum', ageMs: 0, slot: peer.replica.status().applied };
 }
 
-function ownCopy(peer: RunningPeer): Provenance {
+function ownCopy(peer: KvDependencies): Provenance {
   const { applied, coordinator } = peer.replica.status();
   return {
     consistency: coordinator === null ? 'stale' : 'local',
@@ -126,7 +140,7 @@ function ownCopy(peer: RunningPeer): Provenance {
   };
 }
 
-async function transact(peer: RunningPeer, signal: AbortSignal, input: TransactInput): Promise<Outcome> {
+async function transact(peer: KvDependencies, signal: AbortSignal, input: TransactInput): Promise<Outcome> {
   await peer.ownLocks.caughtUp(signal);
   for (const compare of input.compares) if (compare.type === 'lock') await untilInLog(peer, compare);
   const outcome = valueOf(
@@ -146,7 +160,10 @@ async function transact(peer: RunningPeer, signal: AbortSignal, input: TransactI
 }
 
 /** Another machine may have passed the lock on a moment ago: the log would still refuse the token of whoever has it now. */
-async function untilInLog({ replica }: RunningPeer, { name, token }: { name: string; token: number }): Promise<void> {
+async function untilInLog(
+  { replica }: KvDependencies,
+  { name, token }: { name: string; token: number },
+): Promise<void> {
   const isAhead = (): boolean => isAheadOfLog(replica.state().locks.get(lockName(name)), fencingToken(token));
   if (!isAhead()) return;
   const waited = Promise.withResolvers<void>();
@@ -173,13 +190,13 @@ function compareOf(compare: TransactInput['compares'][number]): KvCompare {
   }
 }
 
-function operationOf(peer: RunningPeer, operation: TransactInput['thenOperations'][number]): KvOperation {
+function operationOf(peer: KvDependencies, operation: TransactInput['thenOperations'][number]): KvOperation {
   const key = kvKey(operation.key);
   if (operation.type !== 'put') return { type: operation.type, key };
   return { type: 'put', key, value: operation.value, session: operation.withSession ? sessionOf(peer) : null };
 }
 
-function sessionOf(peer: RunningPeer): SessionId {
+function sessionOf(peer: KvDependencies): SessionId {
   const session = peer.keeper.held;
   if (session !== null) return session;
   throw new FailureError(

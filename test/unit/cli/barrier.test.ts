@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { holderOf, LocalReplica, ManualClock } from '../services/fakes.ts';
 import { createKvService } from '../../../src-main/services/values/kv-service.ts';
 import { OwnLocks } from '../../../src-main/services/locks/own-locks.ts';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { ok } from '../../../shared/domain/failure.ts';
 import { sessionId } from '../../../shared/domain/ids.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';

@@ -8,7 +8,8 @@ import { openRecord, type OpenedRecord } from '../../../src-main/compose-disk.ts
 import { encodeFact } from '../../../src-main/wire/facts.ts';
 import { folderBirth } from '../../../src-main/services/swarm/folder-birth.ts';
 import { DiskCare } from '../../../src-main/services/disk/disk-care.ts';
-import { swarmHome, type SwarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
+import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
+import type { SwarmHome } from '../../../src-main/services/common/home-paths.ts';
 import { fact, HeldClock, silent } from '../runtime/fakes.ts';
 
 let home: SwarmHome;

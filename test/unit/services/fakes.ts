@@ -14,7 +14,7 @@ import { TreeHands } from '../../../src-main/adapters/disk/contents/tree-hands.t
 import type { Clock } from '../../../src-main/ports/clock.ts';
 import type { FileToStore, KeptContents } from '../../../src-main/ports/content-store.ts';
 import type { Logger } from '../../../src-main/ports/logger.ts';
-import type { PeerHolder, RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { PeerHolder } from '../../../src-main/services/common/peer-holder.ts';
 import type { ProposeOptions, Replica, ReplicaStatus } from '../../../src-main/services/log/replica.ts';
 
 /** A job of one command that brings everything back. */
@@ -49,7 +49,7 @@ export async function chosenFiles(...paths: readonly string[]): Promise<readonly
 export const plentyOfRoom = { takes: () => Promise.resolve(true), waits: () => undefined };
 
 /** A machine that keeps its engine. */
-export const holderOf = (peer: RunningPeer): PeerHolder => ({
+export const holderOf = <Peer extends { readonly self: NodeId }>(peer: Peer): PeerHolder<Peer> => ({
   self: peer.self,
   current: peer,
   replaced: new AbortController().signal,

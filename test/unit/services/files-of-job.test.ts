@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { contentHash } from '../../../shared/domain/ids.ts';
 import { roomLevel, type JobManifest, type JobSpec, type StagedEntry } from '../../../shared/domain/task.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { filesOfJob } from '../../../src-main/services/jobs/submit/files-of-job.ts';
 import { plainJob } from './fakes.ts';
 

@@ -5,14 +5,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../../src-main/api/services.ts';
-import type { PeerHolder } from '../../../src-main/services/common/running-peer.ts';
+import type { PeerHolder } from '../../../src-main/services/common/peer-holder.ts';
 import { createFilesService } from '../../../src-main/services/files/files-service.ts';
 import { RecentFolders } from '../../../src-main/services/files/recent-folders.ts';
 import { silentLogger } from './fakes.ts';
 
 const call = { signal: new AbortController().signal };
 /** A machine without a swarm. */
-const alone: PeerHolder = { self: nodeId('ada'), current: null, replaced: call.signal };
+const alone: PeerHolder<never> = { self: nodeId('ada'), current: null, replaced: call.signal };
 
 describe('the folders of this machine', () => {
   let folder: string;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Job } from '../../../shared/contract/tasks.ts';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import { keptJobs } from '../../../src-renderer/state/kept-jobs.ts';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { JobList, ToldJobs, type JobChanges } from '../../../src-main/services/jobs/views/job-list.ts';
 import { jobsView } from '../../../src-main/services/jobs/views/jobs-view.ts';
 import { jobsOver } from './fake-jobs.ts';

@@ -3,7 +3,7 @@ import { createLocksService } from '../../../src-main/services/locks/locks-servi
 import { Changes } from '../../../src-main/services/common/live-view.ts';
 import { LostLocks } from '../../../src-main/services/locks/lost-locks.ts';
 import { OwnLocks } from '../../../src-main/services/locks/own-locks.ts';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
 import { holderOf, LocalReplica, ManualClock, settled, silentLogger } from './fakes.ts';
 

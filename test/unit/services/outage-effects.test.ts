@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { effectsOf } from '../../../src-main/services/outages/effects.ts';
 import { Log, machine } from '../core/state-machine/harness.ts';
 

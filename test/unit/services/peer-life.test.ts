@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
-import { fromEachPeer, type RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import { fromEachPeer } from '../../../src-main/services/common/peer-holder.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { Changes } from '../../../src-main/services/common/live-view.ts';
 import { PeerLife, type PeerLifeOptions } from '../../../src-main/services/peer-life.ts';
 import { ManualClock, silentLogger } from './fakes.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { queueName } from '../../../shared/domain/ids.ts';
 import { Changes } from '../../../src-main/services/common/live-view.ts';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
 import { Deliveries } from '../../../src-main/services/queues/deliveries.ts';
 import { createQueuesService } from '../../../src-main/services/queues/queues-service.ts';

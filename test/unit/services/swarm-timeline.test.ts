@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { jobId, type JobId } from '../../../shared/domain/ids.ts';
 import { tasksPerBlock } from '../../../src-main/core/tasks/job.ts';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { latestAttempts } from '../../../src-main/services/jobs/views/latest-attempts.ts';
 import { swarmTimelineOf } from '../../../src-main/services/jobs/views/timeline.ts';
 import { Log, machine } from '../core/state-machine/harness.ts';

@@ -10,7 +10,7 @@ import { signedJobsLevel, supportedLevel } from '../../../src-main/core/levels/f
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { Changes } from '../../../src-main/services/common/live-view.ts';
 import { RecentFolders } from '../../../src-main/services/files/recent-folders.ts';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { JobUploads } from '../../../src-main/services/files/job-uploads.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, nodeId, type NodeId } from '../../../shared/domain/ids.ts';
-import { Transfers } from '../../../src-main/services/files/transfers.ts';
-import { transferText } from '../../../src-main/services/common/size-words.ts';
+import { Transfers, transferText } from '../../../src-main/services/files/transfers.ts';
 import { ManualClock } from './fakes.ts';
 
 const mebibyte = 1_024 * 1_024;

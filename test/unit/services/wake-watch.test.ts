@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { contentHash, jobId, nodeId, sessionId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import type { RunningPeer } from '../../../src-main/services/common/running-peer.ts';
+import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { WakeWatch } from '../../../src-main/services/swarm/wake-watch.ts';
 import { jobsOver } from './fake-jobs.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';

@@ -3,8 +3,7 @@ import fc from '../../seeded-check.ts';
 import { expect, test } from 'vitest';
 import { swarmId, wallTime } from '../../../shared/domain/ids.ts';
 import { formatInvitation, parseInvitation } from '../../../src-main/swarm/invitation.ts';
-import type { InvitationLink } from '../../../src-main/swarm/invitation.ts';
-import { linkTo } from '../../../src-main/swarm/link-text.ts';
+import { linkTo, type InvitationLink } from '../../../src-main/swarm/link-text.ts';
 import { nodeIdOf } from '../../../src-main/swarm/signature.ts';
 import { formatReleasedInvitation, parseReleasedInvitation } from '../../fixtures/released-invitation.ts';
 

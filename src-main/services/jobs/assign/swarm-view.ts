@@ -6,7 +6,8 @@ import { placementViewOf, workerOf, type PlacementHints } from '../../../core/st
 import { tasksPerSlotMax } from '../../../core/state-machine/tasks-per-slot.ts';
 import type { InputCopy } from '../../../core/tasks/commands.ts';
 import { waitingAgain, waitingTasks, waitingTasksFromEnd } from '../../../core/tasks/job-record.ts';
-import { isOpen, needsSubmitter, type Job, type MutableJob, type Task } from '../../../core/tasks/job.ts';
+import { isOpen, needsSubmitter, type Job, type Task } from '../../../core/tasks/job.ts';
+import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 import type { PlacementView } from '../../../core/tasks/placement.ts';
 import { awaitsLeaseEnd, restartDelayMs } from '../../../core/tasks/restart-delay.ts';
 import type { Worker } from '../../../core/tasks/seats.ts';

@@ -4,7 +4,7 @@ import type { LogCopy } from '../../../core/job-log/log-copy.ts';
 import { rowsText } from '../../../core/state-machine/snapshot-rows.ts';
 import { jobToSnapshot } from '../../../core/state-machine/snapshot.ts';
 import { sortedText } from '../../../core/state-machine/sorted-text.ts';
-import type { MutableJob } from '../../../core/tasks/job.ts';
+import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 
 /** A digest per job, by which two copies of a log find the jobs that they need not exchange. */
 export type JobDigests = ReadonlyMap<JobId, string>;

@@ -2,14 +2,21 @@ import type { BulkOutput } from '../../../api/services.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { requireReadable } from '../../common/may-read.ts';
 import { readSelector, type Selection } from '../../common/names.ts';
-import { requirePeer, type PeerHolder, type RunningPeer } from '../../common/running-peer.ts';
+import { requirePeer, type PeerHolder } from '../../common/peer-holder.ts';
+import type { Replica } from '../../log/replica.ts';
+import type { Logs } from './logs.ts';
 
 const bytesMax = 1_048_576;
 
+export interface BulkOutputDependencies extends AttemptDependencies {
+  readonly logs: Logs;
+}
+
 /** Passes on what lies ready of one output stream, until there is a gap, an end or nothing yet. */
-export const createBulkOutput = (holder: PeerHolder): BulkOutput =>
+export const createBulkOutput = (holder: PeerHolder<BulkOutputDependencies>): BulkOutput =>
   async function* (place, { signal }) {
     const peer = requirePeer(holder);
     const attempt = attemptOf(peer, readSelector(peer.replica.state(), peer.self, place.selector), place.attempt);
@@ -24,11 +31,21 @@ export const createBulkOutput = (holder: PeerHolder): BulkOutput =>
     }
   };
 
+export interface AttemptDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+}
+
 /**
  * Null while the selected task has no attempt. Throws `not-found` for one with another number, and `not-authorised` where
  * this machine has no part in a private job.
  */
-export function attemptOf(peer: RunningPeer, { job, index }: Selection, number: number | undefined): OwnAttempt | null {
+export function attemptOf(
+  peer: AttemptDependencies,
+  { job, index }: Selection,
+  number: number | undefined,
+): OwnAttempt | null {
   const { tasks } = peer.replica.state();
   const asked = tasks.job(job);
   if (asked !== null) requireReadable(asked, peer);

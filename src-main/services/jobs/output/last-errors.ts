@@ -1,16 +1,25 @@
 import { stripVTControlCharacters } from 'node:util';
 import { FailureError } from '../../../../shared/domain/failure.ts';
-import type { JobId } from '../../../../shared/domain/ids.ts';
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { Gate } from '../../common/concurrency.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { Replica } from '../../log/replica.ts';
 import { attemptOf } from './bulk-output.ts';
+import type { Logs } from './logs.ts';
 
 const askedAtOnce = 8;
 const lineCharsMax = 400;
 
+export interface LastErrorsDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly logs: Logs;
+}
+
 /** What the latest attempts of tasks say of why they failed. A machine that does not answer leaves its tasks out. */
 export async function lastErrors(
-  peer: RunningPeer,
+  peer: LastErrorsDependencies,
   job: JobId,
   tasks: readonly number[],
   signal: AbortSignal,

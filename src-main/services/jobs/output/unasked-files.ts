@@ -1,16 +1,29 @@
 import { posix } from 'node:path';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { TaskItem } from '../../../../shared/domain/task.ts';
 import { decidingNumber, type Job } from '../../../core/tasks/job.ts';
 import { wordsInBraces } from '../../common/placeholders.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
 import { tasksAsked } from '../../files/left-files.ts';
 import { itemOf } from '../../files/long-list.ts';
+import type { Manifests } from '../../files/manifests.ts';
+import type { Replica } from '../../log/replica.ts';
+import type { Logs } from './logs.ts';
 
 const patternsMax = 10;
 
+export interface UnaskedFilesDependencies {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly logs: Logs;
+  readonly manifests: Manifests;
+}
+
 /** What the programs of a job made or changed though it brings nothing back: the first files, and output patterns that would name them. */
-export async function unaskedFiles(peer: RunningPeer, job: Job): Promise<{ files: string[]; patterns: string[] }> {
+export async function unaskedFiles(
+  peer: UnaskedFilesDependencies,
+  job: Job,
+): Promise<{ files: string[]; patterns: string[] }> {
   if (returnsFiles(job.spec) || job.submitter !== peer.self) return { files: [], patterns: [] };
   const { tasks } = peer.replica.state().tasks.tasksPage(job.id, 0, tasksAsked, 'succeeded');
   const manifest = await peer.manifests.read(job.manifest);

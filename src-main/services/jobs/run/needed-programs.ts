@@ -3,7 +3,17 @@ import { isWanted, programNeeds, type ProgramNeed } from '../../../../shared/dom
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import type { ProgramSearch } from '../../../ports/program-search.ts';
 import type { ProgramVersion } from '../../../ports/program-version.ts';
-import type { ProgramAnswer, ProgramQuestions } from '../program-questions.ts';
+
+export interface ProgramAnswer {
+  readonly has: boolean | null;
+  readonly version: string | null;
+}
+
+/** Asks machines whether they have a program. Machines that do not answer are missing from the result. */
+interface ProgramLookup {
+  ask(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, boolean>>;
+  askVersions(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, ProgramAnswer>>;
+}
 
 export interface ProgramsHere {
   readonly hasProgram: ProgramSearch;
@@ -26,7 +36,7 @@ export async function missingProgram(
 
 /** Which machines have all of these; who lacks one has `false`, and who did not answer is not there. */
 export async function whoHas(
-  questions: Pick<ProgramQuestions, 'ask' | 'askVersions'>,
+  questions: ProgramLookup,
   needed: readonly ProgramNeed[],
   nodes: readonly NodeId[],
 ): Promise<ReadonlyMap<NodeId, boolean>> {

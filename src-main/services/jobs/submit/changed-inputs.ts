@@ -5,13 +5,12 @@ import { readableName } from '../../../../shared/domain/file-names.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { systemPath } from '../../../system-path.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { inputPath } from '../standard-input.ts';
 import { differences } from './planned-files.ts';
 import { isSameJob, ResultIndex } from './result-index.ts';
 import { filesOfItem } from './submission.ts';
-import { planFor } from './submit-job.ts';
+import { planFor, type SubmissionPlanDependencies } from './submit-job.ts';
 
 const pathsShown = 10;
 
@@ -20,7 +19,7 @@ const pathsShown = 10;
  * submitted. Undefined if there are none, or the job is not of this machine.
  */
 export async function changedInputs(
-  peer: RunningPeer,
+  peer: SubmissionPlanDependencies,
   id: JobId,
   index: number | null,
 ): Promise<{ paths: string[]; count: number } | undefined> {

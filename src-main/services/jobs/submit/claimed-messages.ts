@@ -5,11 +5,14 @@ import { queueName, type QueueName } from '../../../../shared/domain/ids.ts';
 import type { JobMessages, StagedFile } from '../../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { claimedAs, type QueueMessage } from '../../../core/queues/records.ts';
-import type { ContentHold, StoredFile } from '../../../ports/content-store.ts';
+import type { ContentHold, StoredFile, ContentStore } from '../../../ports/content-store.ts';
 import { Gate } from '../../common/concurrency.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { OwnLocks } from '../../locks/own-locks.ts';
 import { readBarrier } from '../../log/read-barrier.ts';
 import { asInput } from '../standard-input.ts';
+import type { Replica } from '../../log/replica.ts';
+import type { SessionKeeper } from '../../log/session-keeper.ts';
+import type { LargeBodies } from '../../queues/large-bodies.ts';
 
 /** Small messages share contents of about this size. */
 const sharedBytes = 1_024 * 1_024;
@@ -30,7 +33,10 @@ export interface ClaimedMessages {
 }
 
 /** What a job of messages would get now; null for any other. Throws `not-found` when nothing waits. */
-export function waitingMessages(peer: RunningPeer, { each }: CheckedSubmission): ClaimedMessages | null {
+export function waitingMessages(
+  peer: { readonly replica: Replica },
+  { each }: CheckedSubmission,
+): ClaimedMessages | null {
   if (each.type !== 'messages') return null;
   const queue = peer.replica.state().queues.get(queueName(each.queue));
   const ready = [...(queue?.messages ?? [])].filter(({ place }) => place.type === 'ready').slice(0, tasksPerJobMax);
@@ -38,12 +44,20 @@ export function waitingMessages(peer: RunningPeer, { each }: CheckedSubmission):
   return { claimed: null, messages: ready.map((message) => ({ line: lineOf(message), input: null })) };
 }
 
+export interface ClaimedMessagesDependencies {
+  readonly replica: Replica;
+  readonly keeper: SessionKeeper;
+  readonly ownLocks: OwnLocks;
+  readonly store: ContentStore;
+  readonly largeBodies: LargeBodies;
+}
+
 /**
  * Takes the messages that wait for a job, whose tasks have them as soon as the log has the job. Without it they go back. Null for
  * a job of something else. Throws a FailureError.
  */
 export async function withMessages<Value>(
-  peer: RunningPeer,
+  peer: ClaimedMessagesDependencies,
   { each, stdin }: CheckedSubmission,
   signal: AbortSignal,
   submit: (messages: ClaimedMessages | null) => Promise<Value>,
@@ -74,14 +88,22 @@ export async function withMessages<Value>(
   }
 }
 
-async function claim({ replica }: RunningPeer, { queue, session, claim: owner }: JobMessages, signal: AbortSignal) {
+async function claim(
+  { replica }: ClaimedMessagesDependencies,
+  { queue, session, claim: owner }: JobMessages,
+  signal: AbortSignal,
+) {
   const asked = { type: 'messages-claimed', queue, session, owner, most: tasksPerJobMax } as const;
   const answer = valueOf(await replica.propose(asked, { signal }));
   if (answer.type !== 'messages-changed' || answer.count === 0) throw nothingWaits(queue);
   return answer.count;
 }
 
-function messagesOf({ replica }: RunningPeer, { queue: name, session, claim: owner }: JobMessages, count: number) {
+function messagesOf(
+  { replica }: ClaimedMessagesDependencies,
+  { queue: name, session, claim: owner }: JobMessages,
+  count: number,
+) {
   const queue = replica.state().queues.get(name);
   const found = Array.from({ length: count }, (_, nth) => {
     const held = queue?.heldBy({ session, owner: claimedAs(owner, nth) }) ?? null;
@@ -92,7 +114,7 @@ function messagesOf({ replica }: RunningPeer, { queue: name, session, claim: own
 
 /** Stores what is to be standard input, held. */
 async function inputsOf(
-  peer: RunningPeer,
+  peer: ClaimedMessagesDependencies,
   messages: readonly QueueMessage[],
   hold: ContentHold,
   signal: AbortSignal,
@@ -116,7 +138,11 @@ async function inputsOf(
   );
 }
 
-async function storeTogether({ store }: RunningPeer, messages: readonly QueueMessage[], hold: ContentHold) {
+async function storeTogether(
+  { store }: ClaimedMessagesDependencies,
+  messages: readonly QueueMessage[],
+  hold: ContentHold,
+) {
   const stored = new Map<QueueMessage, StoredFile>();
   for (let next = 0; next < messages.length;) {
     const parts: { readonly message: QueueMessage; readonly at: number; readonly text: Buffer }[] = [];

@@ -3,8 +3,8 @@ import { fail, FailureError, valueOf, type Result } from '../../../../shared/dom
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { needOf, needsIn } from '../../../../shared/domain/needs.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/names.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
 
 type Demands = Pick<JobSpec, 'needs' | 'notOn' | 'prefer'>;
 type MemberNamed = (text: string) => Result<NodeId>;
@@ -39,7 +39,7 @@ function wishOf(wish: string, memberNamed: MemberNamed): string {
 
 /** The same for people. */
 export const demandsView = (
-  { membership }: RunningPeer,
+  { membership }: { readonly membership: MembershipSet },
   { needs, notOn, prefer }: JobSpec,
 ): Pick<JobDetail, 'needs' | 'notOn' | 'prefer'> => ({
   needs: needs?.join(', '),

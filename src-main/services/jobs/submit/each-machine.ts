@@ -4,15 +4,26 @@ import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../shared/domain/ids.ts';
 import { lacksFor } from '../../../core/tasks/needs.ts';
 import { whyNot } from '../../../core/tasks/placement.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { memberNamed } from '../../common/names.ts';
+import type { PeerHints } from '../../common/peer-hints.ts';
 import { wordsInBraces } from '../../common/placeholders.ts';
 import { notNow } from '../../common/rest-words.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { Jobs } from '../jobs.ts';
 import { workersOf } from '../views/jobs-view.ts';
+import type { Replica } from '../../log/replica.ts';
 import type { SubmissionPlan } from './submission.ts';
 
+export interface EachMachineDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: Jobs;
+  readonly hints: PeerHints;
+}
+
 /** `on: all`, unless a machine is called so: one command goes to each machine, a list to any. Throws a FailureError. */
-export function withAll({ membership }: RunningPeer, submission: CheckedSubmission): CheckedSubmission {
+export function withAll({ membership }: EachMachineDependencies, submission: CheckedSubmission): CheckedSubmission {
   const { on, ...rest } = submission;
   const [name, second] = [on ?? []].flat();
   if (name?.toLowerCase() !== 'all' || second !== undefined || memberNamed(membership, name).ok) return submission;
@@ -32,7 +43,7 @@ export function withAll({ membership }: RunningPeer, submission: CheckedSubmissi
  * back. Throws a FailureError when no machine is left.
  */
 export function forEachMachine(
-  peer: RunningPeer,
+  peer: EachMachineDependencies,
   { each }: Pick<CheckedSubmission, 'each'>,
   plan: SubmissionPlan,
 ): SubmissionPlan {

@@ -1,16 +1,23 @@
-import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { roomLevel, type JobSpec } from '../../../../shared/domain/task.ts';
 import { digestOf } from '../../../core/machine/digest.ts';
 import { readSelector } from '../../common/names.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { Manifests } from '../../files/manifests.ts';
 import { bytesOf, filesOf } from '../../files/staged-entries.ts';
+import type { Replica } from '../../log/replica.ts';
 
 /** Smaller files are anywhere in a moment. */
 const worthSayingBytes = 8 * 1_024 ** 2;
 
+export interface JobFileSummaryDependencies {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly manifests: Pick<Manifests, 'read'>;
+}
+
 /** How large the files of a job are, for whoever chooses its machines. Of those of a private job nobody is told. */
 export async function filesOfJob(
-  { self, replica, manifests }: Pick<RunningPeer, 'self' | 'replica' | 'manifests'>,
+  { self, replica, manifests }: JobFileSummaryDependencies,
   spec: JobSpec,
   hash: ContentHash,
   gathered: readonly string[] = [],

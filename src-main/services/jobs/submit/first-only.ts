@@ -1,7 +1,7 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
 import { itemOf } from '../../files/long-list.ts';
+import type { Jobs } from '../jobs.ts';
 import { workersOf } from '../views/jobs-view.ts';
 import { withFiles } from './planned-files.ts';
 import type { SubmissionPlan } from './submission.ts';
@@ -19,7 +19,7 @@ export function checkFirst({ firstOnly, each }: Pick<CheckedSubmission, 'firstOn
 }
 
 /** The plan for the first element alone; of a job for each machine, for the first that is here. */
-export function firstAlone(peer: RunningPeer, plan: SubmissionPlan): SubmissionPlan {
+export function firstAlone(peer: { readonly jobs: Jobs }, plan: SubmissionPlan): SubmissionPlan {
   const { among = [], eachMachine } = plan.spec;
   const here = new Set(eachMachine === true ? workersOf(peer).map(({ node }) => node) : []);
   const at = Math.max(

@@ -3,19 +3,24 @@ import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { afterOf, afterText, splitAfter } from '../../../../shared/domain/after-jobs.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError, valueOf } from '../../../../shared/domain/failure.ts';
-import { jobId } from '../../../../shared/domain/ids.ts';
+import { jobId, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { firstLocalJob } from '../../../core/machine/limits.ts';
 import { rulesOf } from '../../../core/state-machine/state.ts';
 import { missedEnd } from '../../../core/tasks/following.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { Replica } from '../../log/replica.ts';
 import { isSameCommand, ownJobs } from './result-index.ts';
 import type { SubmissionPlan } from './submission.ts';
 import { wholeJob } from './upstream.ts';
 
+export interface FollowingDependencies {
+  readonly self: NodeId;
+  readonly replica: Replica;
+}
+
 /** Adds to a plan which jobs it follows. Throws a FailureError for one that is not there, or has ended otherwise. */
 export function following(
-  { replica, self }: RunningPeer,
+  { replica, self }: FollowingDependencies,
   { after = [] }: Pick<CheckedSubmission, 'after'>,
   plan: SubmissionPlan,
 ): SubmissionPlan {
@@ -47,7 +52,7 @@ export function following(
   return { ...plan, spec, remarks: [...plan.remarks, ...remarksOn({ replica, self }, spec, plan)] };
 }
 
-function remarksOn(peer: Pick<RunningPeer, 'replica' | 'self'>, spec: JobSpec, plan: SubmissionPlan): string[] {
+function remarksOn(peer: FollowingDependencies, spec: JobSpec, plan: SubmissionPlan): string[] {
   const { tasks } = peer.replica.state();
   const awaited = (spec.after ?? [])
     .flatMap((text) => tasks.job(afterOf(text)?.job ?? jobId(0)) ?? [])

@@ -1,21 +1,32 @@
 import { join, posix } from 'node:path';
 import { unlessFailure } from '../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedFile, TaskItem } from '../../../../shared/domain/task.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Found } from '../../../ports/file-looks.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
 import { attemptNamed, resultName } from '../../files/attempt-numbers.ts';
+import type { Delivery } from '../../files/delivery.ts';
 import { fileAt, realPath, type SelectedFile } from '../../files/folder-walk.ts';
 import { holdablePath } from '../../files/foreign-names.ts';
 import { itemOf } from '../../files/long-list.ts';
 import { readOutputList } from '../../files/manifest.ts';
+import type { Manifests } from '../../files/manifests.ts';
 import { nameFrom } from '../../files/result-folder.ts';
 import { wordsOf } from '../../files/result-placer.ts';
 import { isSameFile } from '../../files/same-bytes.ts';
 import { filesOf } from '../../files/staged-entries.ts';
-import type { ResultList, SubmissionHistory } from '../../files/submission-records.ts';
+import type { ResultList, SubmissionHistory, SubmissionRecords } from '../../files/submission-records.ts';
+import type { Replica } from '../../log/replica.ts';
 
-export type ResultsPeer = Pick<RunningPeer, 'self' | 'replica' | 'manifests' | 'store' | 'delivery' | 'submissions'>;
+export interface ResultsPeer {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly manifests: Manifests;
+  readonly store: ContentStore;
+  readonly delivery: Delivery;
+  readonly submissions: SubmissionRecords;
+}
 
 /** A file that a task brought back. */
 export interface RecordedResult {

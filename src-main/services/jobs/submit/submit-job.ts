@@ -3,7 +3,7 @@ import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { FailureError, fail, type FailureCode, valueOf } from '../../../../shared/domain/failure.ts';
 import { eitherLevel, hasAlternatives } from '../../../../shared/domain/needs.ts';
-import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { inputLevel, longJobsLevel, longResultsLevel, namesLevel } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes, tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { tooEarlyFor } from '../../../core/node/level-gate.ts';
@@ -12,10 +12,13 @@ import { notAllowed } from '../../../core/state-machine/rights.ts';
 import { isLong } from '../../../core/tasks/long-jobs.ts';
 import { unfinishedWarning } from '../../../file-writers.ts';
 import type { StagingOptions } from '../../../ports/content-store.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
+import type { Signer } from '../../../swarm/signature.ts';
 import { levelViewOf } from '../../common/level-view.ts';
 import { memberNamed } from '../../common/names.ts';
 import type { PlaceholderValues } from '../../common/placeholders.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { ContentExchange } from '../../files/content-exchange.ts';
+import type { JobUploads } from '../../files/job-uploads.ts';
 import { filesOf } from '../../files/staged-entries.ts';
 import { itemOf } from '../../files/long-list.ts';
 import {
@@ -25,22 +28,24 @@ import {
   patternsForAll,
   taskFolders,
 } from '../../files/task-folders.ts';
+import type { ResultMessages } from '../result-messages.ts';
 import type { ProposeOptions } from '../../log/replica.ts';
-import { withMessages, type ClaimedMessages } from './claimed-messages.ts';
+import { withMessages, type ClaimedMessages, type ClaimedMessagesDependencies } from './claimed-messages.ts';
 import { withCreatedFiles } from './created-files.ts';
 import { withCurrentInputs, withCurrentList } from './current-inputs.ts';
 import { withoutDone } from './done-before.ts';
-import { forEachMachine, withAll, withTheirMachines } from './each-machine.ts';
+import { forEachMachine, withAll, withTheirMachines, type EachMachineDependencies } from './each-machine.ts';
 import { withoutEarlierResults } from './earlier-results.ts';
 import { filesOfJob } from './files-of-job.ts';
 import { checkFirst, firstAlone } from './first-only.ts';
 import { following } from './following.ts';
 import { signJob } from '../job-signature.ts';
-import { outlookOf, outlookWarnings, passedOver } from '../program-questions.ts';
+import { outlookOf, outlookWarnings, passedOver, type ProgramQuestions } from '../program-questions.ts';
 import { gatheredFiles } from './gathered.ts';
 import { withList } from './listed.ts';
 import { checkOlderWorkers } from './older-workers.ts';
 import type { Readings } from './readings.ts';
+import type { ResultsPeer } from './recorded-results.ts';
 import { withResults } from './results-placeholder.ts';
 import { checkAssigner, planSubmission, storePlan, valuesOfItem, type SubmissionPlan } from './submission.ts';
 import { upstreamOf } from './upstream.ts';
@@ -64,9 +69,16 @@ export interface SubmitOptions extends ProposeOptions {
   readonly recorded?: (manifest: ContentHash) => Promise<void>;
 }
 
+export interface SubmitDependencies extends SubmissionPlanDependencies, ClaimedMessagesDependencies {
+  readonly signer: Signer;
+  readonly programs: ProgramQuestions;
+  readonly exchange: ContentExchange;
+  readonly resultMessages: ResultMessages;
+}
+
 /** Submits a job with the files as they are now. Throws a FailureError. */
 export async function submitJob(
-  peer: RunningPeer,
+  peer: SubmitDependencies,
   asked: CheckedSubmission,
   options: SubmitOptions,
 ): ReturnType<SkeinServices['tasks']['submit']> {
@@ -77,21 +89,21 @@ export async function submitJob(
 }
 
 /** Before any file is read: throws `not-authorised` for machines that were admitted to look on. */
-export function requireSubmitter(peer: RunningPeer): void {
+export function requireSubmitter(peer: { readonly self: NodeId; readonly membership: MembershipSet }): void {
   const role = peer.membership.member(peer.self)?.role;
   const failure = role === undefined ? null : notAllowed(role, commandTable['job-submitted'].right);
   if (failure !== null) throw new FailureError(failure);
 }
 
 /** The submitter may be off when others need the files. */
-async function tellOfInputs({ manifests, exchange }: RunningPeer, manifest: ContentHash): Promise<void> {
+async function tellOfInputs({ manifests, exchange }: SubmitDependencies, manifest: ContentHash): Promise<void> {
   const list = await manifests.read(manifest).catch(() => null);
   const files = filesOf([...(list?.shared ?? []), ...(list?.items ?? []).flatMap(({ inputs }) => inputs)]);
   for (const { hash, bytes } of files) if (bytes > pieceBytes) exchange.holders.tell(hash);
 }
 
 async function submit(
-  peer: RunningPeer,
+  peer: SubmitDependencies,
   { stdin, ticket, ...input }: CheckedSubmission,
   messages: ClaimedMessages | null,
   { signal, timeoutMs, readings, recorded }: SubmitOptions,
@@ -139,9 +151,13 @@ async function submit(
   };
 }
 
+export interface SubmissionPlanDependencies extends ResultsPeer, EachMachineDependencies {
+  readonly jobUploads: JobUploads;
+}
+
 /** The plan of a submission that the whole swarm can carry out. */
 export async function planFor(
-  peer: RunningPeer,
+  peer: SubmissionPlanDependencies,
   asked: CheckedSubmission,
   messages: ClaimedMessages | null,
 ): Promise<SubmissionPlan> {
@@ -185,7 +201,7 @@ export async function planFor(
 }
 
 /** Throws a FailureError that names the machines whose update is missing. */
-function requireLevel(peer: RunningPeer, what: string, level: number): void {
+function requireLevel(peer: SubmissionPlanDependencies, what: string, level: number): void {
   const failure = tooEarlyFor(what, level, levelViewOf(peer));
   if (failure !== null) throw new FailureError(failure);
 }
@@ -195,7 +211,7 @@ const manyTasks = 50;
 
 /** Stores what the job needs, and notes on disk that it does. Answers the manifest. */
 async function record(
-  peer: RunningPeer,
+  peer: SubmitDependencies,
   plan: SubmissionPlan,
   asked: CheckedSubmission,
   options: Pick<StagingOptions, 'signal' | 'progress' | 'restless'>,

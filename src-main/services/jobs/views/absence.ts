@@ -3,8 +3,10 @@ import { roughTime } from '../../../../shared/domain/rough-time.ts';
 import { waitingTasks } from '../../../core/tasks/job-record.ts';
 import { forTask, isOpen, type Job, type Task } from '../../../core/tasks/job.ts';
 import { whyNot } from '../../../core/tasks/placement.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/names.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { Delivery } from '../../files/delivery.ts';
+import type { Jobs } from '../jobs.ts';
 
 /** Why something waits, and what would end the wait. */
 interface Hindrance {
@@ -12,15 +14,22 @@ interface Hindrance {
   readonly hint: string;
 }
 
-const nameOf = ({ membership }: RunningPeer, node: NodeId): string => nodeRef(membership, node).name;
+export interface AbsenceDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly jobs: Jobs;
+  readonly delivery: Delivery;
+}
+
+const nameOf = ({ membership }: AbsenceDependencies, node: NodeId): string => nodeRef(membership, node).name;
 
 /** What keeps a job, or one of its tasks, waiting because a machine is unreachable; null if nothing does. */
-export function absenceOf(peer: RunningPeer, job: Job, task: Task | null = null): Hindrance | null {
+export function absenceOf(peer: AbsenceDependencies, job: Job, task: Task | null = null): Hindrance | null {
   if (job.endedAt !== null) return missingResults(peer, job);
   return missingWriter(peer, job) ?? (job.counts.waiting === 0 ? null : missingMachine(peer, job, task));
 }
 
-function missingWriter(peer: RunningPeer, job: Job): Hindrance | null {
+function missingWriter(peer: AbsenceDependencies, job: Job): Hindrance | null {
   const store = peer.jobs.stores.of(job.id);
   if (store === null || store.writer !== null) return null;
   if (store.owner === null)
@@ -36,7 +45,7 @@ function missingWriter(peer: RunningPeer, job: Job): Hindrance | null {
   };
 }
 
-function missingMachine(peer: RunningPeer, job: Job, asked: Task | null): Hindrance | null {
+function missingMachine(peer: AbsenceDependencies, job: Job, asked: Task | null): Hindrance | null {
   const { view, catchUp } = peer.jobs;
   const record = peer.jobs.stores.of(job.id)?.state.tasks.record(job.id);
   if (record === undefined || (asked !== null && asked.state !== 'waiting')) return null;
@@ -69,7 +78,7 @@ function missingMachine(peer: RunningPeer, job: Job, asked: Task | null): Hindra
   };
 }
 
-function silentWorker(peer: RunningPeer, job: Job, task: Task, node: NodeId): Hindrance {
+function silentWorker(peer: AbsenceDependencies, job: Job, task: Task, node: NodeId): Hindrance {
   const { view, catchUp } = peer.jobs;
   const name = nameOf(peer, node);
   const silence = `${name} is out of reach, and may still be running it`;
@@ -92,7 +101,7 @@ function silentWorker(peer: RunningPeer, job: Job, task: Task, node: NodeId): Hi
   return { reason: `${silence}; ${next}`, hint: `Turn on ${name}, or wait.` };
 }
 
-function missingResults(peer: RunningPeer, job: Job): Hindrance | null {
+function missingResults(peer: AbsenceDependencies, job: Job): Hindrance | null {
   const [task] = peer.delivery.awaited(job.id);
   const node = task?.attempts.at(-1)?.node;
   if (task === undefined || node === undefined) return null;

@@ -3,13 +3,14 @@ import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { roughTime } from '../../../../shared/domain/rough-time.ts';
 import { explainJob, explainTask } from '../../../core/tasks/explain.ts';
 import { forTask, type Job, type Task } from '../../../core/tasks/job.ts';
-import { whyNot } from '../../../core/tasks/placement.ts';
+import { whyNot, type Worker } from '../../../core/tasks/placement.ts';
 import { nodeRef } from '../../common/names.ts';
+import type { PeerHints } from '../../common/peer-hints.ts';
 import { wordsInBraces } from '../../common/placeholders.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { Delivery } from '../../files/delivery.ts';
 import { absenceOf } from './absence.ts';
 import { asFirstWaiting, placementOf, workersOf } from './jobs-view.ts';
-import { outlookOf } from '../program-questions.ts';
+import { outlookOf, type OutlookDependencies } from '../program-questions.ts';
 import { prospectOf, sentenceOf } from './prospects.ts';
 import { outcomeWords } from './task-words.ts';
 import { standstillWords, whyNotNow } from './why-not-now.ts';
@@ -18,8 +19,17 @@ const historyTasksMax = 20;
 
 type Explanation = Awaited<ReturnType<SkeinServices['tasks']['explain']>>;
 
+export interface ExplainDependencies extends OutlookDependencies {
+  readonly delivery: Delivery;
+  readonly hints: PeerHints;
+  readonly waker: {
+    sleepers(): readonly Worker[];
+    lastOf(node: NodeId): { readonly agoMs: number; readonly times: number } | null;
+  };
+}
+
 /** Why a job or task stands as it stands, machine by machine, and what happened to it so far. */
-export async function explain(peer: RunningPeer, known: Job, index: number | null): Promise<Explanation> {
+export async function explain(peer: ExplainDependencies, known: Job, index: number | null): Promise<Explanation> {
   const job = await withAnswers(peer, known);
   const state = peer.replica.state();
   const view = placementOf(peer, job);
@@ -58,13 +68,13 @@ export async function explain(peer: RunningPeer, known: Job, index: number | nul
   };
 }
 
-const deputyWords = (peer: RunningPeer, job: Job): string =>
+const deputyWords = (peer: ExplainDependencies, job: Job): string =>
   job.endedAt !== null || peer.jobs.view.isSubmitterPresent(job)
     ? ''
     : `${nodeRef(peer.membership, job.submitter).name} is away, and the others go on without it. `;
 
 /** Machines that could run it once they are awake, and what was done about that. */
-function sleepers(peer: RunningPeer, job: Job): Explanation['machines'] {
+function sleepers(peer: ExplainDependencies, job: Job): Explanation['machines'] {
   if (job.counts.waiting === 0) return [];
   const able = peer.waker.sleepers().filter((worker) => whyNot(job, worker) === null);
   return able.map(({ node }) => ({
@@ -74,7 +84,7 @@ function sleepers(peer: RunningPeer, job: Job): Explanation['machines'] {
   }));
 }
 
-function sleepWords(peer: RunningPeer, node: NodeId): string {
+function sleepWords(peer: ExplainDependencies, node: NodeId): string {
   const last = peer.waker.lastOf(node);
   if (last === null) return 'sleeps: it is woken when no other machine has room';
   const again = last.times === 1 ? '' : `, ${last.times} times so far`;
@@ -82,7 +92,7 @@ function sleepWords(peer: RunningPeer, node: NodeId): string {
 }
 
 /** They work for the coordinator only, until they are updated. */
-function olderMachines(peer: RunningPeer, { id }: Job): Explanation['machines'] {
+function olderMachines(peer: ExplainDependencies, { id }: Job): Explanation['machines'] {
   const log = peer.jobs.logs.all.find(({ state }) => state.tasks.job(id) !== null);
   return peer.membership
     .members()
@@ -95,7 +105,7 @@ function olderMachines(peer: RunningPeer, { id }: Job): Explanation['machines'] 
 }
 
 /** While tasks wait, machines are asked for its program: the log knows only of those that were tried. */
-async function withAnswers(peer: RunningPeer, job: Job): Promise<Job> {
+async function withAnswers(peer: ExplainDependencies, job: Job): Promise<Job> {
   const isSame = wordsInBraces(job.spec.argv.slice(0, 1)).length === 0;
   if (job.counts.waiting === 0 || !isSame) return job;
   const { lacking, where } = await outlookOf(peer, job.spec, { index: 0 });
@@ -103,7 +113,7 @@ async function withAnswers(peer: RunningPeer, job: Job): Promise<Job> {
 }
 
 /** For owners who named the submitter: nothing shows that the job is its own. */
-function unsignedWords(peer: RunningPeer, job: Job, node: NodeId): string {
+function unsignedWords(peer: ExplainDependencies, job: Job, node: NodeId): string {
   const isNamed = workersOf(peer).some(
     (worker) =>
       worker.node === node && worker.accepts.from === 'listed' && worker.accepts.members.includes(job.submitter),
@@ -112,7 +122,7 @@ function unsignedWords(peer: RunningPeer, job: Job, node: NodeId): string {
   return `; the job has no signature of ${nodeRef(peer.membership, job.submitter).name}, as it was submitted before every machine understood them`;
 }
 
-function taskHistory(peer: RunningPeer, task: Task): string[] {
+function taskHistory(peer: ExplainDependencies, task: Task): string[] {
   return task.attempts.map((attempt) => {
     const where = nodeRef(peer.membership, attempt.node).name;
     const end =

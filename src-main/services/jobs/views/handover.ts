@@ -4,12 +4,21 @@ import { bytesText } from '../../../../shared/domain/sizes.ts';
 import { quorumOf, voterIn } from '../../../core/paxos/voters.ts';
 import { followedJobs } from '../../../core/tasks/following.ts';
 import { isExclusive, type Job } from '../../../core/tasks/job.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/names.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
 import { keepersOf } from '../input-copies.ts';
+import type { Jobs } from '../jobs.ts';
+import type { Replica } from '../../log/replica.ts';
+
+export interface HandoverDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: Jobs;
+}
 
 /** For an unfinished job of this machine: whether it would go on if this machine were closed now. */
-export function handoverOf(peer: RunningPeer, job: Job, seen = new Set<JobId>()): JobView['handover'] {
+export function handoverOf(peer: HandoverDependencies, job: Job, seen = new Set<JobId>()): JobView['handover'] {
   if (
     job.submitter !== peer.self ||
     job.endedAt !== null ||
@@ -55,7 +64,7 @@ export function handoverOf(peer: RunningPeer, job: Job, seen = new Set<JobId>())
   };
 }
 
-function hasMajorityWithout({ replica, jobs }: RunningPeer, absent: NodeId): boolean {
+function hasMajorityWithout({ replica, jobs }: HandoverDependencies, absent: NodeId): boolean {
   const { config } = replica.status();
   const others = jobs.view.workers().filter(({ node }) => node !== absent);
   return config !== null && others.filter(({ node }) => voterIn(config, node) !== undefined).length >= quorumOf(config);

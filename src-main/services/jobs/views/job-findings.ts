@@ -1,16 +1,24 @@
 import type { Finding } from '../../../../shared/contract/diagnosis.ts';
 import { bytesText } from '../../../../shared/domain/sizes.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { KeptResults } from '../../files/kept-results.ts';
+import type { Jobs } from '../jobs.ts';
+import type { LocalFaults } from '../run/local-faults.ts';
 
 /** What is wrong with this machine as a worker or submitter, in a sentence; empty if nothing is. */
-export function faultNotice({ faults, jobs }: RunningPeer): string {
+export function faultNotice({ faults, jobs }: { readonly jobs: Jobs; readonly faults: LocalFaults }): string {
   if (faults.message !== null) return `A fault on this machine keeps tasks from running here: ${faults.message}`;
   const failure = jobs.logs.all.find((log) => log.failure !== null)?.failure;
   return failure ? `This machine cannot store its list of jobs: ${failure.message}` : '';
 }
 
+export interface JobFindingsDependencies {
+  readonly jobs: Jobs;
+  readonly faults: LocalFaults;
+  readonly keptResults: KeptResults;
+}
+
 /** The part of `skein doctor` that is about jobs. */
-export function* jobFindings(peer: RunningPeer): Generator<Finding> {
+export function* jobFindings(peer: JobFindingsDependencies): Generator<Finding> {
   const fault = faultNotice(peer);
   if (fault !== '')
     yield {

@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
 import type { Job } from '../../../core/tasks/job.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
-import { jobView } from './jobs-view.ts';
+import { jobView, type JobViewDependencies } from './jobs-view.ts';
 
 /** Of those that are over, so many are looked at again each time. */
 const againMax = 250;
@@ -20,12 +19,12 @@ export interface JobChanges {
  * looked at in turns. What has not changed is the same object as before.
  */
 export class JobList {
-  #peer: RunningPeer | null = null;
+  #peer: JobViewDependencies | null = null;
   readonly #views = new Map<number, JobView>();
   #turn = 0;
 
   /** Newest first. */
-  look(peer: RunningPeer): readonly JobView[] {
+  look(peer: JobViewDependencies): readonly JobView[] {
     if (peer !== this.#peer) this.#views.clear();
     this.#peer = peer;
     const jobs = peer.replica.state().tasks.jobs();

@@ -8,15 +8,20 @@ import { whereabouts } from '../../../core/tasks/lacking.ts';
 import { isFreeFor, whyNot, type PlacementView, type Worker } from '../../../core/tasks/placement.ts';
 import type { Share } from '../../../core/tasks/share.ts';
 import { nodeRef } from '../../common/names.ts';
+import type { PeerHints } from '../../common/peer-hints.ts';
 import { labelOf } from '../../common/placeholders.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { Transfers } from '../../files/transfers.ts';
+import type { Jobs } from '../jobs.ts';
+import type { TaskProgress } from '../output/task-progress.ts';
 import { demandsView } from '../submit/demands.ts';
-import { absenceOf } from './absence.ts';
+import type { Replica } from '../../log/replica.ts';
+import { absenceOf, type AbsenceDependencies } from './absence.ts';
 import { failedFirst } from './failed-first.ts';
 import { handoverOf } from './handover.ts';
 import { boundTo, obstacleOf } from './obstacle.ts';
 import { prospectOf } from './prospects.ts';
 import { jobWords, outcomeWords, taskWords } from './task-words.ts';
+import type { TimesLeft } from './time-left.ts';
 import { standstillWords } from './why-not-now.ts';
 import { itemOf } from '../../files/long-list.ts';
 
@@ -30,14 +35,20 @@ export interface TaskPage {
   readonly index: number | null;
 }
 
-export const jobsView = (peer: RunningPeer): { jobs: JobView[] } => ({
+export interface JobViewDependencies extends WaitReasonDependencies {
+  readonly transfers: Transfers;
+  readonly progress: TaskProgress;
+  readonly timesLeft: TimesLeft;
+}
+
+export const jobsView = (peer: JobViewDependencies): { jobs: JobView[] } => ({
   jobs: peer.replica
     .state()
     .tasks.jobs()
     .map((job) => jobView(peer, job)),
 });
 
-export function jobView(peer: RunningPeer, job: Job): JobView {
+export function jobView(peer: JobViewDependencies, job: Job): JobView {
   const { counts } = job;
   const absence = absenceOf(peer, job);
   return {
@@ -79,7 +90,7 @@ export function jobView(peer: RunningPeer, job: Job): JobView {
   };
 }
 
-function deliveryOf({ delivery, membership }: RunningPeer, job: Job): JobView['delivery'] {
+function deliveryOf({ delivery, membership }: JobViewDependencies, job: Job): JobView['delivery'] {
   const state = delivery.stateOf(job.id);
   if (state === null) return null;
   const { deferred, ...rest } = state;
@@ -89,7 +100,7 @@ function deliveryOf({ delivery, membership }: RunningPeer, job: Job): JobView['d
 }
 
 /** A job of one task says what its task says. */
-function reasonOf(peer: RunningPeer, job: Job): string {
+function reasonOf(peer: JobViewDependencies, job: Job): string {
   const only = job.taskCount === 1 && job.counts.waiting === 0 ? peer.replica.state().tasks.task(job.id, 0) : null;
   const transfer = peer.transfers.of(job.id, null);
   const left = peer.timesLeft.wordsOf(job);
@@ -103,7 +114,12 @@ function reasonOf(peer: RunningPeer, job: Job): string {
 }
 
 /** `manifest` null: this machine does not hold it, so tasks have no labels. */
-export function jobDetail(peer: RunningPeer, job: Job, page: TaskPage, manifest: JobManifest | null): JobDetail {
+export function jobDetail(
+  peer: JobViewDependencies,
+  job: Job,
+  page: TaskPage,
+  manifest: JobManifest | null,
+): JobDetail {
   const { tasks } = peer.replica.state();
   const one = page.index === null ? null : tasks.task(job.id, page.index);
   const isSorted = page.failedFirst && page.state === null;
@@ -134,7 +150,7 @@ export function jobDetail(peer: RunningPeer, job: Job, page: TaskPage, manifest:
 }
 
 /** Whose settings keep the waiting tasks of a job waiting. */
-function ownerOf(peer: RunningPeer, job: Job): JobDetail['owner'] {
+function ownerOf(peer: JobViewDependencies, job: Job): JobDetail['owner'] {
   if (job.counts.waiting === 0) return undefined;
   const owner =
     obstacleOf(
@@ -147,7 +163,7 @@ function ownerOf(peer: RunningPeer, job: Job): JobDetail['owner'] {
 }
 
 /** What would let a job start of which nothing runs. */
-function hintFor(peer: RunningPeer, job: Job): string {
+function hintFor(peer: JobViewDependencies, job: Job): string {
   if (job.state !== 'waiting') return '';
   const [first] = peer.replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks;
   const { outcome, node: last } = first?.attempts.at(-1) ?? {};
@@ -161,24 +177,29 @@ function hintFor(peer: RunningPeer, job: Job): string {
 }
 
 /** What the scheduler goes by for this job. */
-export const placementOf = ({ jobs: { view } }: RunningPeer, job: Job): PlacementView => ({
+export const placementOf = ({ jobs: { view } }: { readonly jobs: Jobs }, job: Job): PlacementView => ({
   ...view.placement(),
   workers: view.workers(job),
 });
 
 /** The machines among which is chosen who runs a job. */
-export const workersFor = (peer: RunningPeer, job: Job): readonly Worker[] => peer.jobs.view.workers(job);
+export const workersFor = (peer: { readonly jobs: Jobs }, job: Job): readonly Worker[] => peer.jobs.view.workers(job);
 
-export const workersOf = (peer: RunningPeer): readonly Worker[] => peer.jobs.view.workers();
+export const workersOf = (peer: { readonly jobs: Jobs }): readonly Worker[] => peer.jobs.view.workers();
 
 /** The tasks of a job for each machine wait for different ones: the first speaks for all. */
-export function asFirstWaiting({ replica }: RunningPeer, job: Job): Job {
+export function asFirstWaiting({ replica }: { readonly replica: Replica }, job: Job): Job {
   const [first] = job.spec.eachMachine === true ? replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks : [];
   return first === undefined ? job : forTask(job, first.index);
 }
 
+export interface WaitReasonDependencies extends AbsenceDependencies {
+  readonly replica: Replica;
+  readonly hints: PeerHints;
+}
+
 /** Why the waiting tasks of a job have no machine yet, in one sentence; empty when none waits. */
-export function whyWaiting(peer: RunningPeer, whole: Job): string {
+export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
   if (whole.counts.waiting === 0) return '';
   const job = asFirstWaiting(peer, whole);
   const state = peer.replica.state();
@@ -218,12 +239,12 @@ export function whyWaiting(peer: RunningPeer, whole: Job): string {
     : `other tasks have the memory or the cores of ${machines}`;
 }
 
-function soonerWords(peer: RunningPeer, job: Job): string {
+function soonerWords(peer: WaitReasonDependencies, job: Job): string {
   const sooner = soonerThanFree(placementOf(peer, job), job);
   return sooner === null ? '' : `${sooner} is done with it before the machines that are free`;
 }
 
-function taskView(peer: RunningPeer, job: Job, task: Task, manifest: JobManifest | null): TaskView {
+function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: JobManifest | null): TaskView {
   const item = manifest === null ? undefined : itemOf(manifest, task.index);
   const name = (node: Attempt['node']): string => nodeRef(peer.membership, node).name;
   const progress = peer.progress.of(job.id, task.index);
@@ -242,7 +263,7 @@ function taskView(peer: RunningPeer, job: Job, task: Task, manifest: JobManifest
   };
 }
 
-function attemptView(peer: RunningPeer, attempt: Attempt): AttemptView {
+function attemptView(peer: JobViewDependencies, attempt: Attempt): AttemptView {
   return {
     number: attempt.number,
     node: nodeRef(peer.membership, attempt.node),

@@ -1,7 +1,9 @@
 import { lacksFor, lackWords } from '../../../core/tasks/needs.ts';
 import { asksFor, type Job } from '../../../core/tasks/job.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/names.ts';
+import type { Jobs } from '../jobs.ts';
+import type { Replica } from '../../log/replica.ts';
 
 export interface Prospect {
   /** As a reason: “it needs a machine that …”. */
@@ -17,8 +19,14 @@ interface Candidate {
   readonly lacks: readonly string[] | null;
 }
 
+export interface ProspectDependencies {
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: Jobs;
+}
+
 /** Why no machine that is here can run a job: what it lacks, however free it is. Null where one has all that the job needs. */
-export function prospectOf(peer: RunningPeer, job: Pick<Job, 'spec' | 'lacking'>): Prospect | null {
+export function prospectOf(peer: ProspectDependencies, job: Pick<Job, 'spec' | 'lacking'>): Prospect | null {
   const { spec } = job;
   const { needs, notOn, cores, memoryBytes } = spec;
   if ([needs, notOn, cores, memoryBytes].every((asked) => asked === undefined)) return null;

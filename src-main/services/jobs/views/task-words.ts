@@ -1,5 +1,4 @@
-import { transferText } from '../../common/size-words.ts';
-import type { Transfer } from '../../files/transfers.ts';
+import { transferText, type Transfer } from '../../files/transfers.ts';
 import { assertNever } from '../../../../shared/assert.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';

@@ -3,12 +3,18 @@ import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { Job } from '../../../core/tasks/job.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/names.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
+import type { Replica } from '../../log/replica.ts';
 import { latestAttempts } from './latest-attempts.ts';
 
+export interface TimelineDependencies {
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+}
+
 /** When each attempt of a job ran, and where; of a long job those of the latest tasks that have begun. */
-export function timelineOf({ replica, membership }: RunningPeer, { id, taskCount, counts }: Job): Timeline {
+export function timelineOf({ replica, membership }: TimelineDependencies, { id, taskCount, counts }: Job): Timeline {
   const from = Math.max(0, taskCount - counts.waiting - tasksPerJobMax);
   const columns = new Columns();
   for (const task of replica.state().tasks.tasksPage(id, from, tasksPerJobMax).tasks)
@@ -18,7 +24,7 @@ export function timelineOf({ replica, membership }: RunningPeer, { id, taskCount
 
 /** The same of all jobs since a moment, with the machines that ran nothing; of more than `most` attempts the latest. */
 export function swarmTimelineOf(
-  { replica, membership }: RunningPeer,
+  { replica, membership }: TimelineDependencies,
   { since, now, most }: { readonly since: number; readonly now: number; readonly most: number },
 ): SwarmTimeline {
   const { tasks } = replica.state();

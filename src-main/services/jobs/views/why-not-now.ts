@@ -2,9 +2,10 @@ import { waitsForOwner } from '../../../../shared/domain/accept-limits.ts';
 import type { Rest } from '../../../../shared/domain/lending.ts';
 import { whyNot, type Worker } from '../../../core/tasks/placement.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/names.ts';
+import type { PeerHints } from '../../common/peer-hints.ts';
 import { restWords } from '../../common/rest-words.ts';
-import type { RunningPeer } from '../../common/running-peer.ts';
 
 /**
  * Why a machine may not run a job now, in words; null when it may. One that rests takes work from nobody, as its capacity says: what
@@ -18,7 +19,11 @@ export function whyNotNow(job: Parameters<typeof whyNot>[0], worker: Worker, res
 }
 
 /** A program makes room for the people of the machine it runs on: that it stands still, and why. Empty when it does not. */
-export function standstillWords(peer: RunningPeer, { submitter }: Pick<Job, 'submitter'>, task: Task): string {
+export function standstillWords(
+  peer: { readonly membership: MembershipSet; readonly hints: PeerHints },
+  { submitter }: Pick<Job, 'submitter'>,
+  task: Task,
+): string {
   const node = task.state === 'running' ? task.attempts.at(-1)?.node : undefined;
   const rest = node === undefined || node === submitter ? null : peer.hints.restOf(node);
   if (node === undefined || rest === null) return '';

@@ -1,0 +1,20 @@
+import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
+import type { Rest } from '../../../shared/domain/lending.ts';
+
+/** What a machine says of its copy of the log. */
+export interface ReplicaStatement {
+  readonly slot: number;
+  readonly sync: { readonly p50Ms: number; readonly p99Ms: number } | null;
+  readonly ageMs: number;
+}
+
+/** Best-effort information about other machines, for display. It comes from gossip and local observation, not from the log. */
+export interface PeerHints {
+  replica(node: NodeId): ReplicaStatement | null;
+  roundTripMs(node: NodeId): number | null;
+  lastSeen(node: NodeId): number | null;
+  restOf(node: NodeId): Rest | null;
+  leaseLeftMs(session: SessionId, ttlMs: number): number | null;
+  coordinatorSince(): { readonly at: number; readonly reason: string };
+  coordinatorSilentMs(): number;
+}

@@ -73,7 +73,7 @@ const rooms = {
       '^src-main/(runtime|ports|swarm|core)/',
       '^src-main/windows/(cmd-quoting|code-page)\\.ts$',
       '^src-main/(api/services|file-writers|system-path|patient-rename|list-file|local-zone)\\.ts$',
-      npm('csv-parse', 'client-zip', 'croner', 'ignore', 'yaml'),
+      npm('csv-parse', 'client-zip', 'croner', 'ignore', 'yaml', 'zod'),
     ],
   ],
   api: ['^src-main/api/', [...domain, ...contract, '^src-main/services/', npm('@orpc', 'zod')]],

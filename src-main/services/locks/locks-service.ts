@@ -11,6 +11,7 @@ import type { Changes } from '../common/live-view.ts';
 import { lockView, locksView, type LocksViewDependencies } from './locks-view.ts';
 import { nodeRef } from '../common/names.ts';
 import { provenanceOf } from '../common/provenance.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { checkedLock } from './lock-names.ts';
 import type { LostLocks } from './lost-locks.ts';
@@ -34,6 +35,7 @@ export interface LocksDependencies extends LocksViewDependencies {
   readonly keeper: SessionKeeper;
   readonly ownLocks: OwnLocks;
   readonly lostLocks: LostLocks;
+  readonly hints: Pick<PeerHints, 'leaseLeftMs' | 'coordinatorSilentMs'>;
 }
 
 /** Locks for people and scripts: each hold lives exactly as long as its caller keeps reading. */

@@ -13,7 +13,7 @@ export interface LocksViewDependencies {
   readonly membership: MembershipSet;
   readonly network: Pick<PeerNetwork, 'peers'>;
   readonly replica: Replica;
-  readonly hints: PeerHints;
+  readonly hints: Pick<PeerHints, 'leaseLeftMs'>;
 }
 
 export const locksView = (peer: LocksViewDependencies): { locks: LockView[] } => ({

@@ -2,10 +2,10 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { holderOf, LocalReplica, ManualClock } from '../services/fakes.ts';
 import { createKvService } from '../../../src-main/services/values/kv-service.ts';
 import { OwnLocks } from '../../../src-main/services/locks/own-locks.ts';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { ok } from '../../../shared/domain/failure.ts';
 import { sessionId } from '../../../shared/domain/ids.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
+import { FakeMembership } from '../services/fake-membership.ts';
 
 const session = sessionId('self#aa.1');
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
@@ -24,9 +24,9 @@ async function start(): Promise<LocalReplica> {
     replica: Object.assign(replica, { readIndex: async () => ok(replica.status().applied) }),
     keeper,
     ownLocks: new OwnLocks({ replica, keeper, clock }),
-    membership: { member: () => null, formerMember: () => null },
+    membership: new FakeMembership([]),
     hints: { coordinatorSilentMs: () => clock.now() },
-  } as unknown as RunningPeer;
+  };
   cli = await cliHarness({ kv: createKvService(holderOf(peer)) });
   return replica;
 }

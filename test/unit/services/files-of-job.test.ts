@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
-import { contentHash } from '../../../shared/domain/ids.ts';
+import { contentHash, nodeId } from '../../../shared/domain/ids.ts';
 import { roomLevel, type JobManifest, type JobSpec, type StagedEntry } from '../../../shared/domain/task.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { filesOfJob } from '../../../src-main/services/jobs/submit/files-of-job.ts';
 import { plainJob } from './fakes.ts';
 
@@ -23,8 +22,8 @@ function said(
   state.levels.begin(level);
   const items = own.map((mebibytes, index) => ({ index, inputs: [file(String(index), mebibytes)] }));
   const manifest: JobManifest = { version: 1, submission: 's', shared, items };
-  const peer = { replica: { state: () => state }, manifests: { read: async () => manifest } };
-  return filesOfJob(peer as unknown as RunningPeer, { ...plainJob, policy: 'fastest', ...change }, contentHash('00'));
+  const peer = { self: nodeId('self'), replica: { state: () => state }, manifests: { read: async () => manifest } };
+  return filesOfJob(peer, { ...plainJob, policy: 'fastest', ...change }, contentHash('00'));
 }
 
 it('the same files have the same name, whatever they are called and whoever has them', async () => {

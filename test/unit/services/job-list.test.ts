@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Job } from '../../../shared/contract/tasks.ts';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import { keptJobs } from '../../../src-renderer/state/kept-jobs.ts';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { JobList, ToldJobs, type JobChanges } from '../../../src-main/services/jobs/views/job-list.ts';
-import { jobsView } from '../../../src-main/services/jobs/views/jobs-view.ts';
+import { jobsView, type JobViewDependencies } from '../../../src-main/services/jobs/views/jobs-view.ts';
 import { jobsOver } from './fake-jobs.ts';
 import { LocalReplica } from './fakes.ts';
 
@@ -17,7 +16,7 @@ describe('the list of jobs that a window keeps', () => {
   const peer = {
     ...{ replica, jobs: jobsOver(replica), membership: { member: () => ({ name: 'me' }) } },
     ...{ transfers: unknown, timesLeft: unknown, delivery: unknown, progress: unknown },
-  } as unknown as RunningPeer;
+  } as unknown as JobViewDependencies;
   const submit = async (name: string): Promise<void> => {
     const limits = { lock: null, retries: 0, timeoutMs: null, on: null, policy: 'least-loaded', slots: 1 } as const;
     const spec = { name, argv: ['true'], env: {}, outputs: [], ...limits };

@@ -3,8 +3,8 @@ import { createLocksService } from '../../../src-main/services/locks/locks-servi
 import { Changes } from '../../../src-main/services/common/live-view.ts';
 import { LostLocks } from '../../../src-main/services/locks/lost-locks.ts';
 import { OwnLocks } from '../../../src-main/services/locks/own-locks.ts';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
+import { FakeMembership } from './fake-membership.ts';
 import { holderOf, LocalReplica, ManualClock, settled, silentLogger } from './fakes.ts';
 
 const ttlMs = 20_000;
@@ -44,9 +44,11 @@ describe('a lock that somebody holds by a call', () => {
     await settled();
     // The parts of a peer that locks need.
     const ownLocks = new OwnLocks({ replica, keeper, clock });
-    const membership = { member: () => ({ name: 'self' }) };
+    const membership = new FakeMembership([{ id: replica.self, name: 'self' }]);
     const lostLocks = new LostLocks({ self: replica.self, replica, keeper, earlierTasksEnded: true });
-    const peer = { self: replica.self, replica, keeper, ownLocks, lostLocks, membership } as unknown as RunningPeer;
+    const network = { peers: () => [] };
+    const hints = { leaseLeftMs: () => null, coordinatorSilentMs: () => 0 };
+    const peer = { self: replica.self, replica, keeper, ownLocks, lostLocks, membership, network, hints };
     ending.afterMs = 1_000;
     const end = (): Promise<void> => new Promise((resolve) => void clock.setTimer(ending.afterMs, resolve));
     const guard = { newMark: () => 'mark', watch: () => undefined, forget: () => undefined, end };

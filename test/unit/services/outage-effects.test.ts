@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
-import { effectsOf } from '../../../src-main/services/outages/effects.ts';
+import { effectsOf, type OutageEffectsDependencies } from '../../../src-main/services/outages/effects.ts';
 import { Log, machine } from '../core/state-machine/harness.ts';
 
 /** Seen from anna, where these vote and the first of them coordinates. */
-function seen(log: Log, voters: readonly string[], away: readonly string[] = []): RunningPeer {
+function seen(log: Log, voters: readonly string[], away: readonly string[] = []): OutageEffectsDependencies {
   const others = ['berta', 'clara'].map((name) => ({
     id: machine(name),
     connected: !away.includes(name),
@@ -17,7 +16,7 @@ function seen(log: Log, voters: readonly string[], away: readonly string[] = [])
     network: { peers: () => others },
     replica: { state: () => log.state, status: () => ({ config: { voters: seats }, coordinator: seats[0]?.node }) },
   };
-  return peer as unknown as RunningPeer;
+  return peer as unknown as OutageEffectsDependencies;
 }
 
 it('what stops is said when too few voters are left, and a new coordinator only where there will be one', () => {

@@ -1,10 +1,9 @@
 import { beforeEach, expect, it } from 'vitest';
 import { queueName } from '../../../shared/domain/ids.ts';
 import { Changes } from '../../../src-main/services/common/live-view.ts';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
 import { Deliveries } from '../../../src-main/services/queues/deliveries.ts';
-import { createQueuesService } from '../../../src-main/services/queues/queues-service.ts';
+import { createQueuesService, type QueuesDependencies } from '../../../src-main/services/queues/queues-service.ts';
 import { holderOf, LocalReplica, ManualClock, settled, silentLogger } from './fakes.ts';
 
 const queue = queueName('letters');
@@ -35,7 +34,7 @@ beforeEach(async () => {
     membership: { member: () => ({ name: 'me' }) },
     store: { hold: () => ({ release: () => undefined }) },
   };
-  const peer = { self: replica.self, replica, keeper, ...parts } as unknown as RunningPeer;
+  const peer = { self: replica.self, replica, keeper, ...parts } as unknown as QueuesDependencies;
   deliveries = new Deliveries(
     {
       ...{ newMark: () => 'mark', watch: () => undefined, forget: () => undefined },

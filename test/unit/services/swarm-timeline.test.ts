@@ -1,17 +1,17 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { jobId, type JobId } from '../../../shared/domain/ids.ts';
 import { tasksPerBlock } from '../../../src-main/core/tasks/job.ts';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { latestAttempts } from '../../../src-main/services/jobs/views/latest-attempts.ts';
 import { swarmTimelineOf } from '../../../src-main/services/jobs/views/timeline.ts';
 import { Log, machine } from '../core/state-machine/harness.ts';
+import { FakeMembership } from './fake-membership.ts';
 
 describe('the timeline of the swarm', () => {
   let log: Log;
   const members = ['studio', 'attic'].map((name) => ({ id: machine(name), name }));
   const told = (since: number, most = 100) => {
-    const membership = { members: () => members, member: () => undefined, formerMember: () => undefined };
-    const peer = { replica: { state: () => log.state }, membership } as unknown as RunningPeer;
+    const membership = new FakeMembership(members);
+    const peer = { replica: { state: () => log.state }, membership };
     return swarmTimelineOf(peer, { since, now: log.now ?? 0, most });
   };
   /** Runs what waits; each task ends a second after the one before. */

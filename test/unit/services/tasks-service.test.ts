@@ -10,13 +10,12 @@ import { signedJobsLevel, supportedLevel } from '../../../src-main/core/levels/f
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { Changes } from '../../../src-main/services/common/live-view.ts';
 import { RecentFolders } from '../../../src-main/services/files/recent-folders.ts';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { JobUploads } from '../../../src-main/services/files/job-uploads.ts';
 import { Manifests } from '../../../src-main/services/files/manifests.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
 import { Uploads } from '../../../src-main/services/files/uploads.ts';
 import { signJob } from '../../../src-main/services/jobs/job-signature.ts';
-import { createTasksService } from '../../../src-main/services/jobs/tasks-service.ts';
+import { createTasksService, type TasksDependencies } from '../../../src-main/services/jobs/tasks-service.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { jobsOver } from './fake-jobs.ts';
 import { holderOf, LocalReplica, ManualClock, silentLogger, nothingKept } from './fakes.ts';
@@ -68,7 +67,7 @@ describe('a submission', () => {
       jobs: jobsOver(replica),
       ...kept,
       membership,
-    } as unknown as RunningPeer;
+    } as unknown as TasksDependencies;
     const folders = await RecentFolders.open(root, silentLogger);
     tasks = createTasksService(holderOf(peer), new Changes(clock), folders, clock);
   });

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { contentHash, jobId, nodeId, sessionId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import type { RunningPeer } from '../../../src-main/services/running-peer.ts';
 import { WakeWatch } from '../../../src-main/services/swarm/wake-watch.ts';
 import { jobsOver } from './fake-jobs.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';
@@ -17,13 +16,16 @@ function household() {
   const woken: NodeId[] = [];
   const capacity = { slots: 1, os: '', arch: '', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
   replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 20_000, capacity });
-  const sleeper = { session: sessionId(''), node: ben, name: 'ben', slots: 2, accepts: { from: 'everyone' } };
+  const sleeper = { session: sessionId(''), node: ben, name: 'ben', slots: 2, accepts: capacity.accepts };
   const waker = {
     sleepers: () => [sleeper],
     mayCall: () => woken.length === 0,
-    wake: async (node: NodeId) => void woken.push(node),
+    wake: async (node: NodeId) => {
+      woken.push(node);
+      return [replica.self];
+    },
   };
-  const peer = { self: replica.self, replica, waker, jobs: jobsOver(replica) } as unknown as RunningPeer;
+  const peer = { self: replica.self, replica, waker, jobs: jobsOver(replica) };
   new WakeWatch({ peer: () => peer, clock, logger: silentLogger }).start();
   const submit = (taskCount: number, change: Partial<JobSpec> = {}): void => {
     const manifest = contentHash('00');

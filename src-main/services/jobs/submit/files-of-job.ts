@@ -11,7 +11,7 @@ const worthSayingBytes = 8 * 1_024 ** 2;
 
 export interface JobFileSummaryDependencies {
   readonly self: NodeId;
-  readonly replica: Replica;
+  readonly replica: Pick<Replica, 'state'>;
   readonly manifests: Pick<Manifests, 'read'>;
 }
 

@@ -10,7 +10,7 @@ import { latestAttempts } from './latest-attempts.ts';
 
 export interface TimelineDependencies {
   readonly membership: MembershipSet;
-  readonly replica: Replica;
+  readonly replica: Pick<Replica, 'state'>;
 }
 
 /** When each attempt of a job ran, and where; of a long job those of the latest tasks that have begun. */

@@ -89,24 +89,10 @@ const withoutUnused: Plugin = {
   load: (id) => (id === '\0unused' ? 'export default {};' : null),
 };
 
-/** To import one of these reads all that it exports, and so loads what it has kept for later: `fetch`, and the root certificates. */
-const loadingMuch = /^node:(http|tls)$/;
-const required = '\0required:';
-
-const requiredNotImported: Plugin = {
-  name: 'required-not-imported',
-  enforce: 'pre',
-  resolveId: (name, importer = '') =>
-    loadingMuch.test(name) && !importer.startsWith(required) ? `${required}${name}` : null,
-  load: (id) => (id.startsWith(required) ? `module.exports = require('${id.slice(required.length)}');` : null),
-};
-
-const onDemand = join(root, 'src-main/hosts/node/fetch-on-demand.ts');
-
 function configOf(program: Program, into: string): InlineConfig {
   const [folder = '', file = ''] = program.file.split('/');
   return {
-    plugins: program.name === 'cli' ? [withoutUnused] : program.name === 'node' ? [requiredNotImported] : [],
+    plugins: program.name === 'cli' ? [withoutUnused] : [],
     configFile: false,
     root,
     logLevel: 'warn',
@@ -125,9 +111,6 @@ function configOf(program: Program, into: string): InlineConfig {
       rolldownOptions: {
         input: join(root, program.entry),
         external: ['electron'],
-        transform: {
-          inject: program.name === 'node' ? { FormData: [onDemand, 'FormData'], Response: [onDemand, 'Response'] } : {},
-        },
         output: {
           format: program.format,
           entryFileNames: file,
@@ -136,8 +119,6 @@ function configOf(program: Program, into: string): InlineConfig {
           comments: { legal: true, annotation: false, jsdoc: false },
           minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
           codeSplitting: program.name === 'cli',
-          // No form is ever sent from it; to ask Node for the real class would load all of fetch.
-          intro: program.name === 'cli' ? 'class FormData {}' : '',
         },
       },
     },

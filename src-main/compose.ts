@@ -52,8 +52,6 @@ import { given, type Machine, type SkeinOptions } from './compose-base.ts';
 import { openPeer } from './compose-peer.ts';
 
 export { openJsonLogger } from './adapters/system/json-logger.ts';
-export { hurryEngineWhenBusy } from './adapters/system/engine-haste.ts';
-export { giveBackMemoryWhenCalm, keepBufferPoolsSmall, keepNewObjectsYoung } from './adapters/system/spare-memory.ts';
 export type { SkeinOptions } from './compose-base.ts';
 
 export interface Skein {
@@ -64,8 +62,6 @@ export interface Skein {
   readonly resultDownload: ResultDownload;
   /** Starts the peer if the home belongs to a swarm. Throws a FailureError that names what is in the way. */
   start(): Promise<void>;
-  /** Whether the latest job goes on, or has only just ended. */
-  hasTasks(): boolean;
   /** Call before disconnecting clients to stop: gives queue messages in progress a moment to finish. */
   drain(): Promise<void>;
   /** Ends running attempts, closes the session, then everything else. */
@@ -73,7 +69,6 @@ export interface Skein {
 }
 
 const nameCharsMax = 60;
-const justEndedMs = 5_000;
 
 const silent: Logger = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
 
@@ -284,10 +279,6 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
         const listening = await nearby.start();
         if (listening.ok) nearby.discover();
         else logger.warn('machines nearby cannot be seen', { ...listening.failure });
-      },
-      hasTasks: () => {
-        const [latest] = life.current?.replica.state().tasks.jobs() ?? [];
-        return latest !== undefined && Date.now() - (latest.endedAt ?? Infinity) < justEndedMs;
       },
       drain: () => deliveries.drain(),
       stop: async () => {

@@ -121,8 +121,8 @@ function idleLines({ idle }: Results): Line[] {
     reached: Math.max(...mine[pick]) <= limit,
   });
   return [
-    line('idle, processor of the busiest member', 'cpuPercentEach', ' %', 1),
-    line('idle, memory of the largest member', 'rssMegabytesEach', ' MB', 150),
+    line('idle, processor of the busiest member', 'cpuPercentEach', ' %', 2),
+    line('idle, memory of the largest member', 'rssMegabytesEach', ' MB', 250),
   ];
 }
 

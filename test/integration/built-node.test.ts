@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,24 +22,14 @@ async function post(node: NodeProcess, procedure: string, body: Response): Promi
   return json(answer);
 }
 
-it('the built node loads fetch only once somebody sends it a form', async () => {
+it('the built node accepts calls as JSON and as a form', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'skein-built-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const program = await buildNodeProgram(folder);
-  const witness = join(folder, 'witness.cjs');
-  await writeFile(
-    witness,
-    `if (process.argv.includes('--home') && require('node:worker_threads').isMainThread)
-      process.on('exit', () => require('node:fs').writeFileSync(process.env.LOADED, process.moduleLoadList.join()));`,
-  );
   const swarm = await LocalSwarm.found({
     name: 'workshop',
     machines: ['ada', 'ben'],
-    build: (name, home) =>
-      new NodeProcess({
-        ...{ name, home, program },
-        environment: { NODE_OPTIONS: `--require ${JSON.stringify(witness)}`, LOADED: join(folder, name) },
-      }),
+    build: (name, home) => new NodeProcess({ name, home, program }),
   });
   onTestFinished(() => swarm.dispose());
   const [ada, ben] = swarm.nodes as [NodeProcess, NodeProcess];
@@ -49,9 +39,4 @@ it('the built node loads fetch only once somebody sends it a form', async () => 
   const form = new FormData();
   form.set('key', 'shelf');
   expect(await post(ben, 'kv/get', new Response(form))).toMatchObject({ entry: { value: 'oak' } });
-
-  await Promise.all([ada.stop(), ben.stop()]);
-  const hasFetch = async (name: string): Promise<boolean> =>
-    (await readFile(join(folder, name), 'utf8')).includes('undici');
-  expect([await hasFetch('ada'), await hasFetch('ben')]).toEqual([false, true]);
 });

@@ -1,14 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  createSkein,
-  giveBackMemoryWhenCalm,
-  hurryEngineWhenBusy,
-  keepBufferPoolsSmall,
-  keepNewObjectsYoung,
-  openJsonLogger,
-  type Skein,
-} from '../../compose.ts';
+import { createSkein, openJsonLogger } from '../../compose.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { visibleJson, visibleText } from '../../../shared/domain/visible-text.ts';
 import { win32 } from '../../windows/win32.ts';
@@ -25,8 +17,6 @@ const stopWithinMs = 10_000;
 
 const programStamp = fileStamp(import.meta.filename);
 
-let living: Skein | null = null;
-
 /** Runs one node until it is told to stop. */
 async function run(options: NodeOptions): Promise<void> {
   process.chdir(rootFolder());
@@ -38,10 +28,6 @@ async function run(options: NodeOptions): Promise<void> {
       'koffi cannot be loaded: detached programs can outlive their tasks, and --memory and --cores are not enforced',
     );
   const claim = await claimHome(options.home, () => isNodeAnswering(options.home));
-  hurryEngineWhenBusy(() => living?.hasTasks() === true);
-  keepBufferPoolsSmall();
-  keepNewObjectsYoung();
-  giveBackMemoryWhenCalm();
   while (await live(options, log, stop));
   await claim.release();
   // Whatever still holds the loop open must not keep a stopped node alive.
@@ -67,7 +53,6 @@ async function live(options: NodeOptions, log: NodeLog, stop: PromiseWithResolve
     process: () => ({ isReplaced: fileStamp(import.meta.filename) !== programStamp, args: process.argv.slice(2) }),
     startAgain: () => again.resolve(null),
   });
-  living = skein;
   await skein.start();
   const host = await startNodeHost({
     home: options.home,

@@ -190,7 +190,6 @@ function buildBase(machine: Machine, opened: Opened): Base {
   const diskTiming = new DiskTiming();
   const driver: Driver = createDriver({
     node,
-    view: node,
     journal: timedJournal(journal, systemClock, diskTiming),
     transport: network.transport,
     clock: systemClock,

@@ -94,7 +94,6 @@ async function fillLog(home: string, entries: number): Promise<void> {
   const silent = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
   const driver = createDriver({
     node,
-    view: node,
     journal: opened.journal,
     transport: alone(identity.id),
     clock: systemClock,

@@ -1,19 +1,16 @@
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Instant } from '../core/machine/time.ts';
-import type { NodeEvent, NodeFact, NodeInput, NodeTimer } from '../core/node/messages.ts';
+import type { NodeEvent, NodeFact, NodeInput, NodeMessage, NodeTimer } from '../core/node/messages.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { FrameTransport } from '../ports/transport.ts';
 import { decodeFrame, encodeFrames } from '../wire/frame.ts';
-import type { WireMessage } from '../wire/relayed.ts';
 import { frameBytesMax } from '../core/machine/limits.ts';
 import { ClockWatch, clockTickMs } from './clock-watch.ts';
 import { PatientTimers } from './patient-timers.ts';
 import { Outbox, outboxWaitingMax, type NodeEffect } from './outbox.ts';
-import { Relay } from './relay/relay.ts';
-import type { RelayView } from './relay/surroundings.ts';
 
 /** The stepped machine that a driver drives. */
 export interface DrivenNode {
@@ -23,8 +20,6 @@ export interface DrivenNode {
 
 export interface DriverOptions {
   readonly node: DrivenNode;
-  /** Of that node. */
-  readonly view: RelayView;
   readonly journal: Journal;
   readonly transport: FrameTransport;
   readonly clock: Clock;
@@ -48,7 +43,6 @@ const patientTimers: ReadonlySet<NodeTimer> = new Set(['retry', 'sessions', 'pla
 export class Driver {
   readonly #options: DriverOptions;
   readonly #outbox: Outbox;
-  readonly #relay: Relay;
   readonly #watch: ClockWatch;
   readonly #patient: PatientTimers;
   readonly #timers = new Map<NodeTimer, () => void>();
@@ -64,16 +58,12 @@ export class Driver {
     this.#options = options;
     this.#watch = new ClockWatch(options.clock);
     this.#patient = new PatientTimers(options.clock);
-    const { view, clock, transport, logger } = options;
-    this.#relay = new Relay(
-      { self: transport.self, view, clock, logger, send: (to, messages) => this.#send(to, messages) },
-      (input) => this.#inputs.push(input),
-    );
+    const { transport } = options;
     this.#outbox = new Outbox({
       self: transport.self,
       journal: options.journal,
       durableFacts: () => options.node.durableFacts(),
-      sendAll: (to, messages) => this.#relay.send(to, messages),
+      sendAll: (to, messages) => this.#send(to, messages),
       sendToSelf: (message) => this.#inputs.push({ type: 'received', from: transport.self, message }),
       emit: options.onEvent,
       setTimer: (timer, afterMs) => this.#setTimer(timer, afterMs),
@@ -104,7 +94,6 @@ export class Driver {
     this.#halted = true;
     this.#inputs = [];
     this.#cancelTick?.();
-    this.#relay.stop();
     for (const cancel of this.#timers.values()) cancel();
     this.#timers.clear();
   }
@@ -132,7 +121,6 @@ export class Driver {
         this.#stepAll();
         this.#outbox.flush();
         this.#outbox.drain();
-        this.#relay.flush();
       } while (this.#inputs.length > 0 && !this.#halted);
     } catch (cause) {
       this.#failBecause(cause);
@@ -162,7 +150,7 @@ export class Driver {
     }
     const { messages, passedOver } = frame.value;
     if (passedOver > 0) this.#notePassedOver(from, passedOver);
-    for (const message of messages) this.#relay.receive(from, message);
+    for (const message of messages) this.#inputs.push({ type: 'received', from, message });
     this.#run();
   }
 
@@ -181,10 +169,10 @@ export class Driver {
       this.#options.logger.warn('a frame could not be read', { from, count: count + 1, ...failure });
   }
 
-  #send(to: readonly NodeId[], messages: readonly WireMessage[]): void {
+  #send(to: NodeId, messages: readonly NodeMessage[]): void {
     if (this.#halted) return;
     for (const frame of encodeFrames(messages)) {
-      if (frame.length <= frameBytesMax) for (const peer of to) this.#options.transport.send(peer, frame);
+      if (frame.length <= frameBytesMax) this.#options.transport.send(to, frame);
       else
         this.#options.logger.error('a frame is too large to send', {
           to,

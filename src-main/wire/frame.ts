@@ -9,10 +9,10 @@
 import type { BinaryWriter } from '@bufbuild/protobuf/wire';
 import type { Result } from '../../shared/domain/failure.ts';
 import { frameBytesMax } from '../core/machine/limits.ts';
-import { encode, guarded, written } from './codec.ts';
+import type { NodeMessage } from '../core/node/messages.ts';
+import { encode, guarded, written, type Infer } from './codec.ts';
 import { nodeMessage } from './messages.ts';
 import { Malformed, Reader } from './reader.ts';
-import type { WireMessage } from './relayed.ts';
 
 export const frameVersion = 1;
 
@@ -26,7 +26,7 @@ const versionTag = 8;
 const messageTag = 18;
 
 /** Frames that carry `messages` in order: one, unless they are large. Asserts on a message that is out of its bounds. */
-export function encodeFrames(messages: readonly WireMessage[]): readonly Uint8Array[] {
+export function encodeFrames(messages: readonly NodeMessage[]): readonly Uint8Array[] {
   const frames: Uint8Array[] = [];
   let next = 0;
   while (next < messages.length) {
@@ -39,7 +39,7 @@ export function encodeFrames(messages: readonly WireMessage[]): readonly Uint8Ar
 }
 
 /** Answers the index of the first message that did not fit. */
-function writeFrame(writer: BinaryWriter, messages: readonly WireMessage[], first: number): number {
+function writeFrame(writer: BinaryWriter, messages: readonly NodeMessage[], first: number): number {
   writer.uint32(versionTag).uint32(frameVersion);
   let bytes = 0;
   let next = first;
@@ -54,7 +54,7 @@ function writeFrame(writer: BinaryWriter, messages: readonly WireMessage[], firs
 }
 
 /** Small messages go straight into the frame; those with entries are measured, because only they can be large. */
-function writeMessage(writer: BinaryWriter, message: WireMessage): number {
+function writeMessage(writer: BinaryWriter, message: NodeMessage): number {
   if (!isLarge(message)) {
     nodeMessage.write(writer, message);
     return smallMessageBytes;
@@ -66,7 +66,7 @@ function writeMessage(writer: BinaryWriter, message: WireMessage): number {
 
 const smallMessageBytes = 1_024;
 
-function isLarge(message: WireMessage): boolean {
+function isLarge(message: NodeMessage): boolean {
   switch (message.type) {
     case 'accept':
     case 'learn-reply':
@@ -84,7 +84,7 @@ function isLarge(message: WireMessage): boolean {
 
 /** What one frame carries. */
 export interface Frame {
-  readonly messages: readonly WireMessage[];
+  readonly messages: readonly NodeMessage[];
   /** Messages of a newer program that cannot be read here, in kind or in what they hold; to the protocols they are lost. */
   readonly passedOver: number;
 }
@@ -102,22 +102,22 @@ export function decodeFrame(bytes: Uint8Array): Result<Frame> {
     const version = reader.uint53();
     if (version !== frameVersion)
       throw new Malformed('unsupported-version', `a frame has version ${version}, not ${frameVersion}`);
-    const messages: WireMessage[] = [];
+    const messages: NodeMessage[] = [];
     let passedOver = 0;
-    while (reader.pos < reader.len) {
+    for (let count = 0; reader.pos < reader.len; count++) {
       if (reader.uint53() !== messageTag) throw new Malformed('malformed', 'a frame has an unknown field');
-      if (messages.length + passedOver === messagesPerFrameMax)
-        throw new Malformed('limit-reached', 'a frame has too many messages');
+      if (count === messagesPerFrameMax) throw new Malformed('limit-reached', 'a frame has too many messages');
       const message = readMessage(reader);
       if (message === null) passedOver += 1;
-      else messages.push(message);
+      else if (message.type !== 'pass-on' && message.type !== 'passed-on' && message.type !== 'tally')
+        messages.push(message);
     }
     return { messages, passedOver };
   });
 }
 
 /** Null for one of a newer program; the reader then stands behind it. */
-function readMessage(reader: Reader): WireMessage | null {
+function readMessage(reader: Reader): Infer<typeof nodeMessage> | null {
   const start = reader.pos;
   try {
     return nodeMessage.read(reader);

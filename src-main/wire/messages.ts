@@ -12,11 +12,11 @@ import {
   snapshotChunkCharsMax,
   votesAheadMax,
 } from '../core/machine/limits.ts';
+import type { NodeMessage } from '../core/node/messages.ts';
 import { bool, hex, text, uint53, word, type Infer, type Same } from './codec.ts';
 import { loggedRequest, request } from './commands.ts';
 import { list, message, nullable, openMessage, optional, rememberedList, required, union } from './composite.ts';
-import { client, name, node, reason, session, slot } from './fields.ts';
-import { relayedMachinesMax, relayedMessagesMax, type WireMessage } from './relayed.ts';
+import { name, node, reason, slot } from './fields.ts';
 import { wideText } from './wide-text.ts';
 
 const messageCharsMax = 2_000;
@@ -81,48 +81,6 @@ export const entry = union('Entry', 'type', {
 const vote = message('Vote', { slot: required(1, slot), ballot: required(2, ballot), entry: required(3, entry) });
 const attempt = { attempt: required(1, uint53()) };
 
-const passable = {
-  heartbeat: [
-    15,
-    openMessage('Heartbeat', {
-      ballot: required(1, ballot),
-      committed: required(2, slot),
-      beat: required(3, uint53()),
-      level: required(4, uint53(levelMax)),
-      pauseMs: optional(5, uint53(pauseMsMax)),
-    }),
-  ],
-  'heartbeat-ack': [
-    16,
-    openMessage('HeartbeatAck', {
-      ballot: required(1, ballot),
-      beat: required(2, uint53()),
-      committed: required(3, slot),
-      incarnation: required(4, name),
-      seated: required(5, bool),
-    }),
-  ],
-  'learn-reply': [
-    18,
-    message('LearnReply', {
-      firstSlot: required(1, slot),
-      entries: rememberedList(2, entry, entriesPerMessageMax),
-      committed: required(3, slot),
-    }),
-  ],
-  propose: [30, message('Propose', { requests: list(1, request, outstandingRequestsMax) })],
-} as const;
-
-const passed = list(2, union('Passable', 'type', passable), relayedMessagesMax);
-const parcel = message('Parcel', { from: required(1, node), messages: passed });
-const tallyLine = message('TallyLine', {
-  client: required(1, client),
-  sequence: required(2, uint53()),
-  answeredBelow: required(3, uint53()),
-  renewal: required(4, uint53()),
-  session: optional(5, session),
-});
-
 export const nodeMessage = union('NodeMessage', 'type', {
   'pre-vote': [1, openMessage('PreVote', attempt)],
   'pre-vote-answer': [2, openMessage('PreVoteAnswer', { ...attempt, coordinatorAlive: required(2, bool) })],
@@ -162,10 +120,35 @@ export const nodeMessage = union('NodeMessage', 'type', {
     14,
     message('Accepted', { ballot: required(1, ballot), firstSlot: required(2, slot), lastSlot: required(3, slot) }),
   ],
-  heartbeat: passable.heartbeat,
-  'heartbeat-ack': passable['heartbeat-ack'],
+  heartbeat: [
+    15,
+    openMessage('Heartbeat', {
+      ballot: required(1, ballot),
+      committed: required(2, slot),
+      beat: required(3, uint53()),
+      level: required(4, uint53(levelMax)),
+      pauseMs: optional(5, uint53(pauseMsMax)),
+    }),
+  ],
+  'heartbeat-ack': [
+    16,
+    openMessage('HeartbeatAck', {
+      ballot: required(1, ballot),
+      beat: required(2, uint53()),
+      committed: required(3, slot),
+      incarnation: required(4, name),
+      seated: required(5, bool),
+    }),
+  ],
   'learn-request': [17, openMessage('LearnRequest', { fromSlot: required(1, slot) })],
-  'learn-reply': passable['learn-reply'],
+  'learn-reply': [
+    18,
+    message('LearnReply', {
+      firstSlot: required(1, slot),
+      entries: rememberedList(2, entry, entriesPerMessageMax),
+      committed: required(3, slot),
+    }),
+  ],
   'snapshot-part': [
     19,
     message('SnapshotPart', {
@@ -190,7 +173,7 @@ export const nodeMessage = union('NodeMessage', 'type', {
     }),
   ],
   departing: [21, openMessage('Departing', { departure: nullable(1, word('leave', 'shutdown', 'suspend')) })],
-  propose: passable.propose,
+  propose: [30, message('Propose', { requests: list(1, request, outstandingRequestsMax) })],
   'propose-refused': [
     31,
     openMessage('ProposeRefused', {
@@ -204,17 +187,11 @@ export const nodeMessage = union('NodeMessage', 'type', {
   checkpoint: [50, openMessage('CheckpointReport', { checkpoint: required(1, checkpoint) })],
   divergence: [51, openMessage('Divergence', { checkpoint: required(1, checkpoint), settled: required(2, bool) })],
   'take-over': [42, message('TakeOver', { ballot: required(1, ballot), reason: required(2, reason) })],
-  'pass-on': [60, message('PassOn', { to: list(1, node, relayedMachinesMax), messages: passed })],
-  'passed-on': [61, message('PassedOn', { parcels: list(1, parcel, relayedMachinesMax) })],
-  tally: [
-    62,
-    message('Tally', {
-      ballot: required(1, ballot),
-      beat: required(2, uint53()),
-      committed: required(3, slot),
-      lines: list(4, tallyLine, relayedMachinesMax),
-    }),
-  ],
+  // Older versions relay heartbeats through voters in these messages, which `decodeFrame` drops. Their coordinator sends the
+  // heartbeat directly to every machine that has not answered after 400 ms.
+  'pass-on': [60, openMessage('PassOn', {})],
+  'passed-on': [61, openMessage('PassedOn', {})],
+  tally: [62, openMessage('Tally', {})],
 });
 
-true satisfies Same<Infer<typeof nodeMessage>, WireMessage>;
+true satisfies Same<Exclude<Infer<typeof nodeMessage>, { type: 'pass-on' | 'passed-on' | 'tally' }>, NodeMessage>;

@@ -1,9 +1,8 @@
 import { lowestLevel } from '../../src-main/core/levels/feature-levels.ts';
-import type { NodeFact } from '../../src-main/core/node/messages.ts';
+import type { NodeFact, NodeMessage } from '../../src-main/core/node/messages.ts';
 import type { Entry } from '../../src-main/core/paxos/messages.ts';
 import type { Command, LoggedRequest } from '../../src-main/core/state-machine/command.ts';
 import { decodeFrame, encodeFrames } from '../../src-main/wire/frame.ts';
-import type { WireMessage } from '../../src-main/wire/relayed.ts';
 
 /** The level that brought it, in words of its own: the rule that the product goes by is what is checked. */
 export function levelOf(command: Command): number {
@@ -47,7 +46,7 @@ const isNewer = (command: Command): boolean => levelOf(command) > lowestLevel;
 const entryIsNewer = (entry: Entry<LoggedRequest>): boolean =>
   entry.type === 'payload' && (entry.payload.role !== undefined || isNewer(entry.payload.request.command));
 
-function messageIsNewer(message: WireMessage): boolean {
+function messageIsNewer(message: NodeMessage): boolean {
   switch (message.type) {
     case 'accept':
     case 'learn-reply':
@@ -57,10 +56,6 @@ function messageIsNewer(message: WireMessage): boolean {
       return message.votes.some(({ entry }) => entryIsNewer(entry));
     case 'propose':
       return message.requests.some(({ command }) => isNewer(command));
-    case 'pass-on':
-    case 'passed-on':
-    case 'tally':
-      return true;
     default:
       return false;
   }

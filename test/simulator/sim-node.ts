@@ -161,7 +161,6 @@ export class SimNode {
         },
         durableFacts: () => machine.durableFacts(),
       },
-      view: machine,
       journal: this.disk.open(),
       transport: isOlder ? heardBy(heardByOlder, transport) : transport,
       clock,

@@ -361,11 +361,7 @@ export class World {
     if (!frame.ok)
       return this.broken('wire', `${from} sends ${to} a frame that nobody can read: ${frame.failure.message}`);
     if (run === null || run === undefined) return;
-    for (const message of frame.value.messages) {
-      // What a voter passes on was seen when it left its author.
-      if (message.type === 'pass-on') for (const own of message.messages) this.#sent(run, own);
-      else if (message.type !== 'passed-on' && message.type !== 'tally') this.#sent(run, message);
-    }
+    for (const message of frame.value.messages) this.#sent(run, message);
   }
 
   #begin(): void {

@@ -49,9 +49,8 @@
  * |       | large calm swarm hear every fourth heartbeat                                           |
  * | 29    | still more tasks ahead, of those that take milliseconds                                |
  * | 30    | a machine has as many of those ahead as it has lately ended                            |
- * | 31    | voters pass signs of life on to a calm crowd, and its answers back; nothing in the log |
- * |       | changes                                                                                |
- * | 32    | those answers come as a tally; nothing in the log changes                              |
+ * | 31    | voters relay heartbeats to idle non-voters; no longer sent, and ignored when received  |
+ * | 32    | voters aggregate the answers to relayed heartbeats; likewise                           |
  * | 33    | attempts outlive sessions and may overlap; ordinary jobs are stored in job logs, with  |
  * |       | numbers from the consensus log (`job-numbered`, `job-unblocked`, `inputs-copied`)      |
  * | 34    | created files come back by default; placeholders are quoted for shells, `{{x}}` is     |
@@ -145,12 +144,6 @@ export const fleetingTasksLevel = 29;
 
 /** From here on it may have as many of them as it has lately ended. */
 export const swiftTasksLevel = 30;
-
-/** From here on voters pass on what a coordinator and its crowd tell each other. Nothing in the log changes. */
-export const relayLevel = 31;
-
-/** From here on every coordinator reads a tally of the answers. Nothing in the log changes. */
-export const tallyLevel = 32;
 
 /** From here on ordinary tasks survive lost contact and need no majority. */
 export const resilientJobsLevel = 33;

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { crowdLevel, jointRenewalsLevel, relayLevel } from '../levels/feature-levels.ts';
+import { crowdLevel, jointRenewalsLevel } from '../levels/feature-levels.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import { voterIn, type VoterConfig } from '../paxos/voters.ts';
 
@@ -101,13 +101,6 @@ export class Audience {
   /** In the calm, voters go at the pace of the crowd. Not every older one waits for so long. */
   get #votersWait(): boolean {
     return this.isLarge && this.#severalVote && this.#options.level() >= jointRenewalsLevel;
-  }
-
-  /** The other voters, while they pass signs of life on to the crowd: as long as nobody waits for one. */
-  get relays(): readonly NodeId[] {
-    const { connected, config, level, calm } = this.#options;
-    if (!this.#votersWait || !calm() || level() < relayLevel) return [];
-    return (config()?.voters ?? []).map(({ node }) => node).filter((node) => connected.has(node));
   }
 
   /** The next sign of life is for these machines, too: they are about to matter. */

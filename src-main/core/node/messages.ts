@@ -84,17 +84,9 @@ export interface Recovered {
   readonly facts: readonly NodeFact[];
 }
 
-/** What a machine without a vote says to a sign of life. Nothing is chosen or given up because of it. */
-export type CrowdAnswer = Extract<NodeMessage, { type: 'heartbeat-ack' | 'propose' }>;
-
 export type NodeInput =
   | { readonly type: 'started' }
   | { readonly type: 'received'; readonly from: NodeId; readonly message: NodeMessage }
-  /** As if each was received, but what follows from them is looked for once. */
-  | {
-      readonly type: 'crowd-answered';
-      readonly answers: readonly { readonly from: NodeId; readonly messages: readonly CrowdAnswer[] }[];
-    }
   | { readonly type: 'timer'; readonly timer: NodeTimer }
   | { readonly type: 'peer-connected'; readonly peer: NodeId }
   /** A closed connection is a strong hint that the peer is gone. */

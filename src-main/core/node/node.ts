@@ -151,13 +151,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   get changingVoters(): boolean {
     return this.#work.changingVoters;
   }
-  get connected(): ReadonlySet<NodeId> {
-    return this.#connected;
-  }
-  /** As coordinator: the voters that pass its signs of life on to the crowd. */
-  get relays(): readonly NodeId[] {
-    return this.#audience.relays;
-  }
   /** What this machine had when it last compared with others; null before. */
   get checkpoint(): Checkpoint | null {
     return this.#comparing.latest;
@@ -200,10 +193,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         break;
       case 'received':
         this.#onReceived(now, input.from, input.message);
-        break;
-      case 'crowd-answered':
-        for (const { from, messages } of input.answers)
-          if (this.#members.has(from)) for (const message of messages) this.#onReceived(now, from, message);
         break;
       case 'timer':
         this.#onTimer(now, input.timer);

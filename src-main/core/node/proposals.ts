@@ -19,7 +19,7 @@ export class Proposals {
    * By client and sequence: taken on in this term and not yet applied, with their estimated bytes once they are proposed.
    * Nothing taken on is lost while the term lasts.
    */
-  #underWay = new Map<string, Map<number, number>>();
+  readonly #underWay = new Map<string, Map<number, number>>();
   #bytesInFlight = 0;
   /** How long the first `count` of this list can wait, until an entry is applied. Each input asks, and a crowd makes many of both. */
   #judged: { readonly list: readonly Request[]; count: number; least: Patience } | null = null;
@@ -64,10 +64,7 @@ export class Proposals {
     if (ofClient === undefined) return;
     this.#bytesInFlight -= ofClient.get(sequence) ?? 0;
     ofClient.delete(sequence);
-    if (ofClient.size > 0) return;
-    this.#underWay.delete(client);
-    // A map that has grown old makes garbage that is old at once, whenever it grows or shrinks.
-    if (this.#underWay.size === 0) this.#underWay = new Map();
+    if (ofClient.size === 0) this.#underWay.delete(client);
   }
 
   /** In the coordinator's own name; conditional commands, so a repetition is harmless and needs no name. */

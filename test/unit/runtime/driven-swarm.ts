@@ -1,14 +1,13 @@
 import { nodeId, sessionId, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { foundingSnapshot } from '../../../src-main/core/node/founding.ts';
-import type { NodeEvent } from '../../../src-main/core/node/messages.ts';
+import type { NodeEvent, NodeMessage } from '../../../src-main/core/node/messages.ts';
 import { createNode, type NodeMachine } from '../../../src-main/core/node/node.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
 import type { Clock } from '../../../src-main/ports/clock.ts';
 import type { Journal } from '../../../src-main/ports/journal.ts';
 import { createDriver, type Driver } from '../../../src-main/runtime/driver.ts';
-import { decodeFrame, encodeFrames } from '../../../src-main/wire/frame.ts';
-import type { WireMessage } from '../../../src-main/wire/relayed.ts';
+import { decodeFrame } from '../../../src-main/wire/frame.ts';
 import { EventQueue } from '../../simulator/event-queue.ts';
 import { SimClock } from '../../simulator/sim-clock.ts';
 import { FakeTransport, silent } from './fakes.ts';
@@ -16,7 +15,7 @@ import { FakeTransport, silent } from './fakes.ts';
 export interface Packet {
   readonly from: NodeId;
   readonly to: NodeId;
-  readonly messages: readonly WireMessage[];
+  readonly messages: readonly NodeMessage[];
 }
 
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
@@ -25,7 +24,6 @@ const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: 
 class Machine {
   readonly transport = new FakeTransport();
   readonly events: NodeEvent[] = [];
-  readonly logged: object[] = [];
   /** The greatest age of its lease, until the test sets it back. */
   oldestLeaseMs = 0;
   readonly #id: NodeId;
@@ -49,11 +47,10 @@ class Machine {
     Object.assign(this.transport, { self: id });
     this.#driver = createDriver({
       node,
-      view: node,
       journal,
       transport: this.transport,
       clock,
-      logger: { ...silent, info: (message, fields) => this.logged.push({ message, ...fields }) },
+      logger: silent,
       onEvent: (event) => {
         this.events.push(event);
         if (event.type === 'applied' || event.type === 'request-answered') clock.setTimer(0, () => this.#hear());
@@ -85,10 +82,6 @@ class Machine {
     this.#driver.input({ type: 'requested', requests: [request] });
   }
 
-  read(): void {
-    this.#driver.input({ type: 'read-requested', ids: [++this.#sequence] });
-  }
-
   /** In a real program any other input may come first, and make the node give the answer that it owes. */
   #hear(): void {
     if (this.#renewal % 2 === 0) this.#driver.input({ type: 'read-requested', ids: [] });
@@ -115,7 +108,7 @@ export class DrivenSwarm {
   readonly #queue = new EventQueue();
   readonly #machines = new Map<NodeId, Machine>();
 
-  constructor(size: number, level = supportedLevel) {
+  constructor(size: number) {
     this.ids = Array.from({ length: size }, (_, index) => nodeId(`node-${index}`));
     const voters = this.voters.map((node) => ({ node, incarnation: 'i1', rank: 100 }));
     const clock = new SimClock(this.#queue, { drift: 0, stopsInSleep: false }).forProcess(() => true);
@@ -124,10 +117,10 @@ export class DrivenSwarm {
       const config = { epoch: 0, id: 1, firstSlot: slot(1), voters, cuts: [] };
       const node = createNode({
         self,
-        recovered: { snapshot: { ...foundingSnapshot(self, 0, level), config }, facts: [] },
+        recovered: { snapshot: { ...foundingSnapshot(self, 0, supportedLevel), config }, facts: [] },
         seed,
         members: this.ids.map((member) => ({ id: member, role: 'admin' })),
-        supports: level,
+        supports: supportedLevel,
         wall: () => clock.wall(),
       });
       const machine = new Machine(id, node, clock);
@@ -142,7 +135,6 @@ export class DrivenSwarm {
     for (const machine of this.#machines.values()) {
       machine.oldestLeaseMs = 0;
       machine.events.length = 0;
-      machine.logged.length = 0;
     }
   }
 
@@ -169,11 +161,6 @@ export class DrivenSwarm {
   pass(ms: number): void {
     const end = this.#queue.now + ms;
     while (this.#queue.next(end));
-  }
-
-  /** As if that machine had sent it. */
-  send({ from, to, messages }: Packet): void {
-    for (const frame of encodeFrames(messages)) this.#carry(from, to, frame);
   }
 
   #carry(from: NodeId, to: NodeId, frame: Uint8Array): void {

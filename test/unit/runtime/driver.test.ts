@@ -22,7 +22,6 @@ function start(answer: (input: NodeInput) => readonly NodeEffect[] = () => []) {
       },
       durableFacts: () => [],
     },
-    view: { relays: [], config: null, coordinator: null, connected: new Set() },
     journal,
     transport,
     clock,

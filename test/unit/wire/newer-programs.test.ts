@@ -147,3 +147,20 @@ describe('the journal of a newer program', () => {
     });
   });
 });
+
+/** Encoded by release 3e81837d: one relay message, followed by `heartbeat`. */
+const relayFrames = {
+  'pass-on': 'CAESHeIDGgoBYhIVehMKCwgAEAEYAiBkKgFhEAcYAyABEhV6EwoLCAAQARgCIGQqAWEQBxgDIAE=',
+  'passed-on': 'CAESH+oDHAoaCgFhEhV6EwoLCAAQARgCIGQqAWEQBxgDIAESFXoTCgsIABABGAIgZCoBYRAHGAMgAQ==',
+  tally: 'CAESJPIDIQoLCAAQARgCIGQqAWEQAxgHIg4KBmIjaTEuMRAFGAUgBBIVehMKCwgAEAEYAiBkKgFhEAcYAyAB',
+};
+
+it.each(Object.entries(relayFrames))(
+  'drops the %s message of an older version and reads the rest of its frame',
+  (_, frame) => {
+    expect(decodeFrame(Buffer.from(frame, 'base64'))).toEqual({
+      ok: true,
+      value: { messages: [heartbeat], passedOver: 0 },
+    });
+  },
+);

@@ -6,12 +6,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { systemdUnit } from '../src-main/hosts/cli/login-service.ts';
-import { engineFlag } from '../src-main/hosts/started-with.ts';
 import { archiveSeconds, type ArchiveFile } from './package-archives.ts';
 
 const assets = fileURLToPath(new URL('../assets/', import.meta.url));
 const architectures: Readonly<Record<string, string>> = { x64: 'amd64' };
-const started = ['/usr/lib/skein/lib/node', engineFlag, '/usr/lib/skein/lib/out/node/main.js'];
+const started = ['/usr/lib/skein/lib/node', '/usr/lib/skein/lib/out/node/main.js'];
 
 /** From `assets/`, and where it goes. */
 const extras = [

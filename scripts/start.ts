@@ -9,7 +9,6 @@ import { createInterface } from 'node:readline';
 import { askControl } from '../src-main/hosts/cli/control.ts';
 import { hasDesktop, openInBrowser } from '../src-main/hosts/cli/open-browser.ts';
 import { parseLaunch } from '../src-main/hosts/electron/launch.ts';
-import { engineFlag, libraryVariables } from '../src-main/hosts/started-with.ts';
 import { writeOpeningPage } from '../src-main/hosts/opening-page.ts';
 import { buildDesktop } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
@@ -54,9 +53,8 @@ async function startInBrowser(args: readonly string[]): Promise<number> {
       }),
     );
   const program = join(root, 'src-main', 'hosts', 'node', 'main.ts');
-  const child = spawn(process.execPath, [engineFlag, program, '--json', '--ui', ui, ...args], {
+  const child = spawn(process.execPath, [program, '--json', '--ui', ui, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...libraryVariables, ...process.env },
   });
   createInterface({ input: child.stdout }).on('line', (line) => {
     const address = addressIn(line);

@@ -10,7 +10,6 @@ import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
 import { callLinePath } from '../../shared/contract/call-frames.ts';
 import { CallLink } from '../../src-main/hosts/cli/call-link.ts';
-import { engineFlag, libraryVariables } from '../../src-main/hosts/started-with.ts';
 import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
 
 /** The node as it stands in the source; a built one may be given instead. */
@@ -104,14 +103,13 @@ export class NodeProcess {
     const [command = process.execPath, ...args] = [
       ...this.#inside,
       process.execPath,
-      engineFlag,
       this.#program,
       ...flags,
       ...this.#flags,
     ];
     const child = spawn(command, args, {
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...libraryVariables, ...process.env, ...this.#environment },
+      env: { ...process.env, ...this.#environment },
     });
     this.#child = child;
     this.#client = null;

@@ -5,8 +5,7 @@ import { homedir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { homeFiles } from '../home-folder.ts';
-import { libraryVariables } from '../started-with.ts';
-import { nodeArguments } from './node-process.ts';
+import { nodeProgram } from './node-process.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -62,13 +61,12 @@ function systemd(home: string, env: Environment): LoginService {
 /** See systemd.service(5) and, for how words are written, systemd.syntax(7). */
 export function systemdUnit(words: readonly string[], path?: string): string {
   const written = (word: string): string => JSON.stringify(word).replaceAll('%', '%%');
-  const variables = Object.entries({ ...libraryVariables, ...(path === undefined ? {} : { PATH: path }) });
   return `[Unit]
 Description=Skein: shares work with the other machines
 
 [Service]
 ExecStart=:${words.map(written).join(' ')}
-${variables.map(([name, value]) => `Environment=${written(`${name}=${value}`)}`).join('\n')}
+${path === undefined ? '' : `Environment=${written(`PATH=${path}`)}`}
 # It tells an address that signs a browser in. What it logs goes to standard error.
 StandardOutput=null
 # After a crash: one that could not start, as on a home in use, would not a moment later.
@@ -159,7 +157,7 @@ function runKey(home: string, env: Environment): LoginService {
   };
 }
 
-const wordsFor = (home: string): readonly string[] => [process.execPath, ...nodeArguments(), '--home', home];
+const wordsFor = (home: string): readonly string[] => [process.execPath, nodeProgram(), '--home', home];
 
 async function write(file: string, text: string): Promise<void> {
   await mkdir(dirname(file), { recursive: true });

@@ -7,7 +7,6 @@ import { timeZoneFailure } from '../../local-zone.ts';
 import { homeFiles } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
-import { engineFlag, libraryVariables } from '../started-with.ts';
 import { rootFolder } from '../working-folder.ts';
 import type { CliContext } from './cli-context.ts';
 import { askControl } from './control.ts';
@@ -21,7 +20,7 @@ const logTailBytes = 2_000;
 const roomBytes = 64 * 1_024;
 
 /** The program of the node: in a clone its source, so that no old build is in the way, otherwise the built one. */
-function nodeProgram(): string {
+export function nodeProgram(): string {
   const { folder } = ownPackage() ?? { folder: import.meta.dirname };
   const places = ['src-main/hosts/node/main.ts', 'out/node/main.js'].map((place) => join(folder, place));
   const found = places.find((place) => existsSync(place));
@@ -35,9 +34,6 @@ function nodeProgram(): string {
   return found;
 }
 
-/** What Node is given to run the node. */
-export const nodeArguments = (): readonly string[] => [engineFlag, nodeProgram()];
-
 function warnOfTimeZone(context: CliContext): void {
   const failure = timeZoneFailure(context.world.env);
   if (failure !== null) context.note(context.paint('warn', `The node uses UTC: ${failure.message}. ${failure.hint}`));
@@ -47,10 +43,10 @@ function warnOfTimeZone(context: CliContext): void {
 export function runNode(context: CliContext, args: readonly string[]): Promise<number> {
   warnOfTimeZone(context);
   const json = context.format === 'json' ? ['--json'] : [];
-  const child = spawn(process.execPath, [...nodeArguments(), ...args, ...json], {
+  const child = spawn(process.execPath, [nodeProgram(), ...args, ...json], {
     cwd: rootFolder(),
     stdio: 'inherit',
-    env: { ...libraryVariables, ...context.world.env },
+    env: context.world.env,
   });
   // A terminal sends Ctrl+C to both; we wait for the node to end in its own time. Other signals are passed on.
   const unhook = context.world.onInterrupt(() => {
@@ -86,12 +82,12 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
   const logPath = join(context.home, homeFiles.log);
   const log = await open(logPath, 'a', 0o600);
   const logStart = (await log.stat()).size;
-  const child = spawn(process.execPath, [...nodeArguments(), ...args], {
+  const child = spawn(process.execPath, [nodeProgram(), ...args], {
     cwd: rootFolder(),
     detached: true,
     windowsHide: true,
     stdio: ['ignore', log.fd, log.fd],
-    env: { ...libraryVariables, ...context.world.env },
+    env: context.world.env,
   });
   const ended = new Promise<string>((resolve) => {
     child.once('error', (error) => resolve(error.message));

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -34,10 +34,4 @@ it('skein init starts the node where none runs', { timeout: 4 * promptlyMs }, as
   const { stderr } = await skein('init', 'first');
   expect(stderr).toMatch(/Started the node .*\nFounded the swarm “first”/s);
   expect((await skein('run', '--', 'echo', 'hello')).stdout).toBe('hello\n');
-
-  // What is set for the node's C library is nothing for the programs that it runs.
-  if (process.platform !== 'linux') return;
-  const { pid } = JSON.parse((await skein('daemon', 'status', '--json')).stdout);
-  expect((await readFile(`/proc/${pid}/environ`, 'utf8')).split('\0')).toContain('MALLOC_ARENA_MAX=1');
-  expect((await skein('run', '--', 'env')).stdout).not.toContain('MALLOC_ARENA_MAX');
 });

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { findProgram } from '../../../scripts/programs.ts';
 import { launchAgent } from '../../../src-main/hosts/cli/login-service.ts';
-import { nodeArguments } from '../../../src-main/hosts/cli/node-process.ts';
+import { nodeProgram } from '../../../src-main/hosts/cli/node-process.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 
 let folder: string;
@@ -37,7 +37,6 @@ it.skipIf(process.platform !== 'linux')(
     const text = await readFile(unit, 'utf8');
     expect(text).toContain(`"--home" "${cli.home}"\n`);
     expect(text).toContain(`Environment="PATH=${folder}:/50%% \\"more\\""\n`);
-    expect(text).toContain('Environment="MALLOC_ARENA_MAX=1"\n');
     expect(text).toContain('\nOOMPolicy=continue\n');
     expect(await service('off')).toMatchObject({ code: 0, out: '' });
     expect(await service('status')).toMatchObject({ code: 0, out: 'off\n' });
@@ -86,7 +85,7 @@ describe.skipIf(findProgram('python3') === null)('the launchd agent', () => {
     const notAFolder = join(folder, 'file');
     await writeFile(notAFolder, '');
     for (const args of [['--no-such-flag'], ['--home', notAFolder]])
-      expect(runAgent(...nodeArguments(), ...args)).toMatchObject({
+      expect(runAgent(nodeProgram(), ...args)).toMatchObject({
         status: 0,
         stderr: expect.stringMatching(/^skein: /),
       });

@@ -2,7 +2,7 @@
 import { cp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { InlineConfig, Plugin } from 'vite';
+import type { InlineConfig } from 'vite';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -75,24 +75,9 @@ async function buildInto(into: string, chosen: readonly Program[]): Promise<read
   return chosen.map((program) => join(into, program.file));
 }
 
-/** What libraries of the command line load and it never uses: that would take longer than most of its commands. */
-const unused = [
-  { by: /\/ws\//, name: /^(https|tls)$/ },
-  { by: /\/commander\//, name: /^node:child_process$/ },
-];
-
-const withoutUnused: Plugin = {
-  name: 'without-unused',
-  enforce: 'pre',
-  resolveId: (name, importer = '') =>
-    unused.some((each) => each.by.test(importer) && each.name.test(name)) ? '\0unused' : null,
-  load: (id) => (id === '\0unused' ? 'export default {};' : null),
-};
-
 function configOf(program: Program, into: string): InlineConfig {
   const [folder = '', file = ''] = program.file.split('/');
   return {
-    plugins: program.name === 'cli' ? [withoutUnused] : [],
     configFile: false,
     root,
     logLevel: 'warn',

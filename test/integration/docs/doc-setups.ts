@@ -6,6 +6,7 @@ import type { ProgramName } from '../../../scripts/example-programs.ts';
 
 export const notRun: readonly (readonly [commands: RegExp, reason: string])[] = [
   [/^(sudo|npm|npx|tar|cd) /, 'installs, builds or changes the firewall; test:install and test:deb install for real'],
+  [/^(mkdir notes|for day in )/, 'creates sample files; the fixtures include some'],
   [/skein service /, 'changes the services of this machine'],
   [/^skein (join$|join [^']|peer connect |wake |daemon start )/, 'reaches beyond the loopback interface'],
   [/ -- (cmd|powershell|pwsh) /, 'needs Windows; test:windows runs cmd under Wine'],
@@ -118,6 +119,8 @@ export const setups: readonly Setup[] = [
     after: `skein wait $JOB; on laptop ${acceptAll}`,
   },
   { for: /\b(81|JOB)\b/, before: 'job --wait -- true' },
+  { for: /^skein show last/, before: 'job --wait -- true', after: 'grep succeeded "$OUT"' },
+  { for: /^skein run .* wc -l /, after: `grep '1 notes/monday.txt' "$OUT"` },
   { for: /--saved thumbs/, before: saveThumbs },
   { for: /^skein explain film\//, before: 'skein submit -f film.yaml' },
   { for: /^skein plan \w+ backup/, before: "skein submit --every 'day at 02:00' --name backup -- ./archive.sh" },

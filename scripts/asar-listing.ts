@@ -6,13 +6,13 @@ export interface PackedFile {
   readonly bytes: number;
 }
 
-interface Node {
-  readonly files?: Readonly<Record<string, Node>>;
+interface AsarEntry {
+  readonly files?: Readonly<Record<string, AsarEntry>>;
   readonly size?: number;
   readonly unpacked?: boolean;
 }
 
-/** Longest table that is read; ours has some kilobytes. */
+/** Upper limit on the size of the table of contents. Skein's is a few kilobytes. */
 const tableBytesMax = 16 * 1024 * 1024;
 
 /** Every file in the archive, sorted by path. */
@@ -26,7 +26,7 @@ export function listAsar(archive: string): readonly PackedFile[] {
       throw new Error(`${archive} is no asar archive: its table would have ${String(length)} bytes`);
     const table = Buffer.alloc(length);
     readSync(file, table, 0, length, 16);
-    return collect(JSON.parse(table.toString('utf8')) as Node, '').toSorted((left, right) =>
+    return collect(JSON.parse(table.toString('utf8')) as AsarEntry, '').toSorted((left, right) =>
       left.path.localeCompare(right.path),
     );
   } finally {
@@ -34,7 +34,7 @@ export function listAsar(archive: string): readonly PackedFile[] {
   }
 }
 
-function collect(node: Node, path: string): PackedFile[] {
+function collect(node: AsarEntry, path: string): PackedFile[] {
   if (node.files === undefined) return [{ path, bytes: node.size ?? 0 }];
   return Object.entries(node.files).flatMap(([name, child]) => collect(child, path === '' ? name : `${path}/${name}`));
 }

@@ -1,4 +1,7 @@
-/** Builds the programs of the desktop app: its main process, the preload script, the node process with its helper and thread, and the command line. */
+/**
+ * Bundles the desktop app: the main process, the preload script, the node process with its spawn helper and worker
+ * thread, and the CLI.
+ */
 import { cp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,12 +9,15 @@ import type { InlineConfig } from 'vite';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** One file each, with everything inside but Node's own modules and `electron`: the packaged app needs no node_modules. */
-const programs = [
+/**
+ * Each bundle includes everything except Node's built-in modules and `electron`, so the packaged app needs no
+ * node_modules.
+ */
+const bundles = [
   { name: 'main', entry: 'src-main/hosts/electron/main.ts', file: 'main/main.js', format: 'es' },
   { name: 'preload', entry: 'src-main/preload/preload.ts', file: 'preload/preload.cjs', format: 'cjs' },
   { name: 'node', entry: 'src-main/hosts/node/main.ts', file: 'node/main.js', format: 'es' },
-  // Beside the node's program, because the parts that start them look for them there.
+  // The spawn helper and the worker thread go next to the node bundle, where the code that starts them looks for them.
   {
     name: 'spawn-helper',
     entry: 'src-main/adapters/process/spawn-helper.ts',
@@ -19,64 +25,68 @@ const programs = [
     format: 'es',
   },
   {
-    name: 'tree-thread',
-    entry: 'src-main/adapters/disk/contents/tree-thread.ts',
-    file: 'node/tree-thread.js',
+    name: 'file-worker',
+    entry: 'src-main/adapters/disk/blobs/file-worker.ts',
+    file: 'node/file-worker.js',
     format: 'es',
   },
-  // As a CommonJS module it loads no part of Node that it does not use: imported ones come with all their exports.
+  // The CLI is CommonJS so that it loads only the parts of Node it uses: an ES import evaluates all exports of a
+  // built-in module.
   { name: 'cli', entry: 'src-main/hosts/cli/main.ts', file: 'cli/main.cjs', format: 'cjs' },
   { name: 'client', entry: 'src-main/hosts/client/main.ts', file: 'client/main.js', format: 'es' },
 ] as const;
 
-type Program = (typeof programs)[number];
+type Bundle = (typeof bundles)[number];
 
 /** The folder that everything is built into. */
 export const builtFolder = join(root, 'out');
 
 /**
- * Builds all programs, by default into `out/`, and returns the paths they have there.
- * @throws Error when a source is refused; its message names the file and line.
+ * Builds all bundles, by default into `out/`, and returns their paths.
+ * @throws Error if a source does not compile; the message names the file and line.
  */
-export const buildDesktop = (into = builtFolder): Promise<readonly string[]> => buildInto(into, programs);
+export const buildDesktop = (into = builtFolder): Promise<readonly string[]> => buildInto(into, bundles);
 
-/** Builds the command line, the node process and the tools for programs, and leaves nothing in `out/` that only the desktop app needs. */
+/** Builds the CLI, the node process and the client library, and removes the desktop-only bundles from `out/`. */
 export async function buildHeadless(): Promise<void> {
-  const isNeeded = ({ file }: Program): boolean => /^(cli|node|client)\//.test(file);
-  for (const { file } of programs.filter((program) => !isNeeded(program)))
+  const isNeeded = ({ file }: Bundle): boolean => /^(cli|node|client)\//.test(file);
+  for (const { file } of bundles.filter((bundle) => !isNeeded(bundle)))
     await rm(dirname(join(builtFolder, file)), { recursive: true, force: true });
-  await buildInto(builtFolder, programs.filter(isNeeded));
+  await buildInto(builtFolder, bundles.filter(isNeeded));
 }
 
-/** Builds only the node process with its helper and thread, into another folder, and returns the path of the node's program. */
-export const buildNodeProgram = (into: string): Promise<string> => buildFolder('node', into);
+/**
+ * Builds only the node process, with its spawn helper and worker thread, into `into`. Returns the path of the node
+ * bundle.
+ */
+export const buildNodeBundle = (into: string): Promise<string> => buildFolder('node', into);
 
-/** Builds only the command line, into another folder, and returns the path of its program. */
+/** Builds only the CLI into `into` and returns the path of its bundle. */
 export const buildCommandLine = (into: string): Promise<string> => buildFolder('cli', into);
 
-/** Builds only the tools for programs, without their types, into another folder, and returns the path of their module. */
+/** Builds only the client library, without type declarations, into `into`. Returns the path of its module. */
 export const buildClient = (into: string): Promise<string> => buildFolder('client', into);
 
 async function buildFolder(folder: string, into: string): Promise<string> {
   const [file = ''] = await buildInto(
     into,
-    programs.filter(({ file }) => file.startsWith(`${folder}/`)),
+    bundles.filter(({ file }) => file.startsWith(`${folder}/`)),
   );
   return file;
 }
 
-async function buildInto(into: string, chosen: readonly Program[]): Promise<readonly string[]> {
+async function buildInto(into: string, chosen: readonly Bundle[]): Promise<readonly string[]> {
   const { build } = await import('vite');
-  const folders = new Set(chosen.map((program) => program.file.split('/')[0] ?? ''));
+  const folders = new Set(chosen.map((bundle) => bundle.file.split('/')[0] ?? ''));
   for (const folder of folders) await rm(join(into, folder), { recursive: true, force: true });
-  for (const program of chosen) await build(configOf(program, into));
-  // Offered by the node from the start.
+  for (const bundle of chosen) await build(viteConfigFor(bundle, into));
+  // The example job files are the node's built-in recipes.
   if (folders.has('node')) await cp(join(root, 'examples', 'jobs'), join(into, 'node', 'jobs'), { recursive: true });
-  return chosen.map((program) => join(into, program.file));
+  return chosen.map((bundle) => join(into, bundle.file));
 }
 
-function configOf(program: Program, into: string): InlineConfig {
-  const [folder = '', file = ''] = program.file.split('/');
+function viteConfigFor(bundle: Bundle, into: string): InlineConfig {
+  const [folder = '', file = ''] = bundle.file.split('/');
   return {
     configFile: false,
     root,
@@ -86,24 +96,24 @@ function configOf(program: Program, into: string): InlineConfig {
     define: { 'process.env.NODE_ENV': '"production"' },
     build: {
       ssr: true,
-      // These also run on the machine's own Node.
-      target: program.name === 'cli' || program.name === 'client' ? 'node20' : 'node24',
+      // The CLI and the client library also run on the user's own Node.js.
+      target: bundle.name === 'cli' || bundle.name === 'client' ? 'node20' : 'node24',
       outDir: join(into, folder),
       emptyOutDir: false,
       reportCompressedSize: false,
-      // The others hold nothing from outside.
+      // Only the `main.*` bundles contain third-party code.
       license: file.startsWith('main.') && { fileName: 'licenses.md' },
       rolldownOptions: {
-        input: join(root, program.entry),
+        input: join(root, bundle.entry),
         external: ['electron'],
         output: {
-          format: program.format,
+          format: bundle.format,
           entryFileNames: file,
           chunkFileNames: '[name].cjs',
-          // The engine keeps the text of a program for as long as it runs, in twice the room where it is not all ASCII.
+          // V8 keeps a script's source in memory while it runs, at two bytes per character unless it is all ASCII.
           comments: { legal: true, annotation: false, jsdoc: false },
           minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
-          codeSplitting: program.name === 'cli',
+          codeSplitting: bundle.name === 'cli',
         },
       },
     },

@@ -1,12 +1,18 @@
-/** What `npm pack`, and an installation from a git address, run first: builds the command line, the node process, the tools for programs and the pages. */
+/**
+ * The `prepare` script, run by `npm pack` and by installs from a git URL. Builds the CLI, the node process, the client
+ * library and the UI.
+ */
 import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildHeadless, builtFolder } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
 import { writeClientTypes } from './client-types.ts';
-import { nodePackages, koffiFiles } from './package-node.ts';
+import { nodePackages, koffiFiles } from './platform-packages.ts';
 
-/** Windows needs koffi to end process trees and to protect its pipes, so it comes along also where optional dependencies do not. */
+/**
+ * Windows needs koffi to kill process trees and to protect named pipes, so it is bundled even for installs that omit
+ * optional dependencies.
+ */
 async function addKoffiForWindows(into: string): Promise<void> {
   await mkdir(into, { recursive: true });
   await copyFile(new URL('../assets/LICENSE-koffi', import.meta.url), join(into, 'LICENSE-koffi'));

@@ -1,4 +1,4 @@
-/** Builds the pages of `src-renderer` into `out/renderer`, and only when something they are made of changed. */
+/** Builds the UI from `src-renderer` into `out/renderer`, but only if one of its inputs has changed. */
 import { createHash } from 'node:crypto';
 import { glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -9,8 +9,8 @@ const output = join(root, 'out', 'renderer');
 const stampFile = join(root, 'out', 'renderer.stamp');
 
 /**
- * Returns the folder that holds the built pages.
- * @throws Error when vite refuses the sources; its message names the file and line.
+ * Returns the folder that holds the built UI.
+ * @throws Error if Vite cannot compile the sources; the message names the file and line.
  */
 export async function buildRenderer(): Promise<string> {
   const stamp = await stampOfSources();
@@ -39,7 +39,7 @@ async function stampOfSources(): Promise<string> {
   return hash.digest('hex');
 }
 
-/** A folder whose name has a dot, or a file that has just gone, counts as empty. */
+/** Returns undefined for a folder whose name matches the glob, or a file that was just deleted. */
 async function bytesOf(file: string): Promise<Uint8Array | undefined> {
   try {
     return await readFile(file);

@@ -1,4 +1,4 @@
-/** `npm run build`: the pages first, then the programs of the desktop app. */
+/** `npm run build`: builds the UI, then the desktop app's bundles. */
 import { buildDesktop } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
 

@@ -1,6 +1,6 @@
 /**
- * In a clone the command line runs from a bundle of its sources, which starts several times as fast, and which is made anew
- * as soon as one of them has changed.
+ * In a clone, the CLI runs from a bundle, which starts several times faster than the sources. The bundle is rebuilt
+ * whenever a source has changed.
  */
 const {
   existsSync,
@@ -17,9 +17,9 @@ const { dirname, join } = require('node:path');
 const { root, StartError } = require('./machine.cjs');
 
 const builds = join(root, '.cache', 'command-line');
-/** Says where the bundle in use is, and what it was made from. */
+/** Records the path of the current bundle and the state of the sources it was built from. */
 const recordFile = join(builds, 'record.json');
-/** All that the command line may import lies here; the packages come with their lock, and go with the mark of the set-up. */
+/** Everything that the CLI may import. Dependencies are represented by the lock file and the set-up marker. */
 const sources = [
   'shared',
   'src-main/hosts',
@@ -28,7 +28,7 @@ const sources = [
   'node_modules/.skein-set-up',
 ];
 
-/** The bundle of the command line as its sources are at this moment. */
+/** Returns the path of an up-to-date CLI bundle, building it if necessary. */
 async function builtCommandLine() {
   const { madeFrom, file } = record();
   if (madeFrom === stateOfSources() && existsSync(file)) return file;
@@ -40,7 +40,7 @@ function record() {
   try {
     return JSON.parse(readFileSync(recordFile, 'utf8'));
   } catch {
-    return {}; // Never built here.
+    return {}; // No bundle has been built yet.
   }
 }
 
@@ -59,7 +59,7 @@ function build(node) {
     throw new StartError(`the command line could not be built: ${why}`, 'correct what is named above, or clone again');
   }
   const file = built.stdout;
-  // Whoever has just started the one before still loads parts of it.
+  // Keep the previous bundle too: a command that has just started may still load chunks from it.
   const kept = [folder, dirname(dirname(record().file ?? file))];
   writeFileSync(`${folder}.json`, JSON.stringify({ madeFrom, file }));
   renameSync(`${folder}.json`, recordFile);
@@ -70,7 +70,7 @@ function build(node) {
   return file;
 }
 
-/** Every source with its size and the time of its last change. */
+/** A fingerprint of the sources: each file's path, size and modification time. */
 const stateOfSources = () => sources.map((path) => stateOf(path)).join('');
 
 function stateOf(path) {

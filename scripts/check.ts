@@ -1,4 +1,4 @@
-/** `npm run check`: every fence of the house, one line each, then everything that failed. */
+/** `npm run check`: runs all static checks, prints one line for each, then the output of those that failed. */
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { runNodeTool, type ToolResult } from './run-tool.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const stepMsMax = 8 * 60_000;
-/** A compiler that has lost its way prints thousands of lines, of which nobody reads the last. */
+/** Output is truncated, because one mistake can make the compiler print thousands of lines. */
 const linesShownMax = 60;
 
 interface Step {
@@ -20,7 +20,7 @@ const tool =
   (): Promise<ToolResult> =>
     runNodeTool(name, args, { package: packageName, timeoutMs: stepMsMax });
 
-const compilers = [
+const projects = [
   'shared',
   'src-main/core',
   'src-main',
@@ -32,12 +32,12 @@ const compilers = [
   'scripts',
   'examples/typescript',
 ];
-const typeSteps: readonly Step[] = compilers.filter(hasSources).map((room) => ({
-  name: `types of ${room}`,
-  run: tool('tsc', ['-p', `${room}/tsconfig.json`, '--noEmit', '--pretty', 'false'], 'typescript'),
+const typeSteps: readonly Step[] = projects.filter(hasSources).map((project) => ({
+  name: `types of ${project}`,
+  run: tool('tsc', ['-p', `${project}/tsconfig.json`, '--noEmit', '--pretty', 'false'], 'typescript'),
 }));
 
-/** The slowest first, so that no lane ends up with it alone. */
+/** The slowest step comes first, so that it does not end up running alone at the end. */
 const steps: readonly Step[] = [
   { name: 'lint', run: tool('eslint', ['--max-warnings', '0', '.']) },
   ...typeSteps,
@@ -64,18 +64,18 @@ const steps: readonly Step[] = [
   { name: 'format', run: tool('prettier', ['--check', '--log-level', 'warn', '.']) },
 ];
 
-function hasSources(room: string): boolean {
-  // The compiler calls a room without a single file an error; a room may be empty for a while.
-  return room !== 'src-main/preload' || existsSync(join(root, 'src-main', 'preload', 'preload.ts'));
+function hasSources(project: string): boolean {
+  // tsc treats a project without files as an error, but this one may be temporarily empty.
+  return project !== 'src-main/preload' || existsSync(join(root, 'src-main', 'preload', 'preload.ts'));
 }
 
-/** Two at a time: more compilers at once than cores only wait for each other's memory. */
+/** At most two steps run at once. More compilers than cores would only compete for memory. */
 const lanes = Math.min(2, availableParallelism());
 const failed = new Map<string, string>();
 const queue = [...steps];
 await Promise.all(Array.from({ length: lanes }, runQueue));
 
-// In the order of the steps, so that two runs read alike.
+// Print in step order, so that the output is the same from run to run.
 for (const { name } of steps) {
   const output = failed.get(name);
   if (output !== undefined) process.stdout.write(`\n--- ${name}\n${firstLines(output)}\n`);

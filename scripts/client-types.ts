@@ -1,18 +1,18 @@
 /**
- * Writes the types of `skein/client`. Those of its own files come from the compiler; the contract, which is made of schemas, is
- * written out, so that a program needs none of the libraries behind it.
+ * Generates the type declarations of `skein/client`. The compiler emits those of the client's own files. The contract's
+ * types are inferred from schemas, so they are expanded in full and users need none of the schema libraries.
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { format } from 'prettier';
 import ts from 'typescript';
-import { TypeText } from './type-text.ts';
+import { TypePrinter } from './type-printer.ts';
 
 const folder = fileURLToPath(new URL('../src-main/hosts/client/', import.meta.url));
 const contractFile = join(folder, 'contract.ts');
 
-/** Writes `main.d.ts` and all that it imports into a folder. Throws where a source does not compile. */
+/** Writes `main.d.ts` and everything it imports into `into`. Throws if a source does not compile. */
 export async function writeClientTypes(into: string): Promise<void> {
   const program = readProgram(join(folder, 'tsconfig.json'));
   const texts = new Map<string, string>();
@@ -32,13 +32,13 @@ export async function writeClientTypes(into: string): Promise<void> {
 }
 
 function readProgram(configFile: string): ts.Program {
-  const host = { ...ts.sys, onUnRecoverableConfigFileDiagnostic: refuse };
+  const host = { ...ts.sys, onUnRecoverableConfigFileDiagnostic: throwDiagnostic };
   const config = ts.getParsedCommandLineOfConfigFile(configFile, { noEmit: false, declaration: true }, host);
   if (config === undefined) throw new Error(`${configFile} cannot be read`);
   return ts.createProgram(config.fileNames, { ...config.options, emitDeclarationOnly: true });
 }
 
-function refuse(diagnostic: ts.Diagnostic): never {
+function throwDiagnostic(diagnostic: ts.Diagnostic): never {
   const at = diagnostic.file === undefined ? '' : `${diagnostic.file.fileName}: `;
   throw new Error(`${at}${ts.flattenDiagnosticMessageText(diagnostic.messageText, '\n')}`);
 }
@@ -47,12 +47,12 @@ function declarations(program: ts.Program, file: string): string {
   const source = program.getSourceFile(file);
   let text = '';
   const { diagnostics } = program.emit(source, (_, written) => (text = written), undefined, true);
-  for (const diagnostic of diagnostics) refuse(diagnostic);
+  for (const diagnostic of diagnostics) throwDiagnostic(diagnostic);
   if (text === '') throw new Error(`${file} has no types: the client may name only what its own folder exports`);
   return text;
 }
 
-/** What `contract.ts` exports, each type made of nothing but itself. */
+/** Returns the exports of `contract.ts` as self-contained type declarations. */
 function contractTypes(program: ts.Program): string {
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(contractFile);
@@ -62,10 +62,10 @@ function contractTypes(program: ts.Program): string {
     const target = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
     return { name: symbol.name, symbol: target, type: checker.getDeclaredTypeOfSymbol(target) };
   });
-  const text = new TypeText(checker, new Map(exported.map(({ name, type }) => [type, name])));
+  const text = new TypePrinter(checker, new Map(exported.map(({ name, type }) => [type, name])));
   const types = exported.map(
-    ({ name, symbol, type }) => `${text.comment(symbol)}export type ${name} = ${text.whole(type)};`,
+    ({ name, symbol, type }) => `${text.comment(symbol)}export type ${name} = ${text.expand(type)};`,
   );
-  // A compiler of version 5 that is told nothing takes programs to be older than that.
+  // TypeScript 5 without a configuration defaults to a `lib` that lacks async iterables.
   return ['/// <reference lib="es2018.asynciterable" />', ...types].join('\n');
 }

@@ -1,7 +1,7 @@
 /**
- * Founds a swarm of three node processes on loopback, has it compress real files one task each, kills the
- * coordinator midway, starts it again, and checks every output against a compression done here. Then programs on the three
- * machines use everything else that Skein has for them.
+ * Creates a swarm of three node processes on loopback, compresses real files with one task each, kills the coordinator
+ * midway, restarts it, and checks every output against its original. Then clients on the three machines exercise
+ * Skein's other features.
  */
 import { createHash } from 'node:crypto';
 import { cp, glob, mkdir, readFile, stat } from 'node:fs/promises';
@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import type { JobDetail } from '../shared/contract/tasks.ts';
 import { buildRenderer } from './build-renderer.ts';
-import { showSystems } from './demo-systems.ts';
+import { demonstrateFeatures } from './demo-features.ts';
 import { LocalSwarm } from './swarm/local-swarm.ts';
 import { until, type NodeProcess } from './swarm/node-process.ts';
 
@@ -22,9 +22,9 @@ const usage = `usage: npm run demo -- [--once] [FOLDER]
 
 const filesMax = 400;
 const root = fileURLToPath(new URL('..', import.meta.url));
-/** Short, so that the tasks of the killed machine do not keep the demo waiting for the usual twenty seconds. */
+/** Short, so that the demo does not wait the default twenty seconds for the killed machine's tasks. */
 const sessionTtlMs = 5_000;
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const log = (line: string): void => void process.stdout.write(`${line}\n`);
 
 interface Outcome {
   readonly tasks: number;
@@ -35,10 +35,10 @@ interface Outcome {
   readonly failoverMs: number;
 }
 
-/** Counts the ballots under which somebody coordinated, as the survivors see them, beyond the first. */
+/** Counts coordinator changes as the number of distinct ballots that running nodes report, minus one. */
 function countCoordinatorChanges(swarm: LocalSwarm): () => number {
   const ballots = new Set<string>();
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     for (const node of swarm.running()) {
       // A node that is being killed cannot answer; the others can.
       const overview = await Promise.resolve()
@@ -47,7 +47,7 @@ function countCoordinatorChanges(swarm: LocalSwarm): () => number {
       if (overview?.view.coordinator) ballots.add(overview.view.coordinator.ballot);
     }
   };
-  const timer = setInterval(() => void look(), 200);
+  const timer = setInterval(() => void poll(), 200);
   timer.unref();
   return () => {
     clearInterval(timer);
@@ -101,12 +101,12 @@ async function watchJob(
 /** Kills the coordinator and measures how long until a write succeeds on a survivor. */
 async function killCoordinator(swarm: LocalSwarm): Promise<{ victim: NodeProcess; failoverMs: number }> {
   const victim = await swarm.coordinator();
-  say(`killing the coordinator ${victim.name} (pid ${victim.pid}) with SIGKILL`);
+  log(`killing the coordinator ${victim.name} (pid ${victim.pid}) with SIGKILL`);
   const startedAt = performance.now();
   await victim.kill();
   const [survivor] = swarm.running();
   if (survivor === undefined) throw new Error('nobody survived');
-  // Force-releasing a lock that nobody holds changes nothing, yet its refusal must go through the log.
+  // Force-releasing a lock that nobody holds changes nothing, but the refusal still has to go through the log.
   await until(
     'a write after the kill',
     60_000,
@@ -114,7 +114,7 @@ async function killCoordinator(swarm: LocalSwarm): Promise<{ victim: NodeProcess
       try {
         await survivor.api.locks.forceRelease({ name: 'demo-probe', token: 1, reason: 'probing the failover' });
       } catch (error) {
-        if (isAnswer(error)) return true;
+        if (isStateMachineRefusal(error)) return true;
         throw error;
       }
       return true;
@@ -122,12 +122,12 @@ async function killCoordinator(swarm: LocalSwarm): Promise<{ victim: NodeProcess
     5,
   );
   const failoverMs = Math.round(performance.now() - startedAt);
-  say(`the survivors chose ${(await swarm.coordinator()).name}; writes work again after ${failoverMs} ms`);
+  log(`the survivors chose ${(await swarm.coordinator()).name}; writes work again after ${failoverMs} ms`);
   return { victim, failoverMs };
 }
 
-/** A refusal by the replicated state, as against a coordinator that is missing. */
-function isAnswer(error: unknown): boolean {
+/** Whether the error is a refusal by the replicated state machine, as opposed to a missing coordinator. */
+function isStateMachineRefusal(error: unknown): boolean {
   const code = (error as { data?: { code?: string } }).data?.code ?? '';
   return code === 'not-found' || code === 'precondition-failed';
 }
@@ -142,9 +142,9 @@ async function verifyOutputs(files: readonly string[], source: string, outputs: 
         readFile(join(outputs, `${path}.gz`)),
       ]);
       if (digest(gunzipSync(compressed)) === digest(original)) verified += 1;
-      else say(`  differs: ${path}`);
+      else log(`  differs: ${path}`);
     } catch (error) {
-      say(`  missing: ${path}.gz (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
+      log(`  missing: ${path}.gz (${(error as NodeJS.ErrnoException).code ?? String(error)})`);
     }
   }
   return verified;
@@ -167,18 +167,18 @@ async function runJob(swarm: LocalSwarm, work: Work): Promise<Outcome> {
   const source = join(swarm.folder, 'work');
   const outputs = join(swarm.folder, 'compressed');
   await mkdir(source, { recursive: true });
-  // Copied aside, so that the job's folder holds them and nothing else.
+  // Copy the files, so that the job's folder contains nothing else.
   const { files } = work;
   for (const path of files) await cp(join(work.source, path), join(source, path));
   const first = await swarm.coordinator();
   const coordinatorChanges = countCoordinatorChanges(swarm);
   const submitter = swarm.nodes.find((node) => node !== first);
   if (submitter === undefined) throw new Error('the demo needs three machines');
-  say(`${first.name} coordinates; ${submitter.name} submits ${files.length} files, one task each`);
+  log(`${first.name} coordinates; ${submitter.name} submits ${files.length} files, one task each`);
 
   const { job } = await submitter.api.tasks.submit({
     name: 'compress',
-    // A moment of thinking per file, so that there is something left to do when the coordinator dies.
+    // Starting Node.js for each file takes long enough that work is left when the coordinator dies.
     argv: [process.execPath, '-e', compressProgram, '{file}'],
     cwd: source,
     each: { type: 'files', globs: ['**/*'] },
@@ -197,11 +197,11 @@ async function runJob(swarm: LocalSwarm, work: Work): Promise<Outcome> {
     }) => succeeded >= third,
     240_000,
   );
-  say(`midway: ${counts(midway)}`);
+  log(`midway: ${counts(midway)}`);
   const { victim, failoverMs } = await killCoordinator(swarm);
   await sleep(2_000);
   await victim.start();
-  say(`${victim.name} is back and catches up`);
+  log(`${victim.name} is back and catches up`);
 
   const ended = await watchJob(
     submitter,
@@ -209,10 +209,10 @@ async function runJob(swarm: LocalSwarm, work: Work): Promise<Outcome> {
     ({ job: { endedAt, delivery } }) => endedAt !== null && (delivery?.pending ?? 0) === 0,
     400_000,
   );
-  say(
+  log(
     `the job has ended: ${counts(ended)}; ${ended.job.extraAttempts} attempts were repeated, ${ended.job.refusedResults} late results refused`,
   );
-  for (const { name } of ended.job.where) say(`  worked on it: ${name}`);
+  for (const { name } of ended.job.where) log(`  worked on it: ${name}`);
   const verified = await verifyOutputs(files, source, outputs);
   return {
     tasks: files.length,
@@ -232,7 +232,7 @@ writeFileSync(file + '.gz', gzipSync(readFileSync(file), { level: 9 }));
 console.log('compressed ' + file);
 `;
 
-/** Until Ctrl+C, after which the swarm is to be stopped in order. */
+/** Waits for Ctrl+C or SIGTERM. The caller then stops the swarm gracefully. */
 async function interruption(swarm: LocalSwarm): Promise<void> {
   await new Promise<void>((done) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => done());
@@ -246,18 +246,24 @@ async function main(): Promise<number> {
     allowPositionals: true,
   });
   if (values.help === true || positionals.length > 1) {
-    say(usage);
+    log(usage);
     return values.help === true ? 0 : 2;
   }
   const work = await findWork(positionals[0]);
   await buildRenderer();
   const flags = ['--session-ttl-ms', String(sessionTtlMs)];
-  const swarm = await LocalSwarm.found({ name: 'demo', machines: ['anna', 'boris', 'chloe'], flags, slots: 2, say });
+  const swarm = await LocalSwarm.found({
+    name: 'demo',
+    machines: ['anna', 'boris', 'chloe'],
+    flags,
+    slots: 2,
+    say: log,
+  });
   try {
     const address = swarm.nodes[0]?.address ?? '';
-    say(`open the window: ${address}`);
+    log(`open the window: ${address}`);
     const outcome = await runJob(swarm, work);
-    const systemsHold = await showSystems(swarm.nodes, say);
+    const systemsHold = await demonstrateFeatures(swarm.nodes, log);
     const good =
       systemsHold &&
       outcome.verified === outcome.tasks &&
@@ -265,10 +271,10 @@ async function main(): Promise<number> {
       outcome.acceptedDuplicates === 0 &&
       outcome.coordinatorChanges > 0;
     if (values.once !== true) {
-      for (const node of swarm.nodes) say(`  ${node.name}: ${node.address}\n    npx skein --home ${node.home} status`);
-      say('The swarm stays up for you to play with. Ctrl+C ends it.');
+      for (const node of swarm.nodes) log(`  ${node.name}: ${node.address}\n    npx skein --home ${node.home} status`);
+      log('The swarm stays up for you to play with. Ctrl+C ends it.');
     } else {
-      say(
+      log(
         `demo: tasks=${outcome.tasks} verified=${outcome.verified} lost=${outcome.lost} ` +
           `accepted-duplicates=${outcome.acceptedDuplicates} coordinator-changes=${outcome.coordinatorChanges} failover-ms=${outcome.failoverMs}`,
       );

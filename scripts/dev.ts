@@ -1,4 +1,7 @@
-/** `npm run dev`: like `npm start`, with the pages built again whenever their sources change. Reload the window to see it. */
+/**
+ * `npm run dev`: like `npm start`, but rebuilds the UI whenever its sources change. Reload the window to see the
+ * change.
+ */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,7 +14,7 @@ await buildRenderer();
 const watcher = await build({
   configFile: join(root, 'src-renderer', 'vite.config.ts'),
   logLevel: 'info',
-  // Emptying the folder at each change would leave a page that reloads just then without its files.
+  // Do not empty the folder on a rebuild: a page that reloads at that moment would miss its files.
   build: { watch: {}, emptyOutDir: false },
 });
 const start = spawn(process.execPath, [join(root, 'scripts', 'start.ts'), ...process.argv.slice(2)], {

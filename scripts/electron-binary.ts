@@ -1,27 +1,27 @@
-/** Finds the program of Electron. The package brings none by itself, and none is downloaded here. */
+/** Locates the Electron executable. The npm package does not contain one, and this module downloads none. */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isProgram } from './programs.ts';
+import { isExecutableByUser } from './system-tools.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The name of Electron's program inside its folder. */
-export function electronProgram(platform: NodeJS.Platform = process.platform): string {
+/** The path of the Electron executable relative to its distribution folder. */
+export function electronExecutableName(platform: NodeJS.Platform = process.platform): string {
   if (platform === 'darwin') return 'Electron.app/Contents/MacOS/Electron';
   return platform === 'win32' ? 'electron.exe' : 'electron';
 }
 
-/** Path of an Electron that can be run: `ELECTRON_PATH`, or the one beside the installed package; null when there is none. */
+/** Returns the Electron executable from `ELECTRON_PATH` or the installed package, or null if there is none. */
 export function findElectron(): string | null {
-  const wished = process.env['ELECTRON_PATH'];
+  const override = process.env['ELECTRON_PATH'];
   const candidates =
-    wished === undefined || wished === ''
-      ? [join(root, 'node_modules', 'electron', 'dist', electronProgram())]
-      : [wished];
-  return candidates.find(isProgram) ?? null;
+    override === undefined || override === ''
+      ? [join(root, 'node_modules', 'electron', 'dist', electronExecutableName())]
+      : [override];
+  return candidates.find(isExecutableByUser) ?? null;
 }
 
-/** The folder that a found program belongs to, as packaging wants it. */
-export function distOf(program: string): string {
+/** Returns the distribution folder that contains an Electron executable, which packaging needs. */
+export function electronDistFolder(program: string): string {
   return process.platform === 'darwin' ? join(dirname(program), '..', '..', '..') : dirname(program);
 }

@@ -1,4 +1,4 @@
-/** The two containers that systems want icons in. Both may hold PNG images, so nothing is encoded here. */
+/** The icon container formats of Windows and macOS. Both can hold PNG images, so no image is re-encoded here. */
 
 export interface SizedImage {
   readonly pixels: number;
@@ -6,14 +6,14 @@ export interface SizedImage {
 }
 
 /** An ICO file (Windows) of these images. */
-export function icoOf(images: readonly SizedImage[]): Buffer {
+export function encodeIco(images: readonly SizedImage[]): Buffer {
   const header = Buffer.alloc(6 + images.length * 16);
   header.writeUInt16LE(1, 2);
   header.writeUInt16LE(images.length, 4);
   let offset = header.length;
   images.forEach(({ pixels, png }, index) => {
     const at = 6 + index * 16;
-    // One byte for a size: 256 is written as 0.
+    // A size is one byte, and 256 is written as 0.
     header.writeUInt8(pixels % 256, at);
     header.writeUInt8(pixels % 256, at + 1);
     header.writeUInt16LE(1, at + 4);
@@ -25,7 +25,7 @@ export function icoOf(images: readonly SizedImage[]): Buffer {
   return Buffer.concat([header, ...images.map(({ png }) => png)]);
 }
 
-/** Kinds of ICNS entries that hold PNG, and the pixels each wants. */
+/** The ICNS entry types that hold PNG data, with the size of each in pixels. */
 const icnsKinds = [
   ['ic11', 32],
   ['ic12', 64],
@@ -37,8 +37,8 @@ const icnsKinds = [
   ['ic10', 1024],
 ] as const;
 
-/** An ICNS file (macOS); `image` gives the PNG of a size. */
-export function icnsOf(image: (pixels: number) => Buffer): Buffer {
+/** Builds an ICNS file (macOS). `image` returns the PNG for a size. */
+export function encodeIcns(image: (pixels: number) => Buffer): Buffer {
   const entries = icnsKinds.map(([kind, pixels]) => entry(kind, image(pixels)));
   return entry('icns', Buffer.concat(entries));
 }

@@ -4,14 +4,14 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
 import { findChromium } from './chromium.ts';
-import { icnsOf, icoOf } from './icon-files.ts';
-import { traySvg, trayShapes, type TrayPaint } from './tray-drawing.ts';
+import { encodeIcns, encodeIco } from './icon-files.ts';
+import { traySvg, trayShapes, type TrayPaint } from './tray-icons.ts';
 
 const assets = fileURLToPath(new URL('../assets', import.meta.url));
 
-/** Sizes of the app's icon in pixels, and the largest that is drawn from the simpler source. */
+/** App icon sizes in pixels. Those up to `smallIconPixelsMax` are drawn from the simplified SVG. */
 const iconSizes = [16, 24, 32, 48, 64, 128, 256, 512, 1024] as const;
-const smallMost = 32;
+const smallIconPixelsMax = 32;
 const icoSizes = [16, 24, 32, 48, 64, 128, 256] as const;
 const traySizes = { '': 16, '@2x': 32 } as const;
 const trayPaints: Readonly<Record<string, TrayPaint>> = {
@@ -27,14 +27,14 @@ async function drawAll(draw: Draw): Promise<number> {
   const full = await readFile(join(assets, 'icon.svg'), 'utf8');
   const small = await readFile(join(assets, 'icon-small.svg'), 'utf8');
   const drawn = new Map<number, Buffer>();
-  for (const pixels of iconSizes) drawn.set(pixels, await draw(pixels <= smallMost ? small : full, pixels));
+  for (const pixels of iconSizes) drawn.set(pixels, await draw(pixels <= smallIconPixelsMax ? small : full, pixels));
   const image = (pixels: number): Buffer => drawn.get(pixels) ?? Buffer.alloc(0);
 
   const files = new Map<string, Buffer>();
   for (const pixels of iconSizes) files.set(`icons/${String(pixels)}x${String(pixels)}.png`, image(pixels));
   files.set('icon.png', image(512));
-  files.set('icon.ico', icoOf(icoSizes.map((pixels) => ({ pixels, png: image(pixels) }))));
-  files.set('icon.icns', icnsOf(image));
+  files.set('icon.ico', encodeIco(icoSizes.map((pixels) => ({ pixels, png: image(pixels) }))));
+  files.set('icon.icns', encodeIcns(image));
   await drawTray(draw, files);
 
   await rm(join(assets, 'icons'), { recursive: true, force: true });
@@ -56,7 +56,7 @@ async function drawTray(draw: Draw, files: Map<string, Buffer>): Promise<void> {
       const sizes = await Promise.all(
         [16, 20, 24, 32].map(async (pixels) => ({ pixels, png: await draw(svg, pixels) })),
       );
-      files.set(`tray/${shape}${ending}.ico`, icoOf(sizes));
+      files.set(`tray/${shape}${ending}.ico`, encodeIco(sizes));
     }
   }
 }

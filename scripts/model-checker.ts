@@ -1,43 +1,50 @@
-/** Checks one variant of a Promela model: Spin writes a checker in C, the compiler builds it, and it visits every state. */
+/**
+ * Checks one variant of a Promela model: Spin generates a verifier in C, which is compiled and run to explore every
+ * state.
+ */
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ModelTools } from './spin.ts';
-import { runModelProgram as run, type Ran } from './model-programs.ts';
-import type { Variant } from './model-variants.ts';
+import { runModelProcess as run, type ModelProcessResult } from './model-processes.ts';
+import type { ModelVariant } from './model-variants.ts';
 
 const modelsFolder = fileURLToPath(new URL('../test/models/', import.meta.url));
 const depthMax = 200_000;
 const buildMsMax = 120_000;
-/** The end of a trace is where it goes wrong. */
+/** Only the end of a trace is shown, because that is where the violation happens. */
 const traceLinesShown = 60;
 
 export interface CheckBounds {
-  /** For the search alone, in milliseconds. */
+  /** Time limit for the search alone, in milliseconds. */
   readonly searchMs: number;
   readonly memoryMib: number;
 }
 
-export interface Verdict {
-  /** `cut`: not every state was seen, so nothing is shown. */
+export interface ModelVerdict {
+  /** `cut` means that the search was incomplete and proves nothing. */
   readonly kind: 'holds' | 'violated' | 'cut' | 'failed';
-  /** The claim that failed, the limit that cut the search, or what went wrong. */
+  /** The claim that failed, the limit that ended the search, or the error output. */
   readonly detail: string;
   readonly states: number;
   readonly depth: number;
   readonly seconds: number;
   readonly memoryMib: number;
-  /** Steps to the violation, the last ones; empty otherwise. */
+  /** The last steps before the violation, or empty if there was none. */
   readonly trace: string;
 }
 
-/** Whether the verdict is the one that the variant must have. A cut search never is. */
-export const isAsExpected = ({ claims }: Variant, { kind, detail }: Verdict): boolean =>
+/** Whether the verdict is the expected one for the variant. An incomplete search never is. */
+export const isAsExpected = ({ claims }: ModelVariant, { kind, detail }: ModelVerdict): boolean =>
   claims.length === 0 ? kind === 'holds' : kind === 'violated' && claims.includes(detail);
 
-/** Works in a folder of its own outside the checkout, and removes it. */
-export async function checkVariant(tools: ModelTools, variant: Variant, bounds: CheckBounds): Promise<Verdict> {
+/** Checks a variant in a temporary folder outside the checkout. */
+export async function checkVariant(
+  tools: ModelTools,
+  variant: ModelVariant,
+  bounds: CheckBounds,
+): Promise<ModelVerdict> {
   const folder = await mkdtemp(join(tmpdir(), 'skein-model-'));
   try {
     return await check(tools, variant, bounds, folder);
@@ -46,18 +53,23 @@ export async function checkVariant(tools: ModelTools, variant: Variant, bounds: 
   }
 }
 
-async function check(tools: ModelTools, variant: Variant, bounds: CheckBounds, folder: string): Promise<Verdict> {
+async function check(
+  tools: ModelTools,
+  variant: ModelVariant,
+  bounds: CheckBounds,
+  folder: string,
+): Promise<ModelVerdict> {
   const source = join(modelsFolder, `${variant.model}.pml`);
   const defines = variant.defines.map((name) => `-D${name}`);
   const written = await run(tools.spin, [...defines, '-a', source], folder, buildMsMax);
   if (written.exitCode !== 0 || /\b(Error|syntax error)\b/.test(written.output)) return failed(written.output);
-  // Twins end soon, and optimising a small but branchy model takes the compiler minutes.
+  // Deliberately broken variants fail quickly, and optimising a small but branchy model takes the compiler minutes.
   const optimised = variant.claims.length === 0 && !variant.builtPlainly;
   const options = [optimised ? '-O2' : '-O0', '-w', '-DSAFETY', `-DMEMLIM=${bounds.memoryMib}`];
   const built = await run(tools.compiler, [...options, '-o', 'pan', 'pan.c'], folder, buildMsMax);
   if (built.exitCode !== 0) return failed(built.output);
   const searched = await run(join(folder, 'pan'), ['-E', `-m${depthMax}`], folder, bounds.searchMs);
-  const verdict = judge(searched, await claimsOf(source));
+  const verdict = parseVerdict(searched, await claimsOf(source));
   if (verdict.kind !== 'violated') return verdict;
   const replayed = await run(
     tools.spin,
@@ -68,13 +80,19 @@ async function check(tools: ModelTools, variant: Variant, bounds: CheckBounds, f
   return { ...verdict, trace: replayed.output.trimEnd().split('\n').slice(-traceLinesShown).join('\n') };
 }
 
-/** Models name their claims in variables that are never set: `assert(what must hold || name)`. */
+/**
+ * Returns a model's claim names. Models declare them as variables that are never set, and use them as `assert(condition
+ * || name)`.
+ */
 async function claimsOf(source: string): Promise<readonly string[]> {
   const declared = /^hidden byte ([a-z_, ]+);\s*\/\* claims/m.exec(await readFile(source, 'utf8'));
   return (declared?.[1] ?? '').split(',').map((name) => name.trim());
 }
 
-function judge({ output, seconds, stopped, exitCode }: Ran, claims: readonly string[]): Verdict {
+function parseVerdict(
+  { output, seconds, stopped, exitCode }: ModelProcessResult,
+  claims: readonly string[],
+): ModelVerdict {
   const counts = {
     states: numberIn(/([\d.e+]+) states, stored/, output),
     memoryMib: Math.round(numberIn(/([\d.]+)\s+total actual memory usage/, output)),
@@ -96,7 +114,7 @@ function judge({ output, seconds, stopped, exitCode }: Ran, claims: readonly str
   return { kind: 'failed', detail: output.slice(-300), ...counts };
 }
 
-const failed = (output: string): Verdict => ({
+const failed = (output: string): ModelVerdict => ({
   kind: 'failed',
   detail: output.trim().slice(0, 600),
   states: 0,

@@ -1,21 +1,24 @@
-/** Every model in `test/models` with the variants that are checked: the protocol as it is, and twins that must fail. */
+/**
+ * The variants that are checked for each model in `test/models`: the real protocol, and deliberately broken versions
+ * that must fail.
+ */
 
-export interface Variant {
-  /** File name in `test/models` without its ending. */
+export interface ModelVariant {
+  /** File name in `test/models` without its extension. */
   readonly model: string;
-  /** Preprocessor definitions: bounds of the search, or the fault of a twin. */
+  /** Preprocessor definitions, which set the bounds of the search or inject a bug. */
   readonly defines: readonly string[];
-  /** Empty: all claims hold in every state. Otherwise one of these claims must be found violated. */
+  /** If empty, all claims must hold in every state. Otherwise one of these claims must be violated. */
   readonly claims: readonly string[];
-  /** Part of the slice that `npm test` runs. */
+  /** Whether `npm test` runs this variant. */
   readonly quick: boolean;
-  /** Not optimised: it has few states and much code. */
+  /** Compile without optimisation, because the variant has few states and a lot of code. */
   readonly builtPlainly: boolean;
-  /** Takes more than a minute or two, or more than 2 GB: only with `--all`. */
+  /** Takes more than a minute or two, or more than 2 GB, and so runs only with `--all`. */
   readonly long: boolean;
 }
 
-const holds = (model: string, ...defines: string[]): Variant => ({
+const holds = (model: string, ...defines: string[]): ModelVariant => ({
   model,
   defines,
   claims: [],
@@ -23,7 +26,7 @@ const holds = (model: string, ...defines: string[]): Variant => ({
   builtPlainly: false,
   long: false,
 });
-const fails = (claim: string | readonly string[], model: string, ...defines: string[]): Variant => ({
+const fails = (claim: string | readonly string[], model: string, ...defines: string[]): ModelVariant => ({
   model,
   defines,
   claims: typeof claim === 'string' ? [claim] : claim,
@@ -31,12 +34,12 @@ const fails = (claim: string | readonly string[], model: string, ...defines: str
   builtPlainly: false,
   long: false,
 });
-const plain = (variant: Variant): Variant => ({ ...variant, builtPlainly: true });
-const long = (variant: Variant): Variant => ({ ...variant, long: true });
-const quick = (variant: Variant): Variant => ({ ...variant, quick: true });
+const plain = (variant: ModelVariant): ModelVariant => ({ ...variant, builtPlainly: true });
+const long = (variant: ModelVariant): ModelVariant => ({ ...variant, long: true });
+const quick = (variant: ModelVariant): ModelVariant => ({ ...variant, quick: true });
 
-/** The longest ones come first in each model, so that two lanes end at about the same time. */
-export const variants: readonly Variant[] = [
+/** The slowest variants of each model come first, so that two parallel runners finish at about the same time. */
+export const modelVariants: readonly ModelVariant[] = [
   holds('paxos'),
   holds('paxos', 'CRASHES=0', 'LEARN_ALL'),
   holds('paxos', 'CRASHES=0', 'AGAIN'),

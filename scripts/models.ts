@@ -1,24 +1,25 @@
 /**
- * `npm run models [-- --quick|--all] [--only PATTERN] [--minutes N] [--trace]`: checks the models in `test/models` and their
- * twins with Spin, and prints what came of each. A search that was cut shows nothing, so it counts as a failure.
+ * `npm run models [-- --quick|--all] [--only PATTERN] [--minutes N] [--trace]`: checks the models in `test/models` and
+ * their deliberately broken variants with Spin, and prints each result. An incomplete search proves nothing and counts
+ * as a failure.
  */
 import { parseArgs } from 'node:util';
-import { checkVariant, isAsExpected, type Verdict } from './model-checker.ts';
-import { endModelPrograms } from './model-programs.ts';
-import { variants, type Variant } from './model-variants.ts';
+import { checkVariant, isAsExpected, type ModelVerdict } from './model-checker.ts';
+import { killModelProcesses } from './model-processes.ts';
+import { modelVariants, type ModelVariant } from './model-variants.ts';
 import { findModelTools, modelToolsMissing, type ModelTools } from './spin.ts';
 
 const { values } = parseArgs({
   options: {
-    /** The slice that `npm test` runs. */
+    /** Only the variants that `npm test` runs. */
     quick: { type: 'boolean', default: false },
-    /** Also those that take long or much memory. */
+    /** Also the variants that need a lot of time or memory. */
     all: { type: 'boolean', default: false },
-    /** Only variants whose line contains this. */
+    /** Only variants whose name contains this text. */
     only: { type: 'string', default: '' },
-    /** For all of them together: 6 unless said otherwise, with `--all` 90. */
+    /** Time limit for all variants together: 6 by default, or 90 with `--all`. */
     minutes: { type: 'string' },
-    /** Show the steps of every violation, also of the expected ones. */
+    /** Print the trace of every violation, including expected ones. */
     trace: { type: 'boolean', default: false },
   },
 });
@@ -28,18 +29,18 @@ interface Plan {
   readonly memoryMib: number;
 }
 
-/** Two at a time keep two cores busy within about 4 GB; a long one has the machine to itself. */
+/** Two short checks at a time keep two cores busy within about 4 GB. Long checks run alone. */
 const short: Plan = { lanes: 2, memoryMib: 1_900 };
 const long: Plan = { lanes: 1, memoryMib: 6_000 };
 
-const nameOf = ({ model, defines }: Variant): string => `${model} ${defines.join(' ')}`;
+const nameOf = ({ model, defines }: ModelVariant): string => `${model} ${defines.join(' ')}`;
 const columns = (cells: readonly (string | number)[]): string => {
   const [model, variant, expected, result, states, depth, seconds, memory] = cells.map(String);
   const left = `${model?.padEnd(15)} ${variant?.padEnd(46)} ${expected?.padEnd(24)} ${result?.padEnd(24)}`;
   return `${left} ${states?.padStart(10)} ${depth?.padStart(6)} ${seconds?.padStart(7)} ${memory?.padStart(6)}`;
 };
 
-function lineOf(variant: Variant, verdict: Verdict): string {
+function lineOf(variant: ModelVariant, verdict: ModelVerdict): string {
   const expected = variant.claims.length === 0 ? 'holds' : `violates ${variant.claims.join(' or ')}`;
   const { kind, detail, states, depth, seconds, memoryMib } = verdict;
   const result =
@@ -49,7 +50,7 @@ function lineOf(variant: Variant, verdict: Verdict): string {
   return isAsExpected(variant, verdict) ? line : `${line}  <-- not as expected`;
 }
 
-const noTimeLeft: Verdict = {
+const noTimeLeft: ModelVerdict = {
   kind: 'cut',
   detail: 'no time left to begin',
   states: 0,
@@ -59,13 +60,18 @@ const noTimeLeft: Verdict = {
   trace: '',
 };
 
-async function checkAll(tools: ModelTools, chosen: readonly Variant[], plan: Plan, deadline: number): Promise<number> {
+async function checkAll(
+  tools: ModelTools,
+  chosen: readonly ModelVariant[],
+  plan: Plan,
+  deadline: number,
+): Promise<number> {
   const queue = [...chosen];
   let unexpected = 0;
   const lane = async (): Promise<void> => {
     for (let variant = queue.shift(); variant !== undefined && !interrupted; variant = queue.shift()) {
       const searchMs = deadline - performance.now();
-      const verdict: Verdict =
+      const verdict: ModelVerdict =
         searchMs <= 0 ? noTimeLeft : await checkVariant(tools, variant, { searchMs, memoryMib: plan.memoryMib });
       if (interrupted) return;
       process.stdout.write(`${lineOf(variant, verdict)}\n`);
@@ -82,17 +88,17 @@ let interrupted = false;
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.on(signal, () => {
     interrupted = true;
-    endModelPrograms();
+    killModelProcesses();
   });
 }
-// Whatever ends this process, no checker goes on without it.
-process.on('exit', endModelPrograms);
+// No verifier may outlive this process, however it exits.
+process.on('exit', killModelProcesses);
 
 async function main(): Promise<number> {
   const minutes = Number(values.minutes ?? (values.all ? '90' : '6'));
-  const wanted = (variant: Variant): boolean =>
+  const wanted = (variant: ModelVariant): boolean =>
     (!values.quick || variant.quick) && (values.all || !variant.long) && nameOf(variant).includes(values.only);
-  const chosen = variants.filter(wanted);
+  const chosen = modelVariants.filter(wanted);
   if (!(minutes > 0) || chosen.length === 0) {
     process.stderr.write(
       'models: nothing to check: --minutes takes a number above 0, --only a part of a line of the table; --all adds the long ones\n',

@@ -1,4 +1,4 @@
-/** Archives that are the same, byte for byte, whenever and on whatever system they are made of the same files. */
+/** Writes reproducible archives: the same files give the same bytes at any time and on any system. */
 import { promisify } from 'node:util';
 import { crc32, deflateRaw, gzip } from 'node:zlib';
 
@@ -8,14 +8,14 @@ export interface ArchiveFile {
   readonly isProgram?: boolean;
 }
 
-/** Every file has the first date that both formats know. */
+/** The modification time of every file: the earliest date that both tar and zip support. */
 export const archiveSeconds = Date.UTC(1980, 0, 1) / 1_000;
 const zipDate = 0x21;
 
 const inOrder = (files: readonly ArchiveFile[]): readonly ArchiveFile[] =>
   files.toSorted((left, right) => (left.path < right.path ? -1 : 1));
 
-/** A `.tar.gz`, in the form that POSIX calls ustar. */
+/** Builds a `.tar.gz` in the POSIX ustar format. */
 export function tarGzip(files: readonly ArchiveFile[]): Promise<Buffer> {
   const parts = inOrder(files).flatMap((file) => [
     tarHeader(file),
@@ -36,16 +36,16 @@ function tarHeader({ path, bytes, isProgram = false }: ArchiveFile): Buffer {
   writeNumber(0, 116, 8); // Group
   writeNumber(bytes.length, 124, 12);
   writeNumber(archiveSeconds, 136, 12);
-  header.write('0', 156); // An ordinary file
+  header.write('0', 156); // A regular file
   header.write('ustar\x0000', 257);
-  // The sum counts its own field as eight spaces.
+  // The checksum counts its own field as eight spaces.
   const sum = header.reduce((total, byte) => total + byte, 8 * 0x20);
   writeNumber(sum, 148, 7);
   header.write(' ', 155);
   return header;
 }
 
-/** A `.zip`, as section 4.3 of APPNOTE.TXT has it. */
+/** Builds a `.zip` as specified in section 4.3 of APPNOTE.TXT. */
 export async function zip(files: readonly ArchiveFile[]): Promise<Buffer> {
   const bodies: Buffer[] = [];
   const directory: Buffer[] = [];
@@ -53,20 +53,20 @@ export async function zip(files: readonly ArchiveFile[]): Promise<Buffer> {
   for (const { path, bytes } of inOrder(files)) {
     const packed = await promisify(deflateRaw)(bytes);
     const name = Buffer.from(path);
-    const about = Buffer.alloc(26);
-    about.writeUInt16LE(20, 0); // Version needed
-    about.writeUInt16LE(0x800, 2); // Names are UTF-8
-    about.writeUInt16LE(8, 4); // Deflated
-    about.writeUInt16LE(zipDate, 8);
-    about.writeUInt32LE(crc32(bytes), 10);
-    about.writeUInt32LE(packed.length, 14);
-    about.writeUInt32LE(bytes.length, 18);
-    about.writeUInt16LE(name.length, 22);
-    const place = Buffer.alloc(14);
-    place.writeUInt32LE(offset, 10);
-    bodies.push(Buffer.from('PK\x03\x04'), about, name, packed);
-    directory.push(Buffer.from('PK\x01\x02\x14\x00'), about, place, name);
-    offset += 4 + about.length + name.length + packed.length;
+    const header = Buffer.alloc(26);
+    header.writeUInt16LE(20, 0); // Version needed
+    header.writeUInt16LE(0x800, 2); // Names are UTF-8
+    header.writeUInt16LE(8, 4); // Deflated
+    header.writeUInt16LE(zipDate, 8);
+    header.writeUInt32LE(crc32(bytes), 10);
+    header.writeUInt32LE(packed.length, 14);
+    header.writeUInt32LE(bytes.length, 18);
+    header.writeUInt16LE(name.length, 22);
+    const directoryFields = Buffer.alloc(14);
+    directoryFields.writeUInt32LE(offset, 10);
+    bodies.push(Buffer.from('PK\x03\x04'), header, name, packed);
+    directory.push(Buffer.from('PK\x01\x02\x14\x00'), header, directoryFields, name);
+    offset += 4 + header.length + name.length + packed.length;
   }
   const end = Buffer.alloc(18);
   end.writeUInt16LE(files.length, 4);

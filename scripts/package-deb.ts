@@ -1,18 +1,18 @@
-/** Packs an installed Skein for Debian and its descendants: with a menu entry, its icon, and a service for whoever logs in. */
+/** Builds the Debian package, with a menu entry, icons and a systemd user service. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { systemdUnit } from '../src-main/hosts/cli/login-service.ts';
+import { systemdUnit } from '../src-main/hosts/cli/autostart.ts';
 import { archiveSeconds, type ArchiveFile } from './package-archives.ts';
 
 const assets = fileURLToPath(new URL('../assets/', import.meta.url));
 const architectures: Readonly<Record<string, string>> = { x64: 'amd64' };
-const started = ['/usr/lib/skein/lib/node', '/usr/lib/skein/lib/out/node/main.js'];
+const serviceCommand = ['/usr/lib/skein/lib/node', '/usr/lib/skein/lib/out/node/main.js'];
 
-/** From `assets/`, and where it goes. */
+/** Files to copy from `assets/`, with their paths in the package. */
 const extras = [
   { from: 'debian/services', path: 'DEBIAN/postinst', isProgram: true },
   { from: 'debian/services', path: 'DEBIAN/prerm', isProgram: true },
@@ -25,21 +25,21 @@ const extras = [
 export interface DebOptions {
   readonly version: string;
   readonly cpu: string;
-  /** What an archive would hold. */
+  /** The files of the headless package. */
   readonly program: readonly ArchiveFile[];
 }
 
-/** Writes the package into a folder. Throws where there is no dpkg-deb. */
+/** Writes the package into the folder `into`. Throws if dpkg-deb is missing. */
 export async function writeDeb(into: string, { version, cpu, program }: DebOptions): Promise<void> {
   const architecture = architectures[cpu] ?? cpu;
   const name = `skein_${version}_${architecture}.deb`;
-  const trial = await mkdtemp(join(tmpdir(), 'skein-deb-'));
+  const tempFolder = await mkdtemp(join(tmpdir(), 'skein-deb-'));
   const umask = process.umask(0o022);
   try {
-    const tree = join(trial, 'tree');
+    const tree = join(tempFolder, 'tree');
     const files: readonly ArchiveFile[] = [
       { path: 'DEBIAN/control', bytes: Buffer.from(controlOf(version, architecture, program)) },
-      { path: 'usr/lib/systemd/user/skein.service', bytes: Buffer.from(systemdUnit(started)) },
+      { path: 'usr/lib/systemd/user/skein.service', bytes: Buffer.from(systemdUnit(serviceCommand)) },
       ...program.map((file) => ({ ...file, path: `usr/lib/skein/${file.path}` })),
       ...extras.map(({ from, ...file }) => ({ ...file, bytes: readFileSync(join(assets, from)) })),
     ];
@@ -49,7 +49,7 @@ export async function writeDeb(into: string, { version, cpu, program }: DebOptio
     }
     await mkdir(join(tree, 'usr/bin'));
     await symlink('../lib/skein/skein', join(tree, 'usr/bin/skein'));
-    // The quickest level of xz packs tighter than the best of gzip.
+    // The fastest xz level compresses better than the best gzip level.
     const packed = spawnSync('dpkg-deb', ['--root-owner-group', '-Zxz', '-z1', '--build', tree, join(into, name)], {
       encoding: 'utf8',
       env: { ...process.env, SOURCE_DATE_EPOCH: String(archiveSeconds) },
@@ -58,11 +58,11 @@ export async function writeDeb(into: string, { version, cpu, program }: DebOptio
       throw new Error(`dpkg-deb could not pack ${name}: ${packed.error?.message ?? packed.stderr}`);
   } finally {
     process.umask(umask);
-    await rm(trial, { recursive: true, force: true });
+    await rm(tempFolder, { recursive: true, force: true });
   }
 }
 
-/** The libraries are those that Node's own builds ask for. */
+/** `Depends` lists the libraries that the official Node.js builds require. */
 const controlOf = (version: string, architecture: string, program: readonly ArchiveFile[]): string => `Package: skein
 Version: ${version}
 Architecture: ${architecture}

@@ -1,4 +1,4 @@
-/** Packs the command line, the node process and the pages with a Node of their own, for machines that have none. */
+/** Packages the CLI, the node process and the UI with a bundled Node.js, for machines that have none. */
 import { createHash } from 'node:crypto';
 import { chmod, glob, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
@@ -7,33 +7,34 @@ import { buildHeadless, builtFolder } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
 import { tarGzip, zip, type ArchiveFile } from './package-archives.ts';
 import { writeDeb } from './package-deb.ts';
-import { nodePackages, koffiFiles, readPackaged, type NodePackage } from './package-node.ts';
+import { nodePackages, koffiFiles, readPackaged, type NodePackage } from './platform-packages.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const into = join(root, 'dist', 'headless');
 const systems: Readonly<Record<string, string>> = { darwin: 'macos', win32: 'windows' };
 
-/** The part of package.json that goes with the program. */
-interface About {
+/** The fields of package.json that are shipped in the package. */
+interface PackageInfo {
   readonly name: string;
   readonly version: string;
   readonly license: string;
   readonly type: string;
 }
 
-const readAbout = async (): Promise<About> => JSON.parse(await readFile(join(root, 'package.json'), 'utf8')) as About;
+const readPackageInfo = async (): Promise<PackageInfo> =>
+  JSON.parse(await readFile(join(root, 'package.json'), 'utf8')) as PackageInfo;
 
-/** The name of a platform, from Node's names for its system and CPU. */
+/** Returns a platform name such as `macos-arm64` from Node's names for the operating system and CPU. */
 export const platformOf = ({ os, cpu }: Pick<NodePackage, 'os' | 'cpu'>): string => `${systems[os] ?? os}-${cpu}`;
 
 export interface HeadlessOptions {
-  /** Such as `linux-arm64`, or `all`; none is this machine's. */
+  /** Platform names such as `linux-arm64`, or `all`. Empty means this machine's platform. */
   readonly platforms: readonly string[];
-  /** Also a package for Debian where the platform is Linux. */
+  /** Also build a Debian package for each Linux platform. */
   readonly withDeb: boolean;
 }
 
-/** Writes an archive for each platform asked for, and the checksums of all files. */
+/** Writes an archive for each requested platform, and a checksum file for all of them. */
 export async function packageHeadless({ platforms, withDeb }: HeadlessOptions): Promise<void> {
   const nodes = await nodePackages();
   const chosen = choose(nodes, platforms);
@@ -41,14 +42,14 @@ export async function packageHeadless({ platforms, withDeb }: HeadlessOptions): 
   await buildHeadless();
   await rm(into, { recursive: true, force: true });
   await mkdir(into, { recursive: true });
-  const about = await readAbout();
+  const info = await readPackageInfo();
   for (const node of chosen) {
-    const program = await programFiles(about, node, nodes);
-    const name = `skein-${about.version}-${platformOf(node)}`;
+    const program = await programFiles(info, node, nodes);
+    const name = `skein-${info.version}-${platformOf(node)}`;
     const files = program.map((file) => ({ ...file, path: `${name}/${file.path}` }));
     if (node.os === 'win32') await writeFile(join(into, `${name}.zip`), await zip(files));
     else await writeFile(join(into, `${name}.tar.gz`), await tarGzip(files));
-    if (withDeb && node.os === 'linux') await writeDeb(into, { version: about.version, cpu: node.cpu, program });
+    if (withDeb && node.os === 'linux') await writeDeb(into, { version: info.version, cpu: node.cpu, program });
   }
   await writeSums();
 }
@@ -61,7 +62,7 @@ export async function stageHeadless(folder: string, platform?: string): Promise<
   const nodes = await nodePackages();
   const [node, ...others] = choose(nodes, platform === undefined ? [] : [platform]);
   if (node === undefined || others.length > 0) throw new Error('a folder holds the package of exactly one platform');
-  for (const { path, bytes, isProgram = false } of await programFiles(await readAbout(), node, nodes)) {
+  for (const { path, bytes, isProgram = false } of await programFiles(await readPackageInfo(), node, nodes)) {
     const file = join(folder, path);
     await mkdir(dirname(file), { recursive: true });
     // Unlink first: Linux refuses to overwrite an executable that is running.
@@ -82,34 +83,36 @@ async function writeSums(): Promise<void> {
   await writeFile(join(into, 'SHA256SUMS'), sums);
 }
 
-function choose(nodes: readonly NodePackage[], asked: readonly string[]): readonly NodePackage[] {
-  if (asked.includes('all')) return nodes;
+function choose(nodes: readonly NodePackage[], requested: readonly string[]): readonly NodePackage[] {
+  if (requested.includes('all')) return nodes;
   const known = nodes.map(platformOf);
-  const unknown = asked.find((platform) => !known.includes(platform));
+  const unknown = requested.find((platform) => !known.includes(platform));
   if (unknown !== undefined) throw new Error(`--platform cannot be ${unknown}; give ${known.join(', ')} or all`);
   const chosen = nodes.filter((node) =>
-    asked.length > 0 ? asked.includes(platformOf(node)) : node.os === process.platform && node.cpu === process.arch,
+    requested.length > 0
+      ? requested.includes(platformOf(node))
+      : node.os === process.platform && node.cpu === process.arch,
   );
   if (chosen.length === 0)
     throw new Error(`there is no Node for this machine; give --platform ${known.join(', ')} or all`);
   return chosen;
 }
 
-/** Everything that an installed Skein consists of: `skein` starts it, `lib` holds the rest. */
+/** Returns all files of an installation: the `skein` launcher, and everything else under `lib`. */
 async function programFiles(
-  { name, version, license, type }: About,
+  { name, version, license, type }: PackageInfo,
   node: NodePackage,
   nodes: readonly NodePackage[],
 ): Promise<readonly ArchiveFile[]> {
   const isWindows = node.os === 'win32';
-  // The one for Windows comes without its licence, which is the same everywhere.
+  // The Windows package of Node.js lacks the licence file, which is the same on all platforms.
   const licensed = isWindows ? (nodes.find(({ os }) => os === 'linux') ?? node) : node;
   const built: ArchiveFile[] = [];
   for await (const file of glob('{cli,node,renderer}/**/*.*', { cwd: builtFolder }))
     built.push({ path: `lib/out/${file.replaceAll(sep, '/')}`, bytes: await readFile(join(builtFolder, file)) });
-  const quick = await koffiFiles(node);
-  for (const [path, bytes] of quick) built.push({ path: `lib/node_modules/${path}`, bytes });
-  if (quick.size > 0)
+  const koffi = await koffiFiles(node);
+  for (const [path, bytes] of koffi) built.push({ path: `lib/node_modules/${path}`, bytes });
+  if (koffi.size > 0)
     built.push({ path: 'lib/LICENSE-koffi', bytes: await readFile(join(root, 'assets', 'LICENSE-koffi')) });
   return [
     isWindows

@@ -1,10 +1,10 @@
 /**
  * `npm run package -- [--dir] [--output DIR] [--electron-dist DIR [--linux|--win|--mac] [--arch x64|arm64]]`: builds
- * everything and packs the desktop app with electron-builder. Without an Electron binary, `--dir` packs around a stand-in folder:
- * the resources are the real ones, the executable beside them is not, and the output says so.
+ * everything and packages the desktop app with electron-builder. Without an Electron binary, `--dir` uses a stub
+ * folder: the resources are real, the executable is not, and the output says so.
  *
- * `npm run package -- --headless [--platform linux-arm64 … | all] [--deb]` packs what needs no Electron, by default for this
- * machine, and for Linux also as a package of Debian.
+ * `npm run package -- --headless [--platform linux-arm64 … | all] [--deb]` packages the parts that need no Electron, by
+ * default for this machine. `--deb` adds a Debian package for Linux.
  */
 import { chmod, glob, mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
@@ -14,14 +14,14 @@ import { parseArgs } from 'node:util';
 import { listAsar, type PackedFile } from './asar-listing.ts';
 import { buildDesktop } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
-import { distOf, electronProgram, findElectron } from './electron-binary.ts';
+import { electronDistFolder, electronExecutableName, findElectron } from './electron-binary.ts';
 import { packDesktop } from './package-desktop.ts';
 import { packageHeadless } from './package-headless.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const log = (line: string): void => void process.stdout.write(`${line}\n`);
 const mebibyte = 1024 * 1024;
-/** The whole archive; a package that grew past it packed something it should not have. */
+/** Size limit of `app.asar`. A larger archive contains something that should not have been packed. */
 const asarBytesMax = 12 * mebibyte;
 const neededFiles = ['package.json', 'out/main/main.js', 'out/preload/preload.cjs', 'out/renderer/index.html'];
 
@@ -30,15 +30,15 @@ interface Dist {
   readonly isStandIn: boolean;
 }
 
-/** Electron's folder: the one given, the installed one, or a stand-in that holds no Electron. */
-async function chooseDist(asked: string | undefined, platform: NodeJS.Platform): Promise<Dist> {
-  if (asked !== undefined) {
-    const program = join(asked, electronProgram(platform));
-    if (!existsSync(program)) throw new Error(`--electron-dist ${asked} holds no Electron: ${program} is missing`);
-    return { folder: asked, isStandIn: (await stat(program)).size < mebibyte };
+/** Chooses the Electron distribution: the requested one, the installed one, or a stub without Electron. */
+async function chooseDist(requested: string | undefined, platform: NodeJS.Platform): Promise<Dist> {
+  if (requested !== undefined) {
+    const program = join(requested, electronExecutableName(platform));
+    if (!existsSync(program)) throw new Error(`--electron-dist ${requested} holds no Electron: ${program} is missing`);
+    return { folder: requested, isStandIn: (await stat(program)).size < mebibyte };
   }
   const found = findElectron();
-  if (found !== null) return { folder: distOf(found), isStandIn: false };
+  if (found !== null) return { folder: electronDistFolder(found), isStandIn: false };
   const folder = join(root, 'out', 'electron-stand-in');
   await rm(folder, { recursive: true, force: true });
   // electron-builder fails without this folder, from which it removes unused languages, and does not copy empty ones.
@@ -52,7 +52,7 @@ async function chooseDist(asked: string | undefined, platform: NodeJS.Platform):
   return { folder, isStandIn: true };
 }
 
-/** Looks into what was packed, and refuses what should not be there. */
+/** Inspects the packaged app and throws if files are missing or should not be there. */
 async function verify(output: string): Promise<void> {
   const archives: string[] = [];
   for await (const found of glob('**/app.asar', { cwd: output })) archives.push(join(output, found));
@@ -63,14 +63,14 @@ async function verify(output: string): Promise<void> {
     const problems = [...problemsOf(files, bytes)];
     if (!existsSync(join(dirname(archive), 'skein/lib/out/node/main.js')))
       problems.push('the headless package is missing');
-    say(`\n${archive}: ${String(files.length)} files, ${(bytes / mebibyte).toFixed(2)} MiB`);
+    log(`\n${archive}: ${String(files.length)} files, ${(bytes / mebibyte).toFixed(2)} MiB`);
     for (const file of files.toSorted((left, right) => right.bytes - left.bytes).slice(0, 12))
-      say(`  ${String(file.bytes).padStart(9)}  ${file.path}`);
+      log(`  ${String(file.bytes).padStart(9)}  ${file.path}`);
     if (problems.length > 0) throw new Error(`the package is not right: ${problems.join('; ')}`);
   }
 }
 
-/** What is wrong with a package of these files, in words. */
+/** Returns a message for each problem with an archive of these files. */
 function problemsOf(files: readonly PackedFile[], bytes: number): readonly string[] {
   const paths = new Set(files.map((file) => file.path));
   return [
@@ -110,7 +110,7 @@ async function main(): Promise<void> {
       'installers need a real Electron: give its folder with --electron-dist DIR, or pack a folder only with --dir',
     );
   }
-  say(`packing Skein ${version} for ${system}`);
+  log(`packing Skein ${version} for ${system}`);
   await buildRenderer();
   await buildDesktop();
   const output = resolve(values.output ?? join(root, 'dist'));
@@ -124,7 +124,7 @@ async function main(): Promise<void> {
     output,
   });
   await verify(output);
-  say(
+  log(
     dist.isStandIn
       ? '\nNOT RUNNABLE: no Electron binary was found, so a stand-in lies where its program belongs and no fuses were set. The resources are the real ones.'
       : '\nPacked with a real Electron; fuses are set as electron-builder.yml says.',

@@ -2,12 +2,12 @@ const { spawn } = require('child_process');
 const { constants } = require('os');
 const { machineEnvironment, report, StartError } = require('./machine.cjs');
 
-/** Runs `node file args…` in the foreground and ends this process the way the child ended. */
+/** Runs `node file args…` in the foreground and exits with the child's exit status. */
 function runOn(node, file, args, env = machineEnvironment()) {
   const child = spawn(node, [file, ...args], { stdio: 'inherit', env });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     process.on(signal, () => {
-      // A terminal has already given Ctrl+C to every process of the group.
+      // A terminal has already sent Ctrl+C to every process in the group.
       if (signal === 'SIGINT' && process.stdin.isTTY) return;
       child.kill(signal);
     });

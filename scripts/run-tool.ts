@@ -1,16 +1,16 @@
-/** Runs a command-line tool of an installed package on this very Node, without a shell in between. */
+/** Runs an installed package's command-line tool on the current Node.js, without a shell. */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-/** A tool that prints more than this has said enough; the rest is dropped. */
+/** Output beyond this limit is dropped. */
 const outputBytesMax = 4 * 1024 * 1024;
 
 export interface ToolResult {
   readonly exitCode: number;
-  /** Standard output and standard error as they came; empty when they were passed through. */
+  /** Standard output and standard error, interleaved. Empty if they were passed through. */
   readonly output: string;
 }
 
@@ -20,11 +20,11 @@ export interface ToolOptions {
   /** Pass output straight through instead of collecting it. */
   readonly inherit?: boolean;
   readonly environment?: Readonly<Record<string, string>>;
-  /** The tool is ended after this long; its result then says so. */
+  /** The tool is killed after this long, and its output then says so. */
   readonly timeoutMs?: number;
 }
 
-/** Runs `node_modules/<package>`'s program `tool`. A tool that is not installed is a failed result, not an exception. */
+/** Runs the executable `tool` of `node_modules/<package>`. A missing tool gives a failed result, not an exception. */
 export function runNodeTool(tool: string, args: readonly string[], options: ToolOptions = {}): Promise<ToolResult> {
   const file = binaryOf(options.package ?? tool, tool);
   if (file === undefined) {
@@ -33,7 +33,7 @@ export function runNodeTool(tool: string, args: readonly string[], options: Tool
   return runNode([file, ...args], options);
 }
 
-/** Runs this Node with `args`, in the project's folder. */
+/** Runs the current Node.js with `args` in the project's root folder. */
 export function runNode(args: readonly string[], options: ToolOptions = {}): Promise<ToolResult> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, args, {

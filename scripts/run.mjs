@@ -1,4 +1,4 @@
-/** `node scripts/run.mjs TASK [ARGS…]`: sets the clone up if need be, then runs the task on Node 24. */
+/** `node scripts/run.mjs TASK [ARGS…]`: sets up the clone if necessary, then runs the task on Node 24. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { report, root, StartError } from './machine.cjs';

@@ -9,15 +9,15 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import { machineEnvironment, newNode, nodeMajorNeeded, nodeTooOld, pathNameOf, root, StartError } from './machine.cjs';
 
 /**
- * `install --no-save` takes versions and checksums from the lock just as `ci` does. `ci` refuses a lock that does not
- * name the optional packages of every platform, and not every registry offers them all.
- * Retries are few and short: a person without a network should hear of it within a minute or so.
+ * `install --no-save` takes versions and checksums from the lock file just as `ci` does. `ci` rejects a lock file that
+ * lacks the optional packages of some platform, and not every registry has them all. Retries are few and short, so that
+ * a user without a network gets an error within about a minute.
  */
 const installArgs = [
   'install',
   '--no-save',
   '--ignore-scripts',
-  // What npm was told when it started us was meant for another folder.
+  // Override options inherited from the npm that started this script, which were meant for another folder.
   '--no-global',
   '--no-dry-run',
   '--no-package-lock-only',
@@ -30,20 +30,19 @@ const installArgs = [
   '--fetch-retry-maxtimeout=15000',
 ];
 const setUpLock = join(root, '.cache', 'set-up.lock');
-/** A first installation over a slow line may take minutes; nobody should wait for one for ever. */
+/** A first install over a slow connection may take minutes, but waiting for another one must end at some point. */
 const lockWaitMsMax = 20 * 60_000;
 const lockPollMs = 250;
 
 /**
- * Returns the path of a Node of at least version 24, after installing it and the project's
- * packages where they are missing. With `quiet`, progress is not told (the command line's
- * output belongs to its user); errors always are.
+ * Returns the path of a Node.js of version 24 or newer, after installing it and the project's packages if they are
+ * missing. `quiet` suppresses progress messages, to keep the CLI's output clean; errors are always reported.
  */
 export async function setUp({ quiet = false } = {}) {
   const say = quiet ? () => undefined : (line) => process.stderr.write(`${line}\n`);
   if (!packagesReady()) {
     await whileLocked(say, () => {
-      // Whoever held the lock before us may have done all the work.
+      // The previous holder of the lock may have done the installation.
       if (!packagesReady()) installPackages(say);
     });
   }
@@ -55,10 +54,10 @@ export async function setUp({ quiet = false } = {}) {
 function installPackages(say) {
   say('skein set-up: installing packages (only the first time, and when package-lock.json changes)');
   if (newNode() === undefined) npmInstall(process.execPath);
-  // On an older Node npm leaves out optional packages that do not promise to run on it: the newer one adds them.
+  // On an older Node.js, npm skips optional packages that do not support it. Installing with the newer one adds them.
   npmInstall(workingNode());
   const stamp = join(root, 'node_modules', '.skein-set-up');
-  // A copy of this folder made of hard links keeps its own.
+  // Unlink first, so that a hard-linked copy of this folder keeps its own stamp.
   rmSync(stamp, { force: true });
   writeFileSync(stamp, packagesStamp());
 }
@@ -78,7 +77,7 @@ function packagesReady() {
   return readText(join(root, 'node_modules', '.skein-set-up')) === packagesStamp();
 }
 
-/** Install scripts never run: no package of ours needs one, and a stranger's code stays quiet. */
+/** Install scripts never run: none of the dependencies needs one, and this keeps third-party code from running. */
 function npmInstall(node) {
   const npm = npmCommand(node);
   const result = spawnSync(npm.file, [...npm.args, ...installArgs], {
@@ -94,8 +93,8 @@ function npmInstall(node) {
 }
 
 /**
- * npm looks for the machine-wide settings (proxy, certificates) beside the Node it runs on, so on the Node
- * fetched here it would miss them. It tells where they are only to what it starts itself; otherwise we ask.
+ * npm looks for the global configuration (proxy, certificates) next to the Node.js it runs on, so it would miss it on
+ * the bundled one. npm passes the path to its own child processes; otherwise ask npm for it.
  */
 function machineNpmSettings() {
   if (process.env.npm_config_globalconfig !== undefined) return {};
@@ -147,7 +146,7 @@ function npmFailure(result) {
   );
 }
 
-/** The npm that started us is run by the Node we chose; otherwise whichever npm the PATH has. */
+/** If npm started this script, runs that same npm on `node`. Otherwise uses the npm on PATH. */
 function npmCommand(node) {
   const started = process.env.npm_execpath;
   if (started !== undefined && basename(started) === 'npm-cli.js' && existsSync(started)) {
@@ -157,7 +156,7 @@ function npmCommand(node) {
   return { file: windows ? 'npm.cmd' : 'npm', args: [], shell: windows };
 }
 
-/** npm runs scripts of packages by names that it looks up. */
+/** Puts `node` and the packages' tools first on PATH, because npm looks up script commands by name. */
 function environmentFor(node) {
   const environment = machineEnvironment();
   const pathName = pathNameOf(environment);
@@ -166,7 +165,7 @@ function environmentFor(node) {
   return environment;
 }
 
-/** Two commands started at once must not install into one folder: the second waits. */
+/** Runs `work` under the set-up lock, so that two commands never install into the same folder at once. */
 async function whileLocked(say, work) {
   const giveUpAt = Date.now() + lockWaitMsMax;
   let told = false;
@@ -203,7 +202,7 @@ function takeLock() {
   return true;
 }
 
-/** A set-up that was killed leaves its lock; its process number tells that nobody holds it. */
+/** Removes a lock left by a killed set-up, which is recognised by its pid no longer running. */
 function dropDeadLock() {
   const holder = Number(readText(join(setUpLock, 'process')));
   if (holder > 0 ? !alive(holder) : lockAgeMs() > 10_000) rmSync(setUpLock, { recursive: true, force: true });

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 /**
- * The command line: from the sources of a clone, set up without a word where need be, or as it came built in a package.
- * CommonJS, here and in what it loads, because that starts faster. What comes before the newer Node is found must run on
- * whatever Node a system brings, such as 12.
+ * The CLI launcher. In a clone it runs the CLI from the sources, silently setting up first if necessary; in a package
+ * it runs the built bundle. This file and those it loads are CommonJS, which starts faster. Code that runs before a
+ * newer Node.js is found must work on old system versions such as 12.
  */
 const { existsSync } = require('fs');
 const { join } = require('path');
@@ -10,12 +10,12 @@ const { machineEnvironment, newNode, nodeMajor, nodeTooOld, report, root } = req
 
 async function run() {
   const isClone = existsSync(join(root, 'src-main'));
-  // The command line runs on Node 20, too, which saves a process. What it starts does not.
+  // The CLI itself runs on Node 20, which saves a process. The processes it starts need a newer version.
   if (nodeMajor < 20 && newNode() !== undefined) {
     require('./run-on.cjs').runOn(newNode(), __filename, process.argv.slice(2), process.env);
     return;
   }
-  // A clone can be set up on 18.
+  // A clone can be set up on Node 18.
   if (nodeMajor < (isClone ? 18 : 20)) throw nodeTooOld();
   const program = isClone
     ? await require('./built-command-line.cjs').builtCommandLine()
@@ -23,7 +23,7 @@ async function run() {
   const node = newNode();
   if (node === undefined) throw nodeTooOld();
   process.execPath = node;
-  // A script of npm means the tools that npm gave it, a person who types npx does not.
+  // An npm script expects the tools that npm put on PATH; a user who runs npx does not.
   if (isClone || process.env.npm_command === 'exec') process.env = machineEnvironment();
   require(program);
 }

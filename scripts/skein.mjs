@@ -1,4 +1,4 @@
-/** The same command line in a process below this one, for whoever starts it by this path and looks for it there. */
+/** Runs the CLI as a child process, for callers that start it by this path and expect to find it as a child. */
 import { join } from 'node:path';
 import { root } from './machine.cjs';
 import { runOn } from './run-on.cjs';

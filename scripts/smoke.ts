@@ -30,7 +30,7 @@ const { values: options } = parseArgs({ options: { package: text, app: text, pee
 if (options.package === undefined) throw new Error('give the folder of the installed package with --package DIR');
 
 const folder = await realpath(await mkdtemp(join(tmpdir(), 'skein-smoke-')));
-const say = (line: string): void => void process.stdout.write(`ok  ${line}\n`);
+const reportStep = (line: string): void => void process.stdout.write(`ok  ${line}\n`);
 
 class Installation {
   readonly name: string;
@@ -77,7 +77,9 @@ async function runJob(submitter: Installation, worker: Installation): Promise<vo
     ...['--', worker.node, '--eval', task, '{file}'],
   );
   assert.ok(input.reverse().equals(await readFile(join(results, 'input.out'))), 'the job returned a wrong result');
-  say(`a job from ${submitter.name} ran on ${worker.name} (${await readFile(join(results, 'arch.out'), 'utf8')})`);
+  reportStep(
+    `a job from ${submitter.name} ran on ${worker.name} (${await readFile(join(results, 'arch.out'), 'utf8')})`,
+  );
 }
 
 function startApp(app: string, args: readonly string[]): void {
@@ -88,7 +90,7 @@ function startApp(app: string, args: readonly string[]): void {
 
 const installed = new Installation('installed', options.package, options.home);
 const peer = new Installation('peer', options.peer ?? options.package);
-// Checked before the clean-up below can stop a node that is somebody's own.
+// Check this before the cleanup below could stop a user's own node.
 if (options.home !== undefined && existsSync(options.home)) throw new Error(`${options.home} already exists`);
 
 try {
@@ -96,20 +98,20 @@ try {
   if (options.app === undefined) await installed.skein('daemon', 'start', ...flags);
   else startApp(options.app, ['--home', installed.home, ...flags]);
   await installed.waitUntilRunning();
-  say(options.app === undefined ? 'the node started' : 'the app started its node');
+  reportStep(options.app === undefined ? 'the node started' : 'the app started its node');
 
   await peer.skein('daemon', 'start', '--name', peer.name, ...loopbackOnly);
   await peer.skein('init', 'smoke');
   await installed.skein('join', await peer.skein('invite', '--yes'));
   for (const each of [installed, peer]) await each.skein('accept', 'commands', '--from', 'everyone');
-  say('it joined a second node');
+  reportStep('it joined a second node');
   await runJob(peer, installed);
   await runJob(installed, peer);
 
   if (options.update !== undefined) {
     execSync(options.update, { stdio: ['ignore', 'inherit', 'inherit'], timeout: stepMsMax });
     await installed.waitUntilRunning();
-    say('the node runs after an update');
+    reportStep('the node runs after an update');
     await runJob(peer, installed);
   }
 } catch (error) {

@@ -1,29 +1,29 @@
 /** Finds Spin and a C compiler for the models, and installs Debian's where that is allowed and possible. */
 import { spawnSync } from 'node:child_process';
-import { findProgram, installPackages, mayInstallPackages } from './programs.ts';
+import { findSystemTool, installPackages, mayInstallPackages } from './system-tools.ts';
 
 export interface ModelTools {
   readonly spin: string;
   readonly compiler: string;
 }
 
-/** Exit code of `models` on a machine that cannot check any: for `npm test`, a step skipped and not failed. */
+/** Exit code of `models` when the tools are unavailable. `npm test` treats it as skipped, not failed. */
 export const modelToolsMissing = 3;
 
 const packageManagerMsMax = 5 * 60_000;
 
-/** Returns both programs, or null after saying what is missing and how to get it. */
+/** Returns the paths of both tools, or logs what is missing and how to install it and returns null. */
 export function findModelTools(
-  say: (line: string) => void = (line) => void process.stderr.write(`${line}\n`),
+  log: (line: string) => void = (line) => void process.stderr.write(`${line}\n`),
 ): ModelTools | null {
   const found = installedTools();
   if (found !== null) return found;
   if (mayInstallPackages()) {
-    say('models: spin or a C compiler is not there; installing them with apt-get');
+    log('models: spin or a C compiler is not there; installing them with apt-get');
     if (installPackages(['spin', 'gcc', 'libc6-dev'], packageManagerMsMax)) return installedTools();
-    say('models: apt-get could not install them');
+    log('models: apt-get could not install them');
   }
-  say(
+  log(
     'models: they need spin (6.5 or later, spinroot.com) and gcc or clang on the PATH.\n' +
       '  Debian, Ubuntu: sudo apt-get install spin gcc libc6-dev    macOS: brew install spin',
   );
@@ -31,9 +31,9 @@ export function findModelTools(
 }
 
 function installedTools(): ModelTools | null {
-  const spin = findProgram('spin');
-  const compiler = findProgram('gcc') ?? findProgram('clang') ?? findProgram('cc');
-  // Programs of other trades are called spin, too.
+  const spin = findSystemTool('spin');
+  const compiler = findSystemTool('gcc') ?? findSystemTool('clang') ?? findSystemTool('cc');
+  // Unrelated tools are also called `spin`.
   const isModelChecker =
     spin !== null && spawnSync(spin, ['-V'], { encoding: 'utf8' }).stdout.startsWith('Spin Version');
   return isModelChecker && compiler !== null ? { spin, compiler } : null;

@@ -1,33 +1,33 @@
 /**
- * `npm start [-- --home DIR …]`: opens the desktop app. Where no Electron program is found it says so, starts the node
- * process by itself and opens the same pages in the browser; they run until Ctrl+C.
+ * `npm start [-- --home DIR …]`: opens the desktop app. If Electron is not found, it says so, starts the node process
+ * directly and opens the same UI in the browser, until Ctrl+C.
  */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createInterface } from 'node:readline';
-import { askControl } from '../src-main/hosts/cli/control.ts';
+import { controlRequest } from '../src-main/hosts/cli/control-request.ts';
 import { hasDesktop, openInBrowser } from '../src-main/hosts/cli/open-browser.ts';
-import { parseLaunch } from '../src-main/hosts/electron/launch.ts';
-import { writeOpeningPage } from '../src-main/hosts/opening-page.ts';
+import { parseLaunchOptions } from '../src-main/hosts/electron/launch-options.ts';
+import { writeSignInRedirectPage } from '../src-main/hosts/sign-in-redirect-page.ts';
 import { buildDesktop } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
 import { findElectron } from './electron-binary.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
+const log = (line: string): void => void process.stderr.write(`${line}\n`);
 
-/** Runs a program with our signals until it ends; answers with its exit code. */
-function follow(child: ReturnType<typeof spawn>): Promise<number> {
+/** Forwards signals to `child` until it exits, and returns its exit code. */
+function superviseChild(child: ReturnType<typeof spawn>): Promise<number> {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {
-      // A terminal gives Ctrl+C to both; other ways of asking reach only us.
+      // A terminal sends Ctrl+C to both processes; all other signals reach only this one.
       if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal);
     });
   }
   return new Promise((resolve) => {
     child.once('error', (error) => {
-      say(`skein: ${child.spawnfile} could not be started: ${error.message}`);
+      log(`skein: ${child.spawnfile} could not be started: ${error.message}`);
       resolve(1);
     });
     child.once('exit', (code, signal) => resolve(signal === null ? (code ?? 1) : 128));
@@ -37,17 +37,17 @@ function follow(child: ReturnType<typeof spawn>): Promise<number> {
 async function startDesktop(electron: string, args: readonly string[]): Promise<number> {
   await buildRenderer();
   await buildDesktop();
-  return follow(spawn(electron, [root, ...args], { stdio: 'inherit' }));
+  return superviseChild(spawn(electron, [root, ...args], { stdio: 'inherit' }));
 }
 
 async function startInBrowser(args: readonly string[]): Promise<number> {
-  say('skein: no Electron program was found, so the same pages open in the browser.');
-  say('       For a window of its own: npx install-electron, or set ELECTRON_PATH to the program.');
+  log('skein: no Electron program was found, so the same pages open in the browser.');
+  log('       For a window of its own: npx install-electron, or set ELECTRON_PATH to the program.');
   const ui = await buildRenderer();
-  const { home } = parseLaunch(args, process.env);
-  // The command line shows the window of a node that is already running.
-  if ((await askControl(home, 'GET', '/control/status').catch(() => null)) !== null)
-    return follow(
+  const { home } = parseLaunchOptions(args, process.env);
+  // If a node is already running, let the CLI open its UI.
+  if ((await controlRequest(home, 'GET', '/control/status').catch(() => null)) !== null)
+    return superviseChild(
       spawn(process.execPath, [join(root, 'scripts', 'skein.cjs'), '--home', home, 'daemon', 'open'], {
         stdio: 'inherit',
       }),
@@ -57,20 +57,20 @@ async function startInBrowser(args: readonly string[]): Promise<number> {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   createInterface({ input: child.stdout }).on('line', (line) => {
-    const address = addressIn(line);
+    const address = parseReadyAddress(line);
     if (address === null) {
       process.stdout.write(`${line}\n`);
       return;
     }
     process.stdout.write(`Skein is ready: ${address}\n`);
-    openBrowser(address).catch((error: unknown) => say(`(no browser could be opened: ${String(error)})`));
-    say('Press Ctrl+C to stop.');
+    openBrowser(address).catch((error: unknown) => log(`(no browser could be opened: ${String(error)})`));
+    log('Press Ctrl+C to stop.');
   });
-  return follow(child);
+  return superviseChild(child);
 }
 
-/** The address in the line by which the node says that it is ready; null for any other line. */
-function addressIn(line: string): string | null {
+/** Returns the address from the node's `Ready` line, or null for any other line. */
+function parseReadyAddress(line: string): string | null {
   try {
     const parsed = JSON.parse(line) as { kind?: unknown; address?: unknown };
     return parsed.kind === 'Ready' && typeof parsed.address === 'string' ? parsed.address : null;
@@ -79,11 +79,11 @@ function addressIn(line: string): string | null {
   }
 }
 
-/** Opens the address where there is a screen to open it on; it is printed in any case. */
+/** Opens the address in a browser if there is a desktop session. The caller prints it in any case. */
 async function openBrowser(address: string): Promise<void> {
   if (!hasDesktop(process.env) || process.env['SKEIN_NO_BROWSER'] !== undefined) return;
-  const opened = await openInBrowser(await writeOpeningPage(address), process.env);
-  if (!opened) say('(no browser could be opened: open the address yourself)');
+  const opened = await openInBrowser(await writeSignInRedirectPage(address), process.env);
+  if (!opened) log('(no browser could be opened: open the address yourself)');
 }
 
 // npm runs scripts in the package's folder, but a relative `--home` means the user's.

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packageHeadless } from './package-headless.ts';
-import { findProgram, installPackages, mayInstallPackages } from './programs.ts';
+import { findSystemTool, installPackages, mayInstallPackages } from './system-tools.ts';
 
 const dist = fileURLToPath(new URL('../dist/headless/', import.meta.url));
 const smoke = fileURLToPath(new URL('smoke.ts', import.meta.url));
@@ -28,7 +28,7 @@ const withHandler = 'mount -t binfmt_misc none "$1" && printf %s "$2" >"$1/regis
 
 function findQemu(): string {
   const find = (): string | null =>
-    existsSync(join(libraries, 'lib/libstdc++.so.6')) ? findProgram('qemu-aarch64') : null;
+    existsSync(join(libraries, 'lib/libstdc++.so.6')) ? findSystemTool('qemu-aarch64') : null;
   if (find() === null && mayInstallPackages()) installPackages(packages, stepMsMax);
   const qemu = find();
   if (qemu === null) throw new Error(`install these Debian packages first: ${packages.join(' ')}`);

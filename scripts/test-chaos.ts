@@ -1,8 +1,8 @@
 /**
- * Real node processes under real faults: `npm run test:chaos -- --help` tells the options. Clients take locks, write keys, submit
- * tasks, call each other, send messages, share a queue and a topic meanwhile, and record what they are told; afterwards everything
- * is healed, must work again, and the records are judged. The last line sums up; the exit code is 0 only if nothing was wrong and
- * something was done.
+ * Chaos test: real node processes under real faults. `npm run test:chaos -- --help` lists the options. During the
+ * faults, clients use locks, keys, tasks, calls, mailboxes, a queue and a topic, and record the results. Afterwards all
+ * faults are healed, everything must work again, and the records are checked. The last line is a summary. The exit code
+ * is 0 only if work was done and there was no violation.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,19 +10,19 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '../src-main/core/machine/random.ts';
 import { writeHistory } from '../test/checkers/history.ts';
-import { Clients } from './chaos/clients.ts';
-import { storm, unavailableFaults } from './chaos/faults.ts';
-import { buildNodeProgram } from './build-desktop.ts';
-import { heal } from './chaos/healing.ts';
-import { runIsolated, whyNotIsolated } from './chaos/isolation.ts';
-import { judge } from './chaos/judgement.ts';
-import { foundMachines, type Machines } from './chaos/machines.ts';
-import { parseOptions, usage, type ChaosOptions } from './chaos/options.ts';
-import { loadProcessors, runSeries } from './chaos/series.ts';
-import { Story } from './chaos/story.ts';
-import { Wires } from './chaos/wires.ts';
+import { ChaosWorkloads } from './chaos/workloads.ts';
+import { injectFaults, unavailableFaults } from './chaos/faults.ts';
+import { buildNodeBundle } from './build-desktop.ts';
+import { healAndVerify } from './chaos/heal-and-verify.ts';
+import { runIsolated, whyIsolationUnavailable } from './chaos/isolation.ts';
+import { checkRecordedHistories } from './chaos/check-histories.ts';
+import { createChaosCluster, type ChaosCluster } from './chaos/machines.ts';
+import { parseChaosOptions, usage, type ChaosOptions } from './chaos/options.ts';
+import { startBusyThreads, runSeries } from './chaos/seed-series.ts';
+import { ChaosRecorder } from './chaos/chaos-recorder.ts';
+import { VirtualNetwork } from './chaos/virtual-network.ts';
 
-/** Set inside the namespaces: the node's program, built outside. */
+/** Set inside the namespaces, to the path of the node bundle that was built outside. */
 const insideVariable = 'SKEIN_CHAOS_INSIDE';
 
 async function main(): Promise<number> {
@@ -30,7 +30,7 @@ async function main(): Promise<number> {
     process.stdout.write(`${usage}\n`);
     return 0;
   }
-  const options = parseOptions(process.argv.slice(2), Date.now());
+  const options = parseChaosOptions(process.argv.slice(2), Date.now());
   if (typeof options === 'string') {
     process.stderr.write(`${options}\n${usage}\n`);
     return 2;
@@ -38,75 +38,90 @@ async function main(): Promise<number> {
   if (options.seeds > 1) return runSeries(fileURLToPath(import.meta.url), process.argv.slice(2), options);
   const built = process.env[insideVariable];
   if (built !== undefined) return chaos(options, built, true);
-  // Whatever the run leaves in its folder goes with it, even when the run was killed.
+  // The run uses this as its temporary folder, so its files are removed even if it is killed.
   const folder = mkdtempSync(join(tmpdir(), 'skein-chaos-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
-  // As one file a node starts with a sixth of the work: on a busy machine five of them would not all be ready in time.
-  const program = await buildNodeProgram(folder);
-  if (options.loopback || whyNotIsolated() !== null) return chaos(options, program, false);
+  // A bundled node starts with a sixth of the CPU time. From source, five nodes would not all be ready in time on a
+  // busy machine.
+  const program = await buildNodeBundle(folder);
+  if (options.loopback || whyIsolationUnavailable() !== null) return chaos(options, program, false);
   const args = ['--seed', String(options.seed), ...process.argv.slice(2)];
   return runIsolated(fileURLToPath(import.meta.url), args, { [insideVariable]: program, TMPDIR: folder });
 }
 
-async function chaos(wanted: ChaosOptions, program: string, inside: boolean): Promise<number> {
-  const story = new Story((line) => void process.stdout.write(`${line}\n`));
+async function chaos(requested: ChaosOptions, program: string, inside: boolean): Promise<number> {
+  const recorder = new ChaosRecorder((line) => void process.stdout.write(`${line}\n`));
   const unavailable = unavailableFaults(inside);
-  const options = { ...wanted, faults: wanted.faults.filter((kind) => !unavailable.has(kind)) };
-  story.say(
+  const options = { ...requested, faults: requested.faults.filter((kind) => !unavailable.has(kind)) };
+  recorder.logAndPrint(
     `chaos: ${options.nodes} nodes ${inside ? 'in network namespaces' : 'on loopback'} for ${options.minutes} min, seed ${options.seed}, faults ${options.faults.join(' ')}`,
   );
-  for (const [kind, reason] of unavailable) if (wanted.faults.includes(kind)) story.say(`skipped: ${kind} (${reason})`);
+  for (const [kind, reason] of unavailable)
+    if (requested.faults.includes(kind)) recorder.logAndPrint(`skipped: ${kind} (${reason})`);
   if (options.faults.length === 0) return 1;
-  const machines = await foundMachines(options, program, inside ? new Wires(options.nodes) : null, story);
+  const machines = await createChaosCluster(
+    options,
+    program,
+    inside ? new VirtualNetwork(options.nodes) : null,
+    recorder,
+  );
   let used = 'nothing was used to the end';
   try {
-    const { tasks, calls, mail, queue, topic } = await weather(options, machines, story);
+    const { tasks, calls, mail, queue, topic } = await injectFaultsAndHeal(options, machines, recorder);
     const done = new Map([
       ['jobs acknowledged', tasks.ledger.size],
       ['calls answered', calls.answered],
       ['messages read', mail.confirmed],
       ['messages of a queue done', queue.confirmed],
-      ['posts heard', topic.heard],
+      ['posts heard', topic.receivedCount],
     ]);
     used = [...done].map(([what, count]) => `${count} ${what}`).join(', ');
-    for (const [what, count] of done) if (count === 0) story.violation(`no ${what}`);
-    for (const problem of tasks.problems()) story.violation(problem);
-    for (const message of mail.open) story.violation(`message ${message} is lost`);
-    for (const message of queue.open) story.violation(`message ${message} of the queue was never completed`);
-    judge(story);
+    for (const [what, count] of done) if (count === 0) recorder.violation(`no ${what}`);
+    for (const problem of tasks.problems()) recorder.violation(problem);
+    for (const message of mail.open) recorder.violation(`message ${message} is lost`);
+    for (const message of queue.open) recorder.violation(`message ${message} of the queue was never completed`);
+    checkRecordedHistories(recorder);
   } catch (error) {
-    story.violation(`the run broke off: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+    recorder.violation(`the run broke off: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
   } finally {
-    keepRecords(options, machines, story);
+    saveRecords(options, machines, recorder);
     await machines.swarm.dispose();
   }
-  const kinds = [...story.faults].map(([kind, count]) => `${kind}:${count}`).join(' ');
-  story.say(`faults ${kinds}; ${used}`);
-  const done = story.operations.filter(({ end }) => end !== null).length;
+  const kinds = [...recorder.faults].map(([kind, count]) => `${kind}:${count}`).join(' ');
+  recorder.logAndPrint(`faults ${kinds}; ${used}`);
+  const done = recorder.operations.filter(({ end }) => end !== null).length;
   process.stdout.write(
-    `chaos: nodes=${options.nodes} faults=${story.faultCount} operations=${done} violations=${story.violations.length} seed=${options.seed}\n`,
+    `chaos: nodes=${options.nodes} faults=${recorder.faultCount} operations=${done} violations=${recorder.violations.length} seed=${options.seed}\n`,
   );
-  return story.violations.length === 0 && done > 0 && story.faultCount > 0 ? 0 : 1;
+  return recorder.violations.length === 0 && done > 0 && recorder.faultCount > 0 ? 0 : 1;
 }
 
-/** The storm, and the calm after it. */
-async function weather(options: ChaosOptions, machines: Machines, story: Story): Promise<Clients> {
-  const clients = await Clients.start(machines, story, options.seed);
-  loadProcessors(options.load);
+/** Runs the workloads under fault injection, then heals everything and verifies recovery. */
+async function injectFaultsAndHeal(
+  options: ChaosOptions,
+  machines: ChaosCluster,
+  recorder: ChaosRecorder,
+): Promise<ChaosWorkloads> {
+  const clients = await ChaosWorkloads.start(machines, recorder, options.seed);
+  startBusyThreads(options.load);
   const { all, wires } = machines;
   const random = seededRandom(options.seed);
-  const stormEnds = story.now + options.minutes * 60_000;
-  await storm({ machines: all, wires, options, story, random }, options.faults, () => story.now < stormEnds);
-  await heal(machines, clients, story);
-  await clients.end();
+  const faultsEndAt = recorder.now + options.minutes * 60_000;
+  await injectFaults(
+    { machines: all, network: wires, options, recorder, random },
+    options.faults,
+    () => recorder.now < faultsEndAt,
+  );
+  await healAndVerify(machines, clients, recorder);
+  await clients.stop();
   return clients;
 }
 
-function keepRecords(options: ChaosOptions, { all }: Machines, story: Story): void {
-  if (options.keep === null && story.violations.length === 0) return;
+function saveRecords(options: ChaosOptions, { all }: ChaosCluster, recorder: ChaosRecorder): void {
+  if (options.keep === null && recorder.violations.length === 0) return;
   const folder = keepFolder(options);
-  writeFileSync(join(folder, 'history.jsonl'), writeHistory(story.operations));
-  writeFileSync(join(folder, 'story.log'), `${story.lines.join('\n')}\n`);
+  writeFileSync(join(folder, 'history.jsonl'), writeHistory(recorder.operations));
+  writeFileSync(join(folder, 'story.log'), `${recorder.lines.join('\n')}\n`);
   for (const { name, log } of all) cpSync(log, join(folder, `${name}.log`), { force: true });
   process.stdout.write(`records are in ${folder}\n`);
 }

@@ -1,6 +1,7 @@
 /**
- * Kills one of three node processes with SIGKILL, at random moments, many times, under lock and task load, and checks
- * what clients were told: no acknowledged task lost, no result accepted twice, no two holders, tokens that only grow.
+ * Crash test: repeatedly kills one of three node processes with SIGKILL at random moments, under lock and task load.
+ * Checks what the clients saw: no acknowledged task is lost, no result is accepted twice, no two clients hold the lock
+ * at once, and tokens only increase.
  */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,16 +12,16 @@ import { LocalSwarm } from './swarm/local-swarm.ts';
 import { until, type NodeProcess } from './swarm/node-process.ts';
 
 const lock = 'crash-test';
-/** Each kill ends a holder or somebody in line: with the usual 15 s after a loss the lock would hardly ever be held. */
+/** Each kill hits a holder or a waiter. With the default lock delay of 15 s, the lock would hardly ever be held. */
 const lockDelayMs = 500;
 const tasksPerJob = 3;
 /** Submitters wait while this many jobs are unfinished. */
 const jobsPendingMax = 200;
 const settleMs = 300_000;
-const lookMs = 5_000;
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const pollTimeoutMs = 5_000;
+const log = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** What clients were told, kept outside the nodes. */
+/** What the clients observed, recorded outside the nodes. */
 class Ledger {
   readonly grants: { token: number; from: number; to: number; who: string }[] = [];
   readonly jobs: number[] = [];
@@ -41,45 +42,45 @@ class Ledger {
   }
 }
 
-/** Takes the lock, holds it for a moment, gives it back, for as long as the test runs. */
+/** Repeatedly acquires the lock, holds it briefly and releases it while the test runs. */
 async function useLock(node: NodeProcess, ledger: Ledger, random: Random, running: () => boolean): Promise<void> {
   while (running()) {
     if (!node.running) {
       await sleep(50);
       continue;
     }
-    const leaving = new AbortController();
+    const abort = new AbortController();
     try {
-      const wish = { name: lock, label: 'crash test', delayMs: lockDelayMs };
-      const events = await node.api.locks.hold(wish, { signal: leaving.signal });
+      const request = { name: lock, label: 'crash test', delayMs: lockDelayMs };
+      const events = await node.api.locks.hold(request, { signal: abort.signal });
       for await (const event of events) {
         if (event.type === 'waiting') continue;
         if (event.type === 'lost') break;
         const grant = { token: event.token, from: performance.now(), to: Number.POSITIVE_INFINITY, who: node.name };
         ledger.grants.push(grant);
-        // A holder whose node dies knows it from the closed connection: its claim ends there.
+        // A holder learns of its node's death from the closed connection, so its hold ends there.
         const gone = new Promise<void>((resolve) => {
           const timer = setInterval(() => {
             if (node.running) return;
             clearInterval(timer);
             resolve();
           }, 1);
-          leaving.signal.addEventListener('abort', () => clearInterval(timer));
+          abort.signal.addEventListener('abort', () => clearInterval(timer));
         });
         await Promise.race([sleep(5 + random.below(40)), gone]);
         grant.to = performance.now();
         break;
       }
     } catch {
-      // The node was killed under this client; it comes back.
+      // This client's node was killed and will be restarted.
       await sleep(20);
     } finally {
-      leaving.abort();
+      abort.abort();
     }
   }
 }
 
-/** Submits small jobs; what was acknowledged must end well. */
+/** Submits small jobs. Every acknowledged job must succeed. */
 async function submitJobs(node: NodeProcess, jobs: FollowedJobs, cwd: string, running: () => boolean): Promise<void> {
   while (running()) {
     if (node.running && jobs.count < jobsPendingMax) {
@@ -92,25 +93,28 @@ async function submitJobs(node: NodeProcess, jobs: FollowedJobs, cwd: string, ru
         });
         jobs.add(job);
       } catch {
-        // Not acknowledged: whether it took effect is unknown, and nobody was promised anything.
+        // The submission was not acknowledged, so the job may or may not run.
       }
     }
     await sleep(500);
   }
 }
 
-/** Jobs that were acknowledged and not yet seen to end; a node forgets the oldest finished jobs, so they are followed. */
+/**
+ * Acknowledged jobs that have not been seen to end. They are polled during the run, because nodes forget the oldest
+ * finished jobs.
+ */
 class FollowedJobs {
   readonly #ledger: Ledger;
   #pending: number[] = [];
-  #looking = 0;
+  #polling = 0;
 
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
   }
 
   get count(): number {
-    return this.#pending.length + this.#looking;
+    return this.#pending.length + this.#polling;
   }
 
   add(job: number): void {
@@ -118,25 +122,28 @@ class FollowedJobs {
     this.#pending.push(job);
   }
 
-  /** Looks at every pending job once, and checks those that have ended. */
-  async look(node: NodeProcess): Promise<void> {
+  /** Polls every pending job once, and checks those that have ended. */
+  async poll(node: NodeProcess): Promise<void> {
     const pending = this.#pending;
     this.#pending = [];
-    this.#looking = pending.length;
+    this.#polling = pending.length;
     for (const job of pending) {
       if (!(await this.#hasEnded(node, job))) this.#pending.push(job);
-      this.#looking -= 1;
+      this.#polling -= 1;
     }
   }
 
   async #hasEnded(node: NodeProcess, job: number): Promise<boolean> {
     try {
-      const { view } = await node.api.tasks.show({ selector: String(job) }, { signal: AbortSignal.timeout(lookMs) });
+      const { view } = await node.api.tasks.show(
+        { selector: String(job) },
+        { signal: AbortSignal.timeout(pollTimeoutMs) },
+      );
       if (view.job.endedAt === null) return false;
       this.#check(job, view);
       return true;
     } catch {
-      // The node was killed under this look, or is behind; it is asked again.
+      // The node was killed during the call or is lagging. The job is polled again later.
       return false;
     }
   }
@@ -151,10 +158,10 @@ class FollowedJobs {
     }
   }
 
-  /** Whatever is left must end soon now that nobody is killed any more. */
+  /** Waits for the remaining jobs, which must end soon once the kills have stopped. */
   async finish(node: NodeProcess): Promise<void> {
     await until('every acknowledged job to end', settleMs, async () => {
-      await this.look(node);
+      await this.poll(node);
       return this.#pending.length === 0 ? true : null;
     }).catch(() => {
       for (const job of this.#pending) this.#ledger.violations.push(`acknowledged job ${job} did not end`);
@@ -162,11 +169,11 @@ class FollowedJobs {
   }
 }
 
-/** Follows the jobs beside the killing, by whichever node is up. */
+/** Polls the jobs through any running node while the kills go on. */
 async function followJobs(nodes: readonly NodeProcess[], jobs: FollowedJobs, running: () => boolean): Promise<void> {
   while (running()) {
     const node = nodes.find((each) => each.running);
-    if (node !== undefined) await jobs.look(node);
+    if (node !== undefined) await jobs.poll(node);
     await sleep(500);
   }
 }
@@ -179,7 +186,7 @@ async function main(): Promise<number> {
     process.stderr.write('usage: npm run test:crash -- [--kills 1..10000] [--seed N]\n');
     return 2;
   }
-  say(`crash test: kills=${kills} seed=${seed}`);
+  log(`crash test: kills=${kills} seed=${seed}`);
   const random = seededRandom(seed);
   const ledger = new Ledger();
   const jobs = new FollowedJobs(ledger);
@@ -207,7 +214,7 @@ async function main(): Promise<number> {
       await sleep(random.below(600));
       await victim.start();
       if (kill % 10 === 0)
-        say(`  ${kill} kills, ${ledger.grants.length} grants, ${ledger.jobs.length} acknowledged jobs`);
+        log(`  ${kill} kills, ${ledger.grants.length} grants, ${ledger.jobs.length} acknowledged jobs`);
     }
     running = false;
     await Promise.all(clients);
@@ -218,8 +225,8 @@ async function main(): Promise<number> {
   } finally {
     await swarm.dispose();
   }
-  for (const violation of ledger.violations.slice(0, 20)) say(`VIOLATION ${violation}`);
-  say(
+  for (const violation of ledger.violations.slice(0, 20)) log(`VIOLATION ${violation}`);
+  log(
     `crash: kills=${kills} grants=${ledger.grants.length} jobs=${new Set(ledger.jobs).size} violations=${ledger.violations.length} seed=${seed}`,
   );
   return ledger.violations.length === 0 && ledger.jobs.length > 0 && ledger.grants.length > 0 ? 0 : 1;

@@ -1,6 +1,6 @@
 /**
- * `npm run test:deb`: installs the package for Debian, and then the archive, in a clean Debian that has no network, with the lines of
- * the README, and uses, updates and removes it there. Takes some minutes, and root on a system that descends from Debian.
+ * `npm run test:deb`: in a clean Debian without a network, installs the Debian package and then the archive with the
+ * README's commands, and uses, updates and removes them. Takes a few minutes and needs root on a Debian-based system.
  */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packageHeadless } from './package-headless.ts';
-import { findProgram, installPackages, mayInstallPackages } from './programs.ts';
+import { findSystemTool, installPackages, mayInstallPackages } from './system-tools.ts';
 
 const dist = fileURLToPath(new URL('../dist/headless/', import.meta.url));
 const scripts = fileURLToPath(new URL('install/', import.meta.url));
 const readme = fileURLToPath(new URL('../README.md', import.meta.url));
 const stepMsMax = 10 * 60_000;
-/** What people have anyway, and the libraries that the package names. */
+/** Packages that users have anyway, plus the libraries that Skein's package depends on. */
 const packages = ['systemd', 'dbus', 'libpam-systemd', 'sudo', 'libstdc++6'];
 const unit = `[Service]
 Type=oneshot
@@ -32,11 +32,11 @@ function run(program: string, args: readonly string[]): void {
 
 async function main(): Promise<void> {
   if (!mayInstallPackages()) throw new Error('this needs root on a system that descends from Debian');
-  if (findProgram('mmdebstrap') === null && !installPackages(['mmdebstrap'], stepMsMax))
+  if (findSystemTool('mmdebstrap') === null && !installPackages(['mmdebstrap'], stepMsMax))
     throw new Error('there is no mmdebstrap');
-  const trial = mkdtempSync(join(tmpdir(), 'skein-deb-'));
+  const tempFolder = mkdtempSync(join(tmpdir(), 'skein-deb-'));
   try {
-    const root = join(trial, 'root');
+    const root = join(tempFolder, 'root');
     await packageHeadless({ platforms: [], withDeb: true });
     run('mmdebstrap', ['--quiet', '--variant=minbase', `--include=${packages.join(',')}`, 'bookworm', root]);
     for (const file of [...globSync(join(dist, 'skein*')), join(scripts, 'use.sh'), readme])
@@ -47,7 +47,7 @@ async function main(): Promise<void> {
     const log = readFileSync(join(root, 'root/log'), 'utf8');
     if (!log.endsWith('everything worked\n')) throw new Error(`it ended with:\n${log}`);
   } finally {
-    rmSync(trial, { recursive: true, force: true, maxRetries: 5 });
+    rmSync(tempFolder, { recursive: true, force: true, maxRetries: 5 });
   }
   process.stdout.write('ok  installed, used, updated and removed in a clean Debian\n');
 }

@@ -1,4 +1,4 @@
-/** `npm run test:e2e`: node processes and windows, from the outside. */
-import { finish, runEndToEnd } from './test-runs.ts';
+/** `npm run test:e2e`: end-to-end tests of node processes and the UI. */
+import { reportTestRun, runEndToEnd } from './test-suites.ts';
 
-finish(await runEndToEnd(20 * 60_000, process.argv.slice(2)));
+reportTestRun(await runEndToEnd(20 * 60_000, process.argv.slice(2)));

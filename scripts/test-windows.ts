@@ -10,8 +10,8 @@ import { runWindows, wineEnvironment, windowsModules, windowsNode, windowsPackag
 import { buildHeadless } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
 import { stageHeadless } from './package-headless.ts';
-import { fetchPackage } from './package-node.ts';
-import { finish, readReport, runVitest, sum, type Tally } from './test-runs.ts';
+import { fetchPackage } from './platform-packages.ts';
+import { reportTestRun, readVitestReport, runVitest, sumTestCounts, type TestCounts } from './test-suites.ts';
 import { hasWine, runInWineChroot, wineCache } from './wine.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -34,7 +34,7 @@ async function unpackWindowsModules(): Promise<void> {
   }
 }
 
-async function runVitestOnWindows(): Promise<Tally> {
+async function runVitestOnWindows(): Promise<TestCounts> {
   process.stdout.write('\nvitest on Windows, which prints its results at the end\n');
   const report = join(wineCache, 'report.json');
   await rm(report, { force: true });
@@ -46,19 +46,21 @@ async function runVitestOnWindows(): Promise<Tally> {
     timeoutMs,
   });
   process.stdout.write(output);
-  const tally = await readReport(report);
-  return code !== 0 && tally.failed === 0 ? { ...tally, failed: 1, failures: ['vitest on Windows: see above'] } : tally;
+  const counts = await readVitestReport(report);
+  return code !== 0 && counts.failed === 0
+    ? { ...counts, failed: 1, failures: ['vitest on Windows: see above'] }
+    : counts;
 }
 
 async function runTests(): Promise<void> {
   const wine = (...command: readonly string[]): unknown =>
     spawnSync(command[0] ?? '', command.slice(1), { env: wineEnvironment, stdio: 'ignore' });
   await mkdir(wineEnvironment.WINEPREFIX, { recursive: true });
-  // Kept running: it would otherwise start again for each command.
+  // Keep wineserver running, or it would restart for each command.
   wine('wineserver', '--persistent');
   try {
     wine('wine', 'wineboot', '--init');
-    finish(sum([await runVitest(['mixed-swarm'], { timeoutMs, args }), await runVitestOnWindows()]));
+    reportTestRun(sumTestCounts([await runVitest(['mixed-swarm'], { timeoutMs, args }), await runVitestOnWindows()]));
   } finally {
     wine('wineserver', '--kill');
   }

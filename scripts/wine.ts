@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findProgram, installPackages, mayInstallPackages } from './programs.ts';
+import { findSystemTool, installPackages, mayInstallPackages } from './system-tools.ts';
 
 const checkout = fileURLToPath(new URL('..', import.meta.url));
 const stepMsMax = 20 * 60_000;
@@ -20,7 +20,7 @@ export function hasWine(): boolean {
 function buildChroot(): string {
   const root = join(wineCache, 'debian');
   if (existsSync(root)) return root;
-  if (findProgram('mmdebstrap') === null && !installPackages(['mmdebstrap'], stepMsMax))
+  if (findSystemTool('mmdebstrap') === null && !installPackages(['mmdebstrap'], stepMsMax))
     throw new Error('there is no mmdebstrap');
   process.stdout.write('installing Debian 13 with Wine (only the first time)\n');
   mkdirSync(wineCache, { recursive: true });

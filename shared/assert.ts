@@ -1,14 +1,17 @@
-/** Our own mistake, as opposed to the world being itself: stops the peer, fails the seed. */
+/**
+ * A bug in Skein, as opposed to an expected failure of the environment. It stops the peer, and fails the seed in the
+ * simulator.
+ */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';
 }
 
 /**
- * States what must hold whatever the network, the disk or another machine does. A claim that names numbers is a function
- * where it is often made: putting it into words takes longer than what it is about.
+ * Checks an invariant that must hold whatever the network, the disk or another machine does. On hot paths, pass a
+ * message that contains numbers as a function: formatting it costs more than the check.
  */
-export function assert(condition: boolean, claim: string | (() => string)): asserts condition {
-  if (!condition) throw new AssertionError(typeof claim === 'string' ? claim : claim());
+export function assert(condition: boolean, message: string | (() => string)): asserts condition {
+  if (!condition) throw new AssertionError(typeof message === 'string' ? message : message());
 }
 
 /** Makes a forgotten case of a union a compile error. */

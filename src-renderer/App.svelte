@@ -4,7 +4,7 @@
   import Notices from './components/Notices.svelte';
   import Skeleton from './components/Skeleton.svelte';
   import { App, provideApp } from './state/app.svelte.ts';
-  import type { Place } from './state/router.svelte.ts';
+  import type { PageId } from './state/router.svelte.ts';
   import ConsensusView from './views/consensus/ConsensusView.svelte';
   import FirstRun from './views/first-run/FirstRun.svelte';
   import LocksView from './views/locks/LocksView.svelte';
@@ -12,22 +12,22 @@
   import OverviewView from './views/overview/OverviewView.svelte';
   import Banner from './views/parts/Banner.svelte';
   import CommandPalette from './views/parts/CommandPalette.svelte';
-  import LostLine from './views/parts/LostLine.svelte';
+  import DisconnectedBanner from './views/parts/DisconnectedBanner.svelte';
   import NavigationRail from './views/parts/NavigationRail.svelte';
   import ShortcutSheet from './views/parts/ShortcutSheet.svelte';
   import StatusBar from './views/parts/StatusBar.svelte';
   import { shortcutListener } from './views/parts/shortcuts.ts';
   import ArrivalBanner from './views/send/ArrivalBanner.svelte';
   import SendView from './views/send/SendView.svelte';
-  import AskOwner from './views/peers/AskOwner.svelte';
+  import WorkPermissionPrompt from './views/peers/WorkPermissionPrompt.svelte';
   import JoinRequests from './views/peers/JoinRequests.svelte';
-  import OwnerQuestions from './views/peers/OwnerQuestions.svelte';
-  import OwnPlug from './views/peers/OwnPlug.svelte';
+  import ApprovalRequests from './views/peers/ApprovalRequests.svelte';
+  import LocalDrill from './views/peers/LocalDrill.svelte';
   import PeersView from './views/peers/PeersView.svelte';
   import QueuesView from './views/queues/QueuesView.svelte';
   import ServicesView from './views/services/ServicesView.svelte';
   import SettingsView from './views/settings/SettingsView.svelte';
-  import JobNews from './views/tasks/JobNews.svelte';
+  import JobNotificationToggle from './views/tasks/JobNotificationToggle.svelte';
   import TasksView from './views/tasks/TasksView.svelte';
   import TableView from './views/table/TableView.svelte';
   import TopicsView from './views/topics/TopicsView.svelte';
@@ -35,7 +35,7 @@
   import { t } from '../shared/language/words.ts';
 
   const { connect }: { connect: Connect } = $props();
-  // The way to connect is decided once, when the page opens.
+  // The connection method is chosen once, when the page opens.
   // svelte-ignore state_referenced_locally
   const app = provideApp(new App({ connect, page: window }));
   const press = shortcutListener(app);
@@ -47,7 +47,7 @@
 
   const overview = $derived(app.overview.view);
   const lost = $derived(app.line.state === 'lost');
-  const views: Readonly<Record<Place, Component>> = {
+  const views: Readonly<Record<PageId, Component>> = {
     overview: OverviewView,
     tasks: TasksView,
     send: SendView,
@@ -70,7 +70,7 @@
   <title>{overview?.swarm ? `${overview.swarm.name} · Skein` : 'Skein'}</title>
 </svelte:head>
 
-<!-- What is on screen stays where it is while the line is cut: a half-filled form must survive it. -->
+<!-- The page stays mounted while the connection is lost, so that a half-filled form survives. -->
 <div class="shell" inert={lost}>
   {#if overview === null}
     <main class="whole"><div class="wait"><Skeleton rows={6} /></div></main>
@@ -88,14 +88,14 @@
     <NavigationRail />
     <div class="middle">
       <div>
-        <!-- The sheet of an invitation shows them itself, and is in front of this. -->
+        <!-- The invitation sheet covers this area and shows join requests itself. -->
         {#if app.router.route.item !== 'invite'}<JoinRequests />{/if}
-        {#if overview.self.undecided}<AskOwner swarm={overview.swarm.name} />{/if}
-        <OwnPlug />
+        {#if overview.self.undecided}<WorkPermissionPrompt swarm={overview.swarm.name} />{/if}
+        <LocalDrill />
         <Banner {overview} />
-        <OwnerQuestions />
+        <ApprovalRequests />
         <ArrivalBanner />
-        <JobNews />
+        <JobNotificationToggle />
       </div>
       <main id="content" tabindex="-1">
         <View />
@@ -105,7 +105,7 @@
   {/if}
 </div>
 
-{#if lost}<LostLine />{/if}
+{#if lost}<DisconnectedBanner />{/if}
 {#if app.paletteOpen}<CommandPalette />{/if}
 {#if app.shortcutsOpen}<ShortcutSheet />{/if}
 <Notices notices={app.notices.list} ondismiss={(id) => app.notices.dismiss(id)} />

@@ -3,7 +3,7 @@ import { svelte } from '@sveltejs/vite-plugin-svelte';
 import tailwindcss from '@tailwindcss/vite';
 import { defineConfig, type Plugin } from 'vite';
 
-/** Adds to the licences where the sources are, as the MPL asks for that of `mediabunny`. */
+/** Appends where to find the sources to the licence file, as the MPL requires for `mediabunny`. */
 const withSources: Plugin = {
   name: 'with-sources',
   generateBundle: {

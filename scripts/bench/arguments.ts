@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import type { CoordinationOptions } from './coordination.ts';
 import { fileRowNames, type FilesOptions } from './files/options.ts';
 import type { HouseholdOptions } from './household/run.ts';
-import { rowNames } from './results.ts';
+import { coordinationRowNames } from './results.ts';
 import { invitationMachinesMax } from '../../shared/contract/swarm.ts';
 import type { SizesOptions } from './swarm/run.ts';
 import { talkRowNames, type TalkOptions } from './talk/options.ts';
@@ -21,7 +21,7 @@ export const usage = `usage: npm run bench -- [--quick]
        npm run bench -- talk [OPTIONS]
        npm run bench -- window [OPTIONS]
   --quick               a swarm alone, in a minute or two; window: each row for 5 s; household: a fixed slice of 90 s
-  --rows LIST           coordination: of ${rowNames.join(', ')}
+  --rows LIST           coordination: of ${coordinationRowNames.join(', ')}
                         files: of ${fileRowNames.join(', ')}
                         tasks: of ${taskRowNames.join(', ')}
                         talk: of ${talkRowNames.join(', ')}
@@ -52,7 +52,7 @@ swarm:
   --idle-for SECONDS    how long an idle swarm is measured (default 180)
   --tasks N             in the job (default 1000)`;
 
-/** What was asked for cannot be done: a complaint for people, answered with the usage. */
+/** Invalid command-line arguments. The message is printed together with the usage text. */
 export class UsageError extends Error {}
 
 function parse(args: readonly string[]) {
@@ -114,7 +114,7 @@ function count(
 }
 
 /** Which bench to run, and how. */
-export type Wanted =
+export type BenchRequest =
   | { readonly bench: 'help' | 'placement' | 'reconnect' }
   | { readonly bench: 'swarm'; readonly quick: boolean }
   | { readonly bench: 'sizes'; readonly options: SizesOptions }
@@ -125,8 +125,8 @@ export type Wanted =
   | { readonly bench: 'talk'; readonly options: TalkOptions }
   | { readonly bench: 'window'; readonly options: WindowOptions };
 
-/** Throws a UsageError for what cannot be done. */
-export function wantedBy(args: readonly string[]): Wanted {
+/** Throws a UsageError for invalid arguments. */
+export function parseBenchArguments(args: readonly string[]): BenchRequest {
   const { values, positionals } = parse(args);
   const [what] = positionals;
   if (values.help) return { bench: 'help' };
@@ -144,8 +144,8 @@ export function wantedBy(args: readonly string[]): Wanted {
 
 function coordinationOptions(values: Values): CoordinationOptions {
   return {
-    rows: rows(values, rowNames),
-    rivals: !values['no-rivals'],
+    rows: rows(values, coordinationRowNames),
+    competitors: !values['no-rivals'],
     plan: { rounds: count(values, 'rounds'), sliceMs: count(values, 'slice-ms') },
     trials: count(values, 'failovers'),
     rivalTrials: Math.min(10, Math.max(2, Math.floor(count(values, 'failovers') / 4))),

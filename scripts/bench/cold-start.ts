@@ -1,4 +1,4 @@
-import { valueOf } from '../../shared/domain/failure.ts';
+import { unwrapResult } from '../../shared/domain/failure.ts';
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,31 +8,31 @@ import { openIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import { systemClock, systemSeed } from '../../src-main/adapters/system/system-clock.ts';
 import { createNode } from '../../src-main/core/node/node.ts';
 import type { FrameTransport } from '../../src-main/ports/transport.ts';
-import { inBatches } from '../../src-main/runtime/batches.ts';
+import { createBatcher } from '../../src-main/runtime/batcher.ts';
 import { createDriver } from '../../src-main/runtime/driver.ts';
-import { recover } from '../../src-main/runtime/recovery.ts';
-import { Requests } from '../../src-main/runtime/requests.ts';
+import { recoverFromJournal } from '../../src-main/runtime/journal-bootstrap.ts';
+import { RequestTracker } from '../../src-main/runtime/request-tracker.ts';
 import { beginBoot } from '../../src-main/services/common/node-record.ts';
 import { swarmHome } from '../../src-main/services/swarm/swarm-home.ts';
 import { NodeProcess, until } from '../swarm/node-process.ts';
-import { keyCount, valueBytes } from './contestant.ts';
-import { note, round, within } from './measure.ts';
-import { builtNode, replicatedWrite } from './skein.ts';
-import { usage } from './usage.ts';
+import { keyCount, valueBytes } from './system-under-test.ts';
+import { logProgress, round, within } from './measure.ts';
+import { builtNode, replicatedWrite } from './skein-under-test.ts';
+import { readProcessUsage } from './resource-usage.ts';
 
 export interface ColdStart {
   readonly entries: number;
   readonly journalBytes: number;
-  /** From the start of the process to its answer to a write; all of it, Node's own start included. */
+  /** Time from process start to the first acknowledged write, including the start-up of Node.js itself. */
   readonly writeAfterMs: number;
   readonly rssMegabytes: number | null;
 }
 
-const underWay = 2_000;
+const writesInFlight = 2_000;
 const fillWithinMs = 240_000;
 
-/** Gives a swarm of one machine a log of so many entries, through its own core and journal, and starts it cold. */
-export async function coldStart(entries: number): Promise<ColdStart> {
+/** Writes a log of `entries` entries for a one-machine swarm, using the real core and journal, and times a cold start. */
+export async function measureColdStart(entries: number): Promise<ColdStart> {
   const folder = await mkdtemp(join(tmpdir(), 'skein-cold-'));
   const node = new NodeProcess({
     name: 'cold',
@@ -45,7 +45,7 @@ export async function coldStart(entries: number): Promise<ColdStart> {
     await node.api.swarm.create({ name: 'cold' });
     await until('a first write', 20_000, () => replicatedWrite(node.api).then(() => true));
     await node.stop();
-    note(`bench: writing a log of ${entries} entries`);
+    logProgress(`bench: writing a log of ${entries} entries`);
     await fillLog(node.home, entries);
     const journal = swarmHome(node.home).journal;
     const sizes = await Promise.all((await readdir(journal)).map((name) => stat(join(journal, name))));
@@ -57,7 +57,7 @@ export async function coldStart(entries: number): Promise<ColdStart> {
       entries,
       journalBytes: sizes.reduce((sum, { size }) => sum + size, 0),
       writeAfterMs,
-      rssMegabytes: Math.round(((await usage(node.pid))?.rssBytes ?? Number.NaN) / 1e6),
+      rssMegabytes: Math.round(((await readProcessUsage(node.pid))?.rssBytes ?? Number.NaN) / 1e6),
     };
   } finally {
     await node.stop();
@@ -65,8 +65,8 @@ export async function coldStart(entries: number): Promise<ColdStart> {
   }
 }
 
-/** Nobody else is there: a single voter needs no network. */
-const alone = (self: NodeId): FrameTransport => ({
+/** A transport without peers: a single voter needs no network. */
+const isolatedTransport = (self: NodeId): FrameTransport => ({
   self,
   send: () => undefined,
   connected: () => [],
@@ -75,27 +75,27 @@ const alone = (self: NodeId): FrameTransport => ({
 });
 
 async function fillLog(home: string, entries: number): Promise<void> {
-  const identity = valueOf(await openIdentity(home));
+  const identity = unwrapResult(await openIdentity(home));
   const record = await beginBoot(home);
-  const opened = valueOf(await openJournal(swarmHome(home).journal));
+  const opened = unwrapResult(await openJournal(swarmHome(home).journal));
   const node = createNode({
     self: { node: identity.id, incarnation: record.incarnation },
-    recovered: valueOf(recover(opened)),
+    recovered: unwrapResult(recoverFromJournal(opened)),
     seed: systemSeed(),
     members: [{ id: identity.id, role: 'admin' }],
     wall: () => systemClock.wall(),
   });
-  const requests: Requests = new Requests({
+  const requests: RequestTracker = new RequestTracker({
     client: `${identity.id}#${record.incarnation}.${record.boot}`,
     clock: systemClock,
-    submit: inBatches((requests) => driver.input({ type: 'requested', requests })),
+    submit: createBatcher((requests) => driver.input({ type: 'requested', requests })),
     hasCoordinator: () => node.coordinator !== null,
   });
   const silent = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
   const driver = createDriver({
     node,
     journal: opened.journal,
-    transport: alone(identity.id),
+    transport: isolatedTransport(identity.id),
     clock: systemClock,
     logger: silent,
     onEvent: (event) => requests.onEvent(event),
@@ -115,7 +115,7 @@ async function fillLog(home: string, entries: number): Promise<void> {
       });
   };
   try {
-    await within(fillWithinMs, 'the log to be written', Promise.all(Array.from({ length: underWay }, write)));
+    await within(fillWithinMs, 'the log to be written', Promise.all(Array.from({ length: writesInFlight }, write)));
   } finally {
     driver.stop();
     await opened.journal.close();

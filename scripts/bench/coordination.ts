@@ -1,35 +1,42 @@
 /**
- * The comparison: three voters in three processes on this machine against three servers each of the systems people
- * trust today, side by side in one run. Rivals that are not installed are named with how to get them.
+ * Coordination benchmark: compares three Skein voters, each a process on this machine, with three servers each of
+ * established systems in the same run. Competitors that are not installed are listed with installation hints.
  */
 import { spawn } from 'node:child_process';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { attempt } from './attempt.ts';
-import { coldStart } from './cold-start.ts';
-import type { Blow, Contestant, Missing } from './contestant.ts';
-import { failovers, type FailoverResult } from './failover.ts';
-import { idleUse } from './idle.ts';
-import { leavesNothing } from './leaves-nothing.ts';
-import { machine } from './machine.ts';
-import { note, round } from './measure.ts';
-import { installClients } from './rivals/clients.ts';
+import { runRecordingFailure } from './record-failure.ts';
+import { measureColdStart } from './cold-start.ts';
+import type { FaultSignal, SystemUnderTest, MissingTool } from './system-under-test.ts';
+import { measureFailovers, type FailoverResult } from './failover.ts';
+import { measureIdleUsage } from './idle-usage.ts';
+import { installCleanup } from './cleanup.ts';
+import { hostInfo } from './host-info.ts';
+import { logProgress, round } from './measure.ts';
+import { installClients } from './rivals/client-libraries.ts';
 import { etcdVersion, startEtcd } from './rivals/etcd.ts';
 import { natsVersion, startNats } from './rivals/nats.ts';
 import { startZooKeeper, zooKeeperVersion } from './rivals/zookeeper.ts';
-import { alternate, lockCycles, reads, writes, type Plan, type Work } from './rows.ts';
-import type { Results, RowName } from './results.ts';
-import { builtNode, startSkein } from './skein.ts';
-import { verdicts } from './verdicts.ts';
-import { renderTable } from './table.ts';
+import {
+  runInterleaved,
+  lockWorkload,
+  readWorkload,
+  writeWorkload,
+  type RoundPlan,
+  type BenchWorkload,
+} from './workloads.ts';
+import type { CoordinationResults, CoordinationRow } from './results.ts';
+import { builtNode, startSkein } from './skein-under-test.ts';
+import { coordinationReportRows } from './coordination-targets.ts';
+import { renderTable } from './report-table.ts';
 
 export interface CoordinationOptions {
-  readonly rows: readonly RowName[];
-  readonly rivals: boolean;
-  readonly plan: Plan;
-  /** Trials of each kind of failover: own and of each rival. */
+  readonly rows: readonly CoordinationRow[];
+  readonly competitors: boolean;
+  readonly plan: RoundPlan;
+  /** Trials per kind of failover for Skein; `rivalTrials` is the number for each competitor. */
   readonly trials: number;
   readonly rivalTrials: number;
   readonly coldEntries: number;
@@ -37,14 +44,14 @@ export interface CoordinationOptions {
   readonly idleAfterMs: number;
 }
 
-interface Rival {
+interface Competitor {
   readonly name: string;
   readonly version: () => string | null;
-  readonly start: (folder: string, version: string) => Promise<Contestant>;
+  readonly start: (folder: string, version: string) => Promise<SystemUnderTest>;
   readonly missing: string;
 }
 
-const rivals: readonly Rival[] = [
+const competitors: readonly Competitor[] = [
   { name: 'etcd', version: etcdVersion, start: startEtcd, missing: 'apt-get install etcd-server (or etcd)' },
   { name: 'NATS JetStream', version: natsVersion, start: startNats, missing: 'apt-get install nats-server' },
   {
@@ -55,67 +62,67 @@ const rivals: readonly Rival[] = [
   },
 ];
 
-const workOf: Partial<Record<RowName, (contestant: Contestant) => Promise<Work | null>>> = {
-  'write-1': writes(1),
-  'write-256': writes(256),
-  'lock-1': lockCycles(1, 'lock-one'),
-  'lock-16': lockCycles(16, 'lock-many'),
-  'read-1': reads(1),
-  'read-256': reads(256),
+const workloads: Partial<Record<CoordinationRow, (contestant: SystemUnderTest) => Promise<BenchWorkload | null>>> = {
+  'write-1': writeWorkload(1),
+  'write-256': writeWorkload(256),
+  'lock-1': lockWorkload(1, 'lock-one'),
+  'lock-16': lockWorkload(16, 'lock-many'),
+  'read-1': readWorkload(1),
+  'read-256': readWorkload(256),
 };
 
-/** Slices of writes before anything is measured: engines that compile as they run, ours and Java's, take that long. */
+/** Warm-up time slices of writes before measuring. The JIT compilers of V8 and the JVM need this long. */
 const warmSlices = 10;
 
-const blowOf: Partial<Record<RowName, Blow>> = {
+const failoverSignals: Partial<Record<CoordinationRow, FaultSignal>> = {
   'failover-kill': 'SIGKILL',
   'failover-silent': 'SIGSTOP',
   'hand-over': 'SIGTERM',
 };
 
-/** Runs the rows asked for, prints the table to standard error and one JSON document to standard output. */
+/** Runs the requested rows. Prints the table to standard error and one JSON document to standard output. */
 export async function runCoordination(options: CoordinationOptions): Promise<number> {
   const from = performance.now();
   const folder = await mkdtemp(join(tmpdir(), 'skein-rivals-'));
-  const contestants: Contestant[] = [];
-  const results: Results = { rows: {}, failover: {}, idle: {}, failed: [] };
-  const leave = leavesNothing(folder, contestants);
-  const missing: Missing[] = [];
+  const contestants: SystemUnderTest[] = [];
+  const results: CoordinationResults = { rows: {}, failover: {}, idle: {}, failed: [] };
+  const cleanup = installCleanup(folder, contestants);
+  const missing: MissingTool[] = [];
   try {
-    const found = options.rivals ? await findRivals(missing, results) : [];
+    const found = options.competitors ? await findCompetitors(missing, results) : [];
     if (options.rows.includes('idle')) {
       const where = { folder: join(folder, 'idle'), calmMs: options.idleAfterMs };
-      for (const one of [...found, ownSwarm(leave)]) await idleAlone(one, where, contestants, results);
-      leave.swarmIsGone();
+      for (const one of [...found, ownSwarm(cleanup)]) await measureIdleAlone(one, where, contestants, results);
+      cleanup.swarmIsGone();
     }
     for (const rival of found) {
-      note(`bench: starting ${rival.name}`);
-      await attempt(results, rival.name, async () => void contestants.push(await rival.start(folder)));
+      logProgress(`bench: starting ${rival.name}`);
+      await runRecordingFailure(results, rival.name, async () => void contestants.push(await rival.start(folder)));
     }
-    note('bench: starting Skein');
-    contestants.unshift(await ownSwarm(leave).start(folder));
-    if (options.rows.some((name) => workOf[name] !== undefined))
+    logProgress('bench: starting Skein');
+    contestants.unshift(await ownSwarm(cleanup).start(folder));
+    if (options.rows.some((name) => workloads[name] !== undefined))
       await warmUp(contestants, options.plan.sliceMs, results);
     for (const row of options.rows.filter((name) => name !== 'idle'))
-      await attempt(results, row, () => runRow(row, contestants, options, results));
+      await runRecordingFailure(results, row, () => runRow(row, contestants, options, results));
   } finally {
     await Promise.allSettled(contestants.map((contestant) => contestant.stop()));
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
-    leave.done();
+    cleanup.done();
   }
   if (options.rows.includes('cold-start'))
-    await attempt(results, 'cold-start', async () => {
-      results.coldStart = await coldStart(options.coldEntries);
+    await runRecordingFailure(results, 'cold-start', async () => {
+      results.coldStart = await measureColdStart(options.coldEntries);
     });
   if (options.rows.includes('simulator'))
-    await attempt(results, 'simulator', async () => {
+    await runRecordingFailure(results, 'simulator', async () => {
       results.simulatedHoursPerCoreHour = await simulatorSpeed(options.simulatorSeeds);
     });
-  const lines = verdicts(results);
+  const lines = coordinationReportRows(results);
   const names = contestants.map(({ name }) => name);
-  note(`\n${renderTable(names, lines)}\n`);
-  for (const one of missing) note(`not installed: ${one.name} (${one.missing})`);
-  for (const { what, why } of results.failed) note(`FAILED: ${what}: ${why}`);
+  logProgress(`\n${renderTable(names, lines)}\n`);
+  for (const one of missing) logProgress(`not installed: ${one.name} (${one.missing})`);
+  for (const { what, why } of results.failed) logProgress(`FAILED: ${what}: ${why}`);
   process.stdout.write(
     `${JSON.stringify(
       {
@@ -123,7 +130,7 @@ export async function runCoordination(options: CoordinationOptions): Promise<num
         kind: 'CoordinationBench',
         at: new Date().toISOString(),
         seconds: round((performance.now() - from) / 1_000, 0),
-        machine: machine(),
+        machine: hostInfo(),
         caveats: [
           'all servers of all systems, and the clients, share this machine; while one is measured the others idle',
           'rows are run in turns, several rounds; rates are the median of the rounds, latencies are over all of them',
@@ -144,58 +151,62 @@ export async function runCoordination(options: CoordinationOptions): Promise<num
   return results.failed.length === 0 ? 0 : 1;
 }
 
-async function warmUp(contestants: readonly Contestant[], sliceMs: number, results: Results): Promise<void> {
-  note('bench: warming up');
+async function warmUp(
+  contestants: readonly SystemUnderTest[],
+  sliceMs: number,
+  results: CoordinationResults,
+): Promise<void> {
+  logProgress('bench: warming up');
   for (const contestant of contestants)
-    await attempt(results, `warming up ${contestant.name}`, async () => {
-      await (await writes(256)(contestant)).run(warmSlices * sliceMs);
+    await runRecordingFailure(results, `warming up ${contestant.name}`, async () => {
+      await (await writeWorkload(256)(contestant)).run(warmSlices * sliceMs);
     });
 }
 
-/** Something that can be started in a folder. */
+/** A system that can be started with its data in a folder. */
 interface Startable {
   readonly name: string;
-  readonly start: (folder: string) => Promise<Contestant>;
+  readonly start: (folder: string) => Promise<SystemUnderTest>;
 }
 
-/** The rivals that are installed, with their clients; names the others in `missing`. */
-async function findRivals(missing: Missing[], results: Results): Promise<readonly Startable[]> {
-  const found = rivals.flatMap(({ name, version, start, missing: how }) => {
+/** Returns the installed competitors and installs their client libraries. Adds the others to `missing`. */
+async function findCompetitors(missing: MissingTool[], results: CoordinationResults): Promise<readonly Startable[]> {
+  const found = competitors.flatMap(({ name, version, start, missing: how }) => {
     const installed = version();
     if (installed === null) missing.push({ name, missing: how });
     return installed === null ? [] : [{ name, start: (folder: string) => start(folder, installed) }];
   });
   let ready = false;
   if (found.length > 0)
-    await attempt(results, 'the rivals’ clients', async () => {
+    await runRecordingFailure(results, 'the rivals’ clients', async () => {
       await installClients();
       ready = true;
     });
   return ready ? found : [];
 }
 
-function ownSwarm(leave: ReturnType<typeof leavesNothing>): Startable {
-  const start = async (): Promise<Contestant> => {
+function ownSwarm(cleanup: ReturnType<typeof installCleanup>): Startable {
+  const start = async (): Promise<SystemUnderTest> => {
     await builtNode();
-    leave.swarmTakesOver();
+    cleanup.swarmTakesOver();
     return startSkein();
   };
   return { name: 'Skein', start };
 }
 
-async function idleAlone(
+async function measureIdleAlone(
   { name, start }: Startable,
   { folder, calmMs }: { readonly folder: string; readonly calmMs: number },
-  contestants: Contestant[],
-  results: Results,
+  contestants: SystemUnderTest[],
+  results: CoordinationResults,
 ): Promise<void> {
-  note(`bench: idle, ${name} alone`);
+  logProgress(`bench: idle, ${name} alone`);
   await mkdir(folder, { recursive: true });
-  await attempt(results, `idle of ${name}`, async () => {
+  await runRecordingFailure(results, `idle of ${name}`, async () => {
     const contestant = await start(folder);
     contestants.push(contestant);
     try {
-      results.idle[name] = await idleUse(contestant, calmMs);
+      results.idle[name] = await measureIdleUsage(contestant, calmMs);
     } finally {
       contestants.pop();
       await contestant.stop();
@@ -205,28 +216,28 @@ async function idleAlone(
 }
 
 async function runRow(
-  row: RowName,
-  contestants: readonly Contestant[],
+  row: CoordinationRow,
+  contestants: readonly SystemUnderTest[],
   options: CoordinationOptions,
-  results: Results,
+  results: CoordinationResults,
 ): Promise<void> {
-  note(`bench: ${row}`);
-  const work = workOf[row];
-  const blow = blowOf[row];
-  if (work !== undefined) results.rows[row] = await alternate(contestants, options.plan, work);
-  else if (blow !== undefined) {
-    const found: Record<string, FailoverResult> = (results.failover[blow] = {});
+  logProgress(`bench: ${row}`);
+  const work = workloads[row];
+  const signal = failoverSignals[row];
+  if (work !== undefined) results.rows[row] = await runInterleaved(contestants, options.plan, work);
+  else if (signal !== undefined) {
+    const found: Record<string, FailoverResult> = (results.failover[signal] = {});
     for (const [at, contestant] of contestants.entries()) {
       const trials = at === 0 ? options.trials : options.rivalTrials;
-      if (blow !== 'SIGTERM' || at === 0)
-        await attempt(results, `${row} of ${contestant.name}`, async () => {
-          found[contestant.name] = await failovers(contestant, blow, trials);
+      if (signal !== 'SIGTERM' || at === 0)
+        await runRecordingFailure(results, `${row} of ${contestant.name}`, async () => {
+          found[contestant.name] = await measureFailovers(contestant, signal, trials);
         });
     }
   }
 }
 
-/** Runs some seeds of the simulator in a process of their own and reads the rate it prints. */
+/** Runs `seeds` simulator seeds in a child process and returns the simulated hours per core-hour that it prints. */
 async function simulatorSpeed(seeds: number): Promise<number> {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   const child = spawn(process.execPath, ['test/simulator/simulate.ts', '--seeds', String(seeds)], {

@@ -1,16 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Blow, Contestant, FailoverSubject } from './contestant.ts';
+import type { FaultSignal, SystemUnderTest, FailoverSubject } from './system-under-test.ts';
 import { quantile, round } from './measure.ts';
 
 const probeEveryMs = 5;
-/** At first; later ones wait longer, so that a machine busy with other work is not taken for a system that is down. */
+/** Initial probe timeout. Later probes wait longer, so that a busy machine is not mistaken for a system that is down. */
 const probeTimeoutMs = 300;
-const probesUnderWayMax = 200;
+const probesInFlightMax = 200;
 const limitMs = 30_000;
-/** Between two blows. A machine that was stopped distrusts its own clock first; a second silence then is another story. */
-const calmMs: Readonly<Record<Blow, number>> = { SIGKILL: 500, SIGTERM: 500, SIGSTOP: 4_000 };
+/**
+ * Pause between two faults. A node resumed after SIGSTOP distrusts its clock for a while, and a second fault in that
+ * period would measure a different scenario.
+ */
+const settleMs: Readonly<Record<FaultSignal, number>> = { SIGKILL: 500, SIGTERM: 500, SIGSTOP: 4_000 };
 
-type Stricken = Pick<Contestant, 'failover' | 'serverCount'>;
+type FailoverTarget = Pick<SystemUnderTest, 'failover' | 'serverCount'>;
 
 export interface FailoverResult {
   readonly trials: number;
@@ -21,10 +24,17 @@ export interface FailoverResult {
   readonly timesMs: readonly number[];
 }
 
-/** Hits the leader `trials` times. The time of one: from the blow to the first write that a survivor acknowledges. */
-export async function failovers(contestant: Stricken, blow: Blow, trials: number): Promise<FailoverResult> {
+/**
+ * Signals the leader `trials` times. Each trial measures the time from the signal to the first write that a survivor
+ * acknowledges.
+ */
+export async function measureFailovers(
+  contestant: FailoverTarget,
+  signal: FaultSignal,
+  trials: number,
+): Promise<FailoverResult> {
   const times: number[] = [];
-  for (let trial = 0; trial < trials; trial++) times.push(await failoverOnce(contestant, blow));
+  for (let trial = 0; trial < trials; trial++) times.push(await failoverOnce(contestant, signal));
   return {
     trials,
     p50Ms: quantile(times, 0.5),
@@ -35,44 +45,48 @@ export async function failovers(contestant: Stricken, blow: Blow, trials: number
   };
 }
 
-async function failoverOnce({ failover, serverCount }: Stricken, blow: Blow): Promise<number> {
-  // Blows at one fixed phase of the heartbeat would measure that phase.
-  await sleep(calmMs[blow] + Math.random() * 1_000);
+async function failoverOnce({ failover, serverCount }: FailoverTarget, signal: FaultSignal): Promise<number> {
+  // Add jitter: faults at a fixed phase of the heartbeat would measure only that phase.
+  await sleep(settleMs[signal] + Math.random() * 1_000);
   const leader = await failover.leader();
-  // The first and the last. Probes that wake fifty processes of one computer in turn would keep it from answering any in time.
+  // Probe only the first and last survivor. Waking fifty processes on one computer in turn would make all probes time
+  // out.
   const survivors = Array.from({ length: serverCount }, (_, server) => server)
     .filter((server) => server !== leader)
     .filter((_, index, all) => index === 0 || index === all.length - 1);
   for (const survivor of survivors) await failover.probe(survivor, 5_000);
   const from = performance.now();
-  const hitting = failover.hit(leader, blow);
+  const signalling = failover.sendSignal(leader, signal);
   try {
     return (await firstWrite(failover, survivors)) - from;
   } finally {
-    await hitting;
-    await failover.restore(leader, blow);
+    await signalling;
+    await failover.restore(leader, signal);
   }
 }
 
-/** A new write every few milliseconds, on the survivors in turn, until one is acknowledged; answers when. */
+/**
+ * Starts a write every few milliseconds, round-robin over the survivors, and returns the time of the first
+ * acknowledgement.
+ */
 async function firstWrite(failover: FailoverSubject, survivors: readonly number[]): Promise<number> {
   const from = performance.now();
   let acknowledgedAt: number | null = null;
-  let underWay = 0;
+  let inFlight = 0;
   let last = 'no answer';
   const probe = async (server: number): Promise<void> => {
-    underWay++;
+    inFlight++;
     try {
       await failover.probe(server, Math.max(probeTimeoutMs, Math.round((performance.now() - from) / 4)));
       acknowledgedAt ??= performance.now();
     } catch (error) {
       last = error instanceof Error ? error.message : String(error);
     }
-    underWay--;
+    inFlight--;
   };
   for (let turn = 0; acknowledgedAt === null; turn++) {
     if (performance.now() - from > limitMs) throw new Error(`no write succeeded within ${limitMs} ms; last: ${last}`);
-    if (underWay < probesUnderWayMax) {
+    if (inFlight < probesInFlightMax) {
       void probe(survivors[turn % survivors.length] ?? 0);
     }
     await sleep(probeEveryMs);

@@ -1,11 +1,11 @@
-/** What one slice of load came to. Times are milliseconds. */
-export interface Slice {
+/** The result of one time slice of load. Times are in milliseconds. */
+export interface LoadSlice {
   readonly latencies: readonly number[];
   readonly elapsedMs: number;
 }
 
-/** Several slices of one row put together. */
-export interface Summary {
+/** Statistics over all time slices of one row. */
+export interface LoadSummary {
   readonly operations: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -13,24 +13,24 @@ export interface Summary {
   readonly perSecond: number;
 }
 
-export const note = (line: string): void => void process.stderr.write(`${line}\n`);
+export const logProgress = (line: string): void => void process.stderr.write(`${line}\n`);
 export const round = (value: number, digits = 3): number => Number(value.toFixed(digits));
 
-/** The value below which `fraction` of them lie. NaN when there are none. */
+/** Returns the value below which `fraction` of `values` lie, or NaN if there are none. */
 export function quantile(values: readonly number[], fraction: number): number {
   const sorted = [...values].sort((left, right) => left - right);
   return round(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))] ?? Number.NaN);
 }
 
-/** Ends a slice that made no progress at all: a system that hangs must not hang the bench. */
+/** How far a time slice may overrun before it fails, so that a hung system does not hang the benchmark. */
 const sliceOverdueMs = 30_000;
 
-/** Runs `operation` for `forMs` with `clients` under way at a time; each client starts its next when its last has ended. */
-export async function load(
+/** Runs `operation` in a closed loop for `forMs` with `clients` concurrent clients. */
+export async function runLoad(
   forMs: number,
   clients: number,
   operation: (client: number) => Promise<unknown>,
-): Promise<Slice> {
+): Promise<LoadSlice> {
   const latencies: number[] = [];
   const from = performance.now();
   const client = async (number: number): Promise<void> => {
@@ -49,7 +49,7 @@ export async function load(
   return { latencies, elapsedMs: performance.now() - from };
 }
 
-export function summarise(slices: readonly Slice[]): Summary {
+export function summarise(slices: readonly LoadSlice[]): LoadSummary {
   const latencies = slices.flatMap((slice) => slice.latencies);
   return {
     operations: latencies.length,
@@ -64,7 +64,7 @@ export function summarise(slices: readonly Slice[]): Summary {
   };
 }
 
-/** Waits for `promise`, but no longer than `ms`; then it throws saying what was awaited. */
+/** Waits for `promise` for at most `ms`, then throws an error that names `awaited`. */
 export async function within<Value>(ms: number, awaited: string, promise: Promise<Value>): Promise<Value> {
   const { promise: overdue, reject } = Promise.withResolvers<never>();
   const timer = setTimeout(() => reject(new Error(`waited ${ms} ms for ${awaited}`)), ms);

@@ -4,15 +4,15 @@ import { Lan } from '../lan/lan.ts';
 import type { Machine } from '../lan/machine.ts';
 import { whyNoLan } from '../lan/network.ts';
 import { until } from '../swarm/node-process.ts';
-import { machine } from './machine.ts';
-import { note } from './measure.ts';
+import { hostInfo } from './host-info.ts';
+import { logProgress } from './measure.ts';
 
 interface Fault {
   readonly name: string;
   readonly seconds: number;
   readonly victim: Machine;
-  readonly begin: () => void;
-  readonly end: () => void;
+  readonly inject: () => void;
+  readonly heal: () => void;
 }
 
 /** Shorter faults may pass unnoticed. */
@@ -23,13 +23,13 @@ export async function runReconnect(): Promise<number> {
   const whyNot = whyNoLan({ filters: true });
   if (whyNot !== null) throw new Error(whyNot);
   await using lan = await Lan.create();
-  const [, open, walled, walled2] = [
+  const [, open, firewalled, firewalled2] = [
     await lan.add('desk'),
     await lan.add('open'),
     await lan.add('walled'),
     await lan.add('walled2'),
   ];
-  for (const { host } of [walled, walled2]) host.firewall();
+  for (const { host } of [firewalled, firewalled2]) host.firewall();
   // Without mDNS and link-local addresses, which would make it easier.
   for (const { host } of lan.machines) {
     host.blockMulticast();
@@ -41,21 +41,21 @@ export async function runReconnect(): Promise<number> {
     name: 'router reboot',
     seconds: 30,
     victim: open,
-    begin: () => network.routerOff(),
-    end: () => network.routerOn(),
+    inject: () => network.routerOff(),
+    heal: () => network.routerOn(),
   };
   const rows = [];
-  for (const fault of [...faultsOf(open, 101), ...faultsOf(walled, 102), reboot]) {
+  for (const fault of [...faultsOf(open, 101), ...faultsOf(firewalled, 102), reboot]) {
     const row = {
       fault: fault.name,
       seconds: fault.seconds,
       machine: fault.victim.name,
       ...(await measure(lan, fault)),
     };
-    note(JSON.stringify(row));
+    logProgress(JSON.stringify(row));
     rows.push(row);
   }
-  process.stdout.write(`${JSON.stringify({ machine: machine(), rows }, null, 2)}\n`);
+  process.stdout.write(`${JSON.stringify({ machine: hostInfo(), rows }, null, 2)}\n`);
   return 0;
 }
 
@@ -69,31 +69,31 @@ function faultsOf(victim: Machine, newNumber: number): readonly Fault[] {
     ...[2, 4, 20].map((seconds) => ({
       name: 'Wi-Fi drop',
       seconds,
-      begin: () => host.linkDown(),
-      end: () => host.linkUp(),
+      inject: () => host.linkDown(),
+      heal: () => host.linkUp(),
     })),
-    { name: 'sleep', seconds: 12, begin: () => victim.sleep(), end: () => victim.wake() },
+    { name: 'sleep', seconds: 12, inject: () => victim.sleep(), heal: () => victim.wake() },
     {
       name: 'packet loss with the link up',
       seconds: 12,
-      begin: nft(`table inet loss { ${dropAll.join(' ')} }`),
-      end: nft('delete table inet loss'),
+      inject: nft(`table inet loss { ${dropAll.join(' ')} }`),
+      heal: nft('delete table inet loss'),
     },
-    { name: 'address change', seconds: 0, begin: () => undefined, end: () => host.readdress(newNumber) },
+    { name: 'address change', seconds: 0, inject: () => undefined, heal: () => host.readdress(newNumber) },
   ].map((fault) => ({ ...fault, victim }));
 }
 
-async function measure({ machines }: Lan, { seconds, victim, begin, end }: Fault) {
+async function measure({ machines }: Lan, { seconds, victim, inject, heal }: Fault) {
   const others = machines.filter((one) => one !== victim);
   const allAnswer = () => machines.flatMap((from) => machines.map((to) => untilAnswer(from, to)));
   await Promise.all(allAnswer());
   // Also varies the phase of the fault against heartbeats and polls.
   await sleep(3_000 + Math.random() * 2_000);
-  begin();
+  inject();
   const over = sleep(seconds * 1_000);
   const noticedMs = seconds < noticedFromSeconds ? null : await msUntil(others.map((one) => untilMissed(one, victim)));
   await over;
-  end();
+  heal();
   return { noticedMs, reconnectedMs: await msUntil(allAnswer()) };
 }
 

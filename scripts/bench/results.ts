@@ -1,11 +1,11 @@
-import type { Failed } from './attempt.ts';
+import type { FailedStep } from './record-failure.ts';
 import type { ColdStart } from './cold-start.ts';
-import type { Blow } from './contestant.ts';
+import type { FaultSignal } from './system-under-test.ts';
 import type { FailoverResult } from './failover.ts';
-import type { IdleUse } from './idle.ts';
-import type { Measured } from './rows.ts';
+import type { IdleUsage } from './idle-usage.ts';
+import type { WorkloadResult } from './workloads.ts';
 
-export const rowNames = [
+export const coordinationRowNames = [
   'idle',
   'write-256',
   'write-1',
@@ -19,14 +19,14 @@ export const rowNames = [
   'cold-start',
   'simulator',
 ] as const;
-export type RowName = (typeof rowNames)[number];
+export type CoordinationRow = (typeof coordinationRowNames)[number];
 
-/** By contestant, or of Skein alone. What was not run is absent. */
-export interface Results {
-  rows: Partial<Record<RowName, Record<string, Measured>>>;
-  failover: Partial<Record<Blow, Record<string, FailoverResult>>>;
-  idle: Record<string, IdleUse>;
+/** Results by system, or for Skein alone. Rows that were not run are absent. */
+export interface CoordinationResults {
+  rows: Partial<Record<CoordinationRow, Record<string, WorkloadResult>>>;
+  failover: Partial<Record<FaultSignal, Record<string, FailoverResult>>>;
+  idle: Record<string, IdleUsage>;
   coldStart?: ColdStart;
   simulatedHoursPerCoreHour?: number;
-  failed: Failed[];
+  failed: FailedStep[];
 }

@@ -7,15 +7,15 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until, type NodeProcess } from '../swarm/node-process.ts';
-import { failovers } from './failover.ts';
-import { machine } from './machine.ts';
-import { load, note, round, summarise } from './measure.ts';
-import { lockCycles } from './rows.ts';
-import { replicatedWrite, startSkein } from './skein.ts';
-import { usage } from './usage.ts';
+import { measureFailovers } from './failover.ts';
+import { hostInfo } from './host-info.ts';
+import { runLoad, logProgress, round, summarise } from './measure.ts';
+import { lockWorkload } from './workloads.ts';
+import { replicatedWrite, startSkein } from './skein-under-test.ts';
+import { readProcessUsage } from './resource-usage.ts';
 
-/** How much of each. */
-export interface Plan {
+/** Durations and sizes for each part of the benchmark. */
+export interface SwarmBenchPlan {
   readonly loadMs: number;
   readonly tasks: number;
   readonly kills: number;
@@ -23,14 +23,14 @@ export interface Plan {
   readonly idleMs: number;
 }
 
-export const quick: Plan = {
+export const quickBenchPlan: SwarmBenchPlan = {
   loadMs: 2_000,
   tasks: 500,
   kills: 3,
   stagedBytes: 128 * 1_024 * 1_024,
   idleMs: 5_000,
 };
-export const full: Plan = {
+export const fullBenchPlan: SwarmBenchPlan = {
   loadMs: 15_000,
   tasks: 5_000,
   kills: 20,
@@ -61,7 +61,10 @@ async function runTasks(node: NodeProcess, cwd: string, argv: readonly string[],
   return { tasks: count, seconds: round(seconds), perSecond: Math.round(count / seconds) };
 }
 
-/** From submission to the end of a task on another machine that needs one large file there: hash, send, verify, store, place. */
+/**
+ * Times a remote task that needs one large input file, from submission to its end. This covers hashing, sending,
+ * verifying, storing and staging the file.
+ */
 async function stageFile(submitter: NodeProcess, worker: NodeProcess, cwd: string, bytes: number) {
   const path = join(cwd, 'large.bin');
   await writeFile(path, randomBytes(bytes));
@@ -88,9 +91,9 @@ async function stageFile(submitter: NodeProcess, worker: NodeProcess, cwd: strin
 }
 
 async function idle(node: NodeProcess, idleMs: number) {
-  const before = await usage(node.pid);
+  const before = await readProcessUsage(node.pid);
   await sleep(idleMs);
-  const after = await usage(node.pid);
+  const after = await readProcessUsage(node.pid);
   if (before === null || after === null) return null;
   return {
     cpuPercentOfACore: round(((after.cpuSeconds - before.cpuSeconds) * 100_000) / idleMs),
@@ -99,12 +102,12 @@ async function idle(node: NodeProcess, idleMs: number) {
 }
 
 async function measured(forMs: number, clients: number, operation: (client: number) => Promise<unknown>) {
-  await load(forMs / 4, clients, operation);
-  return summarise([await load(forMs, clients, operation)]);
+  await runLoad(forMs / 4, clients, operation);
+  return summarise([await runLoad(forMs, clients, operation)]);
 }
 
 /** Runs every part once and prints one JSON document to standard output. */
-export async function runSwarmBench(plan: Plan): Promise<number> {
+export async function runSwarmBench(plan: SwarmBenchPlan): Promise<number> {
   const skein = await startSkein();
   const { swarm } = skein;
   try {
@@ -112,30 +115,30 @@ export async function runSwarmBench(plan: Plan): Promise<number> {
     await mkdir(cwd);
     const coordinator = await swarm.coordinator();
     const follower = swarm.nodes.find((node) => node !== coordinator) ?? coordinator;
-    note('bench: idle');
+    logProgress('bench: idle');
     await sleep(3_000);
     const idleCoordinator = await idle(coordinator, plan.idleMs);
-    note('bench: replicated writes');
+    logProgress('bench: replicated writes');
     const oneClient = await measured(plan.loadMs, 1, skein.write);
     const oneClientAtFollower = await measured(plan.loadMs, 1, () => replicatedWrite(follower.api));
     const clients256 = await measured(plan.loadMs, 256, skein.write);
-    note('bench: locks');
-    const lockWork = await lockCycles(1, 'bench-lock')(skein);
+    logProgress('bench: locks');
+    const lockWork = await lockWorkload(1, 'bench-lock')(skein);
     const lockAcquireRelease = summarise(lockWork === null ? [] : [await lockWork.run(plan.loadMs)]);
-    note('bench: tasks');
+    logProgress('bench: tasks');
     const noopTasks = await runTasks(follower, cwd, ['/bin/true'], plan.tasks);
     const processTasks = await runTasks(follower, cwd, ['/bin/sh', '-c', 'echo "task $0"'], plan.tasks);
-    note('bench: staging');
+    logProgress('bench: staging');
     const staging = await stageFile(coordinator, follower, cwd, plan.stagedBytes);
-    note('bench: failover');
-    const failover = await failovers(skein, 'SIGKILL', plan.kills);
+    logProgress('bench: failover');
+    const failover = await measureFailovers(skein, 'SIGKILL', plan.kills);
     process.stdout.write(
       `${JSON.stringify(
         {
           v: 1,
           kind: 'Bench',
           at: new Date().toISOString(),
-          machine: machine(),
+          machine: hostInfo(),
           caveats: [
             'three voters, the client and the workers share this machine; fsync is on',
             skein.facts.client,

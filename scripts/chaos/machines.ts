@@ -5,16 +5,19 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LocalSwarm } from '../swarm/local-swarm.ts';
 import { NodeProcess } from '../swarm/node-process.ts';
-import { findProgram } from '../programs.ts';
-import { run } from './isolation.ts';
+import { findSystemTool } from '../system-tools.ts';
+import { runCommand } from './isolation.ts';
 import type { ChaosOptions } from './options.ts';
-import type { Story } from './story.ts';
-import type { Wires } from './wires.ts';
+import type { ChaosRecorder } from './chaos-recorder.ts';
+import type { VirtualNetwork } from './virtual-network.ts';
 
 const names = ['one', 'two', 'three', 'four', 'five'];
-/** Enough for log and snapshots; what the work leaves must be cleaned up in time. Small enough to be filled in a moment. */
+/**
+ * Enough for the log and snapshots, provided that task leftovers are cleaned up in time, and small enough to fill
+ * quickly.
+ */
 const diskMegabytes = 64;
-/** Debian's folders of the two kinds of processors that nodes run on. */
+/** Debian's multiarch folder name for the two supported CPU architectures. */
 const architecture = process.arch === 'arm64' ? 'aarch64-linux-gnu' : 'x86_64-linux-gnu';
 const libraries = {
   disk: ['/usr/lib/fiu/fiu_run_preload.so', '/usr/lib/fiu/fiu_posix_preload.so'],
@@ -26,22 +29,28 @@ interface Disturbance {
   to: number;
 }
 
-/** One machine: where its node process runs, what was done to it, and whether it should be up. */
-export class Machine {
+/** One machine in a chaos run: its node process, the faults injected into it, and whether it should be running. */
+export class ChaosMachine {
   readonly index: number;
   readonly node: NodeProcess;
-  /** What the process says, of all its lives. */
+  /** Path of the log file, which is shared by all restarts of the process. */
   readonly log: string;
   readonly #clockFile: string;
   readonly #fiuPrefix: string;
-  readonly #story: Story;
-  /** While the process may be behind its leases without knowing it: stopped, or with a clock that jumps. */
+  readonly #recorder: ChaosRecorder;
+  /**
+   * Periods in which the process may have missed a lease expiry without knowing, because it was suspended or its clock
+   * jumped.
+   */
   readonly #disturbances: Disturbance[] = [];
   #shouldRun = true;
   #stopped = false;
-  /** The disk fails under the present process: it may end by itself, and only another process has a whole disk. */
+  /**
+   * Disk errors were injected into the current process. It may exit by itself, and only a restart gives it a healthy
+   * disk.
+   */
   diskFailed = false;
-  /** The disk was full under the present process: it may end by itself, but need not, and works again with space. */
+  /** The disk was filled under the current process. It may exit by itself, or recover once there is space. */
   diskFilled = false;
 
   constructor(options: {
@@ -50,35 +59,35 @@ export class Machine {
     clockFile: string;
     fiuPrefix: string;
     log: string;
-    story: Story;
+    recorder: ChaosRecorder;
   }) {
     this.index = options.index;
     this.node = options.node;
     this.log = options.log;
     this.#clockFile = options.clockFile;
     this.#fiuPrefix = options.fiuPrefix;
-    this.#story = options.story;
+    this.#recorder = options.recorder;
   }
 
   get name(): string {
     return this.node.name;
   }
 
-  /** Whether calls make sense: the process is ready and not stopped. */
+  /** Whether the process is ready for calls and not suspended. */
   get awake(): boolean {
     return this.node.callable && !this.#stopped;
   }
 
-  /** Whether the process of this number is gone, or could have been behind at any time since `from`. */
+  /** Whether process `pid` has gone, or may have had stale state at any time since `from`. */
   disturbedSince(from: number, pid: number): boolean {
     return !this.node.callable || this.node.pid !== pid || this.#disturbances.some(({ to }) => to >= from);
   }
 
   disturb(): () => void {
-    const disturbance: Disturbance = { from: this.#story.now, to: Number.POSITIVE_INFINITY };
+    const disturbance: Disturbance = { from: this.#recorder.now, to: Number.POSITIVE_INFINITY };
     this.#disturbances.push(disturbance);
     return () => {
-      disturbance.to = this.#story.now;
+      disturbance.to = this.#recorder.now;
     };
   }
 
@@ -88,12 +97,12 @@ export class Machine {
     await this.node.kill();
   }
 
-  /** The supervisor starts it again. */
+  /** Lets the supervisor restart the process. */
   revive(): void {
     this.#shouldRun = true;
   }
 
-  /** Stops the process where it stands, or lets it go on. */
+  /** Suspends or resumes the process. */
   freeze(frozen: boolean): void {
     if (!this.node.running) return;
     this.#stopped = frozen;
@@ -104,11 +113,11 @@ export class Machine {
     writeFileSync(this.#clockFile, `${offsetSeconds >= 0 ? '+' : ''}${offsetSeconds}\n`);
   }
 
-  /** Half of the process's syncs fail from now on, until it is another process. */
+  /** Makes half of the process's fsync calls fail until it is restarted. */
   failSyncs(): void {
     this.diskFailed = true;
     const command = 'enable_random name=posix/io/sync/*,probability=0.5,failinfo=5';
-    run('fiu-ctrl', '-f', this.#fiuPrefix, '-c', command, String(this.node.pid));
+    runCommand('fiu-ctrl', '-f', this.#fiuPrefix, '-c', command, String(this.node.pid));
   }
 
   async fillDisk(): Promise<void> {
@@ -119,7 +128,7 @@ export class Machine {
       try {
         writeFileSync(join(this.node.home, `ballast-${part}`), ballast);
       } catch {
-        // Full, which was the aim: the last part is as long as there was room.
+        // The disk is full, as intended. The last file took whatever space was left.
         return;
       }
     }
@@ -130,53 +139,55 @@ export class Machine {
       if (name.startsWith('ballast-')) rmSync(join(this.node.home, name), { force: true });
   }
 
-  /** Keeps the process running for as long as it should; tells the story of every end that nobody asked for. */
+  /** Restarts the process whenever it should be running but is not, and records every unexpected exit. */
   async supervise(running: () => boolean): Promise<void> {
     while (running()) {
       await sleep(100);
       if (!this.#shouldRun || this.node.running) continue;
-      if (this.node.ending !== null) {
-        const text = `${this.name} ended by itself with ${this.node.ending}`;
-        if (this.diskFailed || this.diskFilled) this.#story.tell(`${text}, its disk having failed`);
-        else this.#story.violation(text);
+      if (this.node.unexpectedExit !== null) {
+        const text = `${this.name} ended by itself with ${this.node.unexpectedExit}`;
+        if (this.diskFailed || this.diskFilled) this.#recorder.log(`${text}, its disk having failed`);
+        else this.#recorder.violation(text);
       }
-      // The next process has a whole disk. Told later, whoever heals the disks would kill it while it starts.
+      // The next process gets a healthy disk. Clear the flag first, or the code that heals disks would kill it during
+      // start-up.
       this.diskFailed = false;
       try {
         await this.node.start();
         this.diskFilled = false;
-        this.#story.tell(`${this.name} runs again`);
+        this.#recorder.log(`${this.name} runs again`);
       } catch (error) {
-        this.#story.tell(`${this.name} does not start: ${String(error).slice(0, 300)}`);
+        this.#recorder.log(`${this.name} does not start: ${String(error).slice(0, 300)}`);
         await sleep(500);
       }
     }
   }
 }
 
-export interface Machines {
+export interface ChaosCluster {
   readonly swarm: LocalSwarm;
-  readonly all: readonly Machine[];
-  /** Null on loopback. */
-  readonly wires: Wires | null;
+  readonly all: readonly ChaosMachine[];
+  /** The virtual network, or null on loopback. */
+  readonly wires: VirtualNetwork | null;
 }
 
-/** What every process of a run gets: where it listens, which libraries stand between it and the system. */
-export async function foundMachines(
+/** Starts the swarm, giving each process its listen address and the preloaded fault injection libraries. */
+export async function createChaosCluster(
   options: ChaosOptions,
   program: string,
-  wires: Wires | null,
-  story: Story,
-): Promise<Machines> {
-  const all: Machine[] = [];
-  const build = (name: string, given: string): NodeProcess => {
+  wires: VirtualNetwork | null,
+  recorder: ChaosRecorder,
+): Promise<ChaosCluster> {
+  const all: ChaosMachine[] = [];
+  const build = (name: string, defaultHome: string): NodeProcess => {
     const index = all.length;
     const ownDisk = wires !== null && options.faults.includes('full-disk');
-    // Outside of the swarm's folder, which is removed while the disk is still there: it goes with the run's namespaces.
-    const home = ownDisk ? join(tmpdir(), `disk-${name}`) : given;
+    // The mount is outside the swarm's folder, which is deleted while the disk is still mounted. It disappears with the
+    // run's namespaces.
+    const home = ownDisk ? join(tmpdir(), `disk-${name}`) : defaultHome;
     const [clockFile, fiuPrefix, log] = [`${home}.clock`, `${home}.fiu`, `${home}.log`];
     mkdirSync(home, { recursive: true });
-    if (ownDisk) run('mount', '-t', 'tmpfs', '-o', `size=${diskMegabytes}m`, 'tmpfs', home);
+    if (ownDisk) runCommand('mount', '-t', 'tmpfs', '-o', `size=${diskMegabytes}m`, 'tmpfs', home);
     const preload = [
       ...(options.faults.includes('disk-error') ? libraries.disk : []),
       ...(options.faults.includes('clock') ? [libraries.clock] : []),
@@ -199,7 +210,7 @@ export async function foundMachines(
         FAKETIME_CACHE_DURATION: '1',
       },
     });
-    const machine = new Machine({ index, node, clockFile, fiuPrefix, log, story });
+    const machine = new ChaosMachine({ index, node, clockFile, fiuPrefix, log, recorder });
     machine.setClock(0);
     all.push(machine);
     return node;
@@ -207,18 +218,18 @@ export async function foundMachines(
   const swarm = await LocalSwarm.found({
     name: 'chaos',
     machines: names.slice(0, options.nodes),
-    say: (line) => story.tell(line),
+    say: (line) => recorder.log(line),
     build,
   });
   return { swarm, all, wires };
 }
 
-/** Why this system cannot do a fault of a library; null when it can. */
-export function whyNoLibrary(kind: 'disk' | 'clock'): string | null {
+/** Returns why the library for disk or clock faults cannot be used on this system, or null if it can. */
+export function whyFaultLibraryUnavailable(kind: 'disk' | 'clock'): string | null {
   const [file, from] = kind === 'disk' ? [libraries.disk[0], 'fiu-utils'] : [libraries.clock, 'faketime'];
-  const missing = kind === 'disk' && findProgram('fiu-ctrl') === null;
+  const missing = kind === 'disk' && findSystemTool('fiu-ctrl') === null;
   try {
-    if (!missing && file !== undefined) run('test', '-r', file);
+    if (!missing && file !== undefined) runCommand('test', '-r', file);
     else return `${from} is not installed (Debian: apt-get install ${from})`;
     return null;
   } catch {

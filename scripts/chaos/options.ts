@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 
-/** What can be done to a node process or its surroundings. */
+/** The faults that can be injected into a node process or its environment. */
 export const faultKinds = [
   'kill',
   'outage',
@@ -24,9 +24,9 @@ export interface ChaosOptions {
   readonly minutes: number;
   readonly nodes: number;
   readonly faults: readonly FaultKind[];
-  /** Histories and logs are kept here; null keeps them only when something is wrong. */
+  /** Folder for histories and logs. If null, they are saved only when the run fails. */
   readonly keep: string | null;
-  /** Everything on loopback, even where namespaces are possible. */
+  /** Uses loopback even where network namespaces are available. */
   readonly loopback: boolean;
   readonly sessionTtlMs: number;
 }
@@ -41,8 +41,8 @@ export const usage = `usage: npm run test:chaos -- [OPTIONS]
   --keep DIR     keep the clients' histories and the nodes' logs there
   --loopback     do not use network namespaces`;
 
-/** Reads the flags; answers a complaint for people instead when one is wrong. */
-export function parseOptions(args: readonly string[], now: number): ChaosOptions | string {
+/** Parses the flags. Returns an error message instead if one is invalid. */
+export function parseChaosOptions(args: readonly string[], now: number): ChaosOptions | string {
   const text = { type: 'string' } as const;
   let values;
   try {

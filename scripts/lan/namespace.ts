@@ -1,8 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readlinkSync } from 'node:fs';
-import { run } from '../chaos/isolation.ts';
-import { findProgram } from '../programs.ts';
+import { runCommand } from '../chaos/isolation.ts';
+import { findSystemTool } from '../system-tools.ts';
 
 const isRoot = process.getuid?.() === 0;
 
@@ -56,7 +56,7 @@ export class Namespace {
   /** Runs a short command synchronously and returns its output. Throws if it fails. */
   run(command: string, ...args: readonly string[]): string {
     const [enter = '', ...options] = this.inside;
-    return run(enter, ...options, findProgram(command) ?? command, ...args);
+    return runCommand(enter, ...options, findSystemTool(command) ?? command, ...args);
   }
 
   ip(args: string): string {

@@ -1,5 +1,5 @@
-import { whyNotIsolated } from '../chaos/isolation.ts';
-import { findProgram } from '../programs.ts';
+import { whyIsolationUnavailable } from '../chaos/isolation.ts';
+import { findSystemTool } from '../system-tools.ts';
 import { Namespace } from './namespace.ts';
 
 export interface Addressing {
@@ -14,8 +14,8 @@ const firstHostNumber = 11;
 
 /** Why this system cannot run the lab, or null if it can. `filters`: firewall rules are needed, too. */
 export function whyNoLan({ filters = false } = {}): string | null {
-  if (filters && findProgram('nft') === null) return 'nft is not installed (Debian: apt-get install nftables)';
-  return whyNotIsolated();
+  if (filters && findSystemTool('nft') === null) return 'nft is not installed (Debian: apt-get install nftables)';
+  return whyIsolationUnavailable();
 }
 
 /** A home router without an uplink: a bridge that forwards multicast and is the default gateway of its hosts. */

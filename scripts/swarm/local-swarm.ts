@@ -7,7 +7,7 @@ import { NodeProcess, until } from './node-process.ts';
 
 const interruptions = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Three (or so) node processes on loopback that form one swarm. The first one founds it. */
+/** A swarm of node processes on loopback, typically three. The first node founds it. */
 export class LocalSwarm {
   readonly folder: string;
   readonly nodes: readonly NodeProcess[];
@@ -18,19 +18,22 @@ export class LocalSwarm {
     for (const signal of interruptions) process.on(signal, this.#interrupted);
   }
 
-  /** A script that is interrupted leaves neither processes nor files behind. */
+  /** An interrupted script must leave no processes or files behind. */
   readonly #interrupted = (signal: NodeJS.Signals): void => {
     for (const node of this.nodes) node.killNow();
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
     process.exit(128 + constants.signals[signal]);
   };
 
-  /** From here on an interruption is the caller's to handle. */
+  /** Removes the signal handlers, leaving interruptions to the caller. */
   ignoreInterruptions(): void {
     for (const signal of interruptions) process.off(signal, this.#interrupted);
   }
 
-  /** Starts the processes, founds the swarm, admits the others and waits until three vote (if there are three). */
+  /**
+   * Starts the processes, founds the swarm, admits the others and waits until there are three voters (given three
+   * machines).
+   */
   static async found(options: {
     name: string;
     machines: readonly string[];
@@ -39,7 +42,7 @@ export class LocalSwarm {
     /** How many processes start and join at the same time; by default all start together and join one by one. */
     atOnce?: number;
     say?: (line: string) => void;
-    /** Makes the process of a machine; by default one on loopback with `flags`. */
+    /** Creates a machine's node process. The default is one on loopback with `flags`. */
     build?: (name: string, home: string) => NodeProcess;
   }): Promise<LocalSwarm> {
     const folder = await mkdtemp(join(tmpdir(), 'skein-'));
@@ -48,7 +51,7 @@ export class LocalSwarm {
     const nodes = options.machines.map((name) => build(name, join(folder, name)));
     const swarm = new LocalSwarm(folder, nodes);
     try {
-      await inLanes(options.atOnce ?? nodes.length, nodes, (node) => node.start());
+      await forEachConcurrently(options.atOnce ?? nodes.length, nodes, (node) => node.start());
       await formSwarm(nodes, options);
       await swarm.settled();
       return swarm;
@@ -58,7 +61,7 @@ export class LocalSwarm {
     }
   }
 
-  /** Waits until a coordinator is known everywhere, all members are reachable and the right number of them votes. */
+  /** Waits until every running node knows the coordinator, all members and the expected number of voters. */
   async settled(withinMs = 60_000): Promise<void> {
     await untilSettled(this.nodes, withinMs);
   }
@@ -67,7 +70,7 @@ export class LocalSwarm {
     return this.nodes.filter(({ running }) => running);
   }
 
-  /** The machine that coordinates, as a running node sees it. */
+  /** Waits until a running node reports a running coordinator, and returns that process. */
   async coordinator(withinMs = 30_000): Promise<NodeProcess> {
     return until('a coordinator', withinMs, async () => {
       for (const node of this.running()) {
@@ -80,7 +83,7 @@ export class LocalSwarm {
     });
   }
 
-  /** Stops every process and removes every trace. */
+  /** Stops every process and deletes the swarm's folder. */
   async dispose(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.stop()));
     this.ignoreInterruptions();
@@ -99,7 +102,7 @@ export async function formSwarm(
   await founder.api.swarm.create({ name: options.name });
   say(`${founder.name} founded the swarm “${options.name}”`);
   const link = others.length === 0 ? '' : await invitationFor(founder, others.length);
-  await inLanes(options.atOnce ?? 1, others, async (node) => {
+  await forEachConcurrently(options.atOnce ?? 1, others, async (node) => {
     await joinSwarm(node.api, link);
     say(`${node.name} joined`);
   });
@@ -108,7 +111,7 @@ export async function formSwarm(
 
 /** Waits until every running node knows the coordinator, all members and the expected number of voters. */
 export async function untilSettled(nodes: readonly NodeProcess[], withinMs = 60_000): Promise<void> {
-  // Five vote where enough machines have been steady for ten minutes.
+  // There are five voters once enough machines have been stable for ten minutes.
   const voters = nodes.length >= 3 ? [3, 5] : [1];
   for (const node of nodes.filter(({ running }) => running)) {
     await until(`${node.name} to see a settled swarm`, withinMs, async () => {
@@ -122,7 +125,7 @@ export async function untilSettled(nodes: readonly NodeProcess[], withinMs = 60_
 
 const invitationMs = 3_600_000;
 
-async function inLanes<Item>(
+async function forEachConcurrently<Item>(
   lanes: number,
   items: readonly Item[],
   work: (item: Item) => Promise<void>,

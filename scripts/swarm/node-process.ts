@@ -8,11 +8,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
-import { callLinePath } from '../../shared/contract/call-frames.ts';
-import { CallLink } from '../../src-main/hosts/cli/call-link.ts';
+import { lightweightRpcPath } from '../../shared/contract/rpc-frames.ts';
+import { RpcLink } from '../../src-main/hosts/cli/rpc-link.ts';
 import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
 
-/** The node as it stands in the source; a built one may be given instead. */
+/** The default entry point: the node's TypeScript source. A built bundle may be passed instead. */
 const sourceProgram = fileURLToPath(new URL('../../src-main/hosts/node/main.ts', import.meta.url));
 const startWithinMs = 60_000;
 
@@ -23,8 +23,8 @@ interface Ready {
 }
 
 /**
- * A real node process of its own, driven through its control socket: what the demo, the crash test and the bench
- * start, kill and start again. Its home folder outlives it.
+ * A real node process, driven through its control socket. The demo, the crash test and the benchmarks start, kill and
+ * restart these. The home folder outlives the process.
  */
 export class NodeProcess {
   readonly name: string;
@@ -42,9 +42,9 @@ export class NodeProcess {
   #client: SkeinClient | null = null;
 
   /**
-   * `inside`: a command that becomes the one after it, such as one that enters a namespace first. `log`: where the
-   * process's complaints go, by default a file in its home. `program`: a built node. `discovers`: it
-   * speaks with every machine of its network, which has to be one of its own then; otherwise only with this machine.
+   * `inside` is a command prefix that execs the rest, for example to enter a namespace. `log` is the file for standard
+   * error, by default in the home. `program` is a built node bundle. With `discovers`, the node talks to every machine
+   * on its network, which must then be an isolated one; otherwise it uses only loopback.
    */
   constructor(options: {
     name: string;
@@ -66,8 +66,11 @@ export class NodeProcess {
     this.#log = options.log ?? join(options.home, 'stderr.log');
   }
 
-  /** The exit code or signal with which the latest process ended by itself; null while it runs, or when it was told to end. */
-  get ending(): string | null {
+  /**
+   * The exit code or signal with which the latest process exited by itself. Null while it runs, or if it was stopped or
+   * killed on purpose.
+   */
+  get unexpectedExit(): string | null {
     if (this.#killed || this.#child === null || this.running) return null;
     return String(this.#child.exitCode ?? this.#child.signalCode);
   }
@@ -76,7 +79,7 @@ export class NodeProcess {
     return this.#child !== null && this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** Whether calls can reach it: it runs, and it has said that it is ready. */
+  /** Whether the process is running and has reported that it is ready for calls. */
   get callable(): boolean {
     return this.running && this.#client !== null;
   }
@@ -85,18 +88,18 @@ export class NodeProcess {
     return this.#ready?.pid ?? 0;
   }
 
-  /** Where a browser finds this node's window; signs in once. */
+  /** The URL of this node's UI. It signs a browser in once. */
   get address(): string {
     return this.#ready?.address ?? '';
   }
 
-  /** Calls this node. Throws while it is not running. */
+  /** The node's API client. Throws while the node is not running. */
   get api(): SkeinClient {
     if (this.#client === null) throw new Error(`${this.name} is not running`);
     return this.#client;
   }
 
-  /** Resolves once the node answers. Throws with the end of its log if it does not. */
+  /** Starts the process and resolves once it is ready. Otherwise throws with the end of its standard error. */
   async start(): Promise<void> {
     await mkdir(this.home, { recursive: true });
     const flags = ['--home', this.home, '--name', this.name, ...this.#network, '--json'];
@@ -114,19 +117,19 @@ export class NodeProcess {
     this.#child = child;
     this.#client = null;
     this.#killed = false;
-    let complaint = '';
-    child.stderr.on('data', (chunk: Buffer) => (complaint = (complaint + chunk.toString()).slice(-4_000)));
+    let stderrTail = '';
+    child.stderr.on('data', (chunk: Buffer) => (stderrTail = (stderrTail + chunk.toString()).slice(-4_000)));
     child.stderr.pipe(createWriteStream(this.#log, { flags: 'a' }));
     this.#ready = await new Promise<Ready>((resolve, reject) => {
-      const give = (error: Error): void => {
+      const fail = (error: Error): void => {
         clearTimeout(timer);
         reject(error);
       };
       const timer = setTimeout(() => {
         child.kill('SIGKILL');
-        give(new Error(`${this.name} was not ready in ${startWithinMs} ms\n${complaint}`));
+        fail(new Error(`${this.name} was not ready in ${startWithinMs} ms\n${stderrTail}`));
       }, startWithinMs);
-      child.once('exit', (code, signal) => give(new Error(`${this.name} ended with ${code ?? signal}\n${complaint}`)));
+      child.once('exit', (code, signal) => fail(new Error(`${this.name} ended with ${code ?? signal}\n${stderrTail}`)));
       createInterface({ input: child.stdout }).on('line', (line) => {
         if (!line.startsWith('{')) return;
         clearTimeout(timer);
@@ -142,11 +145,11 @@ export class NodeProcess {
     this.#client = createSkeinClient(new RPCLink({ websocket: socket as unknown as globalThis.WebSocket }));
   }
 
-  /** A lean line to this node, for callers that want their own. It ends with the node, or with `close`. */
-  async newLine(): Promise<{ readonly api: SkeinClient; close(): void }> {
+  /** Opens a separate lightweight API connection to this node. It ends with the node, or with `close`. */
+  async openClient(): Promise<{ readonly api: SkeinClient; close(): void }> {
     if (this.#ready === null) throw new Error(`${this.name} is not running`);
-    const socket = await openSocket(this.#ready.control, callLinePath);
-    const link = new CallLink({
+    const socket = await openSocket(this.#ready.control, lightweightRpcPath);
+    const link = new RpcLink({
       send: (message) => socket.send(message),
       onMessage: (handler) => socket.on('message', (data: Buffer) => handler(data.toString('utf8'))),
       onClose: (handler) => socket.on('close', handler),
@@ -154,28 +157,28 @@ export class NodeProcess {
     return { api: createSkeinClient(link), close: () => socket.terminate() };
   }
 
-  /** Freezes the process as a machine that hangs would, or lets it go on. */
+  /** Suspends the process to imitate a hung machine, or resumes it. */
   freeze(frozen: boolean): void {
     this.#child?.kill(frozen ? 'SIGSTOP' : 'SIGCONT');
   }
 
-  /** Ends the process at once, as a power cut would, and waits until it is gone. */
+  /** Kills the process, as a power cut would, and waits until it has exited. */
   async kill(): Promise<void> {
-    await this.#end('SIGKILL');
+    await this.#terminate('SIGKILL');
   }
 
-  /** Ends the process at once without waiting for it. */
+  /** Kills the process without waiting for it. */
   killNow(): void {
     this.#killed = true;
     if (this.running) this.#child?.kill('SIGKILL');
   }
 
-  /** Asks the process to end and waits; kills it after ten seconds. */
+  /** Sends SIGTERM and waits for the exit. Kills the process after ten seconds. */
   async stop(): Promise<void> {
-    await this.#end('SIGTERM');
+    await this.#terminate('SIGTERM');
   }
 
-  async #end(signal: NodeJS.Signals): Promise<void> {
+  async #terminate(signal: NodeJS.Signals): Promise<void> {
     const child = this.#child;
     this.#client = null;
     if (child === null || !this.running) return;
@@ -191,7 +194,7 @@ export class NodeProcess {
 }
 
 async function openSocket(path: string, route: string): Promise<WebSocket> {
-  // Masks protect proxies between a browser and a server; no proxy looks at a local socket.
+  // Use a zero mask: WebSocket masking protects proxies, and there are none on a local socket.
   const socket = new WebSocket(`ws://localhost${route}`, {
     createConnection: () => connect(path),
     perMessageDeflate: false,
@@ -201,14 +204,17 @@ async function openSocket(path: string, route: string): Promise<WebSocket> {
     socket.once('open', resolve);
     socket.once('error', reject);
   });
-  // A node that is killed takes its socket with it; calls under way then fail by themselves.
+  // Killing a node breaks its socket. Calls in flight then fail by themselves.
   socket.on('error', () => socket.terminate());
   return socket;
 }
 
-const silence = (forMs: number): Promise<null> => sleep(Math.max(0, forMs), null, { ref: false });
+const nullAfter = (forMs: number): Promise<null> => sleep(Math.max(0, forMs), null, { ref: false });
 
-/** Asks again every `everyMs` until `probe` answers something, or throws saying what was awaited. Errors of the probe count as "not yet". */
+/**
+ * Polls `probe` every `everyMs` until it returns a value other than null. After `withinMs`, throws an error that names
+ * `awaited`. Errors from the probe count as "not yet".
+ */
 export async function until<Value>(
   awaited: string,
   withinMs: number,
@@ -219,8 +225,8 @@ export async function until<Value>(
   let last = '';
   while (performance.now() < deadline) {
     try {
-      // An answer that never comes must not outlast the deadline.
-      const value = await Promise.race([probe(), silence(deadline - performance.now())]);
+      // A probe that never resolves must not outlast the deadline.
+      const value = await Promise.race([probe(), nullAfter(deadline - performance.now())]);
       if (value !== null) return value;
     } catch (error) {
       last = error instanceof Error ? error.message : String(error);

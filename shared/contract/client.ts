@@ -2,7 +2,7 @@ import { createORPCClient, ORPCError, type ClientContext, type ClientLink } from
 import type { ContractRouterClient } from '@orpc/contract';
 import { FailureError, isFailure, type Failure } from '../domain/failure.ts';
 import type { SkeinContract } from './contract.ts';
-import { issuesIn, refusedInput } from './field-words.ts';
+import { extractValidationIssues, badInputFailure } from './input-errors.ts';
 import type { JoinEvent } from './swarm.ts';
 
 export type SkeinClient = ContractRouterClient<SkeinContract>;
@@ -11,8 +11,9 @@ export type SkeinClient = ContractRouterClient<SkeinContract>;
 export const createSkeinClient = (link: ClientLink<ClientContext>): SkeinClient => createORPCClient(link);
 
 /**
- * Asks to join with a link and waits for the end of it. `onWords` gets the words that both screens show, as soon as they
- * are known, and why they prove less than they should, if they do. Throws what the call throws, and `not-running` when the node goes away in between.
+ * Requests to join with an invitation link and waits for the outcome. `onWords` receives the verification words that
+ * both screens show as soon as they are known, with a caution if they prove less than usual. Throws what the call
+ * throws, or `not-running` if the node stops meanwhile.
  */
 export async function joinSwarm(
   client: SkeinClient,
@@ -26,14 +27,14 @@ export async function joinSwarm(
   throw new FailureError({ code: 'not-running', message: 'the node stopped before the other side had decided' });
 }
 
-/** The failure inside whatever a call threw, whole where the other side gave one. */
+/** Converts any error thrown by a call to a `Failure`, unchanged if the node sent one. */
 export function failureOf(error: unknown): Failure {
   if (error instanceof FailureError) return error.failure;
   if (error instanceof ORPCError) {
     if (isFailure(error.data)) return error.data;
-    // A node of an earlier version leaves the words to its callers.
-    const issues = error.code === 'BAD_REQUEST' ? issuesIn(error.data) : undefined;
-    if (issues !== undefined) return refusedInput(issues);
+    // Older nodes send the raw validation issues and leave formatting to the client.
+    const issues = error.code === 'BAD_REQUEST' ? extractValidationIssues(error.data) : undefined;
+    if (issues !== undefined) return badInputFailure(issues);
     if (error.code === 'BAD_REQUEST') return { code: 'bad-input', message: error.message };
     if (error.code === 'NOT_FOUND')
       return {

@@ -1,11 +1,11 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { coordinationPins } from '../domain/member.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { recoveryOrderSchema } from './recovery.ts';
 
-export const syncSchema = z.object({
-  /** How long a machine's disk took to have a write for good, over the latest writes, in milliseconds. */
+export const fsyncLatencySchema = z.object({
+  /** Median time for a machine's recent writes to become durable, in milliseconds. */
   p50Ms: z.number(),
   p99Ms: z.number(),
 });
@@ -17,16 +17,16 @@ export const replicaSchema = z.object({
   coordinator: z.boolean(),
   rank: z.nullable(z.number()),
   pin: z.enum(coordinationPins),
-  /** Of the state directory that holds the seat: a wiped disk is another voter. Null for learners. */
+  /** The incarnation of the voter's state directory: a wiped disk counts as a different voter. Null for learners. */
   incarnation: z.nullable(z.string()),
   reachable: z.boolean(),
-  /** How far it has the log, and by how many entries it is behind; null when it has not said. */
+  /** The replica's commit index, and how many entries it lags; null if it has not reported them. */
   committed: z.nullable(z.number()),
   lagEntries: z.nullable(z.number()),
-  /** Age of what it said, in milliseconds; 0 where the coordinator counts itself. */
+  /** Age of the replica's last report, in milliseconds; 0 for the coordinator itself. */
   saidAgeMs: z.nullable(z.number()),
   roundTripMs: z.nullable(z.number()),
-  sync: z.nullable(syncSchema),
+  sync: z.nullable(fsyncLatencySchema),
   lastSeen: z.nullable(wallTimeSchema),
 });
 export type ReplicaView = z.infer<typeof replicaSchema>;
@@ -37,12 +37,12 @@ export const coordinationEventSchema = z.object({
   id: z.number(),
   at: wallTimeSchema,
   kind: z.enum(coordinationKinds),
-  /** The coordinator it is about, where it is about one. */
+  /** The coordinator that the event concerns, if any. */
   node: z.nullable(nodeRefSchema),
   ballot: z.string(),
   text: z.string(),
   reason: z.string(),
-  /** How long nobody coordinated before, in milliseconds; null where that is not so. */
+  /** How long there was no coordinator before this event, in milliseconds; null if not applicable. */
   silentMs: z.nullable(z.number()),
 });
 export type CoordinationEvent = z.infer<typeof coordinationEventSchema>;
@@ -51,18 +51,18 @@ export const consensusViewSchema = z.object({
   self: nodeRefSchema,
   role: z.enum(['learner', 'voter', 'candidate', 'coordinator']),
   coordinator: z.nullable(z.object({ node: nodeRefSchema, since: wallTimeSchema, reason: z.string() })),
-  /** The highest ballot this machine follows or has promised, part by part: they order in this sequence. */
+  /** The highest ballot this machine follows or has promised. Ballots are compared field by field, in this order. */
   ballot: z.nullable(
     z.object({ epoch: z.number(), config: z.number(), round: z.number(), rank: z.number(), voter: nodeRefSchema }),
   ),
-  /** The voters of this stretch of the log. */
+  /** The current voter configuration. */
   config: z.nullable(z.object({ epoch: z.number(), id: z.number(), firstSlot: z.number(), voters: z.number() })),
   quorum: z.object({
     needed: z.number(),
     reachable: z.number(),
-    /** How many voters more may fail before nothing new can be decided. */
+    /** How many more voters may fail before the quorum is lost. */
     mayFail: z.number(),
-    /** The same in a sentence. */
+    /** The quorum state as a sentence for display. */
     words: z.string(),
   }),
   /** Voters first, then learners. */
@@ -70,46 +70,55 @@ export const consensusViewSchema = z.object({
   log: z.object({
     committed: z.number(),
     applied: z.number(),
-    /** Up to where a snapshot stands for the log here, and since when; null while the whole log is kept. */
+    /** The last slot covered by the local snapshot, and when it was taken; null while the whole log is retained. */
     snapshot: z.nullable(z.object({ slot: z.number(), at: z.nullable(wallTimeSchema) })),
     journalBytes: z.number(),
-    /** With one voter: the newest entries, which no second machine is known to hold. Null for none, and where several vote. */
+    /**
+     * With a single voter: the newest entries that no second machine is known to hold. Null if there are none, or with
+     * several voters.
+     */
     singleCopies: z.nullable(z.object({ firstSlot: z.number(), count: z.number() })),
-    /** Where this machine last compared its log and its state with those of others; null before. */
+    /**
+     * The slot at which this machine last compared its log and state digests with other machines; null before the first
+     * comparison.
+     */
     comparedSlot: z.nullable(z.number()),
   }),
-  /** Machines whose log or state was lately found to differ; empty as a rule. */
+  /** Machines whose log or state was recently found to differ; normally empty. */
   divergences: z.array(
     z.object({
       node: nodeRefSchema,
       slot: z.number(),
       text: z.string(),
       reason: z.string(),
-      /** A majority agrees, so the machine has put its record aside. Otherwise nobody knows who is right. */
+      /**
+       * True if a majority agrees, so the diverged machine has set its copy aside. Otherwise it is unknown which copy
+       * is right.
+       */
       settled: z.boolean(),
     }),
   ),
-  /** This machine's own disk; null before its first write. */
-  sync: z.nullable(z.extend(syncSchema, { worstMs: z.number(), writes: z.number() })),
-  /** Who waits for whom, while nothing can be decided; empty otherwise. */
+  /** Write latency of this machine's disk; null before its first write. */
+  sync: z.nullable(z.extend(fsyncLatencySchema, { worstMs: z.number(), writes: z.number() })),
+  /** While nothing can be decided, which machines are waiting for which; otherwise empty. */
   waits: z.array(z.string()),
-  /** Forced new quorums that were asked for and have not begun; empty as a rule. */
+  /** Recovery orders (forced new quorums) that were requested but have not started; normally empty. */
   recoveries: z.array(recoveryOrderSchema),
-  /** Newest first; what this machine has seen since it started. */
+  /** The events this machine has seen since it started, newest first. */
   history: z.array(coordinationEventSchema),
 });
 export type ConsensusView = z.infer<typeof consensusViewSchema>;
 
 export const logEntrySchema = z.object({
   slot: z.number(),
-  /** When it took effect here. */
+  /** When the entry was applied on this machine. */
   at: wallTimeSchema,
   /** The command, such as `lock-requested`; `barrier` for entries without one. */
   type: z.string(),
-  /** Who asked for it. */
+  /** The machine that submitted the command. */
   node: z.nullable(nodeRefSchema),
   text: z.string(),
-  /** What it answered, in a word or two. */
+  /** The command's result, in a word or two. */
   outcome: z.string(),
   refused: z.boolean(),
 });
@@ -118,7 +127,7 @@ export type LogEntry = z.infer<typeof logEntrySchema>;
 export const logTailSchema = z.object({
   /** Newest first. */
   entries: z.array(logEntrySchema),
-  /** The first slot that can still be shown here. */
+  /** The oldest slot that this machine can still show. */
   firstSlot: z.number(),
 });
 
@@ -127,7 +136,7 @@ const limit = z._default(z.int().check(z.gte(1), z.lte(500)), 50);
 export const consensus = {
   status: procedure.output(viewOf(consensusViewSchema)),
   watch: procedure.output(eventIterator(viewOf(consensusViewSchema))),
-  /** The latest entries that took effect here, kept in memory: the log itself is compacted. */
+  /** The most recently applied entries. They are kept in memory, because the log itself is compacted. */
   log: procedure.input(z.object({ limit })).output(viewOf(logTailSchema)),
   watchLog: procedure.input(z.object({ limit })).output(eventIterator(viewOf(logTailSchema))),
 };

@@ -6,7 +6,7 @@ import { jobFiles } from './job-files.ts';
 import { kv } from './kv.ts';
 import { locks } from './locks.ts';
 import { mail } from './mail.ts';
-import { outages } from './outages.ts';
+import { outages } from './outage-drills.ts';
 import { peers, policy } from './peers.ts';
 import { plans } from './plans.ts';
 import { queues } from './queues.ts';
@@ -16,13 +16,13 @@ import { sending } from './sending.ts';
 import { services } from './services.ts';
 import { startup } from './startup.ts';
 import { swarm } from './swarm.ts';
-import { table } from './table.ts';
+import { table } from './dht.ts';
 import { tasks } from './tasks.ts';
 import { topics } from './topics.ts';
 
 /**
- * All that anyone who drives a peer may ask of it: the window, the browser, the command line and scripts alike.
- * The client, the handler table and the allowed names follow from this one table.
+ * The complete API of a node, shared by the window, the browser, the command line and scripts. The client, the handler
+ * table and the allowed procedure names are all derived from this table.
  */
 export const contract = {
   swarm,

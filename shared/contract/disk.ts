@@ -1,27 +1,27 @@
 import * as z from 'zod/mini';
-import { procedure } from './base.ts';
+import { procedure } from './common-schemas.ts';
 
-export const keptSchema = z.object({
-  /** Where the files are. */
+export const diskUsageSchema = z.object({
+  /** The folder that holds the retained files. */
   folder: z.string(),
   bytes: z.number(),
-  /** They take no more than this, but for what is needed. */
+  /** The quota for retained files. Only files that are still needed may exceed it. */
   limitBytes: z.number(),
-  /** What stays although the limit is reached, and why: “1.1 GiB are needed by 2 unfinished jobs.” Empty as a rule. */
+  /** Why files are retained although the quota is reached: “1.1 GiB are needed by 2 unfinished jobs.” Normally empty. */
   stays: z.array(z.string()),
 });
 
-export type Kept = z.infer<typeof keptSchema>;
+export type DiskUsage = z.infer<typeof diskUsageSchema>;
 
-const keptDetailSchema = z.extend(keptSchema, {
-  /** What `free` would remove. `stays` says of all the rest why it stays. */
+const diskUsageDetailSchema = z.extend(diskUsageSchema, {
+  /** How much `free` would remove. `stays` explains why the rest is retained. */
   freeableBytes: z.number(),
 });
-export type KeptDetail = z.infer<typeof keptDetailSchema>;
+export type DiskUsageDetail = z.infer<typeof diskUsageDetailSchema>;
 
-/** The files that work has left on this machine, and left here for the next time. */
+/** The files that jobs have left on this machine, which are retained for reuse. */
 export const disk = {
-  kept: procedure.output(keptDetailSchema),
-  /** Removes what nothing needs. What a failed job needs to be run again stays for a week. */
-  free: procedure.output(z.extend(keptDetailSchema, { freedBytes: z.number() })),
+  kept: procedure.output(diskUsageDetailSchema),
+  /** Removes files that are no longer needed. Files needed to rerun a failed job are retained for a week. */
+  free: procedure.output(z.extend(diskUsageDetailSchema, { freedBytes: z.number() })),
 };

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { procedure } from './base.ts';
+import { procedure } from './common-schemas.ts';
 import { uploadIdSchema } from './uploads.ts';
 
 const pathSchema = z.string().check(z.minLength(1), z.maxLength(4_096));
@@ -9,28 +9,34 @@ export const folderSchema = z.object({
   path: z.string(),
   /** Null at the top of the file system. */
   parent: z.nullable(z.string()),
-  /** Whether results can be put here. */
+  /** Whether results can be written to this folder. */
   writable: z.boolean(),
   /** Folders first, then files, each by name; at most 500. */
   entries: z.array(z.object({ name: z.string(), folder: z.boolean(), bytes: z.number() })),
-  /** How many there are in all. */
+  /** The total number of entries, including those not listed. */
   total: z.number(),
 });
 export type Folder = z.infer<typeof folderSchema>;
 
-/** This machine's own folders, for people who fill in a form in front of it. Other machines have no way here. */
+/** Browses this machine's folders for forms in the local UI. Other machines cannot call these procedures. */
 export const files = {
-  /** Where a form may begin: the folders that work was last submitted from, newest first, and the person's own. */
+  /**
+   * Starting points for a folder picker: the user's home folder, and the folders that jobs were last submitted from,
+   * newest first.
+   */
   places: procedure.output(z.object({ home: z.string(), recent: z.array(z.string()) })),
-  /** What is in a folder; `~` stands for the person's own. Fails with `not-found`, `bad-input` (no folder) or `not-authorised`. */
+  /**
+   * Lists a folder; `~` is the user's home folder. Fails with `not-found`, `bad-input` (not a folder) or
+   * `not-authorised`.
+   */
   look: procedure.input(z.object({ path: pathSchema })).output(folderSchema),
   /**
-   * Makes what a page handed over (see `uploads.ts`) a folder that jobs can begin from. It stays for a week after one last did.
-   * Results that would lie in it go to `results`.
+   * Turns a browser upload (see `uploads.ts`) into a folder that jobs can be submitted from. The folder is retained for
+   * a week after its last use. Results that would be written into it go to `results` instead.
    */
   keepUpload: procedure
     .input(z.object({ upload: uploadIdSchema }))
     .output(z.object({ folder: z.string(), results: z.string() })),
-  /** For files that no job is to have after all, however many of them have come. */
+  /** Discards an upload that no job will use, whether complete or not. */
   forgetUpload: procedure.input(z.object({ upload: uploadIdSchema })).output(z.object({})),
 };

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { procedure } from './base.ts';
+import { procedure } from './common-schemas.ts';
 
 /** The node's process and the machine under it. The desktop app uses these, because only it gets some events from the system. */
 export const host = {

@@ -1,80 +1,80 @@
 import * as z from 'zod/mini';
-import { missedRuns } from '../domain/plan.ts';
-import { nodeRefSchema, procedure, wallTimeSchema } from './base.ts';
-import { followingSchema, planTimeSchema } from './plans.ts';
+import { missedRunPolicies } from '../domain/plan.ts';
+import { nodeRefSchema, procedure, wallTimeSchema } from './common-schemas.ts';
+import { workflowStepSchema, scheduleTimeSchema } from './plans.ts';
 import { submissionSchema } from './tasks.ts';
 
-/** A longer list belongs into a file of its own. */
+/** Limit on the text of a job file. Longer lists belong in a separate file. */
 const textCharsMax = 4_194_304;
 
-/** When a job runs that does not run at once; by the clock of whoever submits it. */
-const laterSchema = z.object({
-  when: z.pick(planTimeSchema, { type: true, text: true }),
-  missed: z._default(z.enum(missedRuns), 'run'),
+/** The schedule of a job that does not run immediately, in the submitter's local time. */
+const deferralSchema = z.object({
+  when: z.pick(scheduleTimeSchema, { type: true, text: true }),
+  missed: z._default(z.enum(missedRunPolicies), 'run'),
   overlap: z._default(z.boolean(), false),
 });
 
-/** A field of a text that is filled in before the job runs: `{width}` stands for its value. */
-const blankSchema = z.object({
+/** A template field of a job file, filled in before the job runs: `{width}` is replaced by its value. */
+const templateFieldSchema = z.object({
   name: z.string(),
-  /** What to say, in a sentence. */
+  /** A sentence that describes what to enter. */
   about: z.string(),
-  /** What holds where nothing is said; null where something must be. */
+  /** The default value; null if the field is required. */
   value: z.nullable(z.string()),
 });
-export type Blank = z.infer<typeof blankSchema>;
+export type TemplateField = z.infer<typeof templateFieldSchema>;
 
-const savedSchema = z.object({
+const savedJobSchema = z.object({
   name: z.string(),
-  /** What it does, in a sentence. */
+  /** A one-sentence description of the job. */
   about: z.string(),
-  fields: z.array(blankSchema),
-  /** What the files end in that it is usually for, such as `jpg`; none where it is for any, or for something else. */
+  fields: z.array(templateFieldSchema),
+  /** The file extensions that the job is typically used on, such as `jpg`; none if it suits any file or takes no files. */
   endings: z.optional(z.array(z.string())),
   text: z.string(),
-  /** The machine that saved it; null for those that come with Skein. */
+  /** The machine that saved the job; null for built-in jobs. */
   by: z.nullable(nodeRefSchema),
   at: z.nullable(wallTimeSchema),
 });
-export type SavedJob = z.infer<typeof savedSchema>;
+export type SavedJob = z.infer<typeof savedJobSchema>;
 
 const savedName = z.string().check(z.regex(/^[\p{L}\p{N}][\p{L}\p{N} _.-]{0,59}$/u));
 
-/** Jobs as texts, in YAML or JSON: the long flags of `skein submit` and what follows them. */
+/** Job files in YAML or JSON, whose keys are the long flags of `skein submit`. */
 export const jobFiles = {
-  /** What a text asks for. Fails as `bad-input`, naming the line. */
+  /** Parses a job file. Fails with `bad-input`, naming the line. */
   read: procedure
     .input(
       z.object({
         text: z.string().check(z.maxLength(textCharsMax)),
-        /** That its paths are read against. */
+        /** The folder that relative paths are resolved against. */
         folder: z.string().check(z.maxLength(4_096)),
-        /** What messages call the text. */
+        /** The name of the job file in error messages. */
         name: z.optional(z.string().check(z.maxLength(4_096))),
-        /** Takes the place of the command of its only step. */
+        /** Replaces the command of the file's only step. */
         argv: z.optional(submissionSchema.shape.argv),
-        /** Values of its fields, where they are not the usual ones. */
+        /** Values for template fields, overriding their defaults. */
         values: z._default(z.record(z.string(), z.string().check(z.maxLength(4_096))), {}),
       }),
     )
     .output(
       z.object({
-        /** What its steps belong to. */
+        /** The name of the workflow that the steps belong to. */
         name: z.string(),
-        /** One without a name, or several that `plans.follow` takes. */
-        steps: z.array(followingSchema),
-        later: z.optional(laterSchema),
+        /** Either one unnamed step, or several steps to pass to `plans.follow`. */
+        steps: z.array(workflowStepSchema),
+        later: z.optional(deferralSchema),
       }),
     ),
-  /** The text that `read` takes for this job. */
+  /** Serialises a job to a job file that `read` accepts. */
   write: procedure
-    .input(z.object({ submission: submissionSchema, later: z.optional(laterSchema) }))
+    .input(z.object({ submission: submissionSchema, later: z.optional(deferralSchema) }))
     .output(z.object({ text: z.string() })),
-  /** What the swarm keeps for whoever wants to run it, and what comes with Skein, by their names. */
-  saved: procedure.output(z.object({ jobs: z.array(savedSchema) })),
+  /** Lists the jobs saved in the swarm and the built-in ones, by name. */
+  saved: procedure.output(z.object({ jobs: z.array(savedJobSchema) })),
   /**
-   * Keeps a text under a name, for all machines. Fails with `already-exists` where another machine has saved a different one, unless
-   * it may be replaced.
+   * Saves a job file under a name for all machines. Unless `replace` is set, fails with `already-exists` if another
+   * machine has saved a different one under that name.
    */
   save: procedure
     .input(z.object({ name: savedName, text: z.string(), replace: z._default(z.boolean(), false) }))

@@ -1,21 +1,21 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, provenanceSchema, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, provenanceSchema, wallTimeSchema } from './common-schemas.ts';
 
 const keySchema = z.string().check(z.minLength(1), z.maxLength(512));
 const valueSchema = z.string().check(z.maxLength(16_384));
 const revisionSchema = z.int().check(z.gte(0));
 const tokenSchema = z.int().check(z.gte(1));
 
-/** A key as it stands. Revisions are slots of the log: they order the changes of all keys. */
+/** The current state of a key. Revisions are log slots, so they order the changes of all keys. */
 export const kvEntrySchema = z.object({
   key: z.string(),
   value: z.string(),
   created: z.number(),
   revision: z.number(),
-  /** Puts since it was created, that one included. */
+  /** The number of puts since the key was created, including the first. */
   version: z.number(),
-  /** The machine whose session it ends with; null for a key that stays. */
+  /** The machine whose session the key is bound to; null for a persistent key. */
   endsWith: z.nullable(nodeRefSchema),
   by: nodeRefSchema,
   at: wallTimeSchema,
@@ -37,7 +37,10 @@ export type KvChange = z.infer<typeof kvChangeSchema>;
 
 const relationSchema = z.enum(['equal', 'not-equal', 'less', 'greater']);
 
-/** What must hold for the first branch. A key that is not there has revision, creation and version 0 and equals no value. */
+/**
+ * A condition for a transaction's `then` branch. A missing key has revision, creation and version 0 and equals no
+ * value.
+ */
 export const kvCompareSchema = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('value'),
@@ -63,7 +66,7 @@ export const kvCompareSchema = z.discriminatedUnion('type', [
     relation: z._default(relationSchema, 'equal'),
     version: revisionSchema,
   }),
-  /** That lock is held with that token now: a writer that lost its lock writes nothing. */
+  /** True if the lock is currently held with this fencing token, so a writer that lost its lock writes nothing. */
   z.object({ type: z.literal('lock'), name: z.string().check(z.minLength(1), z.maxLength(200)), token: tokenSchema }),
 ]);
 
@@ -72,7 +75,7 @@ export const kvOperationSchema = z.discriminatedUnion('type', [
     type: z.literal('put'),
     key: keySchema,
     value: valueSchema,
-    /** The key is removed when this machine's present session ends. */
+    /** The key is removed when this machine's current session ends. */
     withSession: z._default(z.boolean(), false),
   }),
   z.object({ type: z.literal('delete'), key: keySchema }),
@@ -89,29 +92,32 @@ export const kvTransactionSchema = z.object({
 });
 export type KvTransactionInput = z.input<typeof kvTransactionSchema>;
 
-/** `previous`: the revision that was replaced, 0 when there was no such key. */
-export const kvAnswerSchema = z.discriminatedUnion('type', [
+/** The result of one operation. `previous` is the revision that was replaced, or 0 if the key did not exist. */
+export const kvOperationResultSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('put'), key: z.string(), previous: z.number(), version: z.number() }),
   z.object({ type: z.literal('deleted'), key: z.string(), previous: z.number() }),
   z.object({ type: z.literal('got'), key: z.string(), entry: z.nullable(kvEntrySchema) }),
 ]);
 
-/** `stale`: this machine's own copy at once, with its age; otherwise the answer counts everything written before the question. */
+/**
+ * With `stale`, the local copy is returned immediately with its age. Otherwise the read reflects every write completed
+ * before it.
+ */
 const stale = z._default(z.boolean(), false);
 
 const rangeFields = {
-  /** Keys that begin with this. Excludes `from` and `to`. */
+  /** Selects keys with this prefix. Cannot be combined with `from` or `to`. */
   prefix: z.optional(z.string().check(z.maxLength(512))),
-  /** From this key on. */
+  /** Start of the range, inclusive. */
   from: z.optional(z.string().check(z.maxLength(512))),
-  /** Up to this key, without it. */
+  /** End of the range, exclusive. */
   to: z.optional(z.string().check(z.maxLength(512))),
 };
 
 export const kvWatchFrameSchema = z.object({
-  /** Everything up to this slot has been told: a later watch begins at the next one. */
+  /** All changes up to this slot have been delivered; resume a watch from the next slot. */
   through: z.number(),
-  /** In the order of the log; a revision is never split over two frames. Empty in the first frame of a watch from now. */
+  /** In log order; a revision is never split across frames. Empty in the first frame of a watch that starts from now. */
   changes: z.array(kvChangeSchema),
 });
 export type KvWatchFrame = z.infer<typeof kvWatchFrameSchema>;
@@ -120,13 +126,13 @@ export const kv = {
   get: procedure
     .input(z.object({ key: keySchema, stale }))
     .output(z.object({ entry: z.nullable(kvEntrySchema), provenance: provenanceSchema })),
-  /** Keys of a range in order of their code units. `next`: where the following page begins, null at the end. */
+  /** Lists the keys of a range in code-unit order. `next` is the start of the following page, or null at the end. */
   range: procedure
     .input(
       z.object({
         ...rangeFields,
         limit: z._default(z.int().check(z.gte(1), z.lte(1_000)), 100),
-        /** Values are answered as empty texts. */
+        /** Returns empty strings instead of the values. */
         keysOnly: z._default(z.boolean(), false),
         stale,
       }),
@@ -134,7 +140,7 @@ export const kv = {
     .output(
       z.object({
         entries: z.array(kvEntrySchema),
-        /** Keys in the whole range. */
+        /** The number of keys in the whole range. */
         total: z.number(),
         next: z.nullable(z.string()),
         provenance: provenanceSchema,
@@ -144,8 +150,8 @@ export const kv = {
     .input(z.object({ key: keySchema, value: valueSchema, withSession: z._default(z.boolean(), false) }))
     .output(z.object({ revision: z.number(), previous: z.number(), version: z.number() })),
   /**
-   * Puts only if the key still is as expected: `revision` (0: there is no such key) or `expected` (null: likewise).
-   * Fails with `precondition-failed` otherwise.
+   * Puts only if the key still has the given `revision` (0 for a missing key) or `expected` value (null for a missing
+   * key). Otherwise fails with `precondition-failed`.
    */
   compareAndSet: procedure
     .input(
@@ -158,22 +164,25 @@ export const kv = {
       }),
     )
     .output(z.object({ revision: z.number(), version: z.number() })),
-  /** With `revision` only while the key has it: `precondition-failed` otherwise. */
+  /**
+   * If `revision` is given, deletes only if the key still has that revision; otherwise fails with
+   * `precondition-failed`.
+   */
   delete: procedure
     .input(z.object({ key: keySchema, revision: z.optional(tokenSchema) }))
     .output(z.object({ deleted: z.boolean(), revision: z.number() })),
-  /** Several keys in one entry, all or nothing; `succeeded` says which branch took effect. */
+  /** Operates atomically on several keys in one log entry; `succeeded` tells which branch was taken. */
   transact: procedure
     .input(kvTransactionSchema)
-    .output(z.object({ succeeded: z.boolean(), revision: z.number(), answers: z.array(kvAnswerSchema) })),
+    .output(z.object({ succeeded: z.boolean(), revision: z.number(), answers: z.array(kvOperationResultSchema) })),
   /**
-   * Every change of a range from `fromRevision` on (default: from now), without a gap. Fails with `precondition-failed`,
-   * naming the oldest revision there is, when the first of them are no longer kept.
+   * Streams every change in a range from `fromRevision` (default: now), without gaps. If those changes are no longer
+   * retained, fails with `precondition-failed` and names the oldest available revision.
    */
   watch: procedure
     .input(z.object({ ...rangeFields, key: z.optional(keySchema), fromRevision: z.optional(tokenSchema) }))
     .output(eventIterator(kvWatchFrameSchema)),
-  /** How full the store is, and from where a watch may begin. */
+  /** Returns how full the store is, and the oldest revision a watch can start from. */
   usage: procedure.output(
     z.object({
       keys: z.number(),

@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const modeSchema = z.enum(['exclusive', 'shared', 'permit']);
 
@@ -10,27 +10,27 @@ const holderSchema = z.object({
   label: z.string(),
   token: z.number(),
   since: wallTimeSchema,
-  /** As the coordinator sees the holder's session; null when no coordinator is heard. */
+  /** The remaining lease of the holder's session according to the coordinator; null if no coordinator is reachable. */
   leaseLeftMs: z.nullable(z.number()),
-  /** 0 when the session has ended and the holder outlives it. */
+  /** 0 if the holder's session has ended but the lock outlives it. */
   leaseMs: z.number(),
   reachable: z.boolean(),
   mode: modeSchema,
-  /** Outlives its session: only a release by its machine or by force frees it. */
+  /** The lock outlives the holder's session: only a release by that machine or a forced release frees it. */
   keeps: z.boolean(),
-  /** How long nobody takes its place if it loses the lock. */
+  /** The lock delay: how long the lock is withheld from others if this holder loses it. */
   delayMs: z.number(),
 });
 
 export const lockSchema = z.object({
   name: z.string(),
-  /** The first of the holders. */
+  /** The first entry of `holders`. */
   holder: z.nullable(holderSchema),
-  /** In the order of their grants. Readers that came in together share a token. */
+  /** In grant order. Readers that were granted together share a token. */
   holders: z.array(holderSchema),
-  /** Of a semaphore in use; null for a lock of readers and writers. */
+  /** The permit count of a semaphore in use; null for a read-write lock. */
   permits: z.nullable(z.number()),
-  /** Holders that lost the lock without giving it back; their places stay taken until the delay is over. */
+  /** Holders that lost the lock without releasing it. They still count as holders until their lock delay expires. */
   delays: z.array(
     z.object({
       node: nodeRefSchema,
@@ -38,11 +38,11 @@ export const lockSchema = z.object({
       token: z.number(),
       at: wallTimeSchema,
       delayMs: z.number(),
-      /** As the coordinator counts it; null on other machines. */
+      /** The remaining delay as measured by the coordinator; null on other machines. */
       leftMs: z.nullable(z.number()),
     }),
   ),
-  /** First come, first served. `names`: everything it asks for together. */
+  /** The wait queue, first come first served. `names` lists all locks that a waiter requests together. */
   waiters: z.array(
     z.object({
       node: nodeRefSchema,
@@ -53,11 +53,17 @@ export const lockSchema = z.object({
       names: z.array(z.string()),
     }),
   ),
-  /** Places in line that a machine keeps ready for programs of its own that come and go. They give way to other machines. */
+  /**
+   * Standby claims: wait-queue positions that a machine reserves for local clients that lock repeatedly. They yield to
+   * other machines.
+   */
   ready: z.array(z.object({ node: nodeRefSchema, places: z.number() })),
-  /** `delayed`: lost by its holder, and not given to anyone yet. `uncertain`: no coordinator is heard, the holder may have changed. */
+  /**
+   * `delayed`: lost by its holder and not yet granted again. `uncertain`: no coordinator is reachable, so the holder
+   * may have changed.
+   */
   state: z.enum(['held', 'free', 'delayed', 'uncertain']),
-  /** The latest holders, newest first, with their tokens. `remark`: who took it by force and why. */
+  /** The most recent holders with their tokens, newest first. `remark` says who forced a release and why. */
   history: z.array(
     z.object({
       node: nodeRefSchema,
@@ -79,15 +85,15 @@ const nameSchema = z.string().check(z.minLength(1), z.maxLength(200));
 
 const namesSchema = z.array(nameSchema).check(z.minLength(1), z.maxLength(16));
 
-const wishFields = {
+const requestFields = {
   name: nameSchema,
-  /** Further locks, of the same kind, all or none of them in one entry. */
+  /** Further locks in the same mode, acquired all or none in one log entry. */
   also: z._default(z.array(nameSchema).check(z.maxLength(15)), []),
   label: z._default(z.string().check(z.maxLength(200)), ''),
   mode: z._default(modeSchema, 'exclusive'),
-  /** For `permit`: how many may hold it at a time. */
+  /** For mode `permit`: the maximum number of concurrent holders. */
   permits: z._default(z.int().check(z.gte(1), z.lte(1_000)), 1),
-  /** How long nobody takes its place if it loses the lock; never after a release. */
+  /** The lock delay: how long the lock is withheld from others if this holder loses it. Does not apply after a release. */
   delayMs: z._default(z.int().check(z.gte(0), z.lte(3_600_000)), 15_000),
 };
 
@@ -98,12 +104,12 @@ export const lockHoldEventSchema = z.discriminatedUnion('type', [
     token: z.number(),
     leaseMs: z.number(),
     /**
-     * For the variable `SKEIN_TREE` of a program that works under the lock, behind what that holds and a comma: by it
-     * `guard` finds, on Linux, what leaves the program's process group.
+     * A marker to append, after a comma, to the `SKEIN_TREE` variable of a process that runs under the lock. On Linux
+     * `guard` uses it to find descendants that leave the process group.
      */
     mark: z.optional(z.string()),
   }),
-  /** The lease could not be renewed in time: whoever holds must stop now. */
+  /** The lease could not be renewed in time: the holder must stop now. */
   z.object({ type: z.literal('lost'), reason: z.string() }),
 ]);
 
@@ -111,39 +117,39 @@ export const locks = {
   list: procedure.output(viewOf(locksViewSchema)),
   watch: procedure.output(eventIterator(viewOf(locksViewSchema))),
   /**
-   * Holds a lock for as long as the caller keeps reading. First `waiting` (if it must wait), then `granted`;
-   * `lost` at once when the lease may be over. Ending the call releases the lock.
+   * Holds a lock for as long as the caller reads the stream. Emits `waiting` (if it must wait), then `granted`, and
+   * `lost` as soon as the lease may have expired. Ending the call releases the lock.
    */
   hold: procedure
     .input(
       z.object({
-        ...wishFields,
+        ...requestFields,
         wait: z._default(z.boolean(), true),
         waitMs: z.optional(z.number()),
       }),
     )
     .output(eventIterator(lockHoldEventSchema)),
   /**
-   * Takes a lock that outlives this call, this process and its session: only `release` here or force frees it.
-   * Waits up to `waitMs` (0: not at all); fails with `precondition-failed` or `timed-out`.
+   * Acquires a lock that outlives this call, this process and its session: only `release` on this machine or a forced
+   * release frees it. Waits up to `waitMs` (0: no waiting); fails with `precondition-failed` or `timed-out`.
    */
   acquire: procedure
-    .input(z.object({ ...wishFields, waitMs: z._default(z.number(), 0) }))
+    .input(z.object({ ...requestFields, waitMs: z._default(z.number(), 0) }))
     .output(z.object({ token: z.number(), names: z.array(z.string()) })),
-  /** Gives back what `acquire` took on this machine, all of `names` or none. */
+  /** Releases locks taken with `acquire` on this machine, either all of `names` or none. */
   release: procedure
     .input(z.object({ names: namesSchema, token: z.number() }))
     .output(z.object({ released: z.boolean() })),
-  /** A writer that holds a lock through this node reads on, with the same token. */
+  /** Downgrades an exclusive lock held through this node to a shared one, keeping the token. */
   downgrade: procedure
     .input(z.object({ name: nameSchema, token: z.number() }))
     .output(z.object({ downgraded: z.boolean() })),
   show: procedure.input(z.object({ name: nameSchema })).output(viewOf(lockSchema)),
   /**
-   * Tells which process group works under a held lock. Before the lock is given up, or may be lost, it is asked to end and
-   * killed: also when the node hangs or dies, or the caller does. Without `pid` a program with the mark
-   * is about to start: whoever dies in between leaves nothing behind. `isOver`: its program has ended by itself, and what that left
-   * in sessions of their own, such as a service, may stay.
+   * Registers the process group that runs under a held lock. Before the lock is released or may be lost, the group is
+   * asked to stop and then killed, even if the node or the caller hangs or dies. A call without `pid` announces a
+   * process that is about to start with the `mark`, so a crash in between leaves no orphan. `isOver` reports that the
+   * process exited by itself; descendants in their own sessions, such as a service, may then keep running.
    */
   guard: procedure
     .input(
@@ -155,7 +161,7 @@ export const locks = {
       }),
     )
     .output(z.object({ guarded: z.boolean() })),
-  /** Takes the lock from its holder; fails with `precondition-failed` unless the token is still the one given. */
+  /** Takes the lock from its holder. Fails with `precondition-failed` if the current token is not the given one. */
   forceRelease: procedure
     .input(
       z.object({ name: nameSchema, token: z.number(), reason: z.string().check(z.minLength(1), z.maxLength(400)) }),

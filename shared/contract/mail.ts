@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const boxName = z
   .string()
@@ -12,58 +12,59 @@ export const mailboxSchema = z.object({
   messages: z.number(),
   bytes: z.number(),
   oldestAt: wallTimeSchema,
-  /** Whose messages they are. */
+  /** Message counts per sender. */
   from: z.array(z.object({ machine: nodeRefSchema, messages: z.number() })),
-  /** A program reads them at this moment. */
+  /** Whether a client is currently reading the mailbox. */
   isRead: z.boolean(),
 });
 export type Mailbox = z.infer<typeof mailboxSchema>;
 
-export const outgoingSchema = z.object({
+export const outgoingMessageSchema = z.object({
   id: z.number(),
   to: nodeRefSchema,
   box: z.string(),
   bytes: z.number(),
   at: wallTimeSchema,
-  /** It was not taken in time, and goes no more. */
+  /** The message was not accepted in time and will not be sent again. */
   isGivenUp: z.boolean(),
-  /** Why it is still here; empty while it is on its way. */
+  /** Why the message is still undelivered; empty while it is in transit. */
   reason: z.string(),
 });
-export type OutgoingMessage = z.infer<typeof outgoingSchema>;
+export type OutgoingMessage = z.infer<typeof outgoingMessageSchema>;
 
 const mailViewSchema = z.object({
-  /** Of this machine, those in which something waits. */
+  /** This machine's non-empty mailboxes. */
   boxes: z.array(mailboxSchema),
-  /** What other machines do not have yet, the oldest first. */
-  outbox: z.array(outgoingSchema),
+  /** Messages not yet delivered to other machines, oldest first. */
+  outbox: z.array(outgoingMessageSchema),
 });
 export type MailView = z.infer<typeof mailViewSchema>;
 
 const messageSchema = z.object({
   id: z.number(),
   from: nodeRefSchema,
-  /** When it came here. */
+  /** When the message arrived on this machine. */
   at: wallTimeSchema,
   body: z.string(),
 });
 export type MailMessage = z.infer<typeof messageSchema>;
 
-export const mailNewsSchema = z.discriminatedUnion('type', [
+export const mailEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('message'), ...messageSchema.shape }),
-  /** Nothing waits now. */
+  /** The mailbox is currently empty. */
   z.object({ type: z.literal('empty') }),
-  /** Another program reads this box; this one is next. */
+  /** Another client is reading this mailbox; this client is next. */
   z.object({ type: z.literal('behind') }),
 ]);
 
-/** Messages from programs to programs of a named machine, which keeps them until they are read. */
+/** Messages between clients, addressed to a named machine, which stores them until they are read. */
 export const mail = {
   list: procedure.output(viewOf(mailViewSchema)),
   watch: procedure.output(eventIterator(viewOf(mailViewSchema))),
   /**
-   * Answers with `arrived` once the other machine has it on its disk, or without when that cannot be now: then it waits here and goes
-   * later. With `wait` it answers only when it has arrived. What the other machine refuses is a failure, and nothing of it stays.
+   * Returns `arrived: true` once the message is on the recipient's disk. If that is not possible now, returns false and
+   * delivers the message later; with `wait`, returns only after delivery. If the recipient refuses the message, the
+   * call fails and the message is dropped.
    */
   send: procedure
     .input(
@@ -72,14 +73,14 @@ export const mail = {
         box: boxName,
         body: z.string().check(z.maxLength(65_536)),
         wait: z._default(z.boolean(), false),
-        /** Sent again with the same one, it is the same message. */
+        /** Idempotency key: sending again with the same key does not create a second message. */
         key: z.optional(z.uuid()),
       }),
     )
     .output(z.object({ id: z.number(), arrived: z.boolean(), reason: z.string() })),
-  /** Takes back what still waits here. */
+  /** Withdraws a message that is still in the outbox. */
   withdraw: procedure.input(z.object({ id })).output(z.object({})),
-  /** Messages of a box, which stay there: those that are read next, or the newest. */
+  /** Lists messages without removing them: either the next to be read, or the newest. */
   show: procedure
     .input(
       z.object({
@@ -89,10 +90,13 @@ export const mail = {
       }),
     )
     .output(z.object({ messages: z.array(messageSchema) })),
-  /** One message after the other, each when the one before is confirmed. What was not confirmed is told again to the next reader. */
-  read: procedure.input(z.object({ box: boxName })).output(eventIterator(mailNewsSchema)),
-  /** The message has been dealt with and goes. To say so again does no harm. */
+  /**
+   * Streams messages one at a time, each after the previous one is confirmed. An unconfirmed message is redelivered to
+   * the next reader.
+   */
+  read: procedure.input(z.object({ box: boxName })).output(eventIterator(mailEventSchema)),
+  /** Acknowledges and deletes a message. Idempotent. */
   confirm: procedure.input(z.object({ id })).output(z.object({})),
-  /** Takes away one message, or all that are there. */
+  /** Deletes one message, or all messages in the mailbox. */
   clear: procedure.input(z.object({ box: boxName, id: z.optional(id) })).output(z.object({ count: z.number() })),
 };

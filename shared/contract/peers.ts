@@ -1,10 +1,16 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { answersMax, filesPerSecondMin, lentMemoryMin, onlyMax, programCharsMax } from '../domain/accept-limits.ts';
+import {
+  consentsMax,
+  filesPerSecondMin,
+  sharedMemoryMin,
+  allowlistEntriesMax,
+  programCharsMax,
+} from '../domain/accept-limits.ts';
 import { allowedNameCharsMax } from '../domain/allowed-commands.ts';
-import { anyTime } from '../domain/lending.ts';
+import { noSharingConditions } from '../domain/sharing-conditions.ts';
 import { absences, coordinationPins, roles } from '../domain/member.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { loads } from './machine-load.ts';
 
 export const acceptSchema = z.discriminatedUnion('from', [
@@ -13,8 +19,8 @@ export const acceptSchema = z.discriminatedUnion('from', [
   z.object({ from: z.literal('listed'), members: z.array(z.string()) }),
 ]);
 
-/** As `MachineFacts` describes it. */
-export const machineFactsSchema = z.object({
+/** See `MachineAttributes` for the meaning of the fields. */
+export const machineAttributesSchema = z.object({
   os: z.string(),
   arch: z.string(),
   processor: z.string(),
@@ -31,60 +37,63 @@ export const peerSchema = z.object({
   self: z.boolean(),
   role: z.enum(roles),
   state: z.enum(['online', 'unreachable', 'never-seen']),
-  /** What an unreachable one said that it would be when it was last heard. */
+  /** The kind of absence that an unreachable machine announced before it left. */
   away: z.optional(z.enum(absences)),
-  /** Seat in the present voter configuration. */
+  /** Whether the machine is a voter in the current configuration. */
   voter: z.boolean(),
   coordinator: z.boolean(),
-  /** How much it is wanted as coordinator, from the log; null while nothing was decided about a machine without a seat. */
+  /** The machine's priority as coordinator, from the log; null for a non-voter that has not been ranked yet. */
   rank: z.nullable(z.number()),
   pin: z.enum(coordinationPins),
   os: z.string(),
   arch: z.string(),
   memoryBytes: z.nullable(z.number()),
-  /** What it can do, as it last said, also while it is away; absent while it has not. */
-  facts: z.optional(machineFactsSchema),
+  /** The machine's last reported attributes, also while it is offline; absent if it never reported them. */
+  facts: z.optional(machineAttributesSchema),
   slots: z.nullable(z.number()),
   running: z.number(),
-  /** 0 to 1 of all cores, as the machine last said; null when it has not. */
+  /** The last reported CPU usage, from 0 to 1 across all cores; null if not reported. */
   load: z.nullable(z.number()),
   loadAgeMs: z.nullable(z.number()),
-  /** Of the Skein it runs, as it said when it last began a run; empty when it has not said. */
+  /** The Skein version that the machine reported when it last started; empty if not reported. */
   version: z._default(z.string(), ''),
-  /** The highest feature level of that; null when it has not said. */
+  /** The highest feature level that its version supports; null if not reported. */
   supports: z._default(z.nullable(z.number()), null),
-  /** What it runs for others, in words. */
+  /** A description of what the machine runs for other members. */
   accepts: z.string(),
   rttMs: z.nullable(z.number()),
   addresses: z.array(z.string()),
-  /** The member that relays the connection to it; absent if that is direct, or there is none. */
+  /** The member that relays the connection to this peer; absent if the connection is direct or there is none. */
   via: z.optional(nodeRefSchema),
-  /** Absent for machines that are here, or that nobody may wake; otherwise how long ago it was woken, and how often, if it was. */
+  /**
+   * Absent for machines that are online or may not be woken. Otherwise, how long ago and how often the machine was sent
+   * a wake-up.
+   */
   wakeable: z.optional(z.object({ wokenAgoMs: z.nullable(z.number()), times: z.number() })),
-  /** Slots of the log this machine is known to hold, for voters and learners the coordinator hears. */
+  /** How many log slots the machine is known to hold, for voters and learners in contact with the coordinator. */
   committed: z.nullable(z.number()),
   lastSeen: z.nullable(wallTimeSchema),
   joinedAt: wallTimeSchema,
 });
 export type Peer = z.infer<typeof peerSchema>;
 
-/** Machines run different versions of Skein: what the newest one brought waits for all of them. */
-export const versionsSchema = z.object({
-  /** Feature levels: what the swarm uses, and the highest that this machine supports. */
+/** Reported when machines run different Skein versions: new features stay off until all machines support them. */
+export const versionSkewSchema = z.object({
+  /** The feature level that the swarm uses, and the highest that this machine supports. */
   level: z.number(),
   supports: z.number(),
-  /** Names of machines that run an older version, or have not said what they run. */
+  /** Names of machines that run an older version or have not reported their version. */
   waitsFor: z.array(z.string()),
-  /** The same in a sentence. */
+  /** The version skew as a sentence for display. */
   words: z.string(),
 });
 
-export type Versions = z.infer<typeof versionsSchema>;
+export type VersionSkew = z.infer<typeof versionSkewSchema>;
 
 export const peersViewSchema = z.object({
   peers: z.array(peerSchema),
-  /** Null as a rule. */
-  versions: z._default(z.nullable(versionsSchema), null),
+  /** Null unless versions differ. */
+  versions: z._default(z.nullable(versionSkewSchema), null),
 });
 export type PeersView = z.infer<typeof peersViewSchema>;
 
@@ -94,9 +103,12 @@ export const peers = {
   ping: procedure.input(z.object({ id: z.string() })).output(z.object({ rttMs: z.number() })),
   /** Connects to the member at `HOST[:PORT]` and remembers the address. Fails with `bad-input`, `not-a-member` or `peer-unreachable`. */
   connect: procedure.input(z.object({ address: z.string().check(z.maxLength(300)) })).output(nodeRefSchema),
-  /** How busy machines were, in the last day at most. */
+  /** Returns the load history of machines, for the last day at most. */
   loads,
-  /** Whether a machine has these programs, and in which versions: null where it does not say. It answers those whose work it runs. */
+  /**
+   * Asks a machine whether it has these executables, and their versions; null where it does not tell. A machine answers
+   * only members whose tasks it accepts.
+   */
   programs: procedure
     .input(
       z.object({
@@ -111,13 +123,14 @@ export const peers = {
         ),
       }),
     ),
-  /** Says what is asked of a machine as coordinator; all members take it over. Needs the admin role. */
+  /** Sets a machine's coordinator preference for the whole swarm. Requires the admin role. */
   pin: procedure
     .input(z.object({ id: z.string(), pin: z.enum(coordinationPins) }))
     .output(z.object({ pin: z.enum(coordinationPins) })),
   /**
-   * Has a machine that sleeps woken by those that are in its network, and answers who that was. It takes a minute until it is here. Fails
-   * with `not-authorised` where its owner does not allow it, and `peer-unreachable` where nobody is in its network.
+   * Asks the members on a sleeping machine's network to wake it, and returns which members did. The machine takes about
+   * a minute to come online. Fails with `not-authorised` if its owner does not allow waking, or `peer-unreachable` if
+   * no member is on its network.
    */
   wake: procedure.input(z.object({ id: z.string() })).output(z.object({ by: z.array(nodeRefSchema) })),
   /** Asks the distributed hash table which members are closest to a key, by XOR distance. */
@@ -129,97 +142,97 @@ export const peers = {
   ),
 };
 
-/** `until` null: until somebody at the machine says so. */
+/** A null `until` means paused until the machine's user resumes it. */
 export const pauseSchema = z.nullable(z.object({ until: z.nullable(wallTimeSchema) }));
 
-/** As `LendingTerms` describes it. */
-const termsSchema = z.object({
+/** See `SharingConditions` for the meaning of the fields. */
+const sharingConditionsSchema = z.object({
   hours: z.string().check(z.maxLength(1_000)),
   onMains: z.boolean(),
   nobodyHere: z.boolean(),
 });
 
-/** What the owner has said for good about what is asked first: of all that a machine submits, or of a program. */
-const standingAnswerSchema = z.object({
+/** The owner's permanent answer to consent requests, either for everything a machine submits or for one executable. */
+const standingConsentSchema = z.object({
   about: z.enum(['machine', 'program']),
   value: z.string(),
-  /** What people call it. */
+  /** The display name of the machine or executable. */
   name: z.string(),
   yes: z.boolean(),
 });
-export type StandingAnswer = z.infer<typeof standingAnswerSchema>;
+export type StandingConsent = z.infer<typeof standingConsentSchema>;
 
-/** Work of another machine that waits for a yes of the owner: all that it submits to one program. */
-export const ownerQuestionSchema = z.object({
-  /** Its first job, by which it is answered. */
+/** Work that awaits the owner's consent: all jobs of one machine that use the same executable. */
+export const consentRequestSchema = z.object({
+  /** The id of the first job, which identifies the request when answering. */
   id: z.number(),
   jobs: z.array(z.number()),
   name: z.string(),
   machine: nodeRefSchema,
   program: z.string(),
   command: z.string(),
-  /** That wait. */
+  /** The number of waiting tasks. */
   tasks: z.number(),
   since: wallTimeSchema,
 });
-export type OwnerQuestion = z.infer<typeof ownerQuestionSchema>;
+export type ConsentRequest = z.infer<typeof consentRequestSchema>;
 
-/** A command that an owner allows as it is, as people read it. */
+/** A command that the owner allows exactly as written, formatted for display. */
 const allowedCommandSchema = z.object({
   command: z.string(),
-  /** Its blanks that others fill in: with a whole number, or with plain words. */
+  /** The placeholders that submitters may fill in: `numbers` with an integer, `words` with plain words. */
   numbers: z.array(z.string()),
   words: z.array(z.string()),
-  /** Its program, where that is known to start whatever it is told to: the files of a job may tell it. */
+  /** The command's executable, if it is known to launch arbitrary commands, which a job's files could then control. */
   starter: z.nullable(z.string()),
 });
-export type AllowedCommandShown = z.infer<typeof allowedCommandSchema>;
+export type AllowedCommandView = z.infer<typeof allowedCommandSchema>;
 
-const savedChoiceSchema = z.object({
+const allowedSavedJobSchema = z.object({
   name: z.string(),
   commands: z.array(allowedCommandSchema),
-  /** Whether the saved job still has these commands. If not, what is made from it now does not run. */
+  /** Whether the saved job still has these commands. If not, jobs newly created from it do not run. */
   state: z.enum(['same', 'changed', 'gone']),
 });
-export type SavedChoice = z.infer<typeof savedChoiceSchema>;
+export type AllowedSavedJob = z.infer<typeof allowedSavedJobSchema>;
 
-const savedOfferSchema = z.object({
+const savedJobOptionSchema = z.object({
   name: z.string(),
   about: z.string(),
   commands: z.array(allowedCommandSchema),
-  /** Stands for these commands: `policy.set` takes it, and allows no others. */
+  /** A fingerprint of these commands. Given to `policy.set`, it ensures that no other commands are allowed. */
   mark: z.string(),
-  /** Why it cannot be allowed as it is; null where it can. */
+  /** Why the saved job cannot be allowed; null if it can. */
   refusal: z.nullable(z.string()),
 });
-export type SavedOffer = z.infer<typeof savedOfferSchema>;
+export type SavedJobOption = z.infer<typeof savedJobOptionSchema>;
 
 const ownerPolicySchema = z.object({
   accepts: acceptSchema,
-  /** Of that only these programs, and saved jobs as `saved:NAME`; empty for any. */
+  /** Restricts accepted work to these executables and saved jobs (`saved:NAME`); empty for no restriction. */
   only: z._default(z.array(z.string()), []),
-  /** What the saved jobs among them were when the owner allowed them. */
-  saved: z._default(z.array(savedChoiceSchema), []),
-  /** The owner is asked before anything of another machine runs. */
+  /** The saved jobs in `only`, as they were when the owner allowed them. */
+  saved: z._default(z.array(allowedSavedJobSchema), []),
+  /** Whether the owner is asked before any task of another machine runs. */
   asks: z._default(z.boolean(), false),
-  answers: z._default(z.array(standingAnswerSchema), []),
-  /** The work of others gets so many cores and so much memory, all together; null for all that there is. */
+  answers: z._default(z.array(standingConsentSchema), []),
+  /** The total cores and memory available to other members' tasks; null for no limit. */
   cores: z._default(z.nullable(z.number()), null),
   memoryBytes: z._default(z.nullable(z.number()), null),
   slots: z.number(),
-  /** When it runs them. Its own jobs always run. */
-  when: z._default(termsSchema, anyTime),
+  /** When the machine runs other members' tasks. Its own jobs always run. */
+  when: z._default(sharingConditionsSchema, noSharingConditions),
   /** Other machines may wake this one when work waits for it. */
   wakes: z._default(z.boolean(), false),
   /** Prevents idle sleep while the machine runs tasks or transfers files on mains. Absent from older nodes, which cannot. */
   staysAwake: z.optional(z.boolean()),
-  /** While it is paused the machine takes no new tasks, whatever else its owner allows. */
+  /** While paused, the machine takes no new tasks, regardless of the other settings. */
   paused: z._default(pauseSchema, null),
-  /** Files that work has left here take at most this; null leaves it to the machine. */
+  /** The quota for files retained from jobs; null lets the machine choose. */
   keepBytes: z._default(z.nullable(z.number()), null),
-  /** Bytes of files that come here in a second at most, and that go from here; null for any number. */
+  /** The bandwidth limit for file transfers in each direction, in bytes per second; null for no limit. */
   filesPerSecond: z._default(z.nullable(z.number()), null),
-  /** Words by which jobs ask for this machine. */
+  /** Tags that jobs can use to select this machine. */
   tags: z._default(z.array(z.string()), []),
 });
 
@@ -229,22 +242,24 @@ export const policy = {
     .input(
       z.object({
         accepts: z.optional(acceptSchema),
-        only: z.optional(z.array(z.string().check(z.maxLength(programCharsMax))).check(z.maxLength(onlyMax))),
-        /** Saved jobs among them that are allowed as they are now. Others stay as they were when they were chosen. */
+        only: z.optional(
+          z.array(z.string().check(z.maxLength(programCharsMax))).check(z.maxLength(allowlistEntriesMax)),
+        ),
+        /** Saved jobs in `only` to allow in their current form. The others stay as they were when first allowed. */
         anew: z.optional(
           z
             .array(z.object({ name: z.string().check(z.maxLength(allowedNameCharsMax)), mark: z.optional(z.string()) }))
-            .check(z.maxLength(onlyMax)),
+            .check(z.maxLength(allowlistEntriesMax)),
         ),
         asks: z.optional(z.boolean()),
-        /** Those that still hold. */
+        /** The standing answers to keep. */
         answers: z.optional(
-          z.array(z.pick(standingAnswerSchema, { about: true, value: true })).check(z.maxLength(answersMax)),
+          z.array(z.pick(standingConsentSchema, { about: true, value: true })).check(z.maxLength(consentsMax)),
         ),
         cores: z.optional(z.nullable(z.int().check(z.gte(1), z.lte(1_024)))),
-        memoryBytes: z.optional(z.nullable(z.int().check(z.gte(lentMemoryMin)))),
+        memoryBytes: z.optional(z.nullable(z.int().check(z.gte(sharedMemoryMin)))),
         slots: z.optional(z.number().check(z.gte(0), z.lte(1_024))),
-        when: z.optional(termsSchema),
+        when: z.optional(sharingConditionsSchema),
         wakes: z.optional(z.boolean()),
         staysAwake: z.optional(z.boolean()),
         keepBytes: z.optional(z.nullable(z.int().check(z.gte(0)))),
@@ -253,18 +268,18 @@ export const policy = {
       }),
     )
     .output(ownerPolicySchema),
-  /** Takes no new tasks for so long, or until `resume`; tasks that run go on. Kept across restarts. */
+  /** Stops taking new tasks for `forMs` or until `resume`; running tasks continue. Persists across restarts. */
   pause: procedure
     .input(z.object({ forMs: z.nullable(z.number().check(z.gte(1_000), z.lte(31_536_000_000))) }))
     .output(ownerPolicySchema),
   resume: procedure.output(ownerPolicySchema),
-  /** The saved jobs that an owner can choose, each with what that would allow. */
-  offers: procedure.output(z.array(savedOfferSchema)),
-  /** What waits until the owner of this machine says yes. */
-  questions: procedure.output(z.array(ownerQuestionSchema)),
+  /** Lists the saved jobs that the owner can allow, each with the commands that this would permit. */
+  offers: procedure.output(z.array(savedJobOptionSchema)),
+  /** Lists the work that awaits the owner's consent. */
+  questions: procedure.output(z.array(consentRequestSchema)),
   /**
-   * The word of the owner about a job that waits for it, or for good about whatever its machine submits, or about its program. Fails
-   * with `not-found` for a job that waits for none.
+   * Records the owner's decision on a waiting job; with `always`, also for everything from its machine or with its
+   * executable. Fails with `not-found` if the job is not awaiting consent.
    */
   answer: procedure
     .input(z.object({ job: z.number(), yes: z.boolean(), always: z.optional(z.enum(['machine', 'program'])) }))

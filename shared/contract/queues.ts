@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const nameSchema = z
   .string()
@@ -10,14 +10,14 @@ const delayMsMax = 30 * 24 * 3_600_000;
 
 export const queueSchema = z.object({
   name: z.string(),
-  /** Messages by where they are; `resting` ones wait for their time, `failed` ones for a person. */
+  /** Message counts by state. `resting` messages are delayed; `failed` ones wait for a user to retry or purge them. */
   ready: z.number(),
   taken: z.number(),
   resting: z.number(),
   failed: z.number(),
-  /** Since it was made. */
+  /** Messages completed since the queue was created. */
   done: z.number(),
-  /** Programs that wait for a message. */
+  /** The number of consumers waiting for a message. */
   waiting: z.number(),
   bytes: z.number(),
 });
@@ -25,18 +25,18 @@ export type Queue = z.infer<typeof queueSchema>;
 
 const messageSchema = z.object({
   id: z.number(),
-  /** Of a large message its first line; empty where it is no text. */
+  /** For a large message, only its first line; empty if the message is not text. */
   body: z.string(),
-  /** How large it is, where `body` is not all of it. */
+  /** The full size, if `body` is not the whole message. */
   bytes: z.optional(z.number()),
   state: z.enum(['ready', 'taken', 'resting', 'failed']),
-  /** Who has it now. */
+  /** The machine that is currently processing the message. */
   taker: z.nullable(nodeRefSchema),
   priority: z.number(),
   key: z.string(),
   tries: z.number(),
   triesMax: z.number(),
-  /** Why the last try came to nothing. */
+  /** Why the last try failed. */
   reason: z.string(),
   by: nodeRefSchema,
   at: wallTimeSchema,
@@ -45,17 +45,23 @@ export type QueueMessage = z.infer<typeof messageSchema>;
 
 const takenSchema = z.object({
   id: z.number(),
-  /** To be given back with `settle`: somebody else may have the message by then. */
+  /** Pass this token to `settle`, because the message may have gone to another consumer by then. */
   token: z.number(),
   body: z.string(),
-  /** Where all of it lies until it is settled, to be read only, if it is above 1 MiB or no text: then `body` is its first line. */
+  /**
+   * For a message above 1 MiB or not text: a read-only file with the whole message, valid until it is settled. `body`
+   * is then its first line.
+   */
   file: z.optional(z.string()),
   tries: z.number(),
   by: nodeRefSchema,
   at: wallTimeSchema,
   /** For `SKEIN_TREE` of a guarded process, as with locks. Absent on nodes that do not have `begin`. */
   mark: z.optional(z.string()),
-  /** Its last try, and the one before died with its taker: work on no other message in the same process meanwhile. */
+  /**
+   * This is the last try and the previous consumer died on the message: process no other message in the same process
+   * meanwhile.
+   */
   alone: z.optional(z.boolean()),
 });
 export type TakenMessage = z.infer<typeof takenSchema>;
@@ -69,15 +75,15 @@ export type MessageOutcome = z.infer<typeof outcomeSchema>;
 
 const queuesViewSchema = z.object({ queues: z.array(queueSchema) });
 
-/** Messages that wait until a program has dealt with them. Every machine keeps them; a majority has agreed on each. */
+/** Durable work queues. Every machine stores the messages, and each is committed by a majority. */
 export const queues = {
   list: procedure.output(viewOf(queuesViewSchema)),
   watch: procedure.output(eventIterator(viewOf(queuesViewSchema))),
-  /** The messages of one queue, the oldest first, up to `limit` of each state. */
+  /** Lists a queue's messages, oldest first, up to `limit` per state. */
   show: procedure
     .input(z.object({ queue: nameSchema, limit: z._default(z.int().check(z.gte(1), z.lte(1_000)), 100) }))
     .output(z.object({ queue: queueSchema, messages: z.array(messageSchema) })),
-  /** All or none, in their order. Answers how many were new: a message whose key is known is passed over. */
+  /** Enqueues the messages atomically and in order. Returns how many were new; a message with a known key is skipped. */
   put: procedure
     .input(
       z.object({
@@ -86,7 +92,7 @@ export const queues = {
           .array(
             z.object({
               body: z._default(z.string().check(z.maxLength(1_048_576)), ''),
-              /** Path of a file of this machine that is the message, up to 1 GiB of any bytes; `body` is passed over. */
+              /** Path of a local file to use as the message, up to 1 GiB of arbitrary bytes; `body` is then ignored. */
               file: z.optional(z.string().check(z.minLength(1), z.maxLength(4_096))),
               priority: z._default(z.int().check(z.gte(0), z.lte(9)), 0),
               key: z._default(z.string().check(z.maxLength(200)), ''),
@@ -99,17 +105,18 @@ export const queues = {
     )
     .output(z.object({ count: z.number() })),
   /**
-   * One message after the other, each when the one before is settled, until the subscription ends. Then an unsettled message goes
-   * back, as a failed try if `begin` was called for it. For a client without `callsBegin`, the try fails from the third time that
-   * it abandons the same message as the first of a subscription.
+   * Streams messages one at a time, each after the previous one is settled. When the subscription ends, an unsettled
+   * message is requeued, counting as a failed try if `begin` was called for it. For a client without `callsBegin`, the
+   * try counts as failed from the third time that it abandons the same message as the first of a subscription.
    */
   take: procedure
     .input(z.object({ queue: nameSchema, callsBegin: z._default(z.boolean(), false) }))
     .output(eventIterator(takenSchema)),
   /**
-   * Says that work on a message begins. With `guard` the node ends the processes that carry its `mark`, and the process tree of `pid`,
-   * before the message can go to another taker; call it before starting the process, and again with the `pid`. Fails as
-   * `precondition-failed` where the message is no longer this client's: wait for the next one.
+   * Reports that processing of a message starts. With `guard`, the node kills the processes that carry its `mark`, and
+   * the process tree of `pid`, before the message can go to another consumer; call it before starting the process, and
+   * again with the `pid`. Fails with `precondition-failed` if this client no longer holds the message: wait for the
+   * next one.
    */
   begin: procedure
     .input(
@@ -122,7 +129,10 @@ export const queues = {
       }),
     )
     .output(z.object({})),
-  /** What came of a message. Fails as `precondition-failed` where it has been given to somebody else since. */
+  /**
+   * Reports the outcome of a message. Fails with `precondition-failed` if the message has since gone to another
+   * consumer.
+   */
   settle: procedure
     .input(
       z.object({
@@ -133,11 +143,11 @@ export const queues = {
       }),
     )
     .output(z.object({})),
-  /** Takes away all that nobody has, or only what failed; an empty queue goes. */
+  /** Deletes all messages that no consumer holds, or only the failed ones. An empty queue is removed. */
   purge: procedure
     .input(z.object({ queue: nameSchema, failedOnly: z._default(z.boolean(), false) }))
     .output(z.object({ count: z.number() })),
-  /** Gives failed messages another turn: these, or all. */
+  /** Requeues the failed messages in `ids`, or all failed messages. */
   retry: procedure
     .input(z.object({ queue: nameSchema, ids: z.optional(z.array(count).check(z.maxLength(1_000))) }))
     .output(z.object({ count: z.number() })),

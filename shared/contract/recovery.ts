@@ -1,42 +1,42 @@
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, wallTimeSchema } from './common-schemas.ts';
 
 const adminSchema = z.object({ node: nodeRefSchema, reachable: z.boolean() });
 
-/** A forced new quorum that an admin has asked for and that has not begun. */
+/** A forced new quorum that an admin has requested and that has not started yet. */
 export const recoveryOrderSchema = z.object({
-  /** Who asked first; that machine begins the epoch. */
+  /** The admin that requested it first; that machine starts the new epoch. */
   by: nodeRefSchema,
   epoch: z.number(),
-  /** Who is given up. */
+  /** The voters to abandon. */
   abandon: z.array(nodeRefSchema),
-  /** Admins whose signature counts, and those who have objected or taken theirs back. */
+  /** The admins whose signatures count, and those who objected or withdrew their signature. */
   confirmedBy: z.array(nodeRefSchema),
   objectedBy: z.array(nodeRefSchema),
   /** Admins who could add a signature. */
   couldConfirm: z.array(adminSchema),
-  /** How long until it can be carried out with the signatures it has: 0 for now, null for never. */
+  /** How long until the order can be carried out with its current signatures: 0 for now, null for never. */
   waitMs: z.nullable(z.number()),
-  /** What this machine's word could do: add a signature, or stop it. */
+  /** Whether this machine can add a signature, and whether it can veto the order. */
   mayConfirm: z.boolean(),
   mayObject: z.boolean(),
 });
 export type RecoveryOrderView = z.infer<typeof recoveryOrderSchema>;
 
-/** Going on without a majority of the voters: a part of the area `swarm`. */
+/** Procedures for recovering after a majority of the voters is lost. Part of the `swarm` area. */
 export const recovery = {
-  /** What a forced new quorum would keep and give up, asked of every machine that can be reached. Changes nothing. */
+  /** Queries every reachable machine and reports what a forced new quorum would keep and lose. Changes nothing. */
   recoverPlan: procedure.output(
     z.object({
-      /** Why it cannot be done, or need not be; null when it can. */
+      /** Why recovery is impossible or unnecessary; null if it can proceed. */
       obstacle: z.nullable(z.string()),
       warning: z.string(),
       epoch: z.number(),
       /** Voters that cannot be reached. */
       abandon: z.array(nodeRefSchema),
-      /** Voters that are there with another disk, or a copy of an earlier one: their votes are lost. */
+      /** Voters that are online but have a new disk or a restored copy of an older one, so their votes are lost. */
       renewed: z.optional(z.array(nodeRefSchema)),
-      /** Most advanced first. */
+      /** The reachable machines, most up-to-date log first. */
       survivors: z.array(
         z.object({
           node: nodeRefSchema,
@@ -46,17 +46,17 @@ export const recovery = {
           votedThrough: z.number(),
         }),
       ),
-      /** The other admins, one of whom must confirm it, or `aloneAfterMs` must pass. 0 where one admin is enough. */
+      /** Either one of the other admins must confirm, or `singleAdminDelayMs` must pass (0 if one admin is enough). */
       otherAdmins: z.array(adminSchema),
       aloneAfterMs: z.number(),
-      /** What was asked for already. */
+      /** Recovery orders that are already pending. */
       orders: z.array(recoveryOrderSchema),
     }),
   ),
   /**
-   * Forces a new quorum without these machines, which must be exactly the voters that cannot be reached (and may be those that
-   * lost their votes, too), or confirms what another admin has asked for. Needs the admin role. `opened` is null while a
-   * signature or time is missing.
+   * Forces a new quorum without the `abandon` machines, or confirms another admin's order. `abandon` must be exactly
+   * the unreachable voters, optionally plus those that lost their votes. Requires the admin role. `opened` is null
+   * while the order still needs a signature or more time.
    */
   recover: procedure
     .input(z.object({ abandon: z.array(z.string().check(z.maxLength(200))).check(z.maxLength(16)) }))
@@ -66,9 +66,12 @@ export const recovery = {
         order: recoveryOrderSchema,
       }),
     ),
-  /** Objects to every forced new quorum that has not begun, and takes back an own one. Needs the admin role. */
+  /** Objects to every pending recovery order, and withdraws this machine's own. Requires the admin role. */
   recoverObject: procedure.output(z.object({ objected: z.number() })),
-  /** Requests that this machine had when its epoch was ended and the swarm has not. With `done` they are kept no longer. */
+  /**
+   * Lists requests that this machine held when recovery ended its epoch and that the swarm does not have. `done`
+   * discards them.
+   */
   recoverReview: procedure.input(z.object({ done: z._default(z.boolean(), false) })).output(
     z.object({
       items: z.array(z.object({ epoch: z.number(), by: nodeRefSchema, at: wallTimeSchema, what: z.string() })),

@@ -1,12 +1,12 @@
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure } from './base.ts';
+import { nodeRefSchema, procedure } from './common-schemas.ts';
 
-/** Where a browser saves a result from, with what `results.download` answers behind it. */
+/** The URL path for browser downloads of results; append the ticket from `results.download`. */
 export const resultPath = '/api/result/';
 
 const selector = z.string().check(z.maxLength(100));
 
-/** Names one result: its task, and its path as the program left it. */
+/** Identifies one result file by its task and the path at which the task wrote it. */
 const resultRefSchema = z.object({
   selector,
   task: z.int().check(z.gte(0)),
@@ -17,35 +17,35 @@ export type ResultRef = z.infer<typeof resultRefSchema>;
 export const resultSchema = z.object({
   task: z.number(),
   path: z.string(),
-  /** Where it lies, within the folder of the job. */
+  /** The path relative to the job's results folder. */
   name: z.string(),
-  /** The same from the top of this machine’s disk; empty where it is on another machine. */
+  /** The absolute path on this machine; empty if the file is on another machine. */
   place: z.string(),
   bytes: z.number(),
-  /** `changed`: by somebody, since it came; `gone`: moved or removed. */
+  /** `changed`: modified since it arrived. `gone`: moved or deleted. */
   state: z.enum(['there', 'changed', 'gone']),
 });
 export type ResultFile = z.infer<typeof resultSchema>;
 
 export const resultPageSchema = z.object({
   files: z.array(resultSchema),
-  /** Where to go on; null at the end. */
+  /** The start of the next page; null at the end. */
   next: z.nullable(z.number()),
 });
 export type ResultPage = z.infer<typeof resultPageSchema>;
 
-/** One file, or all that a job brought, as one archive. */
-export const wantedSchema = z.union([resultRefSchema, z.strictObject({ selector })]);
-export type WantedResults = z.infer<typeof wantedSchema>;
+/** Selects one file, or all of a job's results as one archive. */
+export const resultSelectionSchema = z.union([resultRefSchema, z.strictObject({ selector })]);
+export type ResultSelection = z.infer<typeof resultSelectionSchema>;
 
-/** Files that jobs brought back, to this machine or to that of another member. */
+/** The result files of jobs, whether they were delivered to this machine or to another member. */
 export const results = {
-  /** From the task on at place `from` of those that brought something. */
+  /** Lists result files. `from` is an offset into the tasks that produced results. */
   list: procedure.input(z.object({ selector, from: z._default(z.int().check(z.gte(0)), 0) })).output(
     z.extend(resultPageSchema, {
-      /** Null where the results are not on this machine. */
+      /** Null if the results are not on this machine. */
       folder: z.nullable(z.string()),
-      /** The machine they are on, where it is another one. */
+      /** The machine that holds the results, if it is not this one. */
       at: z.optional(nodeRefSchema),
     }),
   ),
@@ -57,8 +57,8 @@ export const results = {
       }),
     )
     .output(z.object({ base64: z.string(), totalBytes: z.number() })),
-  /** Starts bringing in the results in `delivery.deferred` of a job of this machine. Follow the job to see them arrive. */
+  /** Starts downloading the results in `delivery.deferred` of a job of this machine. Follow the job to see them arrive. */
   fetch: procedure.input(z.object({ selector })).output(z.object({ job: z.number(), tasks: z.number() })),
-  /** A name for `resultPath` that works without a pass, for some minutes. */
-  download: procedure.input(wantedSchema).output(z.object({ ticket: z.string() })),
+  /** Returns a ticket for `resultPath` that works without authentication for a few minutes. */
+  download: procedure.input(resultSelectionSchema).output(z.object({ ticket: z.string() })),
 };

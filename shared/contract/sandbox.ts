@@ -1,22 +1,22 @@
 import * as z from 'zod/mini';
-import { procedure } from './base.ts';
+import { procedure } from './common-schemas.ts';
 
-const choiceSchema = z.object({
+const settingsSchema = z.object({
   on: z.boolean(),
-  /** Whether what runs inside may use the network. */
+  /** Whether sandboxed tasks may use the network. */
   network: z.boolean(),
 });
-export type SandboxChoice = z.infer<typeof choiceSchema>;
+export type SandboxConfig = z.infer<typeof settingsSchema>;
 
-const sandboxSchema = z.extend(choiceSchema, {
-  /** Why it does not hold on this machine, as a trial found just now; null where it does. */
+const sandboxSchema = z.extend(settingsSchema, {
+  /** Why the sandbox does not work on this machine, according to a test run just now; null if it works. */
   flaw: z.nullable(z.string()),
 });
 export type SandboxState = z.infer<typeof sandboxSchema>;
 
-/** Whether the work of others sees the files of this machine's user. */
+/** Controls whether other members' tasks can see the files of this machine's user. */
 export const sandbox = {
   get: procedure.output(sandboxSchema),
-  /** Fails with `precondition-failed` where it would not hold. What runs already goes on as it is. */
-  set: procedure.input(z.partial(choiceSchema)).output(sandboxSchema),
+  /** Fails with `precondition-failed` if the sandbox would not work. Running tasks are not affected. */
+  set: procedure.input(z.partial(settingsSchema)).output(sandboxSchema),
 };

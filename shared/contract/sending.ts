@@ -1,41 +1,41 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { parcelStates, textCharsMax } from '../domain/parcel.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { userTransferStates, transferTextCharsMax } from '../domain/user-transfer.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { uploadIdSchema } from './uploads.ts';
 
-export const parcelSchema = z.object({
-  /** Of this machine. */
+export const userTransferSchema = z.object({
+  /** Unique on this machine only. */
   id: z.number(),
-  /** It came from `machine`; otherwise it goes there. */
+  /** True if the transfer comes from `machine`, false if it goes there. */
   incoming: z.boolean(),
   machine: nodeRefSchema,
   at: wallTimeSchema,
-  /** Null for files. */
+  /** The message; null if files are sent. */
   text: z.nullable(z.string()),
-  /** Files and folders as they were named: the first ones, and how many there are. */
+  /** The first few files and folders that the sender selected, and their total number. */
   names: z.array(z.string()),
   nameCount: z.number(),
-  /** With all that is in folders. */
+  /** The number of files, including those inside folders. */
   fileCount: z.number(),
   bytes: z.number(),
-  state: z.enum(parcelStates),
-  /** Bytes that are there already. */
+  state: z.enum(userTransferStates),
+  /** Bytes transferred so far. */
   arrived: z.number(),
   bytesPerSecond: z.number(),
-  /** What is in the way, or worth knowing, in sentences; empty as a rule. */
+  /** Sentences about problems or anything else worth knowing; normally empty. */
   note: z.string(),
-  /** Where the files and folders lie that came. */
+  /** The local paths of the received files and folders. */
   paths: z.array(z.string()),
-  /** Somebody here knows that it came. */
+  /** Whether the user of this machine has seen the incoming transfer. */
   seen: z.boolean(),
 });
-export type Parcel = z.infer<typeof parcelSchema>;
+export type UserTransfer = z.infer<typeof userTransferSchema>;
 
 const sendingViewSchema = z.object({
-  /** The newest first. */
-  parcels: z.array(parcelSchema),
-  /** Whose files are taken without a question. */
+  /** The transfers, newest first. */
+  parcels: z.array(userTransferSchema),
+  /** Machines whose files are accepted without asking. */
   always: z.array(nodeRefSchema),
 });
 export type SendingView = z.infer<typeof sendingViewSchema>;
@@ -45,39 +45,39 @@ const pathText = z.string().check(z.minLength(1), z.maxLength(4_096));
 const selected = z.object({ id: z.number() });
 
 const contentSchema = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('text'), text: z.string().check(z.minLength(1), z.maxLength(textCharsMax)) }),
+  z.object({ type: z.literal('text'), text: z.string().check(z.minLength(1), z.maxLength(transferTextCharsMax)) }),
   z.object({
     type: z.literal('files'),
-    /** Relative paths and patterns are read from here. */
+    /** The folder that relative paths and patterns are resolved against. */
     cwd: pathText,
     paths: z.array(pathText).check(z.minLength(1), z.maxLength(10_000)),
-    /** What a single file is called there. */
+    /** The name that a single file gets on the recipient. */
     name: z.optional(
       z.string().check(z.minLength(1), z.maxLength(255), z.regex(/^(?!\.{1,2}$)[^/\0]+$/, 'is no name for a file')),
     ),
   }),
-  /** What a page handed over: see `uploads.ts`. */
+  /** Files uploaded from a browser; see `uploads.ts`. */
   z.object({ type: z.literal('upload'), upload: uploadIdSchema }),
 ]);
 
-/** Files and texts for the people at other machines. */
+/** Sends files and text to the users of other machines. */
 export const sending = {
   list: procedure.output(viewOf(sendingViewSchema)),
   watch: procedure.output(eventIterator(viewOf(sendingViewSchema))),
-  /** Answers once it is on its way; `watch` has the rest. Without `wait` a machine that is away is a failure. */
+  /** Returns once the transfer has started; use `watch` to follow it. Without `wait`, fails if the recipient is offline. */
   send: procedure
     .input(z.object({ to: machineText, content: contentSchema, wait: z._default(z.boolean(), false) }))
     .output(selected),
-  /** Takes what was offered; with `always` also whatever its sender offers from now on. */
+  /** Accepts a transfer request; with `always`, also all future requests from the same sender. */
   accept: procedure.input(z.object({ id: z.number(), always: z._default(z.boolean(), false) })).output(selected),
   decline: procedure.input(selected).output(selected),
-  /** Takes back what is on its way. */
+  /** Cancels a transfer in progress. */
   cancel: procedure.input(selected).output(selected),
-  /** Notes that somebody has seen what came. */
+  /** Marks an incoming transfer as seen. */
   see: procedure.input(selected).output(selected),
-  /** Forgets one that is over. Files that came stay where they are. */
+  /** Removes a finished transfer from the list. Received files stay on disk. */
   forget: procedure.input(selected).output(selected),
-  /** Whether files of a machine are taken without a question. */
+  /** Sets whether files from a machine are accepted without asking. */
   trust: procedure
     .input(z.object({ machine: machineText, always: z.boolean() }))
     .output(z.object({ always: z.array(nodeRefSchema) })),

@@ -1,9 +1,9 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { balancePolicies } from '../domain/balance.ts';
-import { failureSchema, nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { balancePolicies } from '../domain/balance-policies.ts';
+import { failureSchema, nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 
-/** In lower case, so that nobody offers what nobody finds. */
+/** Names are lower-cased so that registration and lookup always match. */
 const serviceName = z
   .string()
   .check(z.toLowerCase(), z.regex(/^[a-z0-9][a-z0-9._-]{0,62}$/, 'takes letters, digits and . _ -, up to 63 of them'));
@@ -19,11 +19,11 @@ const instanceSchema = z.object({
   tags: z.array(z.string()),
   since: wallTimeSchema,
   roundTripMs: z.nullable(z.number()),
-  /** Calls and connections of this machine. */
+  /** Counts of this machine's calls and connections to the instance. */
   open: z.number(),
   done: z.number(),
   failed: z.number(),
-  /** Left out for so much longer because it failed; 0 as a rule. */
+  /** How much longer the instance is skipped because it failed; normally 0. */
   restsMs: z.number(),
 });
 
@@ -32,18 +32,21 @@ export type Service = z.infer<typeof serviceSchema>;
 
 const servicesViewSchema = z.object({ services: z.array(serviceSchema) });
 
-const wanted = {
+const instanceSelection = {
   name: serviceName,
   /** Name or id of the one machine to use. */
   on: z.optional(machineText),
   policy: z._default(z.enum(balancePolicies), 'two-random'),
 };
 
-/** Programs that machines offer to each other. Calls themselves are HTTP: see `docs/services.md`. */
+/** Services that machines provide to each other. The calls themselves use HTTP: see `docs/services.md`. */
 export const services = {
   list: procedure.output(viewOf(servicesViewSchema)),
   watch: procedure.output(eventIterator(viewOf(servicesViewSchema))),
-  /** Offers a program of this machine until the subscription ends; each frame says how the offer stands. */
+  /**
+   * Registers a local process as a service instance until the subscription ends. Each frame reports the state of the
+   * registration.
+   */
   offer: procedure
     .input(
       z.object({
@@ -53,22 +56,28 @@ export const services = {
           z.object({ port: portSchema, host: z.optional(z.enum(['127.0.0.1', '::1'])) }),
           z.object({ path: z.string().check(z.maxLength(1_000)) }),
         ]),
-        /** `http` takes calls; `tcp` only connections. */
+        /** An `http` instance accepts calls; a `tcp` instance only forwarded connections. */
         speaks: z._default(z.enum(['http', 'tcp']), 'http'),
         version: z._default(z.string().check(z.maxLength(60)), ''),
         tags: z._default(z.array(z.string().check(z.maxLength(60))).check(z.maxLength(20)), []),
-        /** Asked for every two seconds; must answer with 2xx or 3xx. Otherwise it is enough that connections are accepted. */
+        /**
+         * Health check path, requested every two seconds; it must return 2xx or 3xx. Without it, accepting connections
+         * counts as healthy.
+         */
         checkPath: z.optional(z.string().check(z.maxLength(1_000), z.regex(/^\/[!-~]*$/, 'begins with /'))),
-        /** A call that may have begun may be made again elsewhere. */
+        /** Calls are idempotent: one that may have started can be retried on another instance. */
         isRepeatable: z._default(z.boolean(), false),
         /** Names or ids of the machines that may call; otherwise all but observers. */
         callers: z.optional(z.array(machineText).check(z.minLength(1), z.maxLength(100))),
       }),
     )
     .output(eventIterator(z.object({ instance: z.string(), isOffered: z.boolean(), reason: z.string() }))),
-  /** Opens a port on 127.0.0.1, from which each connection leads to a program behind the service, until the subscription ends. */
+  /**
+   * Listens on a port on 127.0.0.1 and forwards each connection to an instance of the service, until the subscription
+   * ends.
+   */
   forward: procedure
-    .input(z.object({ ...wanted, port: z.optional(portSchema) }))
+    .input(z.object({ ...instanceSelection, port: z.optional(portSchema) }))
     .output(
       eventIterator(
         z.discriminatedUnion('type', [

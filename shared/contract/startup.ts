@@ -1,12 +1,12 @@
 import * as z from 'zod/mini';
-import { procedure } from './base.ts';
+import { procedure } from './common-schemas.ts';
 
-/** `on` is null where the system does not start this node by itself. */
+/** `on` is null if the operating system does not manage this node's startup. */
 const startupSchema = z.object({ on: z.nullable(z.boolean()) });
 
-/** Whether the system starts Skein when its person logs in. */
+/** Controls whether Skein starts when the user logs in. */
 export const startup = {
   get: procedure.output(startupSchema),
-  /** From the next login on; what runs now goes on. */
+  /** Takes effect at the next login; the running node is not affected. */
   set: procedure.input(z.object({ on: z.boolean() })).output(startupSchema),
 };

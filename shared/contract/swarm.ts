@@ -1,14 +1,17 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { roles } from '../domain/member.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { diagnosis } from './diagnosis.ts';
-import { keptSchema } from './disk.ts';
-import { ownerQuestionSchema, pauseSchema, versionsSchema } from './peers.ts';
+import { diskUsageSchema } from './disk.ts';
+import { consentRequestSchema, pauseSchema, versionSkewSchema } from './peers.ts';
 import { recovery } from './recovery.ts';
 import { jobSchema } from './tasks.ts';
 
-/** `founding`: has no swarm yet. `alone`: the only member. Others as in the status bar. */
+/**
+ * `none`: the machine has no swarm yet. `alone`: it is the only member. The other states are as shown in the status
+ * bar.
+ */
 export const swarmStates = ['none', 'alone', 'healthy', 'degraded', 'electing', 'no-quorum'] as const;
 
 const voterSchema = z.object({ node: nodeRefSchema, rank: z.number(), reachable: z.boolean() });
@@ -17,25 +20,25 @@ export const pairingRequestSchema = z.object({
   id: z.string(),
   name: z.string(),
   os: z.string(),
-  /** The same short words both screens show. */
+  /** The verification words, which both screens show. */
   words: z.array(z.string()),
-  /** Why words that agree prove less than they should; absent as a rule. */
+  /** Why matching words prove less than usual; normally absent. */
   caution: z.optional(z.string()),
   role: z.enum(roles),
   at: wallTimeSchema,
-  /** The swarm that this machine would join; absent where the other machine asks to be let in here. */
+  /** The swarm that this machine would join; absent if the other machine asks to join this swarm. */
   swarm: z.optional(z.string()),
-  /** Somebody here has said yes, and the other side has not yet. */
+  /** The local user has approved, and the other side has not yet. */
   agreed: z.optional(z.boolean()),
 });
 export type PairingRequest = z.infer<typeof pairingRequestSchema>;
 
-/** A machine in the same network with which joining can begin by a click. */
+/** A machine on the same network with which pairing can be started in one click. */
 export const nearbyMachineSchema = z.object({
   id: z.string(),
   name: z.string(),
   os: z.string(),
-  /** The swarm that it could let this machine into; null while it belongs to none itself. */
+  /** The swarm that it could admit this machine to; null if it belongs to none. */
   swarm: z.nullable(z.string()),
 });
 export type NearbyMachine = z.infer<typeof nearbyMachineSchema>;
@@ -51,22 +54,25 @@ export const overviewSchema = z.object({
     startedAt: wallTimeSchema,
     slots: z.number(),
     running: z.number(),
-    /** This machine takes no new tasks now. */
+    /** Set while this machine takes no new tasks. */
     paused: z._default(pauseSchema, null),
-    /** Why it does not work for others just now, such as “rests until 22:00”; absent while it does. */
+    /**
+     * Why the machine is unavailable for other members' tasks, such as “rests until 22:00”; absent while it is
+     * available.
+     */
     rests: z.optional(z.string()),
-    /** Others are here, and nobody has said yet whether they may run work on this machine. */
+    /** The swarm has other members, and the owner has not yet decided whether they may run tasks on this machine. */
     undecided: z._default(z.boolean(), false),
   }),
   swarm: z.nullable(z.object({ id: z.string(), name: z.string() })),
   /** This machine has no swarm because an admin removed it; `message` says who and why. */
   removed: z.optional(z.boolean()),
   state: z.enum(swarmStates),
-  /** One sentence for the banner or the chip: what is the matter, since when, what waits. Empty when all is well. */
+  /** One sentence for the status banner: the problem, since when, and what is blocked. Empty when all is well. */
   message: z.string(),
   members: z.object({ total: z.number(), reachable: z.number() }),
-  /** Null as a rule. */
-  versions: z._default(z.nullable(versionsSchema), null),
+  /** Null unless the machines run different versions. */
+  versions: z._default(z.nullable(versionSkewSchema), null),
   coordinator: z.nullable(
     z.object({ node: nodeRefSchema, ballot: z.string(), since: wallTimeSchema, reason: z.string() }),
   ),
@@ -75,7 +81,7 @@ export const overviewSchema = z.object({
     committed: z.number(),
     applied: z.number(),
     configId: z.number(),
-    /** With one voter: entries that no second disk is known to hold, the newest ones. Told by the coordinator only. */
+    /** With a single voter: the newest entries that no second disk is known to hold. Reported only by the coordinator. */
     singleCopies: z.optional(z.nullable(z.object({ firstSlot: z.number(), count: z.number() }))),
   }),
   tasks: z.object({
@@ -83,24 +89,24 @@ export const overviewSchema = z.object({
     running: z.number(),
     succeeded: z.number(),
     failed: z.number(),
-    /** Slots of all machines: in use and in all. */
+    /** Used and total task slots across all machines. */
     slotsUsed: z.number(),
     slotsTotal: z.number(),
   }),
-  /** The newest jobs, first those that are not over. A node of before this has none. */
+  /** The newest jobs, unfinished ones first. Absent from older nodes. */
   latest: z.optional(z.array(jobSchema)),
   locks: z.object({ held: z.number(), waiting: z.number() }),
-  /** Files that work has left on this machine; null where it has not said. */
-  kept: z._default(z.nullable(keptSchema), null),
-  /** What people at other machines have sent and nobody here has looked at, in words. A node of before this has none. */
+  /** Disk usage of the files retained from jobs on this machine; null if not reported. */
+  kept: z._default(z.nullable(diskUsageSchema), null),
+  /** Descriptions of incoming transfers that the user has not seen yet. Absent from older nodes. */
   inbox: z.optional(z.array(z.string())),
-  /** Work of others that waits until the owner of this machine says yes. */
-  questions: z.optional(z.array(ownerQuestionSchema)),
-  /** Machines that wait for a person here: to be let in, or to let this one in. */
+  /** Other members' work that awaits the consent of this machine's owner. */
+  questions: z.optional(z.array(consentRequestSchema)),
+  /** Pairing requests that await the local user, whether to admit another machine or to join its swarm. */
   requests: z._default(z.array(pairingRequestSchema), []),
-  /** Machines that could join this swarm, or let this machine into theirs. Empty where that is not to be decided here. */
+  /** Machines that could join this swarm, or admit this machine to theirs. Empty if this machine may not decide that. */
   nearby: z._default(z.array(nearbyMachineSchema), []),
-  /** Why work waits although machines are idle, in one sentence; empty when it is not so. */
+  /** One sentence on why tasks wait although machines are idle; otherwise empty. */
   insight: z.string(),
   activity: z.array(
     z.object({
@@ -113,7 +119,7 @@ export const overviewSchema = z.object({
 });
 export type Overview = z.infer<typeof overviewSchema>;
 
-/** How many machines one invitation can be for. */
+/** The maximum number of machines per invitation. */
 export const invitationMachinesMax = 100;
 
 export const invitationSchema = z.object({
@@ -123,14 +129,14 @@ export const invitationSchema = z.object({
   role: z.enum(roles),
   addresses: z.array(z.string()),
   machines: z._default(z.number(), 1),
-  /** Machines that were let in with it or turned away. */
+  /** How many machines were admitted or rejected with this invitation. */
   used: z._default(z.number(), 0),
 });
 export type Invitation = z.infer<typeof invitationSchema>;
 
-/** What happens while a machine asks to be let in. The stream ends after `joined`; a refusal is a failure. */
+/** Progress of a request to join. The stream ends after `joined`; a rejection is a failure. */
 export const joinEventSchema = z.discriminatedUnion('type', [
-  /** The inviting side shows the same words and may still have to say yes: people compare them meanwhile. */
+  /** The verification words, for users to compare while the inviter, who sees the same words, decides. */
   z.object({ type: z.literal('compare'), words: z.array(z.string()), caution: z.optional(z.string()) }),
   z.object({
     type: z.literal('joined'),
@@ -149,7 +155,10 @@ export const swarm = {
   create: procedure
     .input(z.object({ name: z.string().check(z.minLength(1), z.maxLength(60)) }))
     .output(z.object({ id: z.string(), name: z.string() })),
-  /** An invitation for so many machines. With `autoApprove` whoever shows the secret is admitted without a question. */
+  /**
+   * Creates an invitation for up to `machines` machines. With `autoApprove`, anyone who presents its secret is admitted
+   * without confirmation.
+   */
   invite: procedure
     .input(
       z.object({
@@ -160,26 +169,29 @@ export const swarm = {
       }),
     )
     .output(invitationSchema),
-  /** Invitations of this machine whose time is not over, used ones too. */
+  /** Lists this machine's unexpired invitations, including used ones. */
   invitations: procedure.output(z.array(invitationSchema)),
-  /** Takes an invitation back: from then on nobody gets in with it. */
+  /** Withdraws an invitation so that nobody else can join with it. */
   uninvite: procedure.input(z.object({ id: z.string() })).output(z.object({ withdrawn: z.boolean() })),
-  /** Asks to join with a link: first the words to compare, then, once the inviter has decided, the membership. */
+  /** Requests to join with a link. Emits the verification words, then the membership once the inviter has approved. */
   join: procedure
     .input(z.object({ link: z.string().check(z.maxLength(4_096)) }))
     .output(eventIterator(joinEventSchema)),
-  /** Begins with a machine nearby. Both screens then show the same words, and `decide` is asked on both. */
+  /** Starts pairing with a nearby machine. Both screens then show the same words, and both sides must call `decide`. */
   meet: procedure.input(z.object({ id: z.string() })).output(z.object({ request: z.string() })),
-  /** The same with a machine that is not seen: its address or host name. */
+  /** Like `meet`, for a machine that was not discovered, given its address or host name. */
   meetAt: procedure
     .input(z.object({ host: z.string().check(z.minLength(1), z.maxLength(253)) }))
     .output(z.object({ request: z.string() })),
   leave: procedure.output(z.object({ left: z.boolean() })),
-  /** Machines that wait for a person here. */
+  /** Lists the pairing requests that await the local user. */
   requests: procedure.output(z.array(pairingRequestSchema)),
-  /** A person's word. With a machine nearby a yes is answered once the other side has decided, too. */
+  /**
+   * Records the user's decision on a pairing request. For a nearby machine, an approval returns only once the other
+   * side has decided too.
+   */
   decide: procedure.input(z.object({ id: z.string(), admit: z.boolean() })).output(z.object({ decided: z.boolean() })),
-  /** Signs that a member no longer belongs. Needs the admin role. */
+  /** Signs a revocation of a member. Requires the admin role. */
   revoke: procedure
     .input(z.object({ member: z.string(), reason: z.string().check(z.maxLength(200)) }))
     .output(z.object({ revoked: z.boolean() })),

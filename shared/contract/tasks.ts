@@ -1,30 +1,30 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { jobFields } from '../domain/job-fields.ts';
-import { afterJobsMax } from '../domain/after-jobs.ts';
-import { needsMax } from '../domain/needs.ts';
+import { jobDependenciesMax } from '../domain/job-dependencies.ts';
+import { requirementsMax } from '../domain/job-requirements.ts';
 import {
   assigners,
-  commandWordsMax,
+  argvLengthMax,
   jobPriorities,
   placementPolicies,
   taskMemoryMin,
   taskStates,
 } from '../domain/task.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { reusedTasksSchema, workflowSchema } from './workflow.ts';
 
 const text = (charsMax: number) => z.string().check(z.maxLength(charsMax));
-const countOf = ({ least, most }: { readonly least: number; readonly most: number }) =>
+const intInRange = ({ least, most }: { readonly least: number; readonly most: number }) =>
   z.int().check(z.gte(least), z.lte(most));
-const digitsSchema = countOf({ least: 0, most: 15 });
+const digitsSchema = intInRange({ least: 0, most: 15 });
 
-/** What the submit form and `skein submit` fill in. Paths are the submitter's own, on this machine. */
+/** A job submission, as built by the submit form and `skein submit`. Paths refer to the submitting machine. */
 export const submissionSchema = z.object({
   name: z.optional(text(120)),
-  argv: z.array(text(32_768)).check(z.minLength(1), z.maxLength(commandWordsMax)),
+  argv: z.array(text(32_768)).check(z.minLength(1), z.maxLength(argvLengthMax)),
   env: z._default(z.record(z.string(), z.string()), {}),
-  /** Folder that relative paths and globs are read against. */
+  /** The folder that relative paths and globs are resolved against. */
   cwd: text(4_096),
   /** Files or folders placed into every attempt's folder under their path relative to `cwd`. */
   inputs: z._default(z.array(text(4_096)), []),
@@ -35,9 +35,9 @@ export const submissionSchema = z.object({
   /** Also leaves out what git ignores, and `.git`. */
   gitignore: z.optional(z.boolean()),
   /**
-   * One task per element, for which `{}` stands; nothing means one task. Globs are expanded here, on the submitting machine.
-   * A command over files or lines that holds no placeholder gets the element as its last argument. More than 100,000 tasks can
-   * only be lines or a range; they need feature level 23, and 27 where they bring files back.
+   * Creates one task per element, which replaces `{}`; the default is a single task. Globs are expanded on the
+   * submitting machine. A command over files or lines without a placeholder gets the element as its last argument. More
+   * than 100,000 tasks are possible only for lines or a range; they need feature level 23, or 27 if they return files.
    */
   each: z._default(
     z.discriminatedUnion('type', [
@@ -58,7 +58,7 @@ export const submissionSchema = z.object({
       z.object({
         type: z.literal('numbers'),
         numbers: z.array(z.int()).check(z.minLength(1), z.maxLength(100_000)),
-        /** The same for each number. */
+        /** The zero-padded width of each number. */
         digits: z.optional(z.array(digitsSchema).check(z.maxLength(100_000))),
       }),
       /**
@@ -71,19 +71,23 @@ export const submissionSchema = z.object({
         header: z.optional(z.boolean()),
       }),
       /**
-       * One task per message that waits in a queue, as its standard input; `{}` is its first line. It is done when its task has
-       * succeeded, and goes back when that failed for good or was cancelled. Needs feature level 15.
+       * One task per message waiting in a queue, with the message as standard input; `{}` is its first line. The
+       * message is completed when its task succeeds, and requeued when the task fails permanently or is cancelled.
+       * Needs feature level 15.
        */
       z.object({ type: z.literal('messages'), queue: text(200).check(z.minLength(1)) }),
       /**
-       * One task for each machine that `on` names, or for all that may run it; `{machine}` is its name. Who is away has its task
-       * when it is back. Needs feature level 19.
+       * One task for each machine in `on`, or for every eligible machine; `{machine}` is its name. Offline machines run
+       * their task when they return. Needs feature level 19.
        */
       z.object({ type: z.literal('machines') }),
     ]),
     { type: 'once' },
   ),
-  /** A file of this machine with the lines or rows for `each`, read as the job is submitted: a step before it may have made it. */
+  /**
+   * A local file with the lines or rows for `each`. It is read at submission time, because an earlier workflow step may
+   * create it.
+   */
   list: z.optional(
     z.object({
       type: z.enum(['lines', 'rows']),
@@ -92,94 +96,102 @@ export const submissionSchema = z.object({
       header: z.optional(z.boolean()),
     }),
   ),
-  /** Globs, relative to the attempt's folder, of what to bring back; may hold placeholders. */
+  /** Globs of the result files to return, relative to the attempt's folder; may contain placeholders. */
   outputs: z._default(z.array(text(4_096)), []),
   /**
-   * Without `outputs` or `noOutput`, brings back the files that tasks created or changed. The command line and the window set this.
-   * Needs feature level 34; below it nothing comes back, with a warning.
+   * Without `outputs` or `noOutput`, returns the files that tasks created or changed. The command line and the window
+   * set this. Needs feature level 34; below it no files are returned, with a warning.
    */
   createdFiles: z.optional(z.boolean()),
   noOutput: z.optional(z.boolean()),
-  /** Permission bits that new results do not get; by default the umask of the node process. */
-  umask: z.optional(countOf({ least: 0, most: 0o777 })),
+  /** Permission bits to clear on new result files; defaults to the umask of the node process. */
+  umask: z.optional(intInRange({ least: 0, most: 0o777 })),
   /** Where outputs go on this machine; default `cwd`. */
   outputFolder: z.optional(text(4_096)),
   /**
-   * Whether outputs take the place of whatever lies there. Otherwise files of others keep their names, and results of
-   * earlier jobs get one that says whose they are.
+   * Whether results overwrite existing files. Otherwise unrelated files keep their names, and results of earlier jobs
+   * are renamed to show which job they came from.
    */
   overwrite: z.optional(z.boolean()),
   /**
-   * Leaves out elements with which the same command succeeded in an earlier job of this machine that the log still has, the files
-   * being as they were then and the results still there. Fails with `already-exists` when nothing is left.
+   * Skips elements for which the same command succeeded in an earlier job of this machine that is still in the log,
+   * provided the input files are unchanged and the results still exist. Fails with `already-exists` if no element is
+   * left.
    */
   newOnly: z.optional(z.boolean()),
   /** Results of earlier runs of the same job get no task of their own. Implied by `newOnly`, schedules and steps. */
   skipOwnResults: z.optional(z.boolean()),
-  /** Runs only the first element, to see what the command does with it. */
+  /** Runs only the first element, as a trial of the command. */
   firstOnly: z.optional(z.boolean()),
   /**
-   * A queue that gets a message for each task that is over, once its results lie in their folder: JSON with `job`, `task`,
-   * `element`, `state`, `reason`, `exitCode`, `machine`, and `files`, where these lie on this machine.
+   * A queue that gets one message per finished task, once its results are in their folder: JSON with `job`, `task`,
+   * `element`, `state`, `reason`, `exitCode`, `machine`, and `files` (local paths).
    */
   resultsTo: z.optional(text(200).check(z.minLength(1))),
-  /** Jobs that must have ended before: `81` with success, `81:ended` in any way, `81:failed` without. Needs feature level 18. */
-  after: z.optional(z.array(text(100)).check(z.maxLength(afterJobsMax))),
   /**
-   * Jobs of this machine that have succeeded: every task gets their results, under the names with which they came back. `{results}`
-   * in the command stands for these names. Fails with `precondition-failed` before they are there; `plans.follow` waits for them.
+   * Jobs that must finish first: `81` must succeed, `81:ended` may end in any way, `81:failed` must not succeed. Needs
+   * feature level 18.
    */
-  gather: z.optional(z.array(text(200)).check(z.maxLength(afterJobsMax))),
+  after: z.optional(z.array(text(100)).check(z.maxLength(jobDependenciesMax))),
+  /**
+   * Succeeded jobs of this machine whose results every task gets as inputs, under the names they were delivered with.
+   * `{results}` in the command expands to these names. Fails with `precondition-failed` if the results have not
+   * arrived; `plans.follow` waits for them.
+   */
+  gather: z.optional(z.array(text(200)).check(z.maxLength(jobDependenciesMax))),
   /** Filled in by the node for the steps of `plans.follow`. */
   workflow: z.optional(workflowSchema),
   lock: z.optional(text(200)),
-  retries: z._default(countOf(jobFields.retries.kind), 0),
-  /** Cancels what is left after `3 failures`, `10%` (of the tasks failed) or `first success`. Needs feature level 17. */
+  retries: z._default(intInRange(jobFields.retries.kind), 0),
+  /**
+   * Cancels the remaining tasks after `3 failures`, `10%` (of the tasks failed) or `first success`. Needs feature level
+   * 17.
+   */
   stopAfter: z.optional(text(40)),
   timeoutMs: z.optional(z.number().check(z.gte(100))),
-  /** Name or id of the one machine to run on, or of several: on any of them. Several need feature level 4. */
+  /** Name or id of the machine to run on, or a list of allowed machines. A list needs feature level 4. */
   on: z.optional(z.union([text(200), z.array(text(200)).check(z.minLength(1), z.maxLength(100))])),
-  /** What its machine must have, such as `gpu, ram>=8G, tag:studio, ffmpeg>=6`. Needs feature level 16, as do the next two. */
+  /**
+   * Requirements on the machine, such as `gpu, ram>=8G, tag:studio, ffmpeg>=6`. Needs feature level 16, as do `notOn`
+   * and `prefer`.
+   */
   needs: z.optional(text(2_000)),
-  /** Names or ids of machines that never run it. */
+  /** Names or ids of machines that must not run the job. */
   notOn: z.optional(z.union([text(200), z.array(text(200)).check(z.maxLength(100))])),
-  /** Machines by name or id, or what they have, as in `needs`: these come first while they have room. */
-  prefer: z.optional(z.union([text(200), z.array(text(200)).check(z.maxLength(needsMax))])),
-  /** `fastest` where nothing is said and every machine understands it, which needs feature level 20; else `least-loaded`. */
+  /** Machines to prefer while they have capacity, by name, id or requirements as in `needs`. */
+  prefer: z.optional(z.union([text(200), z.array(text(200)).check(z.maxLength(requirementsMax))])),
+  /** Defaults to `fastest` from feature level 20, and to `least-loaded` below it. */
   policy: z.optional(z.enum(placementPolicies)),
-  slots: z._default(countOf(jobFields.slots.kind), 1),
+  slots: z._default(intInRange(jobFields.slots.kind), 1),
   /**
-   * Cores that a task uses: it runs where so many are left. By default one for each of its slots. Needs feature level 22, as does the
-   * next.
+   * Cores per task: a task is placed only where that many are free. Defaults to one per slot. Needs feature level 22,
+   * as does `memoryBytes`.
    */
-  cores: z.optional(countOf(jobFields.cores.kind)),
-  /** Memory that a task takes: it runs where so much is left, and is ended when it takes more. */
-  memoryBytes: z.optional(countOf({ least: taskMemoryMin, most: Number.MAX_SAFE_INTEGER })),
-  /** Stops a task that takes so many times as long as such tasks usually do. Needs feature level 20. */
-  timeoutUsual: z.optional(countOf(jobFields.timeoutUsual.kind)),
-  /** No task whose program may have begun runs again by itself: for what must not happen twice. Needs feature level 20. */
+  cores: z.optional(intInRange(jobFields.cores.kind)),
+  /** Memory per task: a task is placed only where that much is free, and is killed if it uses more. */
+  memoryBytes: z.optional(intInRange({ least: taskMemoryMin, most: Number.MAX_SAFE_INTEGER })),
+  /** Stops a task that runs this many times longer than is typical for such tasks. Needs feature level 20. */
+  timeoutUsual: z.optional(intInRange(jobFields.timeoutUsual.kind)),
+  /** At-most-once execution: a task whose process may have started is never rerun automatically. Needs feature level 20. */
   once: z.optional(z.boolean()),
-  /** So many of its tasks run at the same time, on all machines together. Needs feature level 20. */
-  atOnce: z.optional(countOf(jobFields.atOnce.kind)),
-  /** Its waiting tasks are placed before those of other jobs, or after them. Needs feature level 2. */
+  /** The maximum number of the job's tasks that run concurrently across all machines. Needs feature level 20. */
+  atOnce: z.optional(intInRange(jobFields.atOnce.kind)),
+  /** Places the job's waiting tasks before or after those of other jobs. Needs feature level 2. */
   priority: z.optional(z.enum(jobPriorities)),
-  /** Only this machine and those that run it are given its files, results and output. Needs feature level 11. */
+  /** Only the submitter and the workers that run the job can read its files, results and output. Needs feature level 11. */
   private: z.optional(z.boolean()),
-  /** Who gives its tasks to machines; the coordinator by default. Needs feature level 11. */
+  /** Which machine assigns the job's tasks to workers; the coordinator by default. Needs feature level 11. */
   assign: z.optional(z.enum(assigners)),
-  /**
-   * What every task reads as its standard input: a file of this machine, or what `feed` brings while it runs. Needs
-   * feature level 4.
-   */
+  /** The standard input of every task: a local file, or data streamed with `feed` while it runs. Needs feature level 4. */
   stdin: z.optional(
     z.discriminatedUnion('type', [
       z.object({ type: z.literal('file'), path: text(4_096) }),
       z.object({ type: z.literal('fed') }),
     ]),
   ),
-  /** Its output will be read from the first byte with `hold`. */
+  /** The caller will read the job's output from the first byte, with `hold`. */
   isFollowed: z.optional(z.boolean()),
-  /** Any text of its own, to ask with `reading` how far this submission is. */
+  /** A caller-chosen id for querying the progress of this submission with `reading`. */
   ticket: z.optional(text(100)),
 });
 export type Submission = z.input<typeof submissionSchema>;
@@ -190,10 +202,10 @@ export const lineageSchema = z.object({
   reused: z.optional(reusedTasksSchema),
 });
 
-/** Defaults filled in. */
+/** A submission with its defaults filled in. */
 export type CheckedSubmission = z.output<typeof submissionSchema>;
 
-/** How far files are on their way. The rate is 0 as long as none is known. */
+/** Progress of a file transfer. The rate is 0 until it is known. */
 const transferSchema = z.object({ bytes: z.number(), total: z.number(), bytesPerSecond: z.number() });
 
 const sentFilesSchema = z.array(z.object({ path: z.string(), bytes: z.number() }));
@@ -213,7 +225,7 @@ export const jobSchema = z.object({
   state: z.enum(taskStates),
   taskCount: z.number(),
   counts: countsSchema,
-  /** Attempts beyond the first of each task: how much was run again. */
+  /** The number of reruns: attempts beyond the first of each task. */
   extraAttempts: z.number(),
   /** Results that came with a stale token and were refused. */
   refusedResults: z.number(),
@@ -222,7 +234,7 @@ export const jobSchema = z.object({
   endedAt: z.nullable(wallTimeSchema),
   policy: z.enum(placementPolicies),
   priority: z.optional(z.enum(jobPriorities)),
-  /** Somebody holds it back: nothing of it begins. */
+  /** The job is on hold: none of its tasks start. */
   held: z.optional(z.boolean()),
   atOnce: z.optional(z.number()),
   once: z.optional(z.boolean()),
@@ -231,31 +243,37 @@ export const jobSchema = z.object({
   assign: z.optional(z.enum(assigners)),
   /** As in a submission. */
   stopAfter: z.optional(z.string()),
-  /** Such as `81:succeeded`. */
+  /** The job's dependencies, such as `81:succeeded`. */
   after: z.optional(z.array(z.string())),
   lock: z.nullable(z.string()),
   /** Machines its tasks run or ran on. */
   where: z.array(nodeRefSchema),
-  /** Why it stands as it stands, in one sentence. */
+  /** One sentence that explains the job's current state. */
   reason: z.string(),
-  /** What would end a wait that `reason` describes, where something would. */
+  /** How to resolve the wait that `reason` describes, if possible. */
   hint: z.optional(z.string()),
-  /** On the submitting machine: whether the job would go on without it (`done`), soon will (`copying`), or not (`needed`). */
+  /**
+   * On the submitting machine: whether the job would continue without the submitter (`done`), soon will (`copying`), or
+   * would not (`needed`).
+   */
   handover: z.optional(
     z.object({ state: z.enum(['done', 'copying', 'needed']), words: z.string(), bytesLeft: z.optional(z.number()) }),
   ),
-  /** Files on their way to or from the machines that run its tasks, where any are known to be. */
+  /** Progress of file transfers to or from the job's workers, if any are known. */
   transfer: z.optional(transferSchema),
-  /** About when its last task ends, by how long the others took and what its programs say; absent where nobody can say. */
+  /**
+   * Estimated completion time, from the durations of finished tasks and reported progress; absent if there is no
+   * estimate.
+   */
   endsAt: z.optional(wallTimeSchema),
-  /** On the submitting machine: outputs of tasks that are back in the folder, and those still to come. */
+  /** On the submitting machine: how many tasks' results have been delivered to the folder, and how many are pending. */
   delivery: z.nullable(
     z.object({
       delivered: z.number(),
       pending: z.number(),
       folder: z.string(),
       error: z.string(),
-      /** What lies under another name than one would expect, in sentences. Absent from a node of an earlier version. */
+      /** Sentences about results that were stored under an unexpected name. Absent from older nodes. */
       remarks: z.optional(z.array(z.string())),
       /** Large results that wait on their workers for `results.fetch`, and when the first of them are deleted. */
       deferred: z.optional(
@@ -280,13 +298,13 @@ export const attemptSchema = z.object({
   assignedAt: wallTimeSchema,
   startedAt: z.nullable(wallTimeSchema),
   endedAt: z.nullable(wallTimeSchema),
-  /** How it ended, in words: "exit code 137: killed, probably out of memory". */
+  /** A description of how the attempt ended: "exit code 137: killed, probably out of memory". */
   outcome: z.string(),
-  /** What its program ended with, or what a shell answers for a program that cannot start (126, 127). */
+  /** The process's exit code, or the shell's code for a command that cannot start (126, 127). */
   exitCode: z.nullable(z.number()),
-  /** The signal that ended its program, such as SIGKILL. */
+  /** The signal that killed the process, such as SIGKILL. */
   signal: z._default(z.nullable(z.string()), null),
-  /** The most memory that its program was seen to take at a time, what it had started included. Linux only. */
+  /** The peak memory observed for the process and its descendants. Linux only. */
   peakBytes: z.optional(z.number()),
   reason: z.string(),
 });
@@ -296,10 +314,10 @@ export const taskSchema = z.object({
   job: z.number(),
   index: z.number(),
   state: z.enum(taskStates),
-  /** What the task is about: its file, line or index. Null on machines that do not hold the manifest. */
+  /** The task's file, line or index. Null on machines that do not hold the manifest. */
   label: z.nullable(z.string()),
   reason: z.string(),
-  /** What its program says with `skein progress`. */
+  /** The progress that the task reports with `skein progress`. */
   progress: z.optional(z.object({ percent: z.number(), text: z.string() })),
   attempts: z.array(attemptSchema),
 });
@@ -319,10 +337,10 @@ const pageSchema = z.object({
   limit: z._default(z.int().check(z.gte(1), z.lte(1_000)), 100),
 });
 
-const shownSchema = z.extend(pageSchema, {
+const showInputSchema = z.extend(pageSchema, {
   selector: selectorSchema,
   state: z.optional(z.enum(taskStates)),
-  /** Tasks that failed come before all others, which follow by their index. */
+  /** Lists failed tasks first, then the others by index. */
   failedFirst: z.optional(z.boolean()),
 });
 
@@ -338,13 +356,13 @@ export const jobDetailSchema = z.object({
   /** As in a submission. */
   cores: z.optional(z.number()),
   memoryBytes: z.optional(z.number()),
-  /** The only machines that may run it; absent where it may run on any. */
+  /** The only machines that may run the job; absent if any may. */
   on: z.optional(z.array(nodeRefSchema)),
-  /** As in a submission; machines by their names. Absent where there is none. */
+  /** As in a submission, with machines given by name. Absent if not set. */
   needs: z.optional(z.string()),
   notOn: z.optional(z.array(nodeRefSchema)),
   prefer: z.optional(z.array(z.string())),
-  /** The machine whose owner keeps it waiting: no other may run it, and this one could. */
+  /** The machine whose owner is holding up the job: it could run the job, and no other machine may. */
   owner: z.optional(nodeRefSchema),
   manifest: z.string(),
   tasks: z.array(taskSchema),
@@ -353,53 +371,53 @@ export const jobDetailSchema = z.object({
 export type JobDetail = z.infer<typeof jobDetailSchema>;
 
 export const logChunkSchema = z.object({
-  /** Byte offset of `text` in the stream, and of what follows it. */
+  /** The byte offsets in the stream at which `text` starts and ends. */
   offset: z.number(),
   nextOffset: z.number(),
-  /** Bytes the stream has so far. */
+  /** The current length of the stream. */
   totalBytes: z.number(),
-  /** Decoded as UTF-8: whatever is none is read in `codePage`, or becomes U+FFFD. Empty where bytes were asked for. */
+  /** Decoded as UTF-8; invalid bytes are decoded with `codePage` or become U+FFFD. Empty if `base64` was requested. */
   text: z.string(),
-  /** The bytes unchanged, where `encoding` asks for them. Absent from a node of an earlier version, which answers text. */
+  /** The raw bytes, if `encoding` requests them. Absent from older nodes, which return text. */
   base64: z.optional(z.string()),
   /** The console code page, such as 850, of a Windows machine that ran the task. */
   codePage: z.optional(z.number()),
-  /** No more will come. */
+  /** The stream has ended. */
   ended: z.boolean(),
-  /** Bytes before `text` that were asked for and are not kept. */
+  /** Requested bytes before `text` that are not retained. */
   missingBytes: z.number(),
-  /** Bytes the program wrote past the limit of what is kept; known once it has ended. */
+  /** Bytes that the process wrote beyond the retention limit; known once it has exited. */
   droppedBytes: z._default(z.number(), 0),
-  /** `worker`: read from the machine that runs it. `tail`: from the copy that the submitter keeps. */
+  /** `worker`: read from the machine that runs the task. `tail`: read from the submitter's copy. */
   source: z.enum(['worker', 'tail', 'none']),
 });
 
-/** Where reading both output streams goes on: what the last answer said, or nothing for the beginning. */
-const outputPlaceSchema = z.object({
-  stdout: z._default(countOf({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
-  stderr: z._default(countOf({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
-  /** In the file that says which was written to when. */
-  order: z._default(countOf({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
+/** The read position in both output streams: `next` from the previous response, or zeros to start at the beginning. */
+const outputCursorSchema = z.object({
+  stdout: z._default(intInRange({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
+  stderr: z._default(intInRange({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
+  /** The position in the file that records how the two streams were interleaved. */
+  order: z._default(intInRange({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
 });
 
 const outputStreams = ['stdout', 'stderr'] as const;
 
 export const outputSchema = z.object({
-  /** In the order in which they were written, as far as that is known; otherwise standard output first. */
+  /** In the order in which they were written, if known; otherwise standard output first. */
   parts: z.array(
     z.object({
       stream: z.enum(outputStreams),
-      /** Bytes before `text` that are not kept. */
+      /** Bytes before `text` that are not retained. */
       missingBytes: z.number(),
       text: z.string(),
     }),
   ),
-  next: outputPlaceSchema,
-  /** Bytes of all that was asked for so far. */
+  next: outputCursorSchema,
+  /** The current total length of the requested streams. */
   totalBytes: z.number(),
-  /** No more will come. */
+  /** The requested streams have ended. */
   ended: z.boolean(),
-  /** As in `readLog`, of both together. */
+  /** As in `readLog`, summed over both streams. */
   droppedBytes: z.number(),
   source: z.enum(['worker', 'tail', 'none']),
 });
@@ -408,36 +426,39 @@ export type Output = z.infer<typeof outputSchema>;
 /** A week. */
 const timelineMinutesMax = 10_080;
 
-/** Every attempt of a job, for a picture of it. By columns: a list of objects would be several times as long. */
+/**
+ * Every attempt of a job, for a timeline chart. Stored by column, because a list of objects would be several times
+ * larger.
+ */
 export const timelineSchema = z.object({
   machines: z.array(nodeRefSchema),
-  /** One entry of each for every attempt. */
+  /** Parallel arrays with one entry per attempt. */
   attempts: z.object({
     task: z.array(z.number()),
     number: z.array(z.number()),
-    /** The place of its machine in `machines`. */
+    /** An index into `machines`. */
     machine: z.array(z.number()),
     state: z.array(z.enum(taskStates)),
     assignedAt: z.array(wallTimeSchema),
-    /** Null before its program runs. */
+    /** Null until the process has started. */
     startedAt: z.array(z.nullable(wallTimeSchema)),
     endedAt: z.array(z.nullable(wallTimeSchema)),
   }),
 });
 export type Timeline = z.infer<typeof timelineSchema>;
 
-/** The latest attempts of all jobs. Machines that ran none are there, too. */
+/** The latest attempts of all jobs. `machines` includes machines that ran none. */
 export const swarmTimelineSchema = z.extend(timelineSchema, {
-  /** Every attempt that went on since then is there, and none that ended before. */
+  /** The timeline has every attempt that was active since this time, and none that ended earlier. */
   since: wallTimeSchema,
-  /** False: there were more than one answer has, so that it begins later than was asked for. */
+  /** False if there were too many attempts for one response, so the timeline starts later than requested. */
   isWhole: z.boolean(),
   jobs: z.array(z.object({ id: z.number(), name: z.string() })),
   attempts: z.extend(timelineSchema.shape.attempts, { job: z.array(z.number()) }),
 });
 export type SwarmTimeline = z.infer<typeof swarmTimelineSchema>;
 
-/** What is left out of the files of a submission, or may surprise, in sentences. Absent from a node of an earlier version. */
+/** Sentences about skipped files and other surprises in a submission. Absent from older nodes. */
 const warningsSchema = z.optional(z.array(z.string()));
 
 const submittedSchema = z.object({
@@ -445,20 +466,20 @@ const submittedSchema = z.object({
   taskCount: z.number(),
   inputBytes: z.number(),
   warnings: warningsSchema,
-  /** Whether `stdin` is passed on: not while a machine of the swarm is of a version that cannot. */
+  /** Whether `stdin` is forwarded. False while a machine in the swarm runs a version that does not support it. */
   stdin: z.optional(z.boolean()),
 });
 
 export const tasks = {
   submit: procedure.input(submissionSchema).output(submittedSchema),
   /**
-   * The same for a job that must be private. A node process from before an update would pass over `private` and show the job to
-   * everybody: it does not know this procedure.
+   * Submits a job that must be private. This is a separate procedure so that an older node process fails, instead of
+   * ignoring `private` and exposing the job.
    */
   submitPrivate: procedure.input(submissionSchema).output(submittedSchema),
   /**
-   * For a job submitted with `stdin: fed`: each frame asks for the part of its input that begins at `offset`, which is
-   * given with `feed`. The input ends when the subscription does.
+   * For a job submitted with `stdin: fed`: each frame requests the input from `offset`, which the caller supplies with
+   * `feed`. The input ends when the subscription does.
    */
   inputWanted: procedure.input(z.object({ job: z.int() })).output(eventIterator(z.object({ offset: z.number() }))),
   feed: procedure
@@ -467,12 +488,12 @@ export const tasks = {
         job: z.int(),
         offset: z.int().check(z.gte(0)),
         base64: text(2_097_152),
-        /** Nothing comes after it. */
+        /** Marks the last chunk of the input. */
         ended: z._default(z.boolean(), false),
       }),
     )
     .output(z.object({})),
-  /** How much of the input of a submission is read; null before and after. */
+  /** Returns how much of a submission's input has been read; null before reading starts and after it ends. */
   reading: procedure.input(z.object({ ticket: text(100) })).output(z.object({ transfer: z.nullable(transferSchema) })),
   /** Every task that `submit` would make, with its command and files. Of more than 100,000 tasks only the first are listed. */
   dryRun: procedure.input(submissionSchema).output(
@@ -495,20 +516,20 @@ export const tasks = {
       warnings: warningsSchema,
       first: z.array(z.object({ label: z.string(), argv: z.array(z.string()) })),
       machines: z.array(z.object({ node: nodeRefSchema, able: z.boolean(), reason: z.string() })),
-      /** Why no machine may run it now; absent where one may. */
+      /** Why no machine can run the job now; absent if one can. */
       obstacle: z.optional(z.string()),
-      /** No machine of the swarm has what it needs, here or away: it would wait for ever. */
+      /** No machine in the swarm, online or offline, meets the job's requirements, so it would wait forever. */
       hopeless: z.optional(z.boolean()),
     }),
   ),
   list: procedure.output(viewOf(jobsViewSchema)),
   watch: procedure.output(eventIterator(viewOf(jobsViewSchema))),
-  /** For whoever keeps the list: all jobs in portions, the newest first, and then only what changes. */
+  /** For clients that maintain their own job list: streams all jobs in batches, newest first, and then only changes. */
   watchChanges: procedure.output(eventIterator(viewOf(jobChangesSchema))),
-  show: procedure.input(shownSchema).output(viewOf(jobDetailSchema)),
+  show: procedure.input(showInputSchema).output(viewOf(jobDetailSchema)),
   /** `attached`: cancels the job if the caller goes away before its first task has started. */
   watchOne: procedure
-    .input(z.extend(shownSchema, { attached: z.optional(z.boolean()) }))
+    .input(z.extend(showInputSchema, { attached: z.optional(z.boolean()) }))
     .output(eventIterator(viewOf(jobDetailSchema))),
   timeline: procedure.input(z.object({ selector: selectorSchema })).output(timelineSchema),
   /** What ran on which machine in the last minutes. */
@@ -518,7 +539,7 @@ export const tasks = {
   cancel: procedure
     .input(z.object({ selector: selectorSchema, reason: z._default(text(400), '') }))
     .output(z.object({ cancelled: z.number() })),
-  /** A finished job again: `failed` only its failed, cancelled and timed-out tasks; otherwise the one selected task. */
+  /** Reruns the failed, cancelled and timed-out tasks of a finished job, or the one selected task. */
   retry: procedure.input(z.object({ selector: selectorSchema })).output(
     z.object({
       retried: z.number(),
@@ -527,8 +548,8 @@ export const tasks = {
     }),
   ),
   /**
-   * Holds a job back or lets it go on, and changes its place among others; what is not said stays. What runs goes on. Needs feature
-   * level 20.
+   * Holds or releases a job, and changes its priority. Omitted fields are unchanged, and running tasks continue. Needs
+   * feature level 20.
    */
   arrange: procedure
     .input(
@@ -539,7 +560,7 @@ export const tasks = {
       }),
     )
     .output(jobSchema),
-  /** A job of this machine as it was asked for, to be submitted again; null where that is not known. */
+  /** Returns the original submission of a job of this machine, for resubmitting; null if it is not known. */
   asked: procedure
     .input(z.object({ selector: selectorSchema }))
     .output(z.object({ submission: z.nullable(submissionSchema) })),
@@ -551,9 +572,12 @@ export const tasks = {
           node: nodeRefSchema,
           verdict: z.string(),
           eligible: z.boolean(),
-          /** When a task would be done there, its wait included, by how long such tasks took. */
+          /** Estimated time until a task would finish on this machine, including waiting, based on similar tasks. */
           doneInMs: z.optional(z.number()),
-          /** How far it is from the task, from 0 to 1, where each task belongs to the nearest machine. */
+          /**
+           * The machine's distance from the task, from 0 to 1, under the policy that assigns each task to the nearest
+           * machine.
+           */
           distance: z.optional(z.number()),
         }),
       ),
@@ -569,40 +593,40 @@ export const tasks = {
         stream: z.enum(['stdout', 'stderr']),
         offset: z._default(z.number().check(z.gte(0)), 0),
         bytesMax: z._default(z.int().check(z.gte(1), z.lte(1_048_576)), 65_536),
-        /** What programs write need not be text: `base64` brings it unchanged. */
+        /** Output may be binary: `base64` returns it unchanged. */
         encoding: z._default(z.enum(['text', 'base64']), 'text'),
         /** Waits up to this long for bytes after `offset` before answering. */
         waitMs: z._default(z.int().check(z.gte(0), z.lte(20_000)), 0),
         /**
-         * Drops nothing after `offset` while the task runs: where more is written than is kept, its program waits for this
-         * reader. One that does not ask for a minute is taken to be gone.
+         * Applies backpressure: nothing after `offset` is dropped while the task runs, and at the retention limit the
+         * process waits for this reader. A reader that makes no request for a minute is considered gone.
          */
         hold: z._default(z.boolean(), false),
       }),
     )
     .output(logChunkSchema),
-  /** What one attempt (default: the latest) wrote to both streams, or one of them, from `from` on. */
+  /** Reads both output streams (or `only` one) of an attempt (default: the latest), starting at `from`. */
   readOutput: procedure
     .input(
       z.object({
         selector: selectorSchema,
         attempt: z.optional(z.int()),
         only: z.optional(z.enum(outputStreams)),
-        from: z._default(outputPlaceSchema, { stdout: 0, stderr: 0, order: 0 }),
-        /** Of each stream. */
+        from: z._default(outputCursorSchema, { stdout: 0, stderr: 0, order: 0 }),
+        /** The limit per stream. */
         bytesMax: z._default(z.int().check(z.gte(1), z.lte(1_048_576)), 65_536),
-        /** Waits up to this long for more before answering. */
+        /** Waits up to this long for more output before returning. */
         waitMs: z._default(z.int().check(z.gte(0), z.lte(20_000)), 0),
       }),
     )
     .output(outputSchema),
-  /** The line by which each of these tasks of a job says on standard error why it failed, where there is one. */
+  /** For each of the given tasks, returns the line of standard error that explains its failure, if there is one. */
   lastErrors: procedure
     .input(z.object({ selector: selectorSchema, tasks: z.array(z.int()).check(z.maxLength(100)) }))
     .output(z.object({ errors: z.array(z.object({ task: z.number(), text: z.string() })) })),
   /**
-   * What the programs of a job of this machine made or changed though it brings nothing back: the first files, which are gone with the
-   * folders of their tasks, and output patterns that would bring them.
+   * For a job of this machine that returns no files: the first few files that its tasks created or changed (now deleted
+   * with the task folders), and output patterns that would return them.
    */
   unaskedFiles: procedure
     .input(z.object({ selector: selectorSchema }))

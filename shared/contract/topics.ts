@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { topicOrders } from '../domain/topic-order.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './base.ts';
+import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const nameSchema = z
   .string()
@@ -10,9 +10,9 @@ const orderSchema = z.enum(topicOrders);
 
 export const topicSchema = z.object({
   name: z.string(),
-  /** Of the latest post: whoever publishes chooses it. */
+  /** The ordering of the latest post; each publisher chooses its own. */
   order: orderSchema,
-  /** Posts that this machine still has. */
+  /** The number of posts that this machine retains. */
   kept: z.number(),
   perMinute: z.number(),
   lastAt: wallTimeSchema,
@@ -23,28 +23,31 @@ export type Topic = z.infer<typeof topicSchema>;
 /** How far a subscriber has read: the number of the last post from each `source`. */
 const cursorSchema = z.record(z.string(), z.number());
 
-export const topicNewsSchema = z.discriminatedUnion('type', [
-  /** Comes first: what is told from now on is heard. */
+export const topicEventSchema = z.discriminatedUnion('type', [
+  /** The first event: the subscription is active, and receives everything published from now on. */
   z.object({ type: z.literal('listening'), cursor: z.optional(cursorSchema) }),
   z.object({
     type: z.literal('post'),
     sender: nodeRefSchema,
     at: wallTimeSchema,
     order: orderSchema,
-    /** In the order of its sender; of all, for the order `total`. */
+    /** The sequence number per sender, or across all senders for the order `total`. */
     number: z.number(),
     /** The sequence that `number` belongs to; absent for the order `none`. */
     source: z.optional(z.string()),
     body: z.string(),
   }),
-  /** So many posts are gone for good; null: of several senders, as this reader was too slow. */
+  /**
+   * `count` posts were lost permanently. `sender` is null if they came from several senders and this subscriber was too
+   * slow.
+   */
   z.object({ type: z.literal('missed'), sender: z.nullable(nodeRefSchema), count: z.number() }),
 ]);
-export type TopicNews = z.infer<typeof topicNewsSchema>;
+export type TopicEvent = z.infer<typeof topicEventSchema>;
 
 const topicsViewSchema = z.object({ topics: z.array(topicSchema) });
 
-/** Texts for whoever listens. Nobody has to, and nothing waits for a reader. */
+/** Publish/subscribe for text messages. A topic needs no subscribers, and publishers never wait for them. */
 export const topics = {
   list: procedure.output(viewOf(topicsViewSchema)),
   watch: procedure.output(eventIterator(viewOf(topicsViewSchema))),
@@ -61,13 +64,16 @@ export const topics = {
       }),
     )
     .output(z.object({ number: z.number() })),
-  /** Machines on which somebody listens now, and how many programs and windows do. Those of an earlier version do not say. */
+  /**
+   * Lists the machines that currently have subscribers, with the number of clients and windows on each. Older nodes do
+   * not report them.
+   */
   listeners: procedure
     .input(z.object({ topic: nameSchema }))
     .output(z.object({ machines: z.array(z.object({ ...nodeRefSchema.shape, count: z.number() })) })),
   /**
-   * What comes from now on, after all that is kept since `sinceMs` milliseconds ago, or since the first post with the number `from` or
-   * a higher one.
+   * Streams new posts, after replaying the retained ones from the last `sinceMs` milliseconds, or from the first post
+   * whose number is at least `from`.
    */
   subscribe: procedure
     .input(
@@ -82,5 +88,5 @@ export const topics = {
         cursor: z.optional(cursorSchema),
       }),
     )
-    .output(eventIterator(topicNewsSchema)),
+    .output(eventIterator(topicEventSchema)),
 };

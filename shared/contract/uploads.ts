@@ -1,18 +1,18 @@
 import * as z from 'zod/mini';
 
-/** Names all that goes together. */
+/** Identifies a set of files that are uploaded together. */
 export const uploadIdSchema = z.uuid();
 
 /**
- * Where a page in a browser hands over files that have no path for it: `PUT` with the bytes as they are, from
- * `offset` on, and the pass of the page. The query holds the rest.
+ * The endpoint where a browser uploads files, since it cannot give their paths: `PUT` the raw bytes from `offset` on,
+ * with the page's pass. The query string holds the `UploadPart`.
  */
 export const uploadPath = '/api/upload';
 
 export interface UploadPart {
-  /** A UUID for all that goes together; `sending.send` takes it, and `files.keepUpload`. */
+  /** The UUID of the set of files, to pass to `sending.send` or `files.keepUpload`. */
   readonly upload: string;
-  /** Within the folder that they make together, with `/`. */
+  /** The file's path within the upload, separated by `/`. */
   readonly path: string;
   readonly offset: number;
   readonly modifiedMs: number;

@@ -1,5 +1,5 @@
 /** Raised when a client and a node process no longer understand each other. */
 export const contractVersion = 1;
 
-/** The header by which a node names it when a line is opened. */
+/** The HTTP header in which a node reports `contractVersion` when a client connects. */
 export const contractHeader = 'x-skein-contract';

@@ -10,11 +10,11 @@ export const reusedTasksSchema = z.array(
 );
 export type ReusedTasks = z.infer<typeof reusedTasksSchema>;
 
-/** The place of a job among the steps of its workflow. */
+/** A job's position among the steps of its workflow. */
 export const workflowSchema = z.object({
   /** The job names of all steps, by which results of earlier runs are recognised. */
   jobNames: z.array(z.string()),
-  /** The steps that it follows. One that had nothing new to do has `reused` instead of a job. */
+  /** The steps that this job depends on. A step that had nothing new to do has `reused` instead of a job. */
   upstream: z.array(
     z.object({ job: z.optional(z.int()), reused: z.optional(reusedTasksSchema), isGathered: z.boolean() }),
   ),

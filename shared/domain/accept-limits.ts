@@ -1,71 +1,76 @@
-import { isAllowed, isHarmless, type AllowedCommand, type GivenValue } from './allowed-commands.ts';
+import { matchesAllowedCommand, isSafeValue, type AllowedCommand, type PlaceholderValue } from './allowed-commands.ts';
 import { fail, ok, type Result } from './failure.ts';
 import type { ContentHash, NodeId } from './ids.ts';
-import { bytesText } from './sizes.ts';
-import { startsOthers } from './starter-programs.ts';
+import { formatIecSize } from './byte-sizes.ts';
+import { isCommandLauncher } from './command-launchers.ts';
 
-/** From this feature level on machines tell the others what of the work that they accept they run. */
+/** The feature level from which machines publish their `AcceptLimits`. */
 export const acceptLimitsLevel = 21;
-/** And from this one on how much of the machine others get. */
-export const lentShareLevel = 24;
+/** The feature level from which machines publish how many cores and how much memory they share. */
+export const sharedCapacityLevel = 24;
 
-/** What an owner has answered about: one job, or for good whatever a machine submits, or a program. */
-export const answerSubjects = ['job', 'machine', 'program'] as const;
-export type AnswerSubject = (typeof answerSubjects)[number];
+/** What an owner's consent can cover: one job, everything a machine submits, or an executable. */
+export const consentSubjects = ['job', 'machine', 'program'] as const;
+export type ConsentSubject = (typeof consentSubjects)[number];
 
-export interface OwnerAnswer {
-  readonly about: AnswerSubject;
-  /** Of a job the hash of its manifest, which no other job has, in whatever swarm; else an id or a name. */
+export interface OwnerConsent {
+  readonly about: ConsentSubject;
+  /**
+   * For a job, the hash of its manifest, which is unique even across swarms. Otherwise a machine id or an executable
+   * name.
+   */
   readonly value: string;
   readonly yes: boolean;
 }
 
-/** What a machine runs of the work that it accepts. Its owner's own jobs always run there. */
+/** A machine's restrictions on the work it accepts from other members. They never apply to the owner's own jobs. */
 export interface AcceptLimits {
   /**
-   * Programs, each by the name that a command has to call it by, and saved jobs, as `savedChoice` writes them; empty for any. A program
-   * that does not know `saved` takes these for programs that nobody has.
+   * The allowlist: executables, by the name that a command must use, and saved jobs as written by `savedJobEntry`;
+   * empty allows anything. A version that does not know `saved` reads saved-job entries as executables that nobody has.
    */
   readonly only: readonly string[];
-  /** The commands of the saved jobs among them. Understood from `allowedCommandsLevel` on. */
+  /** The commands of the saved jobs in `only`. Supported from `allowedCommandsLevel`. */
   readonly saved?: readonly AllowedCommand[] | undefined;
-  /** Its owner is asked first about all that no answer is about. */
+  /** Whether the owner is asked before running work that `answers` does not cover. */
   readonly asks: boolean;
-  readonly answers: readonly OwnerAnswer[];
-  /** The work of others gets so many cores of it, all together; absent for any number. */
+  readonly answers: readonly OwnerConsent[];
+  /** The total cores available to other members' tasks; absent for no limit. */
   readonly cores?: number | undefined;
-  /** And so much memory. */
+  /** The total memory available to other members' tasks; absent for no limit. */
   readonly memoryBytes?: number | undefined;
 }
 
 export const noLimits: AcceptLimits = { only: [], asks: false, answers: [] };
 
-/** With less nothing would ever arrive. */
+/** The lowest bandwidth limit, in bytes per second; below it transfers would practically never finish. */
 export const filesPerSecondMin = 100 * 1_024;
-/** No program gets by with less. */
-export const lentMemoryMin = 16 * 1_024 ** 2;
-export const onlyMax = 64;
+/** The lowest memory limit; no process can run with less. */
+export const sharedMemoryMin = 16 * 1_024 ** 2;
+export const allowlistEntriesMax = 64;
 export const programCharsMax = 200;
-export const answersMax = 256;
+export const consentsMax = 256;
 
 export const hasLimits = (limits: AcceptLimits): boolean =>
-  isChoosy(limits) || limits.cores !== undefined || limits.memoryBytes !== undefined;
+  restrictsCommands(limits) || limits.cores !== undefined || limits.memoryBytes !== undefined;
 
-/** It does not run just anything. */
-export const isChoosy = ({ only, asks }: AcceptLimits): boolean => only.length > 0 || asks;
+/** Whether the machine has an allowlist or asks its owner for consent. */
+export const restrictsCommands = ({ only, asks }: AcceptLimits): boolean => only.length > 0 || asks;
 
 const savedPrefix = 'saved:';
 
-/** A saved job among the choices of an owner. */
-export const savedChoice = (name: string): string => `${savedPrefix}${name}`;
+/** Builds the allowlist entry for a saved job. */
+export const savedJobEntry = (name: string): string => `${savedPrefix}${name}`;
 
-/** The name of the saved job that a choice means; null for a program. */
-export const savedIn = (choice: string): string | null =>
+/** Returns the name of the saved job in an allowlist entry; null if the entry is an executable. */
+export const parseSavedJobEntry = (choice: string): string | null =>
   choice.startsWith(savedPrefix) ? choice.slice(savedPrefix.length).trim() : null;
 
-/** Choices as people read them: “thumbs” and ffmpeg. */
-export function choiceWords(only: readonly string[]): string {
-  const words = only.map((choice) => (savedIn(choice) === null ? choice : `“${savedIn(choice)}”`));
+/** Formats an allowlist for display: “thumbs” and ffmpeg. */
+export function formatAllowlist(only: readonly string[]): string {
+  const words = only.map((choice) =>
+    parseSavedJobEntry(choice) === null ? choice : `“${parseSavedJobEntry(choice)}”`,
+  );
   return [words.slice(0, -1).join(', '), ...words.slice(-1)].filter((part) => part !== '').join(' and ');
 }
 
@@ -74,102 +79,111 @@ export interface LimitedWork {
   readonly spec: {
     readonly argv: readonly string[];
     readonly env: Readonly<Record<string, string>>;
-    /** What one task takes; absent where only the program is asked about. */
+    /** The resources of one task; absent when only the executable is being checked. */
     readonly slots?: number;
     readonly cores?: number | undefined;
     readonly memoryBytes?: number | undefined;
   };
-  /** Absent while it is not submitted. */
+  /** Absent before the job is submitted. */
   readonly manifest?: ContentHash | undefined;
-  /** Absent before the machine that runs it has it. */
-  readonly given?: GivenToTask | undefined;
+  /** Absent until the worker has received the task. */
+  readonly given?: TaskInputSummary | undefined;
 }
 
-/** What a submitter has chosen for one task beside its command. */
-export interface GivenToTask {
-  readonly values: readonly GivenValue[];
+/** What the submitter supplies to one task besides its command. */
+export interface TaskInputSummary {
+  readonly values: readonly PlaceholderValue[];
   readonly hasInput: boolean;
-  /** Among its files: they may lead to files of the machine. */
+  /** Whether the task's files include symbolic links, which could point to the worker's own files. */
   readonly hasLinks: boolean;
 }
 
-export const waitsForOwner = 'waits until its owner says yes';
+export const awaitingConsentReason = 'waits until its owner says yes';
 
-/** Why a machine with these limits does not run a piece of work that it accepts otherwise; null when it does. */
+/** Returns why these limits forbid work that the machine otherwise accepts; null if they allow it. */
 export function whyLimited(limits: AcceptLimits, work: LimitedWork): string | null {
   const { only, asks } = limits;
-  const why = only.length === 0 ? null : whyNotChosen(limits, work);
+  const why = only.length === 0 ? null : whyNotAllowlisted(limits, work);
   if (why !== null) return why;
   const tooLarge = whyTooLarge(limits, work);
   if (tooLarge !== null) return tooLarge;
   if (!asks) return null;
-  const answer = answerTo(limits, work);
-  return answer === true ? null : answer === false ? 'its owner said no' : waitsForOwner;
+  const answer = findConsent(limits, work);
+  return answer === true ? null : answer === false ? 'its owner said no' : awaitingConsentReason;
 }
 
-function whyNotChosen({ only, saved = [] }: AcceptLimits, work: LimitedWork): string | null {
+function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork): string | null {
   const { argv } = work.spec;
   const [program = ''] = argv;
   const isChosen = only.includes(program);
-  const allowed = isChosen ? [] : saved.filter((command) => isAllowed(command, argv));
+  const allowed = isChosen ? [] : saved.filter((command) => matchesAllowedCommand(command, argv));
   if (!isChosen && allowed.length === 0) {
     const similar = saved.filter((command) => command.argv[0] === program);
     return similar.length === 0
-      ? `runs only ${choiceWords(only)} for others`
+      ? `runs only ${formatAllowlist(only)} for others`
       : `runs ${program} for others only as ${namesOf(similar)} had it when its owner allowed that`;
   }
-  if (!isPlain(work)) return `runs ${program} for others only without variables that the job sets`;
-  return isChosen || work.given === undefined ? null : whyMoreThanAllowed(allowed, program, work.given);
+  if (!setsNoEnv(work)) return `runs ${program} for others only without variables that the job sets`;
+  return isChosen || work.given === undefined ? null : whyInputsNotAllowed(allowed, program, work.given);
 }
 
-/** A command that is allowed as it is can still be given what makes it another one. */
-function whyMoreThanAllowed(
+/** Even an allowed command can be made to do something else through its standard input, links or placeholder values. */
+function whyInputsNotAllowed(
   allowed: readonly AllowedCommand[],
   program: string,
-  { values, hasInput, hasLinks }: GivenToTask,
+  { values, hasInput, hasLinks }: TaskInputSummary,
 ): string | null {
   const name = namesOf(allowed);
   if (hasInput && !allowed.some(({ input }) => input)) return `runs ${name} for others only without standard input`;
   if (hasLinks) return `runs ${name} for others only without links among its files`;
-  const odd = values.find((value) => !isHarmless(value, startsOthers(program)));
+  const odd = values.find((value) => !isSafeValue(value, isCommandLauncher(program)));
   if (odd === undefined) return null;
-  return `runs ${name} for others only with plain names, not with “${odd.text.slice(0, oddCharsMax)}”`;
+  return `runs ${name} for others only with plain names, not with “${odd.text.slice(0, quotedCharsMax)}”`;
 }
 
-const oddCharsMax = 100;
+const quotedCharsMax = 100;
 
 const namesOf = (commands: readonly AllowedCommand[]): string =>
-  choiceWords([...new Set(commands.map(({ name }) => savedChoice(name)))]);
+  formatAllowlist([...new Set(commands.map(({ name }) => savedJobEntry(name)))]);
 
-/** Whether it may be asked for its version: a program that is allowed with one command only would run with another. */
-export const mayStart = (limits: AcceptLimits, submitter: NodeId, program: string): boolean =>
+/**
+ * Whether the submitter may run the executable to get its version. Saved jobs are ignored, because they allow only
+ * their exact commands.
+ */
+export const mayProbeVersion = (limits: AcceptLimits, submitter: NodeId, program: string): boolean =>
   whyLimited({ ...limits, saved: [] }, { submitter, spec: { argv: [program], env: {} } }) === null;
 
 function whyTooLarge({ cores = Infinity, memoryBytes = Infinity }: AcceptLimits, { spec }: LimitedWork): string | null {
   const { slots = 0, cores: takes = slots, memoryBytes: needs = 0 } = spec;
   if (takes > cores) return `lends others only ${cores} of its cores, a task of this job takes ${takes}`;
   if (needs <= memoryBytes) return null;
-  return `lends others only ${bytesText(memoryBytes)} of memory, a task of this job takes ${bytesText(needs)}`;
+  return `lends others only ${formatIecSize(memoryBytes)} of memory, a task of this job takes ${formatIecSize(needs)}`;
 }
 
-/** Null while there is none. What was said of the job itself counts, then every no. */
-export function answerTo({ answers }: AcceptLimits, work: LimitedWork): boolean | null {
+/**
+ * Returns the owner's decision, or null if there is none. A decision on the job itself wins; otherwise any refusal
+ * wins.
+ */
+export function findConsent({ answers }: AcceptLimits, work: LimitedWork): boolean | null {
   const own = answers.find(({ about, value }) => about === 'job' && value === work.manifest);
   if (own !== undefined) return own.yes;
-  const general = answers.filter((answer) => isAbout(answer, work));
+  const general = answers.filter((answer) => appliesTo(answer, work));
   return general.length === 0 ? null : general.every(({ yes }) => yes);
 }
 
-function isAbout({ about, value, yes }: OwnerAnswer, work: LimitedWork): boolean {
+function appliesTo({ about, value, yes }: OwnerConsent, work: LimitedWork): boolean {
   if (about === 'machine') return value === work.submitter;
-  return about === 'program' && value === work.spec.argv[0] && (!yes || isPlain(work));
+  return about === 'program' && value === work.spec.argv[0] && (!yes || setsNoEnv(work));
 }
 
-/** With variables of its own a job can have any program load other code: `PATH` and `LD_PRELOAD` are only the best known. */
-export const isPlain = ({ spec }: Pick<LimitedWork, 'spec'>): boolean => Object.keys(spec.env).length === 0;
+/** Environment variables let a job make any executable load other code; `PATH` and `LD_PRELOAD` are only the best known. */
+export const setsNoEnv = ({ spec }: Pick<LimitedWork, 'spec'>): boolean => Object.keys(spec.env).length === 0;
 
-/** A program of a machine, not a file that comes with a job, as commands call it. Fails as `bad-input`. */
-export function ownProgram(typed: string): Result<string> {
+/**
+ * Validates the name or absolute path of an executable installed on the machine, as opposed to a file sent with a job.
+ * Fails with `bad-input`.
+ */
+export function parseLocalExecutable(typed: string): Result<string> {
   const program = typed.trim();
   const isPath = /^(\/|[A-Za-z]:[\\/])/.test(program);
   const isOwn = isPath ? !/[\\/]\.\.?([\\/]|$)/.test(program) : /^[^\s\\/]+$/.test(program);

@@ -1,62 +1,68 @@
 /**
- * Commands that the owner of a machine lets others run as they are. They are those of saved jobs, as these were when the owner chose
- * them: a name can be given to another text, a command cannot.
+ * Exact commands that a machine's owner allows other members to run. They are copied from saved jobs when the owner
+ * allows them, because a saved job's name can later be given to a different job.
  */
 
-import { startsOthers } from './starter-programs.ts';
+import { isCommandLauncher } from './command-launchers.ts';
 
-/** From this feature level on machines tell the others which commands these are, */
+/** The feature level from which machines publish their allowed commands. */
 export const allowedCommandsLevel = 26;
-/** and from this one on these may work on results of other jobs. */
+/** The feature level from which allowed commands may use the results of other jobs. */
 export const allowedResultsLevel = 27;
 
-/** In a command, for the names of results that a job has gathered. */
-export const resultsWord = '{results}';
+/** The placeholder that expands to the names of a job's gathered results. */
+export const resultsPlaceholder = '{results}';
 
 export interface AllowedCommand {
-  /** What its job is saved as, for people to read. */
+  /** The name of the saved job, for display. */
   readonly name: string;
-  /** As jobs have it: `{file}` stands there as it is, and so do the blanks that others may fill in. */
+  /** The command as it appears in jobs, with `{file}` and the template fields left as placeholders. */
   readonly argv: readonly string[];
-  /** Of these, those that take a whole number. */
+  /** The template fields that take an integer. */
   readonly numbers: readonly string[];
-  /** And those that are an argument of their own, and take plain words. */
+  /** The template fields that form a whole argument and take plain words. */
   readonly words: readonly string[];
-  /** Its program is given standard input. */
+  /** Whether the command may be given standard input. */
   readonly input: boolean;
 }
 
 export const allowedCommandsMax = 32;
-/** Of all commands together: each machine tells them whenever its offer changes. */
+/** The limit for all allowed commands together, because a machine republishes them whenever its capacity record changes. */
 export const allowedCharsMax = 8_000;
-/** The name of a blank, or of a saved job. */
+/** The maximum length of the name of a template field or saved job. */
 export const allowedNameCharsMax = 60;
 
-/** A blank, or one of the words that every job knows; after `$` braces belong to a shell. */
+/** Matches a template field or built-in placeholder. Braces after `$` belong to a shell. */
 const placeholder = /(?<!\$)\{([^{}]*)\}/g;
-/** Longer ones are no numbers that a program means. */
+/** Matches an integer value; longer digit strings are not plausible numbers. */
 const digits = /\d{1,15}/y;
 
-/** Whether a job has this very command, with something in its blanks that they take, and names in the place of results. */
-export function isAllowed(allowed: AllowedCommand, argv: readonly string[]): boolean {
-  const at = allowed.argv.indexOf(resultsWord);
+/**
+ * Whether `argv` is exactly the allowed command, with valid values in its template fields and safe names in place of
+ * `{results}`.
+ */
+export function matchesAllowedCommand(allowed: AllowedCommand, argv: readonly string[]): boolean {
+  const at = allowed.argv.indexOf(resultsPlaceholder);
   const end = argv.length - (allowed.argv.length - at - 1);
-  if (at < 0) return isFilledWith(allowed, argv);
-  const isNamed = end > at && argv.slice(at, end).every((name) => isResult(name, argv[0] ?? ''));
-  return isNamed && isFilledWith(allowed, argv.toSpliced(at, end - at, resultsWord));
+  if (at < 0) return matchesAllArguments(allowed, argv);
+  const isNamed = end > at && argv.slice(at, end).every((name) => isSafeResultName(name, argv[0] ?? ''));
+  return isNamed && matchesAllArguments(allowed, argv.toSpliced(at, end - at, resultsPlaceholder));
 }
 
-const isFilledWith = (allowed: AllowedCommand, argv: readonly string[]): boolean =>
-  allowed.argv.length === argv.length && allowed.argv.every((word, at) => isFilledIn(allowed, word, argv[at] ?? ''));
+const matchesAllArguments = (allowed: AllowedCommand, argv: readonly string[]): boolean =>
+  allowed.argv.length === argv.length &&
+  allowed.argv.every((word, at) => matchesArgument(allowed, word, argv[at] ?? ''));
 
 /**
- * Whether an argument can be nothing but a file of the job. There may be many, and submitters choose their names: one that is a bare word
- * could be an order to the program (`stop`), and braces would be filled in.
+ * Whether an argument can only be read as one of the job's files. Submitters choose these names, and there may be many:
+ * a bare word could be a subcommand (`stop`), and braces would be expanded.
  */
-const isResult = (name: string, program: string): boolean =>
-  /[./]/.test(name) && !/[{}]/.test(name) && isHarmless({ text: name, within: resultsWord }, startsOthers(program));
+const isSafeResultName = (name: string, program: string): boolean =>
+  /[./]/.test(name) &&
+  !/[{}]/.test(name) &&
+  isSafeValue({ text: name, within: resultsPlaceholder }, isCommandLauncher(program));
 
-function isFilledIn({ numbers, words }: AllowedCommand, word: string, given: string): boolean {
+function matchesArgument({ numbers, words }: AllowedCommand, word: string, given: string): boolean {
   if (words.some((name) => word === `{${name}}`)) return isPlainText(given);
   let read = 0;
   let from = 0;
@@ -71,32 +77,38 @@ function isFilledIn({ numbers, words }: AllowedCommand, word: string, given: str
   return given.slice(read) === word.slice(from);
 }
 
-/** What a word in braces stands for in one task, and the argument that it stands in. */
-export interface GivenValue {
+/** The value of a placeholder in one task, and the argument that contains the placeholder. */
+export interface PlaceholderValue {
   readonly text: string;
   readonly within: string;
 }
 
 /**
- * Whether a value, such as the name of a file, can do nothing in a command but be itself: no option, no place outside of the folder of
- * the task, no address, and within an argument no sign that a program may have a use for.
+ * Whether a value, such as a file name, cannot change a command's meaning: it is not an option, a path outside the
+ * task's folder or a URL, and inside a larger argument it has no character that a program may interpret.
  */
-export function isHarmless({ text, within }: GivenValue, startsOthers: boolean): boolean {
-  // The folder of a file that lies in none. Beside another dot it would be the folder above.
+export function isSafeValue({ text, within }: PlaceholderValue, isLauncher: boolean): boolean {
+  // `.` is the folder of a top-level file. Next to another dot it would form `..`.
   if (text === '.') return !/\}\{|\.\{|\}\./.test(within);
-  const fits = startsOthers ? isPlainCode : isPath.test(within) ? isPlainName : isPlainText;
-  return text.split('/').every(fits) && !leadsOut.test(text);
+  const fits = isLauncher ? isPlainCode : pathArgument.test(within) ? isPlainName : isPlainText;
+  return text.split('/').every(fits) && !escapesFolder.test(text);
 }
 
-/** Where a program takes apart what it is given, the rest may be a place outside: `of=/etc/passwd`, `a,../b`. */
-const leadsOut = /[^\p{L}\p{M}\p{N}\p{So}_)\]'.]\/|\.\.(?:\/|$)/u;
+/** Matches values that name a path outside the task's folder once a program splits them: `of=/etc/passwd`, `a,../b`. */
+const escapesFolder = /[^\p{L}\p{M}\p{N}\p{So}_)\]'.]\/|\.\.(?:\/|$)/u;
 
-/** An argument that can be nothing but a file, such as `{file}` or `small/{stem}.webp`: there names may have more signs. */
-const isPath = /^(?!-)(?:[\p{L}\p{N}_./-]|\{[^{}]*\})+$/u;
+/**
+ * Matches an argument that can only be a path, such as `{file}` or `small/{stem}.webp`. Values in it may use more
+ * characters.
+ */
+const pathArgument = /^(?!-)(?:[\p{L}\p{N}_./-]|\{[^{}]*\})+$/u;
 
-/** Means nothing to a shell, nor to any other language. */
+/** Whether the text has no special meaning in a shell or any other language. */
 const isPlainCode = (text: string): boolean => /^[\p{L}\p{N}_][\p{L}\p{M}\p{N}_.-]*$/u.test(text);
-/** Means nothing where programs have signs of their own, as in the filters of FFmpeg. */
+/** Whether the text has no special meaning in a program's own syntax, such as FFmpeg filters. */
 const isPlainText = (text: string): boolean => /^[\p{L}\p{N}\p{So}_][\p{L}\p{M}\p{N}\p{So} _.+()-]*(?<! )$/u.test(text);
-/** The name of a file: no option, no list (`@`), no address or command (`:`, `|`, `$`), no pattern. */
+/**
+ * Whether the text is a plain file name: not an option, a list file (`@`), a URL or command (`:`, `|`, `$`) or a
+ * pattern.
+ */
 const isPlainName = (text: string): boolean => /^[\p{L}\p{N}\p{So}_(['][^\p{Cc}\p{Zl}\p{Zp}:|\\*?"<>$`]*$/u.test(text);

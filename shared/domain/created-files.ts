@@ -3,12 +3,12 @@ import type { JobSpec } from './task.ts';
 type Outputs = Pick<JobSpec, 'outputs' | 'createdFiles'>;
 
 /**
- * Created files of one task above either limit stay on its worker until they are fetched. The worker and the submitter both derive
- * that from the size in the log, so changing a limit needs a feature level.
+ * If the files that one task created exceed either limit, they stay on its worker until they are fetched. The worker
+ * and the submitter both derive this from the size in the log, so changing a limit needs a feature level.
  */
 export const createdFilesLimits = { bytes: 1_024 ** 3, fileCount: 10_000 } as const;
 
-/** How long a worker keeps them. */
+/** How long a worker retains deferred results. */
 export const deferredDays = 7;
 export const deferredMs = deferredDays * 24 * 3_600_000;
 

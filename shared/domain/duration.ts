@@ -1,4 +1,4 @@
-import { usage } from './failure.ts';
+import { usageError } from './failure.ts';
 
 const units: readonly (readonly [RegExp, number])[] = [
   [/^(ms|msecs?|milliseconds?)$/, 1],
@@ -11,23 +11,23 @@ const units: readonly (readonly [RegExp, number])[] = [
 const hint = 'Give a duration such as 90s, 10 min, 1h30m or 1:30:00.';
 
 /**
- * Reads “1h30m”, “90 min”, “1 hour 30 minutes”, “1:30:00”, “500ms”; a number alone counts seconds. Answers in milliseconds;
- * throws `bad-input`.
+ * Parses “1h30m”, “90 min”, “1 hour 30 minutes”, “1:30:00” or “500ms”; a bare number means seconds. Returns
+ * milliseconds, or throws `bad-input`.
  */
 export function parseDuration(text: string, flag: string): number {
-  const ms = millisecondsOf(text, flag);
-  if (!Number.isSafeInteger(ms)) throw usage(`${flag} cannot be “${text}”`, hint);
+  const ms = parseMilliseconds(text, flag);
+  if (!Number.isSafeInteger(ms)) throw usageError(`${flag} cannot be “${text}”`, hint);
   return ms;
 }
 
-function millisecondsOf(text: string, flag: string): number {
+function parseMilliseconds(text: string, flag: string): number {
   const trimmed = text.trim().toLowerCase();
   if (/^\d+(\.\d+)?$/.test(trimmed)) return Math.round(Number(trimmed) * 1_000);
   const clock = /^(\d+):([0-5]\d):([0-5]\d)$/.exec(trimmed);
   if (clock !== null) return Number(clock[1]) * 3_600_000 + Number(clock[2]) * 60_000 + Number(clock[3]) * 1_000;
   if (/^\d+:\d\d$/.test(trimmed)) {
     const [first = '', second = ''] = trimmed.split(':');
-    throw usage(`${flag}: “${text}” may be hours or minutes`, `Give ${first}h${second}m or ${first}m${second}s.`);
+    throw usageError(`${flag}: “${text}” may be hours or minutes`, `Give ${first}h${second}m or ${first}m${second}s.`);
   }
   const parts = [...trimmed.matchAll(/(\d+(?:\.\d+)?)\s*([a-z]+)[\s,]*/g)];
   const amounts = parts.map(
@@ -35,12 +35,12 @@ function millisecondsOf(text: string, flag: string): number {
   );
   const totalMs = amounts.reduce((sum, ms) => sum + ms, 0);
   if (parts.length === 0 || parts.map(([part]) => part).join('') !== trimmed || Number.isNaN(totalMs))
-    throw usage(`${flag} cannot be “${text}”`, hint);
+    throw usageError(`${flag} cannot be “${text}”`, hint);
   return Math.round(totalMs);
 }
 
-/** A duration as `parseDuration` takes it: in the largest unit that divides it. */
-export function durationText(durationMs: number): string {
+/** Formats a duration for `parseDuration`, in the largest unit that divides it. */
+export function toDurationOption(durationMs: number): string {
   const ms = Math.round(durationMs);
   const [unit, size] = shortUnits.find(([, unitMs]) => ms % unitMs === 0) ?? ['ms', 1];
   return `${ms / size}${unit}`;

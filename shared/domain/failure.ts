@@ -1,6 +1,6 @@
 /**
- * What can go wrong that is the world being itself. Callers match on `code`; people read
- * `message` (what happened, with what) and `hint` (the next step).
+ * Expected failures, as opposed to bugs. Callers match on `code`; users read `message` (what happened) and `hint` (the
+ * next step).
  */
 export const failureCodes = [
   'bad-input',
@@ -41,7 +41,7 @@ export interface Failure {
   readonly hint?: string | undefined;
 }
 
-/** Whether something from outside is a failure. */
+/** Whether an untrusted value has the shape of a `Failure`. */
 export function isFailure(value: unknown): value is Failure {
   if (typeof value !== 'object' || value === null) return false;
   const { code, message, hint } = value as { readonly [Name in keyof Failure]?: unknown };
@@ -49,7 +49,7 @@ export function isFailure(value: unknown): value is Failure {
   return isKnown && typeof message === 'string' && (hint === undefined || typeof hint === 'string');
 }
 
-/** An expected failure on its way through code that throws. Its `failure` crosses the contract whole. */
+/** Carries an expected failure through code that throws. Its `failure` reaches API clients unchanged. */
 export class FailureError extends Error {
   override readonly name = 'FailureError';
   readonly failure: Failure;
@@ -70,24 +70,24 @@ export const fail = (code: FailureCode, message: string, hint?: string): { ok: f
   failure: { code, message, hint },
 });
 
-/** What a person said that cannot be so: what is wrong, and how it is meant. */
-export const usage = (message: string, hint: string): FailureError =>
+/** Builds the error for invalid user input: `message` says what is wrong, `hint` how to correct it. */
+export const usageError = (message: string, hint: string): FailureError =>
   new FailureError({ code: 'bad-input', message, hint });
 
-/** The value, or the failure thrown: for the border where services meet the contract. */
-export function valueOf<Value>(result: Result<Value>): Value {
+/** Returns the result's value or throws its failure. Used at the boundary between services and the API. */
+export function unwrapResult<Value>(result: Result<Value>): Value {
   if (!result.ok) throw new FailureError(result.failure);
   return result.value;
 }
 
-/** What to go on with after a failure; throws what nobody foresaw. */
-export const unlessFailure =
+/** Returns a catch handler that yields `value` for an expected failure and rethrows any other error. */
+export const fallbackOnFailure =
   <Value>(value: Value) =>
   (error: unknown): Value => {
     if (error instanceof FailureError) return value;
     throw error;
   };
 
-/** What was thrown, as a failure; `internal` for what nobody foresaw. */
-export const failureIn = (error: unknown): Failure =>
+/** Converts a thrown value to a `Failure`; unexpected errors become `internal`. */
+export const toFailure = (error: unknown): Failure =>
   error instanceof FailureError ? error.failure : fail('internal', String(error)).failure;

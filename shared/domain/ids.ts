@@ -1,7 +1,4 @@
-/**
- * Identifiers and instants. Each has its own brand, so that two of them can never be swapped
- * by accident in a call.
- */
+/** Branded types for identifiers and timestamps, so that the compiler catches swapped arguments. */
 declare const brand: unique symbol;
 type Branded<Base, Name extends string> = Base & { readonly [brand]: Name };
 
@@ -11,9 +8,9 @@ export type NodeId = Branded<string, 'NodeId'>;
 export type SwarmId = Branded<string, 'SwarmId'>;
 /** A run of a node process: `<NodeId>#<incarnation>.<boot>`. Locks and attempts belong to one. */
 export type SessionId = Branded<string, 'SessionId'>;
-/** A place in the replicated log; the first entry has slot 1. */
+/** A position in the replicated log; the first entry has slot 1. */
 export type Slot = Branded<number, 'Slot'>;
-/** Orders the holders of one thing. It is the slot of the grant, so it only grows. */
+/** Orders the successive holders of a resource. It is the slot of the grant, so it only increases. */
 export type FencingToken = Branded<number, 'FencingToken'>;
 /** A submission, numbered from 1 in the order of the log. */
 export type JobId = Branded<number, 'JobId'>;
@@ -24,7 +21,7 @@ export type KvKey = Branded<string, 'KvKey'>;
 export type QueueName = Branded<string, 'QueueName'>;
 /** SHA-256 of some bytes, in lower-case hex. */
 export type ContentHash = Branded<string, 'ContentHash'>;
-/** Milliseconds since 1970 by somebody's wall clock: for people to read, never for a decision. */
+/** Milliseconds since 1970 on some machine's wall clock. For display only, never for decisions. */
 export type WallTime = Branded<number, 'WallTime'>;
 
 export const nodeId = (text: string): NodeId => text as NodeId;
@@ -36,12 +33,12 @@ export const jobId = (value: number): JobId => value as JobId;
 export const lockName = (text: string): LockName => text as LockName;
 export const queueName = (text: string): QueueName => text as QueueName;
 export const kvKey = (text: string): KvKey => text as KvKey;
-/** Whose session or client this is: both are called `<NodeId>#…`. */
+/** Returns the node that a session id or client id belongs to; both have the form `<NodeId>#…`. */
 export const ownerOf = (name: string): NodeId => nodeId(name.slice(0, name.indexOf('#')));
 export const contentHash = (text: string): ContentHash => text as ContentHash;
 export const wallTime = (value: number): WallTime => value as WallTime;
 
-/** Orders two texts by code unit: the same on every machine, whatever its language. */
+/** Compares strings by code unit, which gives the same order on every machine regardless of locale. */
 export function compareText(left: string, right: string): number {
   return left < right ? -1 : left > right ? 1 : 0;
 }

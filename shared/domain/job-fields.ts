@@ -1,23 +1,23 @@
 import { assigners, placementPolicies } from './task.ts';
 
-/** How people type a field, and how it is shown to them. */
+/** How a field is entered and displayed. */
 export type FieldKind =
   | { readonly type: 'text' | 'texts' | 'machines' | 'folder' | 'switch' | 'variables' | 'duration' | 'size' }
-  /** `usual` is what holds where nothing is said. */
+  /** `usual` is the default value. */
   | { readonly type: 'count'; readonly least: number; readonly most: number; readonly usual?: number }
-  /** Here it is `usual`. */
+  /** `words` are the allowed values, and `usual` is the default. */
   | { readonly type: 'choice'; readonly words: readonly string[]; readonly usual: string };
 
 export interface JobField {
-  /** With the name of its value, as help shows it. */
+  /** The flag with the name of its value, as shown in the help. */
   readonly flag: string;
   readonly help: string;
   readonly kind: FieldKind;
 }
 
 /**
- * What a person may say of a job beside its command and what it is repeated for, under the names of the contract: the command line
- * has its flags and their help from here, the window its limits and the command that it shows.
+ * A job's options, other than its command and its elements, keyed by their names in the contract. The command line
+ * takes its flags and help from this table, and the window its limits and the equivalent command that it shows.
  */
 export const jobFields = {
   name: { flag: '--name <name>', help: 'what the job is called', kind: { type: 'text' } },
@@ -165,8 +165,8 @@ export const jobFields = {
 
 export type JobFieldName = keyof typeof jobFields;
 
-/** The flag alone, such as `--name`. */
-export const flagOf = ({ flag }: Pick<JobField, 'flag'>): string => flag.split(' ', 1)[0] ?? flag;
+/** Returns the flag without its value, such as `--name`. */
+export const flagName = ({ flag }: Pick<JobField, 'flag'>): string => flag.split(' ', 1)[0] ?? flag;
 
 /** What the command line and the window add to a submission. For API calls and older plans these are off. */
 export const fileDefaults = { namedFiles: true, createdFiles: true } as const;

@@ -5,7 +5,10 @@ const timerMsMax = 2 ** 31 - 1;
 declare function setTimeout(fire: () => void, afterMs: number): number | { unref(): void };
 declare function clearTimeout(timer: unknown): void;
 
-/** As setTimeout, for any delay. Returns the function that cancels it. With `ref: false` it keeps no process alive. */
+/**
+ * Like setTimeout, but for any delay. Returns a cancel function. With `ref: false` the timer does not keep the process
+ * alive.
+ */
 export function setLongTimeout(fire: () => void, afterMs: number, { ref = true } = {}): () => void {
   let timer: ReturnType<typeof setTimeout>;
   const wait = (leftMs: number): void => {

@@ -3,17 +3,17 @@ import type { NodeId, SwarmId, WallTime } from './ids.ts';
 export const roles = ['observer', 'submitter', 'worker', 'admin'] as const;
 export type Role = (typeof roles)[number];
 
-/** Why a machine is not here, in its own words. */
+/** The reason for being offline that a machine announces itself. */
 export const absences = ['asleep', 'off'] as const;
 export type Absence = (typeof absences)[number];
 
-/** A machine that belongs to the swarm, and as what. */
+/** A member of the swarm and its role. */
 export interface MemberRole {
   readonly id: NodeId;
   readonly role: Role;
 }
 
-/** An admin's signed word that a machine belongs to the swarm. Sets of these merge by union. */
+/** An admin's signed statement that a machine belongs to the swarm. Sets of grants merge by union. */
 export interface Grant {
   readonly swarm: SwarmId;
   readonly member: NodeId;
@@ -23,11 +23,17 @@ export interface Grant {
   /** Higher serials replace lower ones from any admin for the same member. */
   readonly serial: number;
   readonly admin: NodeId;
-  /** The signer's own grants, and the revocations of this machine that it follows. Missing in those of older programs. */
+  /**
+   * References to the signer's own grants, and to the revocations of this machine that the grant supersedes. Absent in
+   * grants from older versions.
+   */
   readonly knows?: readonly string[];
 }
 
-/** A signed word that a machine no longer belongs. It wins over every grant that does not say that it follows it. */
+/**
+ * A signed statement that a machine no longer belongs to the swarm. It overrides every grant that does not list it in
+ * `knows`.
+ */
 export interface Revocation {
   readonly swarm: SwarmId;
   readonly member: NodeId;
@@ -35,15 +41,21 @@ export interface Revocation {
   readonly issuedAt: WallTime;
   readonly serial: number;
   readonly admin: NodeId;
-  /** The signer's own grants, and what the removed machine had signed: of that, all else is void. Missing as above, and where a machine leaves. */
+  /**
+   * References to the signer's own grants, and to the records signed by the removed machine that stay valid; its other
+   * records are void. Absent in revocations from older versions, and when a machine leaves by itself.
+   */
   readonly knows?: readonly string[];
 }
 
-/** What people ask of a machine: to decide for all whenever it can, or not unless nobody else is there. */
+/** An admin's coordinator preference for a machine: coordinate whenever possible, or only if no other machine can. */
 export const coordinationPins = ['home-base', 'never-coordinate', 'none'] as const;
 export type CoordinationPin = (typeof coordinationPins)[number];
 
-/** Whose work a machine runs. Its owner decides, it is kept on that machine and checked when an attempt starts. */
+/**
+ * Which members' tasks a machine runs. The owner sets it; it is stored on that machine and checked when an attempt
+ * starts.
+ */
 export type AcceptPolicy =
   | { readonly from: 'nobody' }
   | { readonly from: 'everyone' }

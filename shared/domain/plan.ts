@@ -1,38 +1,38 @@
-import type { JobEnd } from './after-jobs.ts';
-import { usage } from './failure.ts';
+import type { DependencyCondition } from './job-dependencies.ts';
+import { usageError } from './failure.ts';
 
-/** What becomes of a run whose time came while the machine was off or asleep: it comes late, or is left out. */
-export const missedRuns = ['run', 'skip'] as const;
-export type MissedRuns = (typeof missedRuns)[number];
+/** What to do with a run that fell due while the machine was off or asleep: run it late, or skip it. */
+export const missedRunPolicies = ['run', 'skip'] as const;
+export type MissedRunPolicy = (typeof missedRunPolicies)[number];
 
 export const planStates = ['active', 'paused', 'over'] as const;
 
-/** What a step follows: another one, or a job. */
-export interface Awaited {
+/** What a workflow step waits for: another step or a job. */
+export interface StepDependency {
   readonly plan?: number | undefined;
   readonly job?: number | undefined;
-  readonly end: JobEnd;
+  readonly end: DependencyCondition;
 }
 
-/** How one run of a plan went. */
+/** The states of one run of a plan. */
 export const planRunStates = [
-  /** Its job is not accepted yet. */
+  /** The job has not been accepted yet. */
   'submitting',
-  /** Its job waits or runs. */
+  /** The job is waiting or running. */
   'going',
   'succeeded',
   'failed',
   'cancelled',
-  /** Nothing was submitted, for a reason that is no fault. */
+  /** The run was skipped, for a reason that is not an error. */
   'left-out',
-  /** Its job could not be submitted, and is not tried again. */
+  /** The job could not be submitted, and is not retried. */
   'refused',
-  /** Its job is no longer in the log. */
+  /** The job is no longer in the log. */
   'unknown',
 ] as const;
 export type PlanRunState = (typeof planRunStates)[number];
 
-export const runWords: Readonly<Record<PlanRunState, string>> = {
+export const planRunLabels: Readonly<Record<PlanRunState, string>> = {
   submitting: 'not submitted yet',
   going: 'going on',
   succeeded: 'succeeded',
@@ -44,12 +44,18 @@ export const runWords: Readonly<Record<PlanRunState, string>> = {
 };
 
 /** “every day at 02:00”, “once”, “after shrink”. */
-export function whenWords({ type, text }: { readonly type: 'every' | 'at' | 'after'; readonly text: string }): string {
+export function describePlanTrigger({
+  type,
+  text,
+}: {
+  readonly type: 'every' | 'at' | 'after';
+  readonly text: string;
+}): string {
   if (type === 'after') return text === '' ? 'at once' : `after ${text}`;
   return type === 'at' ? 'once' : `every ${text.trim().replace(/^every /i, '')}`;
 }
 
-/** What `skein submit` takes to run a job later; the window shows the same. */
+/** The scheduling flags of `skein submit`, which the window also shows. */
 export const planFlags = {
   every: {
     flag: '--every <time>',
@@ -63,21 +69,21 @@ export const planFlags = {
   overlap: { flag: '--overlap', help: 'begin also while the run before is still going' },
 } as const;
 
-/** Whether jobs wait for each other, or for one that is there. */
-export const areFollowing = ([first]: readonly {
+/** Whether the steps form a workflow: they are named, or gather the results of an existing job. */
+export const isWorkflow = ([first]: readonly {
   readonly name: string;
   readonly submission: { readonly gather?: readonly string[] | undefined };
 }[]): boolean => first !== undefined && (first.name !== '' || (first.submission.gather?.length ?? 0) > 0);
 
-/** When a job runs that does not run at once, by the clock of whoever submits it. */
-export interface Later {
+/** The schedule of a job that does not run immediately, in the submitter's local time. */
+export interface JobSchedule {
   readonly when: { readonly type: 'every' | 'at'; readonly text: string };
-  readonly missed: MissedRuns;
+  readonly missed: MissedRunPolicy;
   readonly overlap: boolean;
 }
 
-/** `planFlags` as they are typed. */
-export interface LaterTyped {
+/** The values of `planFlags` as the user entered them. */
+export interface ScheduleOptions {
   readonly every?: string;
   readonly at?: string;
   readonly missed?: string;
@@ -85,19 +91,26 @@ export interface LaterTyped {
 }
 
 /**
- * What is typed of its time, which wins over `otherwise`; null for a job that runs at once. `dashes` stand before each name where it
- * was typed.
+ * Parses the scheduling options, which override `fallback`. Returns null for a job that runs immediately. `dashes` is
+ * the prefix of option names in error messages.
  */
-export function laterOf(typed: LaterTyped, dashes: string, otherwise: Later | null = null): Later | null {
-  const { every, at, missed = otherwise?.missed ?? 'run', overlap = otherwise?.overlap === true } = typed;
+export function parseScheduleOptions(
+  options: ScheduleOptions,
+  dashes: string,
+  fallback: JobSchedule | null = null,
+): JobSchedule | null {
+  const { every, at, missed = fallback?.missed ?? 'run', overlap = fallback?.overlap === true } = options;
   if (every !== undefined && at !== undefined)
-    throw usage(`${dashes}every and ${dashes}at cannot be used together`, 'Make a plan for each.');
-  const known = missedRuns.find((word) => word === missed);
+    throw usageError(`${dashes}every and ${dashes}at cannot be used together`, 'Make a plan for each.');
+  const known = missedRunPolicies.find((word) => word === missed);
   if (known === undefined)
-    throw usage(`${dashes}missed cannot be “${missed}”`, `Give one of ${missedRuns.join(', ')}.`);
+    throw usageError(`${dashes}missed cannot be “${missed}”`, `Give one of ${missedRunPolicies.join(', ')}.`);
   if (every !== undefined) return { when: { type: 'every', text: every }, missed: known, overlap };
   if (at !== undefined) return { when: { type: 'at', text: at }, missed: known, overlap };
-  if (otherwise !== null) return { ...otherwise, missed: known, overlap };
-  if (typed.missed === undefined && !overlap) return null;
-  throw usage(`${dashes}missed and ${dashes}overlap are for jobs that run later`, `Say when, with ${dashes}every.`);
+  if (fallback !== null) return { ...fallback, missed: known, overlap };
+  if (options.missed === undefined && !overlap) return null;
+  throw usageError(
+    `${dashes}missed and ${dashes}overlap are for jobs that run later`,
+    `Say when, with ${dashes}every.`,
+  );
 }

@@ -1,17 +1,17 @@
 import { fail, ok, type Result } from './failure.ts';
 
-/** When a job is to end though tasks are left. */
+/** The condition on which a job stops although tasks remain. */
 export interface StopAfter {
   readonly outcome: 'failure' | 'success';
   readonly count: number;
-  /** Of hundred tasks of the job, instead of tasks. */
+  /** Whether `count` is a percentage of the job's tasks rather than a number of tasks. */
   readonly isShare: boolean;
 }
 
 const pattern = /^(?:(first|\d{1,6}) (failure|success)(?:e?s)?|(\d{1,3}) ?%)$/i;
 
-/** Reads “3 failures”, “10%” (of the tasks failed) and “first success”. Fails as `bad-input`. */
-export function stopAfterOf(text: string): Result<StopAfter> {
+/** Parses “3 failures”, “10%” (of the tasks failed) or “first success”. Fails with `bad-input`. */
+export function parseStopAfter(text: string): Result<StopAfter> {
   const [found, number = '', outcome = '', share] = pattern.exec(text.trim()) ?? [];
   const count = share === undefined ? (/^first$/i.test(number) ? 1 : Number(number)) : Number(share);
   if (found === undefined || count < 1 || (share !== undefined && count > 100))

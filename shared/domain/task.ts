@@ -1,6 +1,6 @@
 import type { ContentHash, FencingToken, JobId, LockName, NodeId, QueueName, SessionId, WallTime } from './ids.ts';
 
-/** The one vocabulary of task states: the same in the log, the window and the command line. */
+/** The task states, shared by the log, the window and the command line. */
 export const taskStates = [
   'waiting',
   'assigned',
@@ -17,7 +17,7 @@ export const taskStates = [
 ] as const;
 export type TaskState = (typeof taskStates)[number];
 
-/** A task in one of these will not run again unless a person asks. */
+/** A task in one of these states does not run again unless a user retries it. */
 export const finalTaskStates: ReadonlySet<TaskState> = new Set<TaskState>([
   'succeeded',
   'failed',
@@ -28,140 +28,146 @@ export const finalTaskStates: ReadonlySet<TaskState> = new Set<TaskState>([
 export const placementPolicies = ['least-loaded', 'round-robin', 'fastest', 'pack', 'spread'] as const;
 export type PlacementPolicy = (typeof placementPolicies)[number];
 
-/** Arguments of one command, the program included. */
-export const commandWordsMax = 1_024;
+/** The maximum number of arguments in a command, including the executable. */
+export const argvLengthMax = 1_024;
 
-/** Whose waiting tasks are placed before those of others. */
+/** Priorities for placing a job's waiting tasks after or before those of other jobs. */
 export const jobPriorities = ['low', 'high'] as const;
 export type JobPriority = (typeof jobPriorities)[number];
 
-/** From this feature level on the files and the output of a job may be kept from machines that have no part in it. */
+/** The feature level from which a job's files and output can be hidden from machines that take no part in it. */
 export const privateJobsLevel = 11;
 
-/** From this feature level on a job may say what it needs of a machine, where it must not run, and where it had better. */
+/** The feature level from which a job can have requirements, excluded machines and preferred machines. */
 export const needsLevel = 16;
 
-/** From this feature level on a job may fill one machine after the other, or have as many tasks on each. */
+/** The feature level from which a job can use the `pack` and `spread` placement policies. */
 export const packLevel = 26;
 
-/** From this feature level on a job may stop after some failures, or a success. */
+/** The feature level from which a job can stop after some failures or a success. */
 export const stopAfterLevel = 17;
 
-/** From this feature level on a job may wait for the end of others. */
+/** The feature level from which a job can depend on other jobs. */
 export const afterLevel = 18;
 
-/** From this feature level on a job may have one task for each of some machines. */
+/** The feature level from which a job can have one task per machine. */
 export const eachMachineLevel = 19;
 
-/** From this feature level on a job may go where it is done soonest (`fastest`). */
+/** The feature level from which a job can use the `fastest` placement policy. */
 export const fastestLevel = 20;
 
 /**
- * From this feature level on a job may be held back, or go before others, once it is there; and have so many tasks at once, or such as
- * never run twice.
+ * The feature level from which a job can be held or reprioritised after submission, limit its concurrency, and run its
+ * tasks at most once.
  */
-export const arrangedLevel = 20;
+export const jobControlLevel = 20;
 
-/** No program takes less: a smaller number has the wrong unit. */
+/** The lowest memory limit for a task. No process needs less, so a smaller number has the wrong unit. */
 export const taskMemoryMin = 1_024 ** 2;
 
-/** From this feature level on a job may say how many cores and how much memory each of its tasks takes. */
-export const roomLevel = 22;
+/** The feature level from which a job can state the cores and memory of each task. */
+export const taskResourcesLevel = 22;
 
-/** Who assigns tasks instead of the coordinator: each worker for itself, or the submitter. */
+/** Alternatives to assignment by the coordinator: each worker picks its own tasks, or the submitter assigns them. */
 export const assigners = ['decentralized', 'balanced'] as const;
 export type Assigner = (typeof assigners)[number];
 
-/** Messages that were claimed for a job: its tasks have them, each the one with its index, whatever becomes of the session. */
+/** Queue messages claimed for a job. Each task owns the message with its index, even after the claiming session ends. */
 export interface JobMessages {
   readonly queue: QueueName;
   readonly session: SessionId;
   readonly claim: string;
 }
 
-/** How much its tasks get, for whoever chooses their machines. */
+/** The size of a job's input files, for the scheduler. */
 export interface JobFiles {
-  /** Stands for what all tasks get: jobs with the same files have the same one. */
+  /** Identifies the set of shared input files: jobs with the same files have the same id. */
   readonly id: string;
   readonly sharedBytes: number;
-  /** What one task gets beside that, on average. */
+  /** The average size of one task's own inputs. */
   readonly ownBytes: number;
-  /** Jobs whose results are among the shared ones. */
+  /** Jobs whose results are among the shared inputs. */
   readonly gathered?: readonly JobId[] | undefined;
 }
 
-/** What a job asks for, as it stands in the log. Everything large is in the manifest, by hash. */
+/** A job's specification as stored in the log. Large data is in the manifest, referenced by hash. */
 export interface JobSpec {
   readonly name: string;
-  /** Program and arguments with placeholders `{file} {name} {stem} {ext} {index} {line}`; never a shell line. */
+  /**
+   * The executable and its arguments, with the placeholders `{file} {name} {stem} {ext} {index} {line}`. Never
+   * interpreted by a shell.
+   */
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Globs, relative to the attempt's own folder, of the files to bring back. */
+  /** Globs of the result files to return, relative to the attempt's folder. */
   readonly outputs: readonly string[];
-  /** In place of `outputs`: whatever a task created or changed. Understood from feature level 34 on. */
+  /** Instead of `outputs`, returns whatever a task created or changed. Supported from feature level 34. */
   readonly createdFiles?: boolean | undefined;
   readonly lock: LockName | null;
   /** Further attempts after a failure, 0 to 100. A lost machine or a refusal does not use one up. */
   readonly retries: number;
   readonly timeoutMs: number | null;
-  /** Run only there. */
+  /** The only machine that may run the job. */
   readonly on: NodeId | null;
-  /** Run on one of these only; `on` is null then. Understood from feature level 4 on. */
+  /** The only machines that may run the job; `on` is then null. Supported from feature level 4. */
   readonly among?: readonly NodeId[] | undefined;
-  /** Each of those has one task, the one with its place in `among`. Understood from `eachMachineLevel` on. */
+  /** Task i runs on machine i of `among`. Supported from `eachMachineLevel`. */
   readonly eachMachine?: boolean | undefined;
   readonly policy: PlacementPolicy;
   /** Slots the task takes on its machine, 1 or more. */
   readonly slots: number;
-  /** Cores that a task uses; one for each of its slots where nothing is said. Understood from `roomLevel` on, as is the next. */
+  /** Cores per task; defaults to one per slot. Supported from `taskResourcesLevel`, as is `memoryBytes`. */
   readonly cores?: number | undefined;
-  /** Memory that a task uses at most: it is ended when it takes more. */
+  /** The memory limit per task; a task that exceeds it is killed. */
   readonly memoryBytes?: number | undefined;
-  /** Absent: neither. Understood from feature level 2 on. */
+  /** Absent for normal priority. Supported from feature level 2. */
   readonly priority?: JobPriority | undefined;
-  /**
-   * Only machines that have part in it are given its files, results and output: the submitter, and those it runs on. Understood
-   * from `privateJobsLevel` on.
-   */
+  /** Only the submitter and the job's workers can read its files, results and output. Supported from `privateJobsLevel`. */
   readonly private?: boolean | undefined;
-  /** What its machine must have, as `needs.ts` reads it. Understood from `needsLevel` on, as are the next two. */
+  /**
+   * Requirements on the machine, parsed by `job-requirements.ts`. Supported from `needsLevel`, as are `notOn` and
+   * `prefer`.
+   */
   readonly needs?: readonly string[] | undefined;
-  /** Never there. */
+  /** Machines that must not run the job. */
   readonly notOn?: readonly NodeId[] | undefined;
-  /** Machines by their ids, and needs: whoever is or has one of these comes first. */
+  /** Machine ids and requirements: machines that match any of them are preferred. */
   readonly prefer?: readonly string[] | undefined;
-  /** Tasks that run at the same time, wherever. Understood from `arrangedLevel` on. */
+  /** The maximum number of concurrent tasks across all machines. Supported from `jobControlLevel`. */
   readonly atOnce?: number | undefined;
-  /** It is stopped after so many times as long as its tasks usually take. Understood from `arrangedLevel` on. */
+  /** A task is stopped after this multiple of the job's typical task duration. Supported from `jobControlLevel`. */
   readonly timeoutUsual?: number | undefined;
-  /** A task whose program may have begun does not run again by itself. Understood from `arrangedLevel` on. */
+  /** A task whose process may have started is never rerun automatically. Supported from `jobControlLevel`. */
   readonly once?: boolean | undefined;
-  /** When it ends though tasks are left, as `stop-after.ts` reads it. Understood from `stopAfterLevel` on. */
+  /** When the job stops although tasks remain, parsed by `stop-after.ts`. Supported from `stopAfterLevel`. */
   readonly stopAfter?: string | undefined;
-  /** Jobs that must have ended before it begins, as `after-jobs.ts` writes them. Understood from `afterLevel` on. */
+  /** Jobs that must finish before this one starts, encoded by `job-dependencies.ts`. Supported from `afterLevel`. */
   readonly after?: readonly string[] | undefined;
-  /** Absent where they are small, or nobody may know. Understood from `roomLevel` on. */
+  /** Absent if the inputs are small or private. Supported from `taskResourcesLevel`. */
   readonly files?: JobFiles | undefined;
-  /** Absent: the coordinator. Understood from `privateJobsLevel` on, too. */
+  /** Absent if the coordinator assigns the tasks. Supported from `privateJobsLevel`. */
   readonly assign?: Assigner | undefined;
-  /** Each is done when its task has succeeded, and goes back when that failed for good. Understood from feature level 15 on. */
+  /**
+   * Each message is completed when its task succeeds, and requeued when the task fails permanently. Supported from
+   * feature level 15.
+   */
   readonly messages?: JobMessages | undefined;
 }
 
 /**
- * A file as it travels. Paths of all three are relative, with `/`, without `..`; a name that is not UTF-8 is written as
- * `file-names.ts` says.
+ * A file to transfer. The paths of staged files, links and folders are relative, use `/` and contain no `..`. Names
+ * that are not UTF-8 are escaped as in `file-name-encoding.ts`.
  */
 export interface StagedFile {
   readonly type: 'file';
   readonly path: string;
-  /** The content that holds its bytes, and where they begin in it: small files share one. */
+  /** The blob that holds the file's bytes, starting at offset `at`. Small files share a blob. */
   readonly hash: ContentHash;
   readonly at: number;
   readonly bytes: number;
   /** Permission bits, as in `chmod`. */
   readonly mode: number;
-  /** Null where nobody said. */
+  /** Null if unknown. */
   readonly modifiedMs: number | null;
 }
 
@@ -171,7 +177,7 @@ export interface StagedLink {
   readonly target: string;
 }
 
-/** A folder of whose own properties something is to be kept: that it is there though empty, its mode or its date. */
+/** A folder that is listed to preserve its mode or date, or because it is empty. */
 export interface StagedFolder {
   readonly type: 'folder';
   readonly path: string;
@@ -179,25 +185,25 @@ export interface StagedFolder {
   readonly modifiedMs: number | null;
 }
 
-/** What is placed into the folder of an attempt before the program starts, or brought back from it. */
+/** An entry that is placed in an attempt's folder before the process starts, or returned from it afterwards. */
 export type StagedEntry = StagedFile | StagedLink | StagedFolder;
 
-/** One element of a job: what its placeholders stand for and the files it alone needs. */
+/** One element of a job: the values of its placeholders and its own input files. */
 export interface TaskItem {
   readonly file?: string | undefined;
   readonly line?: string | undefined;
   readonly index: number;
   /**
-   * What further placeholders stand for, by name: columns of a row, parts of a file's path. Understood from feature level
-   * 4 on; in a job without them such words are no placeholders.
+   * Values of additional placeholders by name: the columns of a row, or parts of a file's path. Supported from feature
+   * level 4. If absent, such names are not treated as placeholders.
    */
   readonly named?: Readonly<Record<string, string>> | undefined;
   readonly inputs: readonly StagedEntry[];
 }
 
-/** The elements of a long job, without an item for each: numbers, or lines in one text. */
-export type WholeList =
-  /** `digits`: the width of `{index}` with leading zeros, from feature level 34 on. */
+/** The elements of a large job in compact form, without a `TaskItem` each: a range of numbers, or lines in one string. */
+export type FullElementList =
+  /** `digits` is the zero-padded width of `{index}`, from feature level 34. */
   | {
       readonly type: 'range';
       readonly from: number;
@@ -207,35 +213,35 @@ export type WholeList =
     }
   | { readonly type: 'lines'; readonly text: string; readonly count: number };
 
-/** All of them, or those at some places, from feature level 27 on. */
-export type LongList =
-  | WholeList
-  | { readonly type: 'some'; readonly of: WholeList; readonly places: readonly number[]; readonly count: number };
+/** A full list or, from feature level 27, the elements at the indexes `places` of one. */
+export type CompactElementList =
+  | FullElementList
+  | { readonly type: 'some'; readonly of: FullElementList; readonly places: readonly number[]; readonly count: number };
 
-/** The content-addressed document that holds what does not belong in the log. */
+/** The content-addressed document with the parts of a job that are too large for the log. */
 export interface JobManifest {
   readonly version: 1;
-  /** Unique to one submission: two equal submissions are two documents, each with its own output folder. */
+  /** Unique per submission, so that two identical submissions have different manifests and separate output folders. */
   readonly submission: string;
   /** Placed into every attempt's folder. */
   readonly shared: readonly StagedEntry[];
-  /** The content that lists `shared`, where that is long: the next job with the same files has it as well. */
+  /** The blob that lists `shared` if that list is long, so that later jobs with the same files can reuse it. */
   readonly sharedIn?: ContentHash | undefined;
   /**
-   * What every task reads as its standard input: a file, which is among `shared`, or what the submitter gives while it
-   * runs. Absent: nothing. Understood from feature level 4 on.
+   * The standard input of every task: a file among `shared`, or data that the submitter streams while the task runs.
+   * Absent for no input. Supported from feature level 4.
    */
   readonly stdin?: 'file' | 'fed' | undefined;
-  /** Somebody follows the output of its one task from the first byte. Earlier programs pass over this. */
+  /** A client follows the output of the job's only task from the first byte. Older versions ignore this. */
   readonly isFollowed?: boolean | undefined;
   readonly items: readonly TaskItem[];
-  /** Stands in place of `items`, from feature level 23 on. */
-  readonly long?: LongList | undefined;
+  /** Replaces `items`, from feature level 23. */
+  readonly long?: CompactElementList | undefined;
 }
 
 /**
- * How an attempt ended, as its machine reports it. `peakBytes`: the most memory that it took at a time, where that was seen; from
- * `roomLevel` on.
+ * How an attempt ended, as reported by its worker. `peakBytes` is its peak memory if that was observed, from
+ * `taskResourcesLevel`.
  */
 export type AttemptOutcome =
   | { readonly type: 'exited'; readonly exitCode: number; readonly peakBytes?: number | undefined }
@@ -243,21 +249,22 @@ export type AttemptOutcome =
   | { readonly type: 'timed-out' }
   | { readonly type: 'cancelled' }
   | { readonly type: 'rejected'; readonly reason: string }
-  /** Handed back by its machine, at no cost to the task. From feature level 33 on, as is the next. */
+  /** The worker handed the attempt back, which does not use up a retry. From feature level 33, as is `lost`. */
   | { readonly type: 'returned'; readonly reason: string }
-  /** Its machine restarted while it was unreachable. */
+  /** The worker restarted while it was unreachable. */
   | { readonly type: 'lost' }
   /**
-   * The attempt could not start or deliver: inputs missing, no such program, disk full. `retryable` ones go elsewhere.
-   * `exitCode` is what a shell would answer: 127 for a program that is not there, 126 for one that may not be executed. Where
-   * that is `retryable`, too, it is the machine that lacks the program: from feature level 12 on the job goes past it.
+   * The attempt could not start or deliver its results: inputs missing, executable not found, disk full. A `retryable`
+   * attempt moves to another machine. `exitCode` is the shell's code: 127 for a missing executable, 126 for one that
+   * may not be executed. If such an outcome is also `retryable`, this machine lacks the executable, and from feature
+   * level 12 the job skips the machine.
    */
   | {
       readonly type: 'broken';
       readonly reason: string;
       readonly retryable: boolean;
       readonly exitCode?: number | undefined;
-      /** Its program never started, so even a task that is to run once may go elsewhere. From feature level 33 on. */
+      /** The process never started, so even an at-most-once task may move to another machine. From feature level 33. */
       readonly unstarted?: boolean | undefined;
     };
 
@@ -275,9 +282,9 @@ export interface Attempt {
   readonly outcome: AttemptOutcome | null;
   /** Why the scheduler chose this machine, in one sentence. */
   readonly reason: string;
-  /** When contact with its machine was last lost; absent if it never was. */
+  /** When contact with the worker was last lost; absent if it never was. */
   readonly silentSince?: WallTime | undefined;
-  /** The number that its machine knows it by, if it was renumbered when two partitions were merged. */
+  /** The number that the worker knows this attempt by, if it was renumbered when two partitions were merged. */
   readonly assignedAs?: number | undefined;
 }
 

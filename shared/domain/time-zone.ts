@@ -1,5 +1,5 @@
 /** A time zone is a name that Intl knows, such as Europe/Berlin, or a POSIX rule. */
-import { parsePosixZone, type PosixZone } from './posix-zone.ts';
+import { parsePosixZone, type PosixZone } from './posix-time-zone.ts';
 
 const dayMs = 24 * 3_600_000;
 
@@ -11,7 +11,10 @@ export function isZoneName(timeZone: string): boolean {
   }
 }
 
-/** Null for a name. Some, such as EST5EDT, can be read both ways, and the name comes first as it does in the C library. */
+/**
+ * Returns the zone's POSIX rule, or null for a zone name. Some values, such as EST5EDT, are both; the name wins, as in
+ * the C library.
+ */
 export function zoneRule(timeZone: string): PosixZone | null {
   const rule = parsePosixZone(timeZone);
   return rule === null || isZoneName(timeZone) ? null : rule;
@@ -19,7 +22,7 @@ export function zoneRule(timeZone: string): PosixZone | null {
 
 export const isTimeZone = (timeZone: string): boolean => parsePosixZone(timeZone) !== null || isZoneName(timeZone);
 
-/** Gives what to add to a time to get the clock in a zone, in milliseconds. */
+/** Returns a zone's UTC offset at a time, in milliseconds. */
 export type OffsetAt = (time: number) => number;
 
 export function zoneOffsets(timeZone: string): OffsetAt {
@@ -32,8 +35,11 @@ export function zoneOffsets(timeZone: string): OffsetAt {
   };
 }
 
-/** The first time at which the clock shows `clock` (written as if it were UTC), or jumps over it. */
-export function timeOfClock(offsetAt: OffsetAt, clock: number): number {
+/**
+ * Returns the first instant at which the local clock reaches or jumps over `clock`, a local time encoded as if it were
+ * UTC.
+ */
+export function localClockToTime(offsetAt: OffsetAt, clock: number): number {
   const candidates = [clock - offsetAt(clock - dayMs), clock - offsetAt(clock + dayMs)];
   let [early, late] = [Math.min(...candidates), Math.max(...candidates)];
   const isReached = (time: number): boolean => time + offsetAt(time) >= clock;

@@ -1,12 +1,12 @@
 /**
- * What readers of a topic may rely on. `none`: each is read as it comes, and what is lost stays lost. `sender`: the posts of each
- * sender in its order. `causal`: also nothing before what its sender had read. `total`: the same order for everybody; needs a
- * majority.
+ * Ordering guarantees for a topic's subscribers. `none`: posts are delivered as they arrive, and lost ones are not
+ * recovered. `sender`: FIFO per sender. `causal`: also after every post that the sender had read. `total`: the same
+ * order for all subscribers; needs a quorum.
  */
 export const topicOrders = ['none', 'sender', 'causal', 'total'] as const;
 export type TopicOrder = (typeof topicOrders)[number];
 
-export const topicOrderWords: Readonly<Record<TopicOrder, string>> = {
+export const topicOrderLabels: Readonly<Record<TopicOrder, string>> = {
   none: 'whatever comes, at once',
   sender: 'each sender’s own order',
   causal: 'answers after what they answer',

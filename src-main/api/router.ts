@@ -4,16 +4,16 @@ import * as z from 'zod/mini';
 import english from 'zod/v4/locales/en.js';
 import { contract } from '../../shared/contract/contract.ts';
 import type { SkeinContract } from '../../shared/contract/contract.ts';
-import { createCallTable } from './call-table.ts';
-import { answerFailure, toAnswer, type DefectLog } from './failure-answers.ts';
-import { inputWords } from './input-words.ts';
-import { relay } from './relay.ts';
-import type { SkeinServices } from './services.ts';
+import { createProcedureTable } from './procedure-table.ts';
+import { failureToRpcError, toRpcError, type DefectLog } from './rpc-errors.ts';
+import { validationMessage } from './validation-messages.ts';
+import { forwardSubscription } from './forward-subscription.ts';
+import type { SkeinServices } from './service-interfaces.ts';
 
-// Without a language the schema library says only “Invalid input”.
-z.config({ ...english(), customError: inputWords });
+// Without a locale, the schema library reports only “Invalid input”.
+z.config({ ...english(), customError: validationMessage });
 
-/** One connection or one request of a caller, as far as the api counts it. */
+/** Counts the open calls of one client connection or request. */
 export interface Caller {
   openCalls: number;
 }
@@ -23,17 +23,18 @@ export interface ApiContext {
   readonly caller: Caller;
 }
 
-/** Calls, subscriptions included, that one caller may have open at the same time. */
+/** The maximum number of concurrent calls per caller, including subscriptions. */
 export const openCallsMax = 256;
 
-/** A caller that has nothing open yet: one per connection. */
+/** Creates the call counter for a new connection. */
 export const newCaller = (): Caller => ({ openCalls: 0 });
 
 const neverAborted = new AbortController().signal;
 
 /**
- * The handler table of the contract over the given services. It checks inputs and outputs, translates failures, bounds what
- * one caller has open and ends a subscription when its caller leaves. It does not know which host serves it.
+ * Builds the contract's router over the given services. It validates inputs and outputs, translates failures, limits
+ * each caller's open calls, and ends a subscription when its caller disconnects. It is independent of the host that
+ * serves it.
  */
 export function createRouter(services: SkeinServices, log: DefectLog) {
   const api = implement(contract)
@@ -41,7 +42,7 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
     .use(async ({ context, path, signal, next }) => {
       const { caller } = context;
       if (caller.openCalls >= openCallsMax) {
-        throw answerFailure({
+        throw failureToRpcError({
           code: 'limit-reached',
           message: `this connection already has ${openCallsMax} calls open`,
           hint: 'End a subscription first, or open another connection.',
@@ -49,39 +50,42 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
       }
       caller.openCalls += 1;
       let counted = true;
-      const leave = (): void => {
+      const release = (): void => {
         if (counted) caller.openCalls -= 1;
         counted = false;
       };
-      const toError = (error: unknown): Error => toAnswer(error, path.join('.'), signal ?? neverAborted, log);
+      const toError = (error: unknown): Error => toRpcError(error, path.join('.'), signal ?? neverAborted, log);
       try {
         const result = await next();
-        if (!isFrames(result.output)) {
-          leave();
+        if (!isAsyncIterable(result.output)) {
+          release();
           return result;
         }
         const frames = result.output;
-        return { ...result, output: released(relay(frames, signal ?? neverAborted, toError), leave) };
+        return {
+          ...result,
+          output: releaseWhenDone(forwardSubscription(frames, signal ?? neverAborted, toError), release),
+        };
       } catch (error) {
-        leave();
+        release();
         throw toError(error);
       }
     });
 
   const handlers: Record<string, Record<string, unknown>> = {};
-  for (const [path, { call }] of createCallTable(services)) {
+  for (const [path, { call }] of createProcedureTable(services)) {
     const [area = '', name = ''] = path.split('.');
     const procedure = (api as unknown as Readonly<Record<string, Readonly<Record<string, Implementer>>>>)[area]?.[name];
     (handlers[area] ??= {})[name] = procedure?.handler(({ input, signal = neverAborted }) => {
       const answer = call(input, { signal });
-      // The RPC layer takes iterators, services may answer with anything that can be iterated.
-      return isFrames(answer) ? relay(answer, signal, asError) : answer;
+      // The RPC layer needs an iterator, while services may return any async iterable.
+      return isAsyncIterable(answer) ? forwardSubscription(answer, signal, asError) : answer;
     });
   }
   return api.router(handlers as unknown as Router<SkeinContract, ApiContext>);
 }
 
-/** What all procedures have in common, whatever they take and answer. */
+/** The part of a procedure builder that is independent of its input and output types. */
 interface Implementer {
   handler(answer: (call: { readonly input: unknown; readonly signal?: AbortSignal }) => unknown): unknown;
 }
@@ -90,17 +94,17 @@ const asError = (error: unknown): Error => (error instanceof Error ? error : new
 
 export type SkeinRouter = ReturnType<typeof createRouter>;
 
-function isFrames(output: unknown): output is AsyncIterable<unknown> {
+function isAsyncIterable(output: unknown): output is AsyncIterable<unknown> {
   return typeof output === 'object' && output !== null && Symbol.asyncIterator in output;
 }
 
-async function* released<Frame>(
+async function* releaseWhenDone<Frame>(
   source: AsyncGenerator<Frame, void, void>,
-  leave: () => void,
+  release: () => void,
 ): AsyncGenerator<Frame, void, void> {
   try {
     yield* source;
   } finally {
-    leave();
+    release();
   }
 }

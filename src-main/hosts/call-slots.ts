@@ -3,15 +3,18 @@ import { setLongTimeout } from '../../shared/domain/long-timer.ts';
 /** Below the 256 connections that a machine accepts from another, since each waiting call may hold one. */
 export const waitingCallsMax = 200;
 
-/** How much of a waiting request is read. That its caller has gone shows only once all of it has been read. */
+/**
+ * How much of a waiting request is read ahead. A caller's disconnect can only be detected once the whole request has
+ * been read.
+ */
 export const readAheadBytes = 1_048_576;
 
 export interface SlotRequest {
-  /** Aborts when the caller has gone. */
+  /** Aborts when the caller disconnects. */
   readonly signal: AbortSignal;
   /** False if the caller would rather try another machine than wait. */
   readonly mayWait: boolean;
-  /** How long the caller waits, if it has said so. */
+  /** The caller's timeout, if it gave one. */
   readonly timeoutMs?: number;
 }
 
@@ -24,7 +27,10 @@ export class CallSlots {
     this.#free = slots;
   }
 
-  /** Runs `call` once a slot is free. False if it was not run: it could not wait, or its caller has left the queue. */
+  /**
+   * Runs `call` once a slot is free. Returns false if it was not run, because it could not wait or its caller left the
+   * queue.
+   */
   async run(request: SlotRequest, call: () => Promise<void>): Promise<boolean> {
     if (this.#free > 0) this.#free -= 1;
     else if (!(await this.#wait(request))) return false;

@@ -1,9 +1,9 @@
-/** `control.json`, in which a running node records where it listens. */
+/** Reads `control.json`, in which a running node records where it listens. */
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { homeFiles } from './home-folder.ts';
 
-/** The path of the control socket; null where there is no record, or one that must not be trusted. */
+/** The path of the control socket; null if there is no record or it cannot be trusted. */
 export function recordedControlPath(home: string): string | null {
   try {
     const { path, locked } = JSON.parse(readFileSync(join(home, homeFiles.control), 'utf8')) as Record<string, unknown>;

@@ -2,33 +2,33 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { absolutePath } from './working-folder.ts';
 
-/** What a node process and the command line agree on inside a home folder. */
+/** The files in a home folder that both the node and the command line use. */
 export const homeFiles = {
   /** Records the address of the control socket while the node runs. */
   control: 'control.json',
-  /** On Windows, kept open by the node for as long as that record is valid. */
+  /** On Windows, kept open by the node for as long as `control.json` is valid. */
   controlLock: 'control.lock',
-  /** The secret that programs on this machine show to the web server, mode 0600. */
+  /** The token with which local clients authenticate to the web server, mode 0600. */
   apiToken: 'api-token',
   /** Output of a node that was started in the background. */
   log: 'node.log',
   /** Held by the one node process that runs on this home. */
   lock: 'node.lock',
-  /** The port the web server had last. */
+  /** Records the web server's last port. */
   web: 'web.json',
 } as const;
 
 /**
- * The home folder to use: the one asked for, else `SKEIN_HOME`, else the data folder of this system.
- * XDG variables that are set are respected everywhere.
+ * The home folder to use: `option`, else `SKEIN_HOME`, else the platform's data folder. `XDG_DATA_HOME` is respected on
+ * every platform.
  */
 export function homeFolder(
-  asked: string | undefined,
+  option: string | undefined,
   env: Readonly<Record<string, string | undefined>>,
   platform: NodeJS.Platform = process.platform,
   userHome: string = homedir(),
 ): string {
-  const chosen = nonEmpty(asked) ?? nonEmpty(env['SKEIN_HOME']);
+  const chosen = nonEmpty(option) ?? nonEmpty(env['SKEIN_HOME']);
   if (chosen !== undefined) return absolutePath(chosen);
   const xdgData = nonEmpty(env['XDG_DATA_HOME']);
   if (xdgData !== undefined) return absolutePath(join(xdgData, 'skein'));

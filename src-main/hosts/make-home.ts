@@ -1,9 +1,12 @@
 import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { FailureError } from '../../shared/domain/failure.ts';
-import { restrictToUser } from '../windows/access.ts';
+import { restrictToUser } from '../windows/access-control.ts';
 
-/** Makes the home folder, for this user alone, unless it is there. Throws `disk-full` or `disk-failed` if it cannot be written to. */
+/**
+ * Creates the home folder, private to this user, if it is missing. Throws `disk-full` or `disk-failed` if it is not
+ * writable.
+ */
 export async function makeHome(home: string): Promise<void> {
   try {
     await makeFolders(home);
@@ -24,15 +27,16 @@ export async function makeHome(home: string): Promise<void> {
 }
 
 /**
- * Node's own recursive `mkdir` never returns where the system answers ENOENT to a new folder in an existing one, as
- * `/proc` does, so the missing folders are made one by one.
+ * Creates missing folders one by one, because Node's recursive `mkdir` hangs where creating a folder in an existing one
+ * fails with ENOENT, as in `/proc`.
  */
 async function makeFolders(path: string): Promise<void> {
   const missing: string[] = [];
   for (let at = resolve(path); !(await exists(at)) && dirname(at) !== at; at = dirname(at)) missing.unshift(at);
   for (const folder of missing) {
     await mkdir(folder, { mode: 0o700 }).then(
-      // On Windows it would inherit the permissions of its parent, which outside the user's profile let everyone in.
+      // On Windows the folder would inherit its parent's permissions, which outside the user's profile give everyone
+      // access.
       () => restrictToUser(folder),
       (error: NodeJS.ErrnoException) => {
         if (error.code !== 'EEXIST') throw error;

@@ -14,8 +14,8 @@ export const nodeFlags = {
   'log-level': text,
 } as const;
 
-/** Those of `args` that are node flags, with their values. */
-export function nodeFlagsIn(args: readonly string[]): readonly string[] {
+/** Returns the node flags in `args`, with their values. */
+export function extractNodeFlags(args: readonly string[]): readonly string[] {
   const { values } = parseArgs({ args: [...args], options: nodeFlags, strict: false });
   return Object.entries(values).flatMap(([name, value]) =>
     name in nodeFlags ? (value === true ? `--${name}` : `--${name}=${String(value)}`) : [],

@@ -4,19 +4,19 @@ import type { Server } from 'node:http';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { restrictToUser } from '../windows/access.ts';
+import { restrictToUser } from '../windows/access-control.ts';
 import { newPipeName } from './control-address.ts';
 
 const prefix = 'skein-serve-';
 const socketName = 's';
 
 export interface PrivateSocket {
-  /** The socket file, or the pipe, in a place that only this user can enter. */
+  /** The path of the socket file or pipe, accessible only to this user. */
   readonly path: string;
   close(): Promise<void>;
 }
 
-/** Has a server listen where no other user, and no other machine, can reach it. */
+/** Makes a server listen on a socket that no other user or machine can reach. */
 export async function listenPrivately(server: Server): Promise<PrivateSocket> {
   const folder = process.platform === 'win32' ? null : await newFolder();
   const path = folder === null ? newPipeName() : join(folder, socketName);
@@ -38,12 +38,12 @@ async function newFolder(): Promise<string> {
   return mkdtemp(join(tmpdir(), prefix));
 }
 
-/** A program that is killed, as by Ctrl+C, leaves its folder behind: the next one removes it. */
+/** Removes the socket folders left behind by killed processes, as after Ctrl+C. */
 async function removeAbandoned(): Promise<void> {
   const names = await readdir(tmpdir()).catch(() => []);
   for (const name of names.filter((each) => each.startsWith(prefix))) {
     const folder = join(tmpdir(), name);
-    // Folders of other users cannot be entered, and one without a socket is about to get it.
+    // Other users' folders are inaccessible, and a folder without a socket is still being set up; both are left alone.
     if (await isAbandoned(join(folder, socketName))) await rm(folder, { recursive: true, force: true });
   }
 }

@@ -1,12 +1,12 @@
 import type { WallTime } from '../../shared/domain/ids.ts';
 import type { Instant } from '../core/machine/time.ts';
 
-/** Time as one machine sees it. */
+/** This machine's clocks and timers. */
 export interface Clock {
-  /** Never goes back while the process lives. May or may not advance while the machine sleeps. */
+  /** Monotonic time within this process. May or may not advance while the machine sleeps. */
   now(): Instant;
-  /** For people, and to notice jumps. May go anywhere. */
+  /** Wall-clock time, for display and for detecting clock jumps. May jump in either direction. */
   wall(): WallTime;
-  /** Calls `fire` once, no earlier than `afterMs` from now, never from within this call. Returns its cancellation. */
+  /** Calls `fire` once, no earlier than `afterMs` from now and never synchronously. Returns a cancel function. */
   setTimer(afterMs: number, fire: () => void): () => void;
 }

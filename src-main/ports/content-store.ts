@@ -1,69 +1,69 @@
 import type { Result } from '../../shared/domain/failure.ts';
 import type { ContentHash } from '../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../shared/domain/task.ts';
-import type { FileLooks, Standing } from './file-looks.ts';
+import type { FileStatReader, FileStamp } from './file-stats.ts';
 
-export interface StoredContent {
+export interface StoredBlob {
   readonly hash: ContentHash;
   readonly bytes: number;
 }
 
-/** A folder in which a program runs, inside one for what else belongs to its task. */
+/** A task's working folder, inside a root folder that holds the task's other files. */
 interface NestedFolders {
   readonly root: string;
   readonly work: string;
 }
 
-export interface Passing {
+export interface FolderHandover {
   readonly from: NestedFolders;
   readonly to: NestedFolders;
 }
 
-export type Passed = keyof NestedFolders | 'nothing';
+export type FolderHandoverResult = keyof NestedFolders | 'nothing';
 
-/** Contents that nobody else is known to have and this machine has a use for. */
-export interface KeptContents {
-  /** Losing one would lose work. */
+/** Blobs that this machine has a use for and that no other machine is known to have. */
+export interface RetainedBlobs {
+  /** Losing one of these blobs would lose work. */
   readonly needed: ReadonlySet<ContentHash>;
   readonly useful: ReadonlySet<ContentHash>;
 }
 
-/** Keeps contents in the store for whoever works with them, until it is released. */
-export interface ContentHold {
-  /** From now on these stay, or will stay once they are there. */
+/** Protects blobs from being pruned while they are in use, until it is released. */
+export interface BlobPin {
+  /** Pins these blobs, including any that have not been stored yet. */
   keep(hashes: Iterable<ContentHash>): void;
   release(): void;
 }
 
-/** A file, and how it stood when it was chosen. */
-export interface FileToStore extends Standing {
-  /** Names as in `shared/domain/file-names.ts`. */
+/** A file, with its stat fields at the time it was selected. */
+export interface FileToStore extends FileStamp {
+  /** Names as in `shared/domain/file-name-encoding.ts`. */
   readonly absolute: string;
 }
 
-/** Where the bytes of a file are: in a content of their own, or from `at` on in one that small files share. */
-export interface StoredFile extends StoredContent {
+/** The location of a file's bytes: a blob of its own, or offset `at` in a blob shared by small files. */
+export interface StoredFile extends StoredBlob {
   readonly at: number;
 }
 
 /**
- * By path, what files were as they were written: one that is the same file, and as it was, still has that mark. Empty where the
- * file system does not tell.
+ * Fingerprints of files as they were written, by path. A file keeps its fingerprint as long as it is the same file and
+ * unchanged. Empty if the file system cannot provide them.
  */
-export type Marks = ReadonlyMap<string, bigint>;
+export type FileFingerprints = ReadonlyMap<string, bigint>;
 
 export interface PlacingOptions {
   /** Permission bits. */
   readonly mode: number;
   readonly modifiedMs: number | null;
   /**
-   * What must stay apart from this file. A large content that is not among it may leave the store to become the file, which
-   * saves a copy; `placed` ends that.
+   * The blobs that must remain in the store. A large blob not among them may be moved out to become the file, which
+   * saves a copy; `placed` completes the move.
    */
-  readonly kept?: (() => Promise<KeptContents>) | undefined;
+  readonly kept?: (() => Promise<RetainedBlobs>) | undefined;
 }
 
-/** A small file in a content that it may share, and where a copy of it goes. */
+/** A small file within a possibly shared blob, and the path to copy it to. */
 export interface PlacedPart {
   readonly at: number;
   readonly bytes: number;
@@ -74,101 +74,122 @@ export interface PlacedPart {
 }
 
 export interface StagingOptions {
-  readonly hold: ContentHold;
+  readonly hold: BlobPin;
   readonly signal?: AbortSignal | undefined;
-  /** The files are not needed where they are: they may be moved instead of copied. */
+  /** The source files are no longer needed, so they may be moved instead of copied. */
   readonly mayMove?: boolean;
-  /** Told of a file that was written to each time it was read: what is stored may be half old and half new. */
-  readonly restless?: ((path: string) => void) | undefined;
-  /** Told of bytes as they are in. */
+  /** Called for a file that changed during every attempt to read it, so the stored bytes may mix old and new data. */
+  readonly onUnstableFile?: ((path: string) => void) | undefined;
+  /** Called with the byte counts as files are stored. */
   readonly progress?: ((bytes: number) => void) | undefined;
 }
 
-/** A large content that can be read or taken in piece by piece (`pieceBytes` each, the last one shorter). */
-export interface PiecedContent {
+/** A large blob that can be read or received in pieces of `pieceBytes` each; the last piece may be shorter. */
+export interface PiecedBlob {
   readonly bytes: number;
-  /** The SHA-256 of each piece, one after the other. */
+  /** The concatenated SHA-256 digests of the pieces. */
   readonly digests: Uint8Array;
   has(index: number): boolean;
-  /** Fills `into`, which has the length of the piece. Answers false when the piece is not, or no longer, there. */
+  /** Fills `into`, which must have the piece's length. Returns false if the piece is not, or no longer, present. */
   read(index: number, into: Uint8Array): Promise<boolean>;
 }
 
-/** A large content on its way in. What has arrived is kept when this machine stops, and checked when it goes on. */
-export interface IncomingContent extends PiecedContent {
-  /** Stores a piece, which is hashed where it lies, by another thread. Answers false when it is not what its hash says. Rejects with a FailureError of the disk. */
+/** A large blob that is being received. Received pieces survive a restart and are verified when the transfer resumes. */
+export interface IncomingBlob extends PiecedBlob {
+  /**
+   * Stores a piece; another thread hashes it in place. Returns false if the hash does not match. Rejects with a
+   * FailureError on a disk error.
+   */
   put(index: number, piece: Uint8Array<SharedArrayBuffer>): Promise<boolean>;
-  /** With all pieces in: makes the content part of the store. */
-  finish(hold?: ContentHold): Promise<Result<StoredContent>>;
-  /** Leaves it for later. */
+  /** Adds the blob to the store, once all pieces have arrived. */
+  finish(hold?: BlobPin): Promise<Result<StoredBlob>>;
+  /** Closes the transfer so that it can be resumed later. */
   close(): Promise<void>;
 }
 
 /**
- * Bytes by their SHA-256. What is in it is whole, verified and on disk; it may be removed to make room as long as
- * nobody holds it and no record of this machine needs it.
+ * A store of blobs addressed by SHA-256. Every blob in it is complete, verified and on disk. A blob may be pruned to
+ * free space unless it is pinned or a record of this machine needs it.
  */
 export interface ContentStore {
-  readonly looks: FileLooks;
-  hold(): ContentHold;
+  readonly looks: FileStatReader;
+  hold(): BlobPin;
   /**
-   * Makes sure that so many bytes fit on the disk, as far as there is something on it that can be done without. Storing
-   * does so by itself; this is for files that are made of what is stored.
+   * Frees disposable data, as far as possible, until `bytes` fit on the disk. Storing does this automatically; call it
+   * before creating files from stored blobs.
    */
-  roomFor(bytes: number): Promise<void>;
-  /** Copies a file in, held from the first moment. Fails with `not-found`, `disk-full` or `disk-failed`. */
-  putFile(path: string, hold?: ContentHold): Promise<Result<StoredContent>>;
-  /** Fails with `corrupt` where they are not what was `expected`. */
-  putBytes(bytes: Uint8Array, hold?: ContentHold, expected?: ContentHash): Promise<Result<StoredContent>>;
-  /** Reads many files in, large ones in pieces, small ones many to a content. Answers in their order; fails as `putFile`. */
+  ensureSpaceFor(bytes: number): Promise<void>;
+  /** Copies a file into the store, pinned from the start. Fails with `not-found`, `disk-full` or `disk-failed`. */
+  putFile(path: string, hold?: BlobPin): Promise<Result<StoredBlob>>;
+  /** Fails with `corrupt` if the bytes do not have the `expected` hash. */
+  putBytes(bytes: Uint8Array, hold?: BlobPin, expected?: ContentHash): Promise<Result<StoredBlob>>;
+  /**
+   * Stores many files: large ones in pieces, small ones packed into shared blobs. Returns their locations in input
+   * order; fails like `putFile`.
+   */
   stage(files: readonly FileToStore[], options: StagingOptions): Promise<Result<readonly StoredFile[]>>;
-  /** Null when it is not here, or was stored whole by an earlier version. */
-  pieced(hash: ContentHash): Promise<PiecedContent | null>;
-  /** Begins or goes on to take in a large content. Fails with `corrupt` when these are not its hashes, or as `putFile`. */
-  receive(content: StoredContent, digests: Uint8Array): Promise<Result<IncomingContent>>;
+  /** Returns null if the blob is absent, or was stored without pieces by an older version. */
+  pieced(hash: ContentHash): Promise<PiecedBlob | null>;
+  /**
+   * Starts or resumes receiving a large blob. Fails with `corrupt` if `digests` do not match the blob, or like
+   * `putFile`.
+   */
+  receive(content: StoredBlob, digests: Uint8Array): Promise<Result<IncomingBlob>>;
   /** Stores a stream if it has exactly this hash and length; otherwise stores nothing and fails with `corrupt`. */
-  putStream(expected: StoredContent, chunks: AsyncIterable<Uint8Array>): Promise<Result<StoredContent>>;
+  putStream(expected: StoredBlob, chunks: AsyncIterable<Uint8Array>): Promise<Result<StoredBlob>>;
   has(hash: ContentHash): Promise<boolean>;
-  /** Those that are not here. */
+  /** Returns the hashes that are not in the store. */
   missing(hashes: Iterable<ContentHash>): Promise<ReadonlySet<ContentHash>>;
-  /** How many bytes of these are still to come: some may be here, also in part. */
-  lacking(contents: Iterable<StoredContent>): Promise<number>;
-  /** Path of the stored bytes, to read only; null when absent. */
+  /** Returns how many bytes of these blobs still have to be fetched, allowing for partly received ones. */
+  missingBytes(contents: Iterable<StoredBlob>): Promise<number>;
+  /** Returns the path of the blob's file, which must not be modified; null if absent. */
   pathOf(hash: ContentHash): Promise<string | null>;
-  /** Whole content up to `bytesMax`; fails with `not-found` or `limit-reached`. */
+  /** Reads a whole blob of up to `bytesMax`; fails with `not-found` or `limit-reached`. */
   read(hash: ContentHash, bytesMax: number): Promise<Result<Uint8Array>>;
   /**
-   * Places a copy of a file at `path` atomically (temporary name, fsync, rename), creating folders. Fails with `corrupt` when
-   * what is stored is damaged.
+   * Atomically writes a copy of a stored file to `path` (temporary name, fsync, rename), creating folders. Fails with
+   * `corrupt` if the stored blob is damaged.
    */
   place(file: StoredFile, path: string, options: PlacingOptions): Promise<Result<null>>;
-  /** The same for small files of one content, which takes a fifth of the time. Each is whole or not there. */
+  /** Like `place` for several small files of one blob, in a fifth of the time. Each file is either complete or absent. */
   placeTogether(hash: ContentHash, files: readonly PlacedPart[]): Promise<Result<null>>;
-  /** The files made of these lie where they should, and that is on record: after a crash nobody asks for them again. */
+  /**
+   * Reports that the files made from these blobs are in place and recorded, so the blobs will not be requested again
+   * after a crash.
+   */
   placed(hashes: Iterable<ContentHash>): void;
   /**
-   * Writes entries into a folder that holds none of them yet; folders may be there. Not synced: for what is made anew when it is
-   * lost, or synced later. Answers the marks of the files where these are asked for.
+   * Writes entries into a folder that contains none of them yet, except folders. Does not fsync, so use it for files
+   * that are recreated if lost or synced later. Returns the files' fingerprints if `isMarked`.
    */
-  unpack(entries: readonly StagedEntry[], folder: string, isMarked?: boolean): Promise<Result<Marks>>;
-  /** Removes everything from a folder but files that are as they were marked. Answers the marks of those. */
-  strip(folder: string, marks: Marks): Promise<Result<Marks>>;
-  /** Empties the inner folder and moves it; with the outer one where that holds nothing else. Never fails: it moves nothing then. */
-  passOn(passing: Passing): Promise<Passed>;
-  /** All there is, and whether somebody holds it. */
-  contents(): AsyncIterable<StoredContent & { readonly held: boolean }>;
-  /** Whether a file is what this content was stored from, which may have left the store. Small ones may share a content. */
+  unpack(entries: readonly StagedEntry[], folder: string, isMarked?: boolean): Promise<Result<FileFingerprints>>;
+  /**
+   * Removes everything from a folder except files that still match their fingerprints. Returns the fingerprints of
+   * those.
+   */
+  strip(folder: string, marks: FileFingerprints): Promise<Result<FileFingerprints>>;
+  /**
+   * Empties the working folder and moves it, together with the root folder if that holds nothing else. Never rejects:
+   * on an error it moves nothing.
+   */
+  reuseTaskFolder(passing: FolderHandover): Promise<FolderHandoverResult>;
+  /** Lists all blobs, and whether each is pinned. */
+  contents(): AsyncIterable<StoredBlob & { readonly held: boolean }>;
+  /**
+   * Whether this blob, which may have left the store, was created from the file at `path`. Small files may share a
+   * blob.
+   */
   isOriginal(path: string, hash: ContentHash): Promise<boolean>;
-  /** Makes contents count as unused for so much longer. */
+  /** Moves the last-use time of these blobs back by `byMs`. */
   age(hashes: Iterable<ContentHash>, byMs: number): Promise<void>;
   /**
-   * Removes contents until they gave back `bytes` of the disk: the longest unused first, useful ones after all others,
-   * needed and held ones never, and only those that `mayGo`. What is let go while `kept` finds out counts as held, for it
-   * may have missed its record. Answers the bytes given back.
+   * Removes blobs until `bytes` are freed, least recently used first and useful ones last. Never removes needed or
+   * pinned blobs, or those that `mayGo` rejects. A blob unpinned while `kept` is running counts as pinned, because
+   * `kept` may have missed its record. Returns the bytes freed.
    */
   prune(
     bytes: number,
-    kept: () => Promise<KeptContents>,
+    kept: () => Promise<RetainedBlobs>,
     mayGo?: (content: { readonly bytes: number; readonly unusedMs: number }) => boolean,
   ): Promise<number>;
   readonly bytes: number;

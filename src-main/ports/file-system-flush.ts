@@ -1,5 +1,6 @@
 /**
- * Flushes all of the file system that a folder is in, which for hundreds of small files takes a tenth of the time of one after the
- * other. Answers false where that cannot be done, or takes long since others write as well: each file must then be flushed by itself.
+ * Flushes the whole file system that contains a folder, which for hundreds of small files is ten times faster than
+ * flushing each. Returns false if that is unsupported, or slow because of other writers; each file must then be flushed
+ * individually.
  */
 export type FlushFileSystem = (folder: string) => Promise<boolean>;

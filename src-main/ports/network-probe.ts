@@ -1,23 +1,23 @@
-/** An address of this machine that leads out of it, and the name of the system for the way there. */
+/** A non-loopback address of this machine, and the name of its network interface. */
 export interface NetworkLink {
   readonly name: string;
   readonly address: string;
 }
 
-/** What came of asking the network who is there. */
-export interface MulticastNews {
-  /** This machine's own question came back to it, as it does unless something holds it up here. */
+/** The result of a multicast discovery query. */
+export interface MulticastProbeResult {
+  /** Whether this machine received its own query, as it does unless something local blocks multicast. */
   readonly hearsItself: boolean;
-  /** Other devices that answered, whatever they are. */
+  /** The number of other devices of any kind that responded. */
   readonly others: number;
-  /** Where another machine answers with this machine's own id: one of them is a copy. */
+  /** The address of another machine that responded with this machine's id, meaning that one is a clone of the other. */
   readonly copyAt: string | null;
 }
 
 export interface NetworkProbe {
-  /** For firewall rules: Node's name of the platform, and the path of the program that listens. */
+  /** For firewall rules: Node's name for the platform, and the path of the listening executable. */
   readonly system: { readonly os: string; readonly executable: string };
   links(): readonly NetworkLink[];
-  /** Takes some seconds. Null where this machine was told not to look for others. */
-  multicast(): Promise<MulticastNews | null>;
+  /** Takes a few seconds. Returns null if discovery is turned off. */
+  multicast(): Promise<MulticastProbeResult | null>;
 }

@@ -1,43 +1,43 @@
 import type { Result } from '../../shared/domain/failure.ts';
 
-/** A part of this machine for several programs together. Not on macOS. */
-export interface SharedPart {
+/** Resource limits that several processes share. Not supported on macOS. */
+export interface SharedResourceLimits {
   readonly cores?: number | undefined;
   readonly memoryBytes?: number | undefined;
 }
 
 export interface ProcessRequest {
-  /** Program and arguments; never a shell line. */
+  /** The executable and its arguments; never interpreted by a shell. */
   readonly argv: readonly string[];
   readonly cwd: string;
   /** The whole environment: nothing is inherited. */
   readonly env: Readonly<Record<string, string>>;
   /**
-   * What the program reads as its standard input: the file with this path, or bytes as they come, asked for as it takes
-   * them. Nothing when absent. A source that fails ends the program.
+   * The process's standard input: the path of a file, or a stream that is pulled as the process reads. Absent for no
+   * input. If the stream fails, the process is killed.
    */
   readonly input?: string | AsyncIterable<Uint8Array> | undefined;
   /**
-   * Standard output and error go there, and into files beside them. Of more than `outputBytesMax` the middle is dropped,
-   * but nothing that a follower has not read: the program has to wait for them. `STDOUT_PATH.order` says in which order
-   * both were written to, where both were.
+   * Standard output and error are written to these paths and to files next to them. Beyond `outputBytesMax` the middle
+   * is dropped, but never what a follower has not read: the process blocks instead. If both streams were written,
+   * `STDOUT_PATH.order` records their interleaving.
    */
   readonly stdoutPath: string;
   readonly stderrPath: string;
   readonly outputBytesMax: number;
-  /** Somebody will follow the output from its first byte, and says so with `heed`. */
+  /** A reader will follow the output from its first byte, and reports its position with `acknowledgeOutput`. */
   readonly isFollowed?: boolean;
-  /** It may run for so long; what it is held for does not count. */
+  /** The run time limit. Time spent suspended does not count. */
   readonly timeoutMs: number | null;
-  /** It is ended when it takes more memory, with all that it has started. Not on macOS. */
+  /** The process tree is killed if it uses more memory than this. Not supported on macOS. */
   readonly memoryBytes?: number | undefined;
-  /** It is bound to so many processors, where the system can. */
+  /** Restricts the process to this many cores, where the system supports it. */
   readonly cores?: number | undefined;
-  /** What it shares with all others that have such a part. */
-  readonly part?: SharedPart | undefined;
-  /** It goes on while this machine is out of touch with the swarm, where all others are ended. */
+  /** Limits shared with all other processes that set this field. */
+  readonly part?: SharedResourceLimits | undefined;
+  /** The process keeps running when this machine loses contact with the swarm, which kills all others. */
   readonly outlivesLease?: boolean | undefined;
-  /** It makes room for everything else on this machine: it gets the processor and the disk when nobody else wants them. */
+  /** Runs at idle priority: the process gets CPU and disk only when nothing else wants them. */
   readonly yields?: boolean;
 }
 
@@ -45,16 +45,16 @@ export type ProcessExit = (
   | { readonly type: 'exited'; readonly exitCode: number }
   | { readonly type: 'signalled'; readonly signal: string }
   | { readonly type: 'timed-out' }
-  /** `isShared`: programs that share a part of the machine took more than that together, though none alone. */
+  /** `isShared`: the processes under the shared limit exceeded it together, though none did alone. */
   | { readonly type: 'over-memory'; readonly tookBytes: number; readonly isShared: boolean }
-  /** `reason`: why, where nobody here asked for it. */
+  /** `reason` is set if the caller did not request the kill. */
   | { readonly type: 'killed'; readonly reason?: string }
 ) & {
-  /** What the program wrote onto a full disk, at the end of its output. */
+  /** Output dropped at the end of each stream because the disk was full. */
   readonly dropped: DroppedOutput;
-  /** Its files of output are known to be empty. */
+  /** The output files are known to be empty. */
   readonly isSilent?: boolean;
-  /** The most memory that it was seen to take at a time; absent or 0 where nobody looked. */
+  /** The peak memory observed; absent or 0 if it was not measured. */
   readonly peakBytes?: number;
 };
 
@@ -68,39 +68,48 @@ export interface RunningProcess {
   readonly pid: number;
   /** Resolves after the whole process tree is gone and its output is in the files. */
   readonly exit: Promise<ProcessExit>;
-  /** Ends the whole tree: asks first, then kills after `graceMs`. Idempotent. */
+  /** Stops the whole process tree: asks it to exit, then kills it after `graceMs`. Idempotent. */
   kill(graceMs: number): void;
-  /** Stops the whole tree where it is, or lets it go on. Windows has nothing of the kind: there it runs on. */
+  /** Suspends or resumes the whole process tree. Has no effect on Windows. */
   hold(isHeld: boolean): void;
 }
 
-/** Starts programs. When this process dies, however it dies, every tree it started dies too. */
+/** Starts processes. When this process dies, for any reason, every process tree it started dies too. */
 export interface ProcessRunner {
-  /** Fails with `not-found` (no such program), `not-authorised` (not executable), `bad-input` (no machine could run it so) or `internal`. */
+  /**
+   * Fails with `not-found` (no such executable), `not-authorised` (not executable), `bad-input` (no machine could run
+   * this request) or `internal`.
+   */
   start(request: ProcessRequest): Promise<Result<RunningProcess>>;
-  /** A follower of the output at `path` has everything before `offset`. One that says nothing for a minute is gone. */
-  heed(path: string, offset: number): void;
+  /**
+   * Reports that a follower of the output at `path` has read everything before `offset`. A follower that is silent for
+   * a minute is considered gone.
+   */
+  acknowledgeOutput(path: string, offset: number): void;
   stop(): Promise<void>;
 }
 
-/** A program and whatever grows from it. */
-export interface Tree {
-  /** The program's own process, which leads its group and session; 0 while it is not known. */
+/** Identifies a process and all its descendants. */
+export interface ProcessTreeRef {
+  /** The root process, which leads its process group and session; 0 while unknown. */
   readonly pid: number;
-  /** What all its processes carry in their environment; empty where nobody gave them one. */
+  /** A marker in the environment of all processes of the tree; empty if none was set. */
   readonly mark: string;
 }
 
 /**
- * Ends programs that others started, and that may work only under a lease of this process. Those it watches end in time even
- * if this process hangs, and at once when it dies.
+ * Kills processes that clients started and that may run only under a lease of this node. Watched processes are killed
+ * in time even if this process hangs, and immediately if it dies.
  */
-export interface ProgramGuard {
-  /** For a program that is to be started. */
+export interface ProcessGuard {
+  /** Creates the marker for a process that is about to start. */
   newMark(): string;
-  watch(tree: Tree): void;
-  /** The program has ended by itself. What it left in sessions of their own, such as a service, may stay. */
-  forget(tree: Tree): void;
-  /** Asks first, kills what is left after `graceMs`, and resolves when it is gone. */
-  end(tree: Tree, graceMs: number): Promise<void>;
+  watch(tree: ProcessTreeRef): void;
+  /**
+   * Stops watching a process that exited by itself. Descendants in their own sessions, such as a service, may keep
+   * running.
+   */
+  forget(tree: ProcessTreeRef): void;
+  /** Asks the tree to exit, kills what is left after `graceMs`, and resolves when all of it is gone. */
+  end(tree: ProcessTreeRef, graceMs: number): Promise<void>;
 }

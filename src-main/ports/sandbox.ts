@@ -1,18 +1,18 @@
 import type { ProcessRequest } from './process-runner.ts';
 
-/** Where a program may write, beside the folder that it runs in. All of it exists. */
-export interface SandboxPlace {
-  /** For what it wants to put away while it runs. */
+/** Where a sandboxed process may write besides its working folder. All of these paths exist. */
+export interface SandboxPaths {
+  /** The folder for temporary files. */
   readonly temporary: string;
   readonly files: readonly string[];
-  /** A folder that it sees nothing else of, wherever that lies. */
+  /** A folder whose other contents are hidden from the process, wherever it is located. */
   readonly hidden: string;
 }
 
-/** Keeps programs away from the files of this machine's user, and from its network. */
+/** Isolates processes from the user's files and from the network. */
 export interface Sandbox {
-  /** Why it does not hold here, in words for people: tried out, not assumed. Null where it does. */
+  /** Tests the sandbox and returns a message on why it does not work on this machine; null if it works. */
   flaw(): Promise<string | null>;
-  /** The same program, inside: it reads what the system has for everybody. */
-  confine(request: ProcessRequest, place: SandboxPlace, network: boolean): Promise<ProcessRequest>;
+  /** Returns the request wrapped to run in the sandbox, where it can read the system-wide files. */
+  confine(request: ProcessRequest, paths: SandboxPaths, network: boolean): Promise<ProcessRequest>;
 }

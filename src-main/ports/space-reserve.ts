@@ -1,26 +1,29 @@
 import type { Result } from '../../shared/domain/failure.ts';
 
-/** Bytes of a file system that this user may still take, and all it has. */
+/** The bytes of a file system that are available to this user, and its total size. */
 export interface DiskSpace {
   readonly freeBytes: number;
   readonly totalBytes: number;
 }
 
 /**
- * Room set aside on the disk of the state directory while there was plenty, to be given up when there is none: so
- * that what makes room, and what must be remembered, can still be written.
+ * Space reserved on the state directory's disk while there is plenty. It is released when the disk is full, so that
+ * clean-up and essential records can still be written.
  */
 export interface SpaceReserve {
-  /** The folder whose disk is meant. */
+  /** The folder whose disk holds the reserve. */
   readonly folder: string;
-  /** Bytes set aside when it is whole; 0 where none is wanted. */
+  /** The size of the full reserve; 0 if it is disabled. */
   readonly bytes: number;
-  /** Whether it is there now. */
+  /** Whether the reserve is currently allocated. */
   readonly held: boolean;
   /** Fails with `disk-failed`. */
   space(): Promise<Result<DiskSpace>>;
-  /** Gives the room up. Answers false when there was none to give. */
+  /** Frees the reserve. Returns false if none was allocated. */
   release(): Promise<boolean>;
-  /** Sets the room aside, on disk when it resolves. Fails with `disk-full` or `disk-failed` and then holds nothing. */
+  /**
+   * Allocates the reserve, which is on disk when this resolves. Fails with `disk-full` or `disk-failed`, leaving
+   * nothing allocated.
+   */
   build(): Promise<Result<null>>;
 }

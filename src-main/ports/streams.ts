@@ -11,7 +11,7 @@ export interface ByteStream {
   abort(reason: string): void;
 }
 
-/** Requests and bulk bytes between members: one stream per exchange, named by what it is for. */
+/** Streams for requests and bulk data between members: one stream per exchange, opened by service name. */
 export interface ByteStreams {
   /** Rejects with `peer-unreachable` or `timed-out`. */
   open(to: NodeId, service: string, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<ByteStream>;

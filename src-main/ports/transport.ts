@@ -1,8 +1,8 @@
 import type { NodeId } from '../../shared/domain/ids.ts';
 
 /**
- * Frames between members over authenticated, encrypted connections. Frames from one sender that arrive, arrive
- * in the order sent and once; any may be lost, whenever a connection breaks or is replaced, or a bounded queue is full.
+ * Sends frames between members over authenticated, encrypted connections. Frames from one sender arrive in order and at
+ * most once. Any frame may be lost when a connection breaks or is replaced, or when a bounded queue is full.
  */
 export interface FrameTransport {
   readonly self: NodeId;

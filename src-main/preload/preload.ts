@@ -5,24 +5,24 @@ import {
   type DesktopBridge,
   type DesktopRequest,
   type PickKind,
-} from '../../shared/contract/desktop.ts';
+} from '../../shared/contract/desktop-bridge.ts';
 import type { Reading } from '../../shared/language/languages.ts';
 
 /**
- * Runs in the window's sandbox before the page. It lends the page a few verbs, each by its name, and passes on the port
- * to the node process; the page never gets a way to name a channel.
+ * Runs in the window's sandbox before the page. It exposes a fixed set of functions to the page and forwards the port
+ * to the node. The page can never choose an IPC channel.
  */
 const ask = (request: DesktopRequest): Promise<unknown> => ipcRenderer.invoke(desktopChannel, request);
 
 ipcRenderer.on(portMessage, (event) => {
-  // The page listens in a world of its own; a message to its own window and origin is the only thing that crosses.
+  // The page runs in an isolated world; a port can only reach it in a message to its own window and origin.
   window.postMessage(portMessage, window.location.origin, [...event.ports]);
 });
 
 const bridge: DesktopBridge = {
   platform: process.platform,
   requestPort() {
-    // A refusal shows as a port that never comes, which the page already knows how to say.
+    // If the request is refused, the port never arrives, which the page already reports.
     ask({ verb: 'request-port' }).catch((error: unknown) => console.warn('no port:', error));
   },
   startNode() {
@@ -33,7 +33,7 @@ const bridge: DesktopBridge = {
     return Array.isArray(answer) ? answer.filter((path): path is string => typeof path === 'string') : [];
   },
   pathsOf(files: readonly unknown[]) {
-    // Only the preload may ask for the path behind a file, and only of files that a person handed to the page.
+    // Only the preload script can get a file's path, and only for files that the user gave to the page.
     return files
       .filter((file): file is File => file instanceof File)
       .map((file) => webUtils.getPathForFile(file))

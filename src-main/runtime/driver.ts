@@ -1,21 +1,21 @@
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Instant } from '../core/machine/time.ts';
-import type { NodeEvent, NodeFact, NodeInput, NodeMessage, NodeTimer } from '../core/node/messages.ts';
+import type { NodeEvent, NodeDurableRecord, NodeInput, NodeMessage, NodeTimer } from '../core/node/messages.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { FrameTransport } from '../ports/transport.ts';
 import { decodeFrame, encodeFrames } from '../wire/frame.ts';
 import { frameBytesMax } from '../core/machine/limits.ts';
-import { ClockWatch, clockTickMs } from './clock-watch.ts';
-import { PatientTimers } from './patient-timers.ts';
-import { Outbox, outboxWaitingMax, type NodeEffect } from './outbox.ts';
+import { ClockJumpDetector, clockTickMs } from './clock-jump-detector.ts';
+import { CoalescedTimers } from './coalesced-timers.ts';
+import { EffectQueue, queuedEffectsMax, type NodeEffect } from './effect-queue.ts';
 
-/** The stepped machine that a driver drives. */
+/** The state machine that a driver steps. */
 export interface DrivenNode {
   step(now: Instant, input: NodeInput): readonly NodeEffect[];
-  durableFacts(): readonly NodeFact[];
+  durableRecords(): readonly NodeDurableRecord[];
 }
 
 export interface DriverOptions {
@@ -24,30 +24,30 @@ export interface DriverOptions {
   readonly transport: FrameTransport;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** In the order of the log, after everything it tells is on disk. May hand in further inputs. */
+  /** Called in log order, after everything that the event reports is on disk. May submit further inputs. */
   readonly onEvent: (event: NodeEvent) => void;
-  /** The node has halted for good: its disk failed, or it caught itself in a mistake. It answers nobody any more. */
+  /** Called when the node has halted permanently because of a disk failure or a bug. It no longer responds to anyone. */
   readonly onFailed: (failure: Failure) => void;
 }
 
-/** Damaged frames of one peer, or messages that only newer programs understand, between two log lines about them. */
-const badFramesPerLine = 1_000;
+/** Malformed frames, and messages that only newer versions understand, are logged once per this many from a peer. */
+const badFramesPerLogLine = 1_000;
 
-/** What is looked at from time to time; nobody counts on the moment. */
-const patientTimers: ReadonlySet<NodeTimer> = new Set(['retry', 'sessions', 'placement']);
+/** Timers for periodic checks, whose exact timing does not matter. */
+const coalescedTimers: ReadonlySet<NodeTimer> = new Set(['retry', 'sessions', 'placement']);
 
 /**
- * The loop: take one input, step the node, carry out its effects in order. There is no `await` between an input and
- * its effects; disk, network and timers report back as later inputs.
+ * The event loop: takes one input, steps the node, and performs its effects in order. There is no `await` between an
+ * input and its effects; disk, network and timers report back as later inputs.
  */
 export class Driver {
   readonly #options: DriverOptions;
-  readonly #outbox: Outbox;
-  readonly #watch: ClockWatch;
-  readonly #patient: PatientTimers;
+  readonly #outbox: EffectQueue;
+  readonly #clockJumps: ClockJumpDetector;
+  readonly #coalesced: CoalescedTimers;
   readonly #timers = new Map<NodeTimer, () => void>();
   readonly #badFrames = new Map<NodeId, number>();
-  readonly #passedOver = new Map<NodeId, number>();
+  readonly #skippedMessages = new Map<NodeId, number>();
   #inputs: NodeInput[] = [];
   #running = false;
   #halted = false;
@@ -56,13 +56,13 @@ export class Driver {
 
   constructor(options: DriverOptions) {
     this.#options = options;
-    this.#watch = new ClockWatch(options.clock);
-    this.#patient = new PatientTimers(options.clock);
+    this.#clockJumps = new ClockJumpDetector(options.clock);
+    this.#coalesced = new CoalescedTimers(options.clock);
     const { transport } = options;
-    this.#outbox = new Outbox({
+    this.#outbox = new EffectQueue({
       self: transport.self,
       journal: options.journal,
-      durableFacts: () => options.node.durableFacts(),
+      durableRecords: () => options.node.durableRecords(),
       sendAll: (to, messages) => this.#send(to, messages),
       sendToSelf: (message) => this.#inputs.push({ type: 'received', from: transport.self, message }),
       emit: options.onEvent,
@@ -77,7 +77,7 @@ export class Driver {
     return this.#halted;
   }
 
-  /** Sets the transport's handlers and starts the node. Peers that are connected already are told first. */
+  /** Sets the transport's handlers and starts the node, after reporting the peers that are already connected. */
   start(): void {
     const { transport } = this.#options;
     transport.onFrame((from, frame) => this.#onFrame(from, frame));
@@ -89,7 +89,7 @@ export class Driver {
     this.input({ type: 'started' });
   }
 
-  /** Ends the loop: timers are cancelled and nothing leaves any more. The journal stays open; its owner closes it. */
+  /** Stops the loop: timers are cancelled and nothing more is sent. The journal stays open for its owner to close. */
   stop(): void {
     this.#halted = true;
     this.#inputs = [];
@@ -98,12 +98,12 @@ export class Driver {
     this.#timers.clear();
   }
 
-  /** The node must not go on, though nothing failed here: it ends as if the disk had. */
+  /** Halts the node for an external reason, in the same way as after a disk failure. */
   halt(failure: Failure): void {
     this.#fail(failure);
   }
 
-  /** Queues one input; it is handled before this returns, unless a step is under way. */
+  /** Queues one input. It is handled before this returns, unless a step is in progress. */
   input(input: NodeInput): void {
     if (this.#halted) return;
     this.#inputs.push(input);
@@ -114,16 +114,16 @@ export class Driver {
     if (this.#running || this.#halted) return;
     this.#running = true;
     try {
-      if (this.#watch.look()) this.#inputs.unshift({ type: 'woke' });
+      if (this.#clockJumps.check()) this.#inputs.unshift({ type: 'woke' });
       if (this.#options.clock.now() - this.#tickSetAt >= clockTickMs / 2) this.#tick();
-      this.#patient.look();
+      this.#coalesced.fireDue();
       do {
         this.#stepAll();
         this.#outbox.flush();
         this.#outbox.drain();
       } while (this.#inputs.length > 0 && !this.#halted);
     } catch (cause) {
-      this.#failBecause(cause);
+      this.#failOnBug(cause);
     } finally {
       this.#running = false;
     }
@@ -141,31 +141,31 @@ export class Driver {
   }
 
   #onFrame(from: NodeId, bytes: Uint8Array): void {
-    // A frame unheard is a frame lost, which the protocol bears; an unbounded queue is what it does not.
-    if (this.#halted || this.#outbox.waitingCount > outboxWaitingMax) return;
+    // Drop the frame under overload: the protocol tolerates lost frames, but not an unbounded queue.
+    if (this.#halted || this.#outbox.waitingCount > queuedEffectsMax) return;
     const frame = decodeFrame(bytes);
     if (!frame.ok) {
-      this.#noteBadFrame(from, frame.failure);
+      this.#logBadFrame(from, frame.failure);
       return;
     }
     const { messages, passedOver } = frame.value;
-    if (passedOver > 0) this.#notePassedOver(from, passedOver);
+    if (passedOver > 0) this.#logSkippedMessages(from, passedOver);
     for (const message of messages) this.#inputs.push({ type: 'received', from, message });
     this.#run();
   }
 
-  #notePassedOver(from: NodeId, messages: number): void {
-    const before = this.#passedOver.get(from) ?? 0;
+  #logSkippedMessages(from: NodeId, messages: number): void {
+    const before = this.#skippedMessages.get(from) ?? 0;
     const count = before + messages;
-    this.#passedOver.set(from, count);
-    if (before === 0 || Math.floor(before / badFramesPerLine) < Math.floor(count / badFramesPerLine))
+    this.#skippedMessages.set(from, count);
+    if (before === 0 || Math.floor(before / badFramesPerLogLine) < Math.floor(count / badFramesPerLogLine))
       this.#options.logger.warn('messages of a newer version of Skein are passed over', { from, count });
   }
 
-  #noteBadFrame(from: NodeId, failure: Failure): void {
+  #logBadFrame(from: NodeId, failure: Failure): void {
     const count = this.#badFrames.get(from) ?? 0;
     this.#badFrames.set(from, count + 1);
-    if (count % badFramesPerLine === 0)
+    if (count % badFramesPerLogLine === 0)
       this.#options.logger.warn('a frame could not be read', { from, count: count + 1, ...failure });
   }
 
@@ -188,8 +188,8 @@ export class Driver {
       this.#timers.delete(timer);
       this.input({ type: 'timer', timer });
     };
-    const canWait = patientTimers.has(timer);
-    this.#timers.set(timer, canWait ? this.#patient.set(afterMs, fire) : this.#options.clock.setTimer(afterMs, fire));
+    const canWait = coalescedTimers.has(timer);
+    this.#timers.set(timer, canWait ? this.#coalesced.set(afterMs, fire) : this.#options.clock.setTimer(afterMs, fire));
   }
 
   #cancelTimer(timer: NodeTimer): void {
@@ -197,7 +197,10 @@ export class Driver {
     this.#timers.delete(timer);
   }
 
-  /** Looks at the clocks when nothing else has for a while, so that a silence of our own is told from one of others. */
+  /**
+   * Schedules a clock check for when the loop is idle, so that a pause of this process can be told apart from silent
+   * peers.
+   */
   #tick(): void {
     const { clock } = this.#options;
     this.#cancelTick?.();
@@ -205,7 +208,7 @@ export class Driver {
     this.#cancelTick = clock.setTimer(clockTickMs, () => this.#run());
   }
 
-  #failBecause(cause: unknown): void {
+  #failOnBug(cause: unknown): void {
     const message = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
     this.#options.logger.error('the node caught itself in a mistake', {
       message,

@@ -2,181 +2,196 @@ import type { Failure, Result } from '../../shared/domain/failure.ts';
 import type { LockName, SessionId } from '../../shared/domain/ids.ts';
 import type { LockOwner } from '../core/locks/commands.ts';
 import { isSameClaim, type Lock } from '../core/locks/records.ts';
-import { isKeptReady, readyOwner, turnOf, type Turn } from '../core/locks/turns.ts';
+import { isStandbyClaim, standbyOwner, findLocalHolder, type LocalLockHolder } from '../core/locks/local-handoff.ts';
 import type { NodeEvent } from '../core/node/messages.ts';
 import type { Command, CommandResult } from '../core/state-machine/command.ts';
 import { ticketLevel } from '../core/levels/feature-levels.ts';
-import type { KnownState } from '../core/state-machine/state.ts';
+import type { SwarmStateView } from '../core/state-machine/state.ts';
 import type { Clock } from '../ports/clock.ts';
-import { isIn, isReady, newClaim, type Line, type LockClaim, type LockUser } from './lock-line.ts';
+import {
+  isQueuedOrGranted,
+  isStandby,
+  newClaim,
+  type LocalLockQueue,
+  type LockClaim,
+  type LockClient,
+} from './lock-wait-queue.ts';
 
-/** Whoever comes back for a lock within this time is taken to do so again. */
-export const comesBackWithinMs = 100;
-/** Places kept ready in one line: as many programs as may come and go while the log takes in a request. */
-const readyPlacesMax = 12;
-/** Where another machine was among so many latest holders, it will be back, and a place kept ready would be in its way. */
-const ownUses = 4;
-/** How long somebody who does not want to wait waits for a machine that may only be keeping the lock ready. */
-export const triesForMs = 300;
-/** What this machine had no room to ask is asked again after this. */
-const againMs = 1_000;
+/** A client that requests a lock again within this time is expected to keep doing so. */
+export const reacquireWindowMs = 100;
+/**
+ * The maximum number of standby claims in one wait queue: as many clients as can come and go while the log commits a
+ * request.
+ */
+const standbyClaimsMax = 12;
+/**
+ * If another machine was among this many most recent holders, it is likely to return, and a standby claim would delay
+ * it.
+ */
+const recentHoldersChecked = 4;
+/** How long a try-lock waits for a holder that may only be a standby claim. */
+export const tryLockWaitMs = 300;
+/** The delay before retrying a command that was refused with `limit-reached`. */
+const retryMs = 1_000;
 
 export interface LockClaimsOptions {
   readonly clock: Clock;
-  readonly state: () => KnownState;
-  /** The session that this machine may act under right now, or null. */
+  readonly state: () => SwarmStateView;
+  /** The session that this machine may currently act under, or null. */
   readonly session: () => SessionId | null;
-  /** Proposes a command and answers whenever it was applied or refused, however late. */
+  /** Proposes a command and calls `answer` when it has been applied or refused, however long that takes. */
   readonly ask: (command: Command, answer: (result: Result<CommandResult>) => void) => void;
-  /** Something that no claim of this machine was called before. */
+  /** Returns an id that no claim of this machine has used before. */
   readonly unique: () => string;
 }
 
 /**
- * This machine's claims on locks that one program holds alone. It passes a lock on by itself as long as the next in line
- * is its own too (`turnOf`), and where programs come back for a lock again and again it keeps places ready for them,
- * until another machine wants it. Every use is a request and an end in the log, with a token of its own: only
- * nobody has to wait for them.
+ * This machine's claims on exclusive locks. As long as the next waiter is also local (`turnOf`), the lock is handed
+ * over without waiting for the log. For clients that lock repeatedly, standby claims are kept in the wait queue until
+ * another machine wants the lock. Every use is still a request and a release in the log with its own token, but no
+ * client has to wait for them.
  */
 export class LockClaims {
   readonly #options: LockClaimsOptions;
-  readonly #lines = new Map<LockName, Line>();
-  /** Claims whose lock was passed on before the log had heard of their end, and who waits until it has. */
-  readonly #ahead = new Map<LockOwner, (() => void)[]>();
+  readonly #queues = new Map<LockName, LocalLockQueue>();
+  /** Claims whose lock was handed over before their release was committed, with the callbacks that wait for that commit. */
+  readonly #uncommittedReleases = new Map<LockOwner, (() => void)[]>();
 
   constructor(options: LockClaimsOptions) {
     this.#options = options;
   }
 
-  /** Gets in line for `name`, or into a place that is kept ready. Null without a session to rely on. */
-  take(name: LockName, user: LockUser): LockClaim | null {
+  /** Joins the wait queue for `name`, or takes a standby claim. Returns null if there is no valid session. */
+  take(name: LockName, user: LockClient): LockClaim | null {
     const session = this.#options.session();
     if (session === null) return null;
-    const line = this.#lineOf(name);
-    line.returns = this.#isFresh(line) ? Math.min(readyPlacesMax, line.returns + 1) : 0;
-    const claim = this.#readyPlace(line, session, user) ?? newClaim(name, session, user, this.#newOwner());
+    const queue = this.#queueOf(name);
+    queue.returns = this.#wasRecentlyUsed(queue) ? Math.min(standbyClaimsMax, queue.returns + 1) : 0;
+    const claim = this.#findStandby(queue, session, user) ?? newClaim(name, session, user, this.#newOwner());
     claim.user = user;
-    if (!line.claims.includes(claim)) this.#ask(line, claim, user.wait);
-    this.#keepReady(line, claim);
-    this.#look(line);
+    if (!queue.claims.includes(claim)) this.#request(queue, claim, user.wait);
+    this.#addStandbys(queue, claim);
+    this.#advance(queue);
     if (claim.state === 'in-line') user.waiting(this.#positionOf(claim));
     return claim;
   }
 
-  /** Its user has stopped, or gave up waiting. `done` is told once the next in line, wherever it is, may have the lock. */
+  /**
+   * Releases a claim whose client has finished or stopped waiting. Calls `done` once the next waiter, on any machine,
+   * can get the lock.
+   */
   leave(claim: LockClaim, done: () => void = () => undefined): void {
-    const line = this.#lines.get(claim.name);
+    const queue = this.#queues.get(claim.name);
     claim.user = null;
-    if (line === undefined || !line.claims.includes(claim)) return done();
-    line.lastEnd = this.#options.clock.now();
-    this.#watch(line);
-    // What is still on its way cannot be taken back: once in line it is a place kept ready like others.
-    if (claim.state === 'out') this.#forget(line, claim);
+    if (queue === undefined || !queue.claims.includes(claim)) return done();
+    queue.lastEnd = this.#options.clock.now();
+    this.#scheduleCleanup(queue);
+    // A request in flight cannot be withdrawn; once queued, it becomes an ordinary standby claim.
+    if (claim.state === 'out') this.#forget(queue, claim);
     if (claim.state === 'out' || claim.state === 'asked') return done();
-    let isTold = false;
-    const tell = (): void => {
-      if (!isTold) done();
-      isTold = true;
+    let isNotified = false;
+    const notify = (): void => {
+      if (!isNotified) done();
+      isNotified = true;
     };
-    this.#end(line, claim, tell);
-    this.#look(line);
-    if (this.#turnIn(line, claim.session) !== null) tell();
+    this.#release(queue, claim, notify);
+    this.#advance(queue);
+    if (this.#nextTurn(queue, claim.session) !== null) notify();
   }
 
-  /** The log knows the end of every claim whose lock was passed on here. */
+  /** Whether the releases of all locally handed-over claims have been committed. */
   get isCaughtUp(): boolean {
-    return this.#ahead.size === 0;
+    return this.#uncommittedReleases.size === 0;
   }
 
   /**
-   * Tells when the log knows the end of every claim whose lock was passed on here so far. Until then it may still take in a
-   * write of the program before, whose token it takes for the valid one.
+   * Calls `done` when the releases of all claims handed over so far have been committed. Until then the log may still
+   * accept a write of the previous holder, because it considers that holder's token valid.
    */
   whenCaughtUp(done: () => void): void {
-    let left = this.#ahead.size;
+    let left = this.#uncommittedReleases.size;
     if (left === 0) return done();
-    for (const waiting of this.#ahead.values())
+    for (const waiting of this.#uncommittedReleases.values())
       waiting.push(() => {
         if (--left === 0) done();
       });
   }
 
   onEvent(event: NodeEvent): void {
-    if (event.type === 'state-replaced') this.#reread();
-    if (event.type !== 'applied' || this.#lines.size === 0) return;
+    if (event.type === 'state-replaced') this.#reconcile();
+    if (event.type !== 'applied' || this.#queues.size === 0) return;
     const command = event.request?.command;
-    if (command?.type === 'lock-requested') this.#lookAt(command.name);
-    else if (command?.type === 'locks-requested') for (const { name } of command.wishes) this.#lookAt(name);
+    if (command?.type === 'lock-requested') this.#advanceByName(command.name);
+    else if (command?.type === 'locks-requested') for (const { name } of command.wishes) this.#advanceByName(name);
     for (const change of event.events) {
-      if (change.type === 'session-ended') this.#reread();
-      else if (change.type === 'lock-granted') this.#lookAt(change.name);
+      if (change.type === 'session-ended') this.#reconcile();
+      else if (change.type === 'lock-granted') this.#advanceByName(change.name);
       else if (change.type === 'lock-ended') this.#onEnded(change.name, change, change.cause);
     }
   }
 
-  /** There is a session to rely on, the same as before or another. */
+  /** Called when a valid session is available, whether the same as before or a new one. */
   onTrusted(): void {
-    for (const line of this.#lines.values()) {
-      for (const claim of line.claims.filter(({ state }) => state === 'out')) this.#return(line, claim);
-      this.#look(line);
+    for (const queue of this.#queues.values()) {
+      for (const claim of queue.claims.filter(({ state }) => state === 'out')) this.#requeue(queue, claim);
+      this.#advance(queue);
     }
   }
 
-  /** Whoever lost its place in line gets in line again, as soon as there is a session to rely on. */
-  #return(line: Line, claim: LockClaim): void {
+  /** Requeues a claim that lost its position, provided there is a valid session. */
+  #requeue(queue: LocalLockQueue, claim: LockClaim): void {
     const session = this.#options.session();
     if (session === null || this.#options.state().sessions.get(session) === null) return;
     claim.session = session;
     claim.owner = this.#newOwner();
-    this.#ask(line, claim, true);
+    this.#request(queue, claim, true);
   }
 
   #newOwner(): LockOwner {
     return `client:${this.#options.unique()}`;
   }
 
-  #lineOf(name: LockName): Line {
-    const known = this.#lines.get(name);
+  #queueOf(name: LockName): LocalLockQueue {
+    const known = this.#queues.get(name);
     if (known !== undefined) return known;
-    const line: Line = { name, claims: [], ended: new Set(), lastEnd: null, returns: 0, isWatched: false };
-    this.#lines.set(name, line);
-    return line;
+    const queue: LocalLockQueue = { name, claims: [], ended: new Set(), lastEnd: null, returns: 0, isWatched: false };
+    this.#queues.set(name, queue);
+    return queue;
   }
 
-  #lockOf({ name }: Pick<Line, 'name'>): Lock | null {
+  #lockOf({ name }: Pick<LocalLockQueue, 'name'>): Lock | null {
     return this.#options.state().locks.get(name);
   }
 
-  #turnIn(line: Line, session: SessionId): Turn | null {
-    return turnOf(this.#lockOf(line), session, (owner) => line.ended.has(owner));
+  #nextTurn(queue: LocalLockQueue, session: SessionId): LocalLockHolder | null {
+    return findLocalHolder(this.#lockOf(queue), session, (owner) => queue.ended.has(owner));
   }
 
   #positionOf(claim: LockClaim): number {
     return 1 + (this.#lockOf(claim)?.waiters.findIndex(({ owner }) => owner === claim.owner) ?? 0);
   }
 
-  /** Somebody used the lock a moment ago. */
-  #isFresh({ lastEnd }: Line): boolean {
-    return lastEnd !== null && this.#options.clock.now() - lastEnd < comesBackWithinMs;
+  #wasRecentlyUsed({ lastEnd }: LocalLockQueue): boolean {
+    return lastEnd !== null && this.#options.clock.now() - lastEnd < reacquireWindowMs;
   }
 
-  /** The first place that stands ready on the same terms. Whoever does not wait takes one only if it is its turn. */
-  #readyPlace(line: Line, session: SessionId, { label, delayMs, wait }: LockUser): LockClaim | undefined {
-    const place = line.claims.find(
-      (claim) => isReady(claim) && claim.session === session && claim.label === label && claim.delayMs === delayMs,
+  /** Returns the first standby claim with matching options. A try-lock takes it only if it is first in turn. */
+  #findStandby(queue: LocalLockQueue, session: SessionId, { label, delayMs, wait }: LockClient): LockClaim | undefined {
+    const standby = queue.claims.find(
+      (claim) => isStandby(claim) && claim.session === session && claim.label === label && claim.delayMs === delayMs,
     );
-    return wait || this.#turnIn(line, session)?.owner === place?.owner ? place : undefined;
+    return wait || this.#nextTurn(queue, session)?.owner === standby?.owner ? standby : undefined;
   }
 
-  #ask(line: Line, claim: LockClaim, wait: boolean): void {
+  #request(queue: LocalLockQueue, claim: LockClaim, wait: boolean): void {
     const { name, session, owner, label, delayMs } = claim;
     claim.state = 'asked';
-    if (!line.claims.includes(claim)) line.claims.push(claim);
+    if (!queue.claims.includes(claim)) queue.claims.push(claim);
     const wishes = [{ name, mode: { type: 'exclusive' } }] as const;
     const plain = { type: 'locks-requested', session, owner, label, wait, wishes, delayMs, keeps: false } as const;
     const command = this.#hasTickets() ? { ...plain, ticketed: true } : plain;
     this.#options.ask(command, (result) => {
-      if (line.claims.includes(claim) && claim.owner === owner) this.#answered(line, claim, wait, result);
+      if (queue.claims.includes(claim) && claim.owner === owner) this.#onRequestResult(queue, claim, wait, result);
     });
   }
 
@@ -184,124 +199,129 @@ export class LockClaims {
     return this.#options.state().levels.level >= ticketLevel;
   }
 
-  #answered(line: Line, claim: LockClaim, waits: boolean, result: Result<CommandResult>): void {
-    if (!result.ok) return this.#refused(line, claim, waits, result.failure);
+  #onRequestResult(queue: LocalLockQueue, claim: LockClaim, waits: boolean, result: Result<CommandResult>): void {
+    if (!result.ok) return this.#onRequestRefused(queue, claim, waits, result.failure);
     if (claim.state === 'asked') claim.state = 'in-line';
-    // The answer may come with a snapshot of a later time.
-    if (this.#isGone(claim)) return this.#lose(line, claim, outOfTouch);
+    // The result may arrive together with a later snapshot in which the claim is already gone.
+    if (this.#isGone(claim)) return this.#lose(queue, claim, outOfTouch);
     if (result.value.type === 'lock-waiting' && claim.state === 'in-line' && claim.user?.wait === true)
       claim.user.waiting(result.value.position);
-    if (isReady(claim) && !this.#isFresh(line)) this.#end(line, claim);
-    this.#look(line);
+    if (isStandby(claim) && !this.#wasRecentlyUsed(queue)) this.#release(queue, claim);
+    this.#advance(queue);
   }
 
-  #refused(line: Line, claim: LockClaim, waits: boolean, failure: Failure): void {
+  #onRequestRefused(queue: LocalLockQueue, claim: LockClaim, waits: boolean, failure: Failure): void {
     const { user } = claim;
     const isOver = this.#options.state().sessions.get(claim.session) === null;
     if (user?.wait === true && isOver) {
       claim.state = 'out';
-      return this.#return(line, claim);
+      return this.#requeue(queue, claim);
     }
-    const [holder] = this.#lockOf(line)?.holders ?? [];
-    // Nobody may be using it: in line it will show, for a place that is only kept ready gives way.
-    if (user !== null && !waits && !isOver && holder !== undefined && isKeptReady(holder)) {
-      this.#ask(line, claim, true);
-      this.#options.clock.setTimer(triesForMs, () => {
+    const [holder] = this.#lockOf(queue)?.holders ?? [];
+    // The holder may be an unused standby claim. Queue briefly to find out, because a standby claim yields to waiters.
+    if (user !== null && !waits && !isOver && holder !== undefined && isStandbyClaim(holder)) {
+      this.#request(queue, claim, true);
+      this.#options.clock.setTimer(tryLockWaitMs, () => {
         if (claim.user !== user || claim.state === 'granted') return;
         this.leave(claim);
         user.refused(failure);
       });
       return;
     }
-    this.#forget(line, claim);
+    this.#forget(queue, claim);
     user?.refused(failure);
   }
 
-  /** Lets in whoever's turn it is here, and gives way to other machines. */
-  #look(line: Line): void {
+  /** Grants the lock to the local claim whose turn it is, and releases standby claims if another machine is waiting. */
+  #advance(queue: LocalLockQueue): void {
     const session = this.#options.session();
-    const lock = this.#lockOf(line);
+    const lock = this.#lockOf(queue);
     if (session === null || lock === null) return;
-    if (lock.waiters.some((waiter) => waiter.session !== session)) this.#giveUpReady(line);
-    for (let turn = this.#turnIn(line, session); turn !== null; turn = this.#turnIn(line, session)) {
+    if (lock.waiters.some((waiter) => waiter.session !== session)) this.#releaseStandbys(queue);
+    for (let turn = this.#nextTurn(queue, session); turn !== null; turn = this.#nextTurn(queue, session)) {
       const { owner, token } = turn;
-      const claim = line.claims.find((each) => each.owner === owner);
+      const claim = queue.claims.find((each) => each.owner === owner);
       if (claim === undefined || claim.state === 'granted') return;
       claim.state = 'in-line';
       if (claim.user !== null) {
         claim.state = 'granted';
-        for (const former of line.ended) this.#ahead.set(former, this.#ahead.get(former) ?? []);
+        for (const former of queue.ended)
+          this.#uncommittedReleases.set(former, this.#uncommittedReleases.get(former) ?? []);
         claim.user.granted(token, claim);
         return;
       }
-      // A place kept ready for others must not hold up somebody who waits behind it.
-      if (!line.claims.some(({ user, state }) => user !== null && state !== 'granted')) return;
-      this.#end(line, claim);
+      // An unused standby claim must not block a local client that waits behind it.
+      if (!queue.claims.some(({ user, state }) => user !== null && state !== 'granted')) return;
+      this.#release(queue, claim);
     }
   }
 
-  #lookAt(name: LockName): void {
-    const line = this.#lines.get(name);
-    if (line !== undefined) this.#look(line);
+  #advanceByName(name: LockName): void {
+    const queue = this.#queues.get(name);
+    if (queue !== undefined) this.#advance(queue);
   }
 
-  #keepReady(line: Line, like: LockClaim): void {
-    const { waiters = [], history = [] } = this.#lockOf(line) ?? {};
+  #addStandbys(queue: LocalLockQueue, like: LockClaim): void {
+    const { waiters = [], history = [] } = this.#lockOf(queue) ?? {};
     const isOthers = ({ session }: { readonly session: SessionId }): boolean => session !== like.session;
-    if (waiters.some(isOthers) || history.slice(0, ownUses).some(isOthers) || !this.#hasTickets()) return;
-    for (let ready = line.claims.filter(isReady).length; ready < line.returns; ready++)
-      this.#ask(line, newClaim(line.name, like.session, like, readyOwner(this.#options.unique())), true);
+    if (waiters.some(isOthers) || history.slice(0, recentHoldersChecked).some(isOthers) || !this.#hasTickets()) return;
+    for (let ready = queue.claims.filter(isStandby).length; ready < queue.returns; ready++)
+      this.#request(queue, newClaim(queue.name, like.session, like, standbyOwner(this.#options.unique())), true);
   }
 
-  /** From the end of the line on, so that none is granted for nothing. */
-  #giveUpReady(line: Line): void {
-    for (const claim of line.claims.filter(isReady).reverse()) if (claim.state === 'in-line') this.#end(line, claim);
+  /** Releases from the back of the queue, so that no standby claim is granted needlessly. */
+  #releaseStandbys(queue: LocalLockQueue): void {
+    for (const claim of queue.claims.filter(isStandby).reverse())
+      if (claim.state === 'in-line') this.#release(queue, claim);
   }
 
-  /** Forgets the line, and the places kept ready in it, once nobody has come back for a while. */
-  #watch(line: Line): void {
-    if (line.isWatched) return;
-    line.isWatched = true;
-    this.#options.clock.setTimer(comesBackWithinMs, () => {
-      line.isWatched = false;
-      if (this.#isFresh(line)) return this.#watch(line);
-      this.#giveUpReady(line);
-      if (line.claims.length === 0 && line.ended.size === 0) this.#lines.delete(line.name);
+  /** Drops the queue and its standby claims once the lock has been unused for `reacquireWindowMs`. */
+  #scheduleCleanup(queue: LocalLockQueue): void {
+    if (queue.isWatched) return;
+    queue.isWatched = true;
+    this.#options.clock.setTimer(reacquireWindowMs, () => {
+      queue.isWatched = false;
+      if (this.#wasRecentlyUsed(queue)) return this.#scheduleCleanup(queue);
+      this.#releaseStandbys(queue);
+      if (queue.claims.length === 0 && queue.ended.size === 0) this.#queues.delete(queue.name);
     });
   }
 
-  /** Tells the swarm until it knows, or the session is over. */
-  #end(line: Line, claim: LockClaim, done: () => void = () => undefined): void {
+  /** Proposes the release, retrying until it is committed or the session has ended. */
+  #release(queue: LocalLockQueue, claim: LockClaim, done: () => void = () => undefined): void {
     const { name, session, owner } = claim;
-    line.claims = line.claims.filter((each) => each !== claim);
-    line.ended.add(owner);
+    queue.claims = queue.claims.filter((each) => each !== claim);
+    queue.ended.add(owner);
     this.#options.ask({ type: 'lock-abandoned', name, session, owner }, (result) => {
       if (!result.ok && result.failure.code === 'limit-reached') {
-        this.#options.clock.setTimer(againMs, () => this.#end(line, claim, done));
+        this.#options.clock.setTimer(retryMs, () => this.#release(queue, claim, done));
         return;
       }
-      line.ended.delete(owner);
-      this.#caughtUp(owner);
-      this.#watch(line);
+      queue.ended.delete(owner);
+      this.#onReleaseCommitted(owner);
+      this.#scheduleCleanup(queue);
       done();
     });
   }
 
   #onEnded(name: LockName, ended: Pick<LockClaim, 'session' | 'owner'>, cause: string): void {
-    const line = this.#lines.get(name);
-    const claim = line?.claims.find((each) => isSameClaim(each, ended));
-    if (line === undefined) return;
-    if (claim !== undefined) this.#lose(line, claim, `the lock was ended: ${cause}`);
-    else if (line.ended.has(ended.owner)) this.#caughtUp(ended.owner);
-    this.#look(line);
+    const queue = this.#queues.get(name);
+    const claim = queue?.claims.find((each) => isSameClaim(each, ended));
+    if (queue === undefined) return;
+    if (claim !== undefined) this.#lose(queue, claim, `the lock was ended: ${cause}`);
+    else if (queue.ended.has(ended.owner)) this.#onReleaseCommitted(ended.owner);
+    this.#advance(queue);
   }
 
-  /** A snapshot tells where things stand, not what happened; and an ended session takes its places in line with it. */
-  #reread(): void {
-    for (const line of this.#lines.values()) {
-      const gone = line.claims.filter((claim) => isIn(claim.state) && this.#isGone(claim));
-      for (const claim of gone) this.#lose(line, claim, outOfTouch);
-      this.#look(line);
+  /**
+   * Compares the claims with the current state. Needed after a snapshot, which carries no events, and after a session
+   * ends, which removes its claims.
+   */
+  #reconcile(): void {
+    for (const queue of this.#queues.values()) {
+      const gone = queue.claims.filter((claim) => isQueuedOrGranted(claim.state) && this.#isGone(claim));
+      for (const claim of gone) this.#lose(queue, claim, outOfTouch);
+      this.#advance(queue);
     }
   }
 
@@ -310,25 +330,27 @@ export class LockClaims {
     return ![...(lock?.holders ?? []), ...(lock?.waiters ?? [])].some((each) => isSameClaim(each, claim));
   }
 
-  /** A claim is no more in the log. Whoever only waited gets in line again with the next session. */
-  #lose(line: Line, claim: LockClaim, reason: string): void {
+  /**
+   * Handles a claim that has disappeared from the log. A client that was only waiting is requeued with the next
+   * session.
+   */
+  #lose(queue: LocalLockQueue, claim: LockClaim, reason: string): void {
     const { user, state } = claim;
     claim.state = 'out';
-    if (user !== null && state !== 'granted') return this.#return(line, claim);
-    this.#forget(line, claim);
+    if (user !== null && state !== 'granted') return this.#requeue(queue, claim);
+    this.#forget(queue, claim);
     user?.lost(reason);
   }
 
-  /** The log knows the end of that claim. */
-  #caughtUp(owner: LockOwner): void {
-    const waiting = this.#ahead.get(owner) ?? [];
-    this.#ahead.delete(owner);
+  #onReleaseCommitted(owner: LockOwner): void {
+    const waiting = this.#uncommittedReleases.get(owner) ?? [];
+    this.#uncommittedReleases.delete(owner);
     for (const done of waiting) done();
   }
 
-  #forget(line: Line, claim: LockClaim): void {
-    line.claims = line.claims.filter((each) => each !== claim);
-    this.#watch(line);
+  #forget(queue: LocalLockQueue, claim: LockClaim): void {
+    queue.claims = queue.claims.filter((each) => each !== claim);
+    this.#scheduleCleanup(queue);
   }
 }
 

@@ -2,19 +2,19 @@ import { fail, ok, type Failure, type Result } from '../../shared/domain/failure
 import type { Slot } from '../../shared/domain/ids.ts';
 import type { NodeEvent } from '../core/node/messages.ts';
 
-type Answer = (result: Result<Slot>) => void;
+type ReadCallback = (result: Result<Slot>) => void;
 
 /**
- * Matches linearizable reads with who asked. The node bounds how many are unanswered and how long each may take, so
- * every promise given out here settles while the node runs, and with `end` when it halts.
+ * Matches linearizable reads with their callers. The node limits the number and duration of pending reads, so every
+ * promise settles while the node runs, or through `end` when it halts.
  */
 export class ReadIndex {
   readonly #submit: (id: number) => void;
-  readonly #pending = new Map<number, Answer>();
+  readonly #pending = new Map<number, ReadCallback>();
   #id = 0;
   #ended: Failure | null = null;
 
-  /** `submit` hands a read to the node. */
+  /** `submit` passes a read to the node. */
   constructor(submit: (id: number) => void) {
     this.#submit = submit;
   }
@@ -24,16 +24,17 @@ export class ReadIndex {
   }
 
   /**
-   * Answers once the local state holds everything that was complete when this was called; `slot` is a slot it has
-   * come to. Failures: `no-coordinator`, `timed-out`, `limit-reached`, `cancelled` by the signal, or why the node halted.
+   * Resolves once the local state includes every write that completed before this call, with a slot that it has
+   * reached. Fails with `no-coordinator`, `timed-out`, `limit-reached`, `cancelled` (by the signal), or the failure
+   * that halted the node.
    */
   readIndex(signal?: AbortSignal): Promise<Result<Slot>> {
     return new Promise((resolve) => {
       if (signal?.aborted === true) {
-        resolve(givenUp);
+        resolve(readCancelled);
         return;
       }
-      const abort = (): void => this.#settle(id, givenUp);
+      const abort = (): void => this.#settle(id, readCancelled);
       signal?.addEventListener('abort', abort, { once: true });
       const id = this.submit((result) => {
         signal?.removeEventListener('abort', abort);
@@ -42,8 +43,8 @@ export class ReadIndex {
     });
   }
 
-  /** As `readIndex`, with a callback that is called before anything else can change the state. Answers the read's number. */
-  submit(answer: Answer): number {
+  /** Like `readIndex`, but calls back before anything else can change the state. Returns the read's id. */
+  submit(answer: ReadCallback): number {
     const id = ++this.#id;
     if (this.#ended !== null) {
       answer({ ok: false, failure: this.#ended });
@@ -54,13 +55,13 @@ export class ReadIndex {
     return id;
   }
 
-  /** Told every event of the node. */
+  /** Must be called with every event of the node. */
   onEvent(event: NodeEvent): void {
     if (event.type === 'read-ready') this.#settle(event.id, ok(event.slot));
     else if (event.type === 'read-failed') this.#settle(event.id, { ok: false, failure: event.failure });
   }
 
-  /** The node has halted: nobody will answer. */
+  /** Fails all pending and future reads because the node has halted. */
   end(failure: Failure): void {
     this.#ended = failure;
     for (const id of [...this.#pending.keys()]) this.#settle(id, { ok: false, failure });
@@ -73,4 +74,4 @@ export class ReadIndex {
   }
 }
 
-const givenUp = fail('cancelled', 'Waiting for the read was given up.');
+const readCancelled = fail('cancelled', 'Waiting for the read was given up.');

@@ -1,108 +1,111 @@
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { ContentStore } from '../ports/content-store.ts';
-import type { Departure } from '../core/membership/choice.ts';
+import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { MembershipSet } from '../swarm/membership-set.ts';
 import type { Signer } from '../swarm/signature.ts';
-import type { KeptResults } from './files/kept-results.ts';
-import type { Jobs } from './jobs/jobs.ts';
-import type { LocalFaults } from './jobs/run/local-faults.ts';
-import type { Activity } from './swarm/activity.ts';
-import type { ContentExchange } from './files/content-exchange.ts';
-import type { CoordinationRecord } from './consensus/coordination-record.ts';
-import type { Delivery } from './files/delivery.ts';
-import type { DiskTiming } from './disk/disk-timing.ts';
-import type { Offers } from './calls/offers.ts';
-import type { Switchboard } from './calls/switchboard.ts';
-import type { Executor } from './jobs/run/executor.ts';
-import type { Hints } from './swarm/hints.ts';
+import type { RetainedResults } from './files/results/retained-results.ts';
+import type { JobManager } from './jobs/job-manager.ts';
+import type { LocalFaultBreaker } from './jobs/run/fault-breaker.ts';
+import type { ActivityFeed } from './swarm/activity-feed.ts';
+import type { BlobExchange } from './files/transfer/blob-exchange.ts';
+import type { CoordinationHistory } from './consensus/coordination-history.ts';
+import type { ResultDelivery } from './files/results/result-delivery.ts';
+import type { DiskTiming } from './disk/sync-latency.ts';
+import type { ServiceRegistrar } from './calls/service-registrar.ts';
+import type { ServiceRouter } from './calls/service-router.ts';
+import type { TaskExecutor } from './jobs/run/task-executor.ts';
+import type { HintExchange } from './swarm/peer-hints.ts';
 import type { Waker } from './swarm/waker.ts';
-import type { Inputs } from './jobs/inputs.ts';
-import type { ReachQuestions } from './doctor/reach-questions.ts';
-import type { ProgramQuestions } from './jobs/program-questions.ts';
+import type { StdinStreams } from './jobs/stdin-streams.ts';
+import type { ReachabilityProbe } from './doctor/reachability-probe.ts';
+import type { ExecutableProbe } from './jobs/executable-probe.ts';
 import type { TaskProgress } from './jobs/output/task-progress.ts';
-import type { TimesLeft } from './jobs/views/time-left.ts';
-import type { Transfers } from './files/transfers.ts';
-import type { JobUploads } from './files/job-uploads.ts';
-import type { Uploads } from './files/uploads.ts';
-import type { Manifests } from './files/manifests.ts';
-import type { Logs } from './jobs/output/logs.ts';
-import type { LostLocks } from './locks/lost-locks.ts';
-import type { OwnLocks } from './locks/own-locks.ts';
-import type { Outages } from './outages/outages.ts';
-import type { Plans } from './plans/plans.ts';
-import type { LoadQuestions } from './load/load-questions.ts';
+import type { EtaEstimator } from './jobs/views/eta-estimator.ts';
+import type { TransferProgressTracker } from './files/transfer/transfer-progress.ts';
+import type { JobUploads } from './files/inputs/job-uploads.ts';
+import type { BrowserUploads } from './files/inputs/browser-uploads.ts';
+import type { ManifestStore } from './files/manifests/manifest-store.ts';
+import type { OutputReader } from './jobs/output/output-reader.ts';
+import type { LockDelayReleaser } from './locks/lock-delay-releaser.ts';
+import type { ExclusiveLocks } from './locks/exclusive-locks.ts';
+import type { Drills } from './drills/drills.ts';
+import type { PlanScheduler } from './plans/plan-scheduler.ts';
+import type { LoadQueries } from './load/load-queries.ts';
 import type { Mail } from './mail/mail.ts';
 import type { Sending } from './sending/sending.ts';
-import type { LargeBodies } from './queues/large-bodies.ts';
-import type { OwnRecords } from './table/own-records.ts';
-import type { ResultMessages } from './jobs/result-messages.ts';
+import type { LargeMessageBodies } from './queues/large-bodies.ts';
+import type { OwnDhtRecords } from './dht/own-dht-records.ts';
+import type { ResultQueuePublisher } from './jobs/result-queue-publisher.ts';
 import type { Topics } from './topics/topics.ts';
-import type { Recovery } from './recovery/recovery.ts';
-import type { Replica } from './log/replica.ts';
-import type { SelfDescription } from './log/self-description.ts';
-import type { SessionKeeper } from './log/session-keeper.ts';
-import type { SharedResults } from './files/shared-results.ts';
-import type { SubmissionRecords } from './files/submission-records.ts';
+import type { QuorumRecovery } from './recovery/quorum-recovery.ts';
+import type { Replica } from './replica/replica.ts';
+import type { AttributePublisher } from './replica/attribute-publisher.ts';
+import type { SessionManager } from './replica/session-manager.ts';
+import type { RemoteResults } from './files/results/remote-results.ts';
+import type { SubmissionRecords } from './files/results/submission-records.ts';
 import type { PeerNetwork } from './common/peer-network.ts';
 
-/** Everything that lives while this machine belongs to a swarm. */
+/** All components that exist while this machine is a member of a swarm. */
 export interface RunningPeer {
   readonly self: NodeId;
   readonly signer: Signer;
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
-  /** The consensus log, with the jobs of all job logs beside its own. */
+  /** The replica of the consensus log. Its state also includes the jobs of all job logs. */
   readonly replica: Replica;
-  readonly jobs: Jobs;
-  readonly faults: LocalFaults;
-  readonly keptResults: KeptResults;
-  readonly keeper: SessionKeeper;
-  readonly description: SelfDescription;
-  readonly ownLocks: OwnLocks;
-  readonly lostLocks: LostLocks;
-  readonly executor: Executor;
-  readonly delivery: Delivery;
-  readonly logs: Logs;
-  readonly inputs: Inputs;
-  readonly programs: ProgramQuestions;
-  readonly reach: ReachQuestions;
+  readonly jobs: JobManager;
+  readonly faults: LocalFaultBreaker;
+  readonly keptResults: RetainedResults;
+  readonly keeper: SessionManager;
+  readonly description: AttributePublisher;
+  readonly ownLocks: ExclusiveLocks;
+  readonly lostLocks: LockDelayReleaser;
+  readonly executor: TaskExecutor;
+  readonly delivery: ResultDelivery;
+  readonly logs: OutputReader;
+  readonly inputs: StdinStreams;
+  readonly programs: ExecutableProbe;
+  readonly reach: ReachabilityProbe;
   readonly store: ContentStore;
-  readonly exchange: ContentExchange;
-  readonly transfers: Transfers;
+  readonly exchange: BlobExchange;
+  readonly transfers: TransferProgressTracker;
   readonly progress: TaskProgress;
-  readonly timesLeft: TimesLeft;
+  readonly timesLeft: EtaEstimator;
   readonly submissions: SubmissionRecords;
-  readonly sharedResults: SharedResults;
-  readonly manifests: Manifests;
-  readonly hints: Hints;
-  readonly activity: Activity;
-  /** How busy machines were. */
-  readonly loads: LoadQuestions;
-  /** Machines whose plug was pulled to try it out. */
-  readonly outages: Outages;
-  /** Wakes machines that sleep. */
+  readonly sharedResults: RemoteResults;
+  readonly manifests: ManifestStore;
+  readonly hints: HintExchange;
+  readonly activity: ActivityFeed;
+  /** Queries machines' load history. */
+  readonly loads: LoadQueries;
+  /** Fault-injection drills that simulate the loss of a machine. */
+  readonly outages: Drills;
+  /** Wakes sleeping machines. */
   readonly waker: Waker;
-  readonly offers: Offers;
-  readonly switchboard: Switchboard;
+  readonly offers: ServiceRegistrar;
+  readonly switchboard: ServiceRouter;
   readonly sending: Sending;
-  /** Files from pages that have no paths for them, and those that jobs begin with. */
-  readonly uploads: Uploads;
+  /** Files uploaded by a browser UI, which cannot supply paths; `jobUploads` holds those used as job inputs. */
+  readonly uploads: BrowserUploads;
   readonly jobUploads: JobUploads;
   readonly mail: Mail;
-  readonly largeBodies: LargeBodies;
-  readonly resultMessages: ResultMessages;
+  readonly largeBodies: LargeMessageBodies;
+  readonly resultMessages: ResultQueuePublisher;
   readonly topics: Topics;
-  /** Jobs that it submits when their time comes. */
-  readonly plans: Plans;
-  /** Its own records in the hash table. */
-  readonly table: OwnRecords;
-  /** Tells the swarm that this machine is about to go, so that its seat goes to another; null: it stays, or is back. */
+  /** This machine's schedules and workflows. */
+  readonly plans: PlanScheduler;
+  /** This machine's own DHT records. */
+  readonly table: OwnDhtRecords;
+  /**
+   * Announces that this machine is about to leave, so that its voter seat moves to another. Null announces that it
+   * stays or is back.
+   */
   announceDeparture(departure: Departure | null): void;
-  readonly coordination: CoordinationRecord;
+  readonly coordination: CoordinationHistory;
   readonly diskTiming: DiskTiming;
   journalBytes(): number;
-  /** A forced new quorum, for when a majority of the voters is gone for good. */
-  readonly recovery: Recovery;
-  /** Ends what it runs, closes its session, then everything else. */
+  /** Forces a new quorum when a majority of the voters is permanently lost. */
+  readonly recovery: QuorumRecovery;
+  /** Stops running tasks, closes the session, then stops all other components. */
   stop(): Promise<void>;
 }

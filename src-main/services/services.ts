@@ -1,64 +1,69 @@
-import type { SkeinServices } from '../api/services.ts';
+import type { SkeinServices } from '../api/service-interfaces.ts';
 import type { LocalSockets } from '../ports/local-sockets.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { LoginSwitch } from '../ports/login-switch.ts';
+import type { AutostartSetting } from '../ports/autostart.ts';
 import type { NetworkProbe } from '../ports/network-probe.ts';
-import type { ProgramGuard } from '../ports/process-runner.ts';
-import type { Deliveries } from './queues/deliveries.ts';
+import type { ProcessGuard } from '../ports/process-runner.ts';
+import type { MessageDeliveries } from './queues/message-deliveries.ts';
 import { createQueuesService } from './queues/queues-service.ts';
 import { createJobFilesService } from './job-files/job-files-service.ts';
 import { createPlansService } from './plans/plans-service.ts';
 import { createMailService } from './mail/mail-service.ts';
 import { createServicesService } from './calls/services-service.ts';
 import { createSendingService } from './sending/sending-service.ts';
-import { createKvService } from './values/kv-service.ts';
-import type { Changes } from './common/live-view.ts';
+import { createKvService } from './kv/kv-service.ts';
+import type { ChangeNotifier } from './common/live-view.ts';
 import { createConsensusService } from './consensus/consensus-service.ts';
 import { createDiskService } from './disk/disk-service.ts';
-import type { KeptSpace } from './disk/kept-space.ts';
+import type { BlobQuota } from './disk/blob-quota.ts';
 import { createFilesService } from './files/files-service.ts';
 import { createLocksService } from './locks/locks-service.ts';
-import type { SelfFacts } from './swarm/overview-view.ts';
+import type { LocalNodeInfo } from './swarm/overview-view.ts';
 import type { PairingRequests } from './swarm/pairing-requests.ts';
 import { createPeersService, createPolicyService } from './swarm/peers-service.ts';
-import type { Lending } from './swarm/lending.ts';
-import type { PolicyFile } from './swarm/policy.ts';
-import type { RecentFolders } from './files/recent-folders.ts';
+import type { SharingMonitor } from './swarm/sharing-monitor.ts';
+import type { PolicyFile } from './swarm/owner-policy.ts';
+import type { RecentFolders } from './files/inputs/recent-folders.ts';
 import type { PeerHolder } from './common/peer-holder.ts';
 import type { RunningPeer } from './running-peer.ts';
-import { createSwarmService, type IssuedInvitations, type Neighbours, type SwarmDoor } from './swarm/swarm-service.ts';
+import {
+  createSwarmService,
+  type IssuedInvitations,
+  type Neighbours,
+  type MembershipControl,
+} from './swarm/swarm-service.ts';
 import { createStartupService } from './swarm/startup-service.ts';
-import { createOutagesService } from './outages/outages-service.ts';
-import { createTableService } from './table/table-service.ts';
+import { createDrillsService } from './drills/drills-service.ts';
+import { createDhtService } from './dht/dht-service.ts';
 import { createTopicsService } from './topics/topics-service.ts';
 import { createResultsService } from './files/results-service.ts';
-import { createSandboxService, type Confinement } from './jobs/run/confinement.ts';
+import { createSandboxService, type SandboxPolicy } from './jobs/run/sandbox-policy.ts';
 import { createTasksService } from './jobs/tasks-service.ts';
 
 export interface ServicesOptions {
   readonly holder: PeerHolder<RunningPeer>;
-  readonly door: SwarmDoor;
+  readonly door: MembershipControl;
   readonly invitations: IssuedInvitations;
   readonly requests: PairingRequests;
   readonly neighbours: Neighbours;
   readonly probe: NetworkProbe;
-  readonly login: LoginSwitch | null;
+  readonly login: AutostartSetting | null;
   readonly host: SkeinServices['host'];
   readonly policy: PolicyFile;
-  readonly lending: Lending;
+  readonly lending: SharingMonitor;
   readonly clock: Clock;
-  readonly changes: Changes;
+  readonly changes: ChangeNotifier;
   readonly recentFolders: RecentFolders;
-  readonly kept: KeptSpace;
-  readonly confinement: Confinement;
-  readonly facts: () => SelfFacts;
-  readonly guard: ProgramGuard;
-  readonly deliveries: Deliveries;
+  readonly kept: BlobQuota;
+  readonly confinement: SandboxPolicy;
+  readonly facts: () => LocalNodeInfo;
+  readonly guard: ProcessGuard;
+  readonly deliveries: MessageDeliveries;
   readonly sockets: LocalSockets;
   readonly startAgain: () => void;
 }
 
-/** One method per procedure of the contract. */
+/** Creates the node's API services, with one method per procedure of the contract. */
 export function createServices(options: ServicesOptions): SkeinServices {
   const { holder, changes } = options;
   const kv = createKvService(holder);
@@ -66,7 +71,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
   return {
     swarm: createSwarmService(options),
     peers: createPeersService(holder, changes),
-    outages: createOutagesService(holder, changes),
+    outages: createDrillsService(holder, changes),
     policy: createPolicyService(options),
     startup: createStartupService(options.login),
     host: options.host,
@@ -82,7 +87,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
     kv,
     queues: createQueuesService(holder, changes, options.deliveries),
     topics: createTopicsService(holder, changes),
-    table: createTableService(holder),
+    table: createDhtService(holder),
     services: createServicesService(holder, changes, options.sockets),
     mail: createMailService(holder, changes),
     sending: createSendingService(holder, changes),

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { randomBytes } from 'node:crypto';
 import { fail, ok } from '../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
-import { patientRename } from '../patient-rename.ts';
+import { renameWithRetry } from '../os/rename-with-retry.ts';
 
 /** A file that is being written. Offsets are bytes. */
 interface WritableFile {
@@ -12,7 +12,7 @@ interface WritableFile {
   close(): Promise<void>;
 }
 
-/** What replacing a small file asks of a disk; small, so that a test can record or break each call. */
+/** The file system operations needed to replace a small file. Kept minimal so that tests can record or fail each call. */
 export interface SmallFileSystem {
   makeFolder(path: string): Promise<void>;
   open(path: string, create: boolean): Promise<WritableFile>;
@@ -21,8 +21,8 @@ export interface SmallFileSystem {
   syncFolder(path: string): Promise<void>;
 }
 
-/** The mode keeps other users of the machine out. */
-const machineFiles: SmallFileSystem = {
+/** The modes deny access to other users of the machine. */
+const nodeFileSystem: SmallFileSystem = {
   makeFolder: async (path) => {
     await mkdir(path, { recursive: true, mode: 0o700 });
   },
@@ -34,24 +34,24 @@ const machineFiles: SmallFileSystem = {
       close: () => handle.close(),
     };
   },
-  rename: patientRename,
+  rename: renameWithRetry,
   remove: (path) => rm(path, { force: true }),
   syncFolder,
 };
 
-/** Ends the name of what was being written when the machine lost its power. */
-export const unfinishedSuffix = '.new';
+/** The suffix of the temporary file, which a power loss can leave behind. */
+export const temporaryFileSuffix = '.new';
 
 /**
- * Replaces a small file whole: a crash leaves the old one or the new one. On disk when it resolves. Fails with
- * `disk-full` or `disk-failed`, and then leaves nothing half-written behind.
+ * Replaces a small file atomically: a crash leaves the old version or the new one. The file is on disk when this
+ * resolves. Fails with `disk-full` or `disk-failed`, leaving nothing half-written.
  */
 export async function writeFileAtomically(
   path: string,
   content: Uint8Array | string,
-  files: SmallFileSystem = machineFiles,
+  files: SmallFileSystem = nodeFileSystem,
 ): Promise<Result<null>> {
-  const temporary = `${path}.${randomBytes(6).toString('hex')}${unfinishedSuffix}`;
+  const temporary = `${path}.${randomBytes(6).toString('hex')}${temporaryFileSuffix}`;
   try {
     await files.makeFolder(dirname(path));
     const file = await files.open(temporary, true);
@@ -79,23 +79,23 @@ export async function writeFileAtomically(
 }
 
 /**
- * Keeps a small file true to something that changes: one write at a time, and changes during a write share the next
- * one.
+ * Keeps a small file in sync with changing state. Only one write runs at a time, and all changes during a write share
+ * the next one.
  */
-export class KeptFile {
+export class CoalescingFileWriter {
   readonly #write: () => Promise<Result<null>>;
   readonly #onFailure: (failure: Failure) => void;
   #writing: Promise<void> | null = null;
-  #again = false;
+  #isDirty = false;
 
   constructor(write: () => Promise<Result<null>>, onFailure: (failure: Failure) => void) {
     this.#write = write;
     this.#onFailure = onFailure;
   }
 
-  /** Resolves when what is so now is on disk, or could not be written. */
+  /** Resolves when the current state is on disk, or the write has failed. */
   changed(): Promise<void> {
-    this.#again = true;
+    this.#isDirty = true;
     this.#writing ??= this.#writeAll();
     return this.#writing;
   }
@@ -107,15 +107,15 @@ export class KeptFile {
 
   async #writeAll(): Promise<void> {
     do {
-      this.#again = false;
+      this.#isDirty = false;
       const written = await this.#write();
       if (!written.ok) this.#onFailure(written.failure);
-    } while (this.#again);
+    } while (this.#isDirty);
     this.#writing = null;
   }
 }
 
-/** The whole file, or null when there is none. Fails with `disk-failed` or, past `bytesMax`, with `corrupt`. */
+/** Reads a whole file; null if it does not exist. Fails with `disk-failed`, or with `corrupt` if it exceeds `bytesMax`. */
 export async function readSmallFile(path: string, bytesMax: number): Promise<Result<Buffer | null>> {
   try {
     const bytes = await readFile(path);
@@ -134,7 +134,7 @@ export async function readSmallFile(path: string, bytesMax: number): Promise<Res
   }
 }
 
-/** The rename itself must reach the disk. Windows cannot open folders and needs no such step. */
+/** Makes the rename itself durable. Windows cannot open folders and needs no such step. */
 async function syncFolder(path: string): Promise<void> {
   if (process.platform === 'win32') return;
   const folder = await open(path, 'r');

@@ -4,32 +4,35 @@ import type { Result } from '../../shared/domain/failure.ts';
 import { compareText } from '../../shared/domain/ids.ts';
 import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
-import { isObject, parseGenesis, parseJson, parseMembershipRecord, swarmIdOf } from './records.ts';
-import type { Genesis, MembershipRecord, SignedRecord } from './records.ts';
-import { isLeave } from './relations.ts';
-import { resolveMembership } from './resolve.ts';
-import type { FormerMember, Member, Resolution } from './resolve.ts';
+import { isObject, parseGenesis, parseJson, parseMembershipRecord, swarmIdOf } from './signed-records.ts';
+import type { Genesis, MembershipRecord, SignedRecord } from './signed-records.ts';
+import { isLeave } from './record-ordering.ts';
+import { resolveMembership } from './resolve-membership.ts';
+import type { FormerMember, Member, ResolvedMembership } from './resolve-membership.ts';
 import { signAdmission, signRemoval } from './sign-membership.ts';
-import type { Known } from './sign-membership.ts';
+import type { SignerKnowledge } from './sign-membership.ts';
 import type { Signer } from './signature.ts';
 
-export type { Member } from './resolve.ts';
+export type { Member } from './resolve-membership.ts';
 
-/** Records in one set: eight for each of the 500 members a swarm is built for. More are refused, never dropped silently. */
+/**
+ * The maximum number of records in a set: eight for each of the 500 members that a swarm is designed for. More are
+ * refused, never dropped silently.
+ */
 export const membershipRecordsMax = 4_000;
-/** A full set as text; what is longer is not looked at. */
+/** The maximum size of an encoded set; longer input is rejected without parsing. */
 export const membershipBytesMax = 4 * 1_024 * 1_024;
 
 /**
- * Who belongs to one swarm: a set of signed grants and revocations that grows by union only, so members converge
- * without any quorum. What cannot be verified does not get in; nothing received can make it throw.
+ * The membership of one swarm: a set of signed grants and revocations that only grows by union, so members converge
+ * without a quorum. Records that cannot be verified are rejected, and no received input can make it throw.
  */
 export class MembershipSet {
   readonly swarm: SwarmId;
   readonly genesis: Genesis;
   readonly #signedGenesis: SignedRecord;
   #records: ReadonlyMap<string, MembershipRecord> = new Map();
-  #resolution: Resolution;
+  #resolution: ResolvedMembership;
   #digest: string | null = null;
   #listed: readonly Member[] | null = null;
   readonly #listeners = new Set<() => void>();
@@ -69,13 +72,13 @@ export class MembershipSet {
     return former === undefined ? null : this.encode(former.revocation.issuedAt);
   }
 
-  /** Called after every change of the set; answers how to stop that. */
+  /** Calls `listener` after every change of the set. Returns an unsubscribe function. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Everything, as text that `decodeMembership` and `merge` take. Equal sets have equal texts. */
+  /** Encodes the set as text for `decodeMembership` and `merge`. Equal sets have equal encodings. */
   encode(issuedUntil = Infinity): string {
     const records = [...this.#records.entries()]
       .filter(([, { body }]) => body.issuedAt <= issuedUntil)
@@ -84,15 +87,15 @@ export class MembershipSet {
     return JSON.stringify({ version: 1, genesis: this.#signedGenesis, records });
   }
 
-  /** Short, and the same for equal sets. It shows that two lists differ, and proves nothing. */
+  /** A short hash that is the same for equal sets. It detects differences, but is no cryptographic proof. */
   get digest(): string {
     this.#digest ??= createHash('sha256').update(this.encode()).digest('hex').slice(0, 12);
     return this.#digest;
   }
 
   /**
-   * Takes in what another member sent. Answers whether anything was new. Records that do not verify are left out;
-   * fails with `malformed`, `unsupported-version`, `invitation-foreign` (another swarm) or `limit-reached`.
+   * Merges a set received from another member, and returns whether anything was new. Records that do not verify are
+   * skipped. Fails with `malformed`, `unsupported-version`, `invitation-foreign` (another swarm) or `limit-reached`.
    */
   merge(text: string): Result<boolean> {
     const document = parseDocument(text);
@@ -106,7 +109,7 @@ export class MembershipSet {
   }
 
   /**
-   * Signs and adds a grant that follows all that is known: what it replaces, and every removal of that machine. Fails with
+   * Signs and adds a grant that supersedes the machine's known grants and all its revocations. Fails with
    * `not-authorised` or `limit-reached`.
    */
   grant(
@@ -115,7 +118,7 @@ export class MembershipSet {
   ): Result<null> {
     if (this.member(signer.id)?.role !== 'admin') return notAdmin('admit members');
     const { member, role, now } = options;
-    // A lesser grant alone leaves an admin its role.
+    // A grant of a lesser role does not demote an admin by itself, so revoke first.
     if (role !== 'admin' && this.member(member)?.role === 'admin') {
       const removed = this.revoke(signer, { member, reason: 'gets another role', now });
       if (!removed.ok) return removed;
@@ -134,7 +137,7 @@ export class MembershipSet {
     return this.#addOwn(signRemoval(signer, this.#known, options));
   }
 
-  get #known(): Known {
+  get #known(): SignerKnowledge {
     return { swarm: this.swarm, genesis: this.genesis, records: [...this.#records.values()], ...this.#resolution };
   }
 
@@ -154,7 +157,8 @@ export class MembershipSet {
     if (candidate.size === this.#records.size) return ok(false);
     const resolution = resolveMembership(this.genesis, [...candidate.values()]);
     const { supported, valid } = resolution;
-    // Void records go when there is no room, so that what a removed admin has signed cannot keep its removal out.
+    // When the set is full, void records are dropped, so that a removed admin cannot fill the set to keep its own
+    // revocation out.
     const isFull = supported.length > membershipRecordsMax;
     const kept = isFull ? supported.filter((record) => valid.has(record) || isLeave(record)) : supported;
     if (kept.length > membershipRecordsMax) {
@@ -165,7 +169,7 @@ export class MembershipSet {
       );
     }
     const records = new Map(kept.map((record) => [keyOf(record.signed), record]));
-    // A leave can take the place of an earlier one.
+    // A leave record can replace an earlier one, so an equal size does not mean an equal set.
     if (records.size === this.#records.size && [...records.keys()].every((key) => this.#records.has(key)))
       return ok(false);
     this.#records = records;
@@ -177,7 +181,7 @@ export class MembershipSet {
   }
 }
 
-/** A set from its text. Fails as `merge` does. */
+/** Decodes a set from its text. Fails like `merge`. */
 export function decodeMembership(text: string): Result<MembershipSet> {
   const document = parseDocument(text);
   if (!document.ok) return document;

@@ -2,28 +2,32 @@ import { ok, fail } from '../../shared/domain/failure.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import type { WallTime } from '../../shared/domain/ids.ts';
 import type { Invitation } from './invitation.ts';
-import { proofOf, proofsMatch } from './pairing.ts';
-import type { Transcript } from './pairing.ts';
+import { computePairingProof, proofsMatch } from './pairing-protocol.ts';
+import type { Transcript } from './pairing-protocol.ts';
 
-/** Wrong secrets before an invitation is worthless. With 128 bits nobody guesses; this ends the noise. */
+/**
+ * Wrong secrets after which an invitation is closed. A 128-bit secret cannot be guessed; the limit only stops the
+ * noise.
+ */
 export const wrongSecretsMax = 3;
 /**
- * Joiners that may leave undecided. Somebody in between leaves when the words are not those of the other screen, and must not
- * be able to try until they are.
+ * How many joiners may disconnect before a decision. A man in the middle would disconnect whenever the verification
+ * words differ, and must not be able to retry until they match.
  */
-export const leftMax = 100;
+export const abandonedJoinsMax = 100;
 
 /**
- * The inviter's side of one invitation: good for so many machines, until its time is over, three wrong secrets came or
- * it is taken back. Whoever has proved the secret holds a place until the person has decided, so that never more get in.
+ * The inviter's state for one invitation. It is valid for a number of machines, until it expires, is withdrawn or
+ * receives three wrong secrets. A joiner that has proved the secret reserves one use until the user decides, so the
+ * limit is never exceeded.
  */
 export class OpenInvitation {
   readonly invitation: Invitation;
   readonly machines: number;
   #used = 0;
-  #held = 0;
+  #reserved = 0;
   #wrongSecrets = 0;
-  #left = 0;
+  #abandoned = 0;
   #withdrawn = false;
 
   constructor(invitation: Invitation, machines: number) {
@@ -31,14 +35,15 @@ export class OpenInvitation {
     this.machines = machines;
   }
 
-  /** Machines that somebody has decided about. */
+  /** The number of machines that were admitted or denied. */
   get used(): number {
     return this.#used;
   }
 
-  /** Nothing can come of it any more. */
+  /** Whether the invitation can no longer admit anyone. */
   isOver(now: WallTime): boolean {
-    const isSpent = this.#used >= this.machines || this.#wrongSecrets >= wrongSecretsMax || this.#left >= leftMax;
+    const isSpent =
+      this.#used >= this.machines || this.#wrongSecrets >= wrongSecretsMax || this.#abandoned >= abandonedJoinsMax;
     return isSpent || this.#withdrawn || now >= this.invitation.expiresAt;
   }
 
@@ -47,8 +52,8 @@ export class OpenInvitation {
   }
 
   /**
-   * Asked first, before the joiner proves anything. Fails with `invitation-foreign`, `-expired` or `-used`. `isMember`: the
-   * joiner was let in already, and may not have heard of it; it needs no place.
+   * Called before the joiner proves anything. Fails with `invitation-foreign`, `-expired` or `-used`. `isMember`: the
+   * joiner was already admitted but may have missed the response, so it needs no further use.
    */
   check(swarm: string, now: WallTime, isMember = false): Result<null> {
     if (swarm !== this.invitation.swarm) {
@@ -58,27 +63,32 @@ export class OpenInvitation {
         'Ask a member of that swarm for an invitation.',
       );
     }
-    if (this.#withdrawn) return fail('invitation-expired', 'The invitation was taken back.', askAgain);
-    if (!isMember && this.#used + this.#held >= this.machines) {
+    if (this.#withdrawn) return fail('invitation-expired', 'The invitation was taken back.', newInvitationHint);
+    if (!isMember && this.#used + this.#reserved >= this.machines) {
       const message =
         this.machines === 1
           ? 'The invitation has already been used.'
           : `The invitation was for ${this.machines} machines, and as many have used it.`;
-      return fail('invitation-used', message, askAgain);
+      return fail('invitation-used', message, newInvitationHint);
     }
     if (this.#wrongSecrets >= wrongSecretsMax)
-      return fail('invitation-wrong-secret', 'The invitation was closed after three wrong secrets.', askAgain);
-    if (!isMember && this.#left >= leftMax)
-      return fail('invitation-used', `${leftMax} machines asked with this invitation and left undecided.`, askAgain);
-    if (now >= this.invitation.expiresAt) return fail('invitation-expired', 'The invitation has expired.', askAgain);
+      return fail('invitation-wrong-secret', 'The invitation was closed after three wrong secrets.', newInvitationHint);
+    if (!isMember && this.#abandoned >= abandonedJoinsMax)
+      return fail(
+        'invitation-used',
+        `${abandonedJoinsMax} machines asked with this invitation and left undecided.`,
+        newInvitationHint,
+      );
+    if (now >= this.invitation.expiresAt)
+      return fail('invitation-expired', 'The invitation has expired.', newInvitationHint);
     return ok(null);
   }
 
-  /** Takes the joiner's proof and, when it is right, holds a place for it. Adds `invitation-wrong-secret` to the failures of `check`. */
+  /** Verifies the joiner's proof and reserves one use for it. Fails like `check`, or with `invitation-wrong-secret`. */
   prove(proof: string, transcript: Transcript, now: WallTime, isMember = false): Result<null> {
     const checked = this.check(transcript.swarm, now, isMember);
     if (!checked.ok) return checked;
-    if (!proofsMatch(proof, proofOf(this.invitation.secret, 'joiner', transcript))) {
+    if (!proofsMatch(proof, computePairingProof(this.invitation.secret, 'joiner', transcript))) {
       this.#wrongSecrets += 1;
       return fail(
         'invitation-wrong-secret',
@@ -86,21 +96,24 @@ export class OpenInvitation {
         'Copy the whole link again, or ask for a new invitation.',
       );
     }
-    if (!isMember) this.#held += 1;
+    if (!isMember) this.#reserved += 1;
     return ok(null);
   }
 
-  /** The person's word on one that holds a place. A denial uses it up as well: they may not want to be asked again. */
+  /**
+   * Consumes a reserved use once the user has decided. A denial consumes it too, because the user may not want to be
+   * asked again.
+   */
   settle(): void {
-    this.#held -= 1;
+    this.#reserved -= 1;
     this.#used += 1;
   }
 
-  /** The joiner went away before anybody decided: its place may still serve. */
+  /** Frees a reserved use because the joiner disconnected before a decision. */
   release(): void {
-    this.#held -= 1;
-    this.#left += 1;
+    this.#reserved -= 1;
+    this.#abandoned += 1;
   }
 }
 
-const askAgain = 'Ask for a new invitation.';
+const newInvitationHint = 'Ask for a new invitation.';

@@ -4,13 +4,13 @@ import { base58btc } from 'multiformats/bases/base58';
 import { nodeId } from '../../shared/domain/ids.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 
-/** The file in a home with the key of its machine. */
+/** The name of the file in a home that holds the machine's key. */
 export const keyFile = 'identity.key';
 
-/** Whoever can sign as one machine. */
+/** Signs with one machine's private key. */
 export interface Signer {
   readonly id: NodeId;
-  /** Ed25519 over exactly these bytes; 64 bytes. */
+  /** Returns the 64-byte Ed25519 signature over exactly these bytes. */
   sign(bytes: Uint8Array): Uint8Array;
 }
 
@@ -19,11 +19,11 @@ const base58Alphabet = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwx
 const peerIdPrefix = Uint8Array.from([0x00, 0x24, 0x08, 0x01, 0x12, 0x20]);
 const peerIdBytes = 38;
 const nodeIdCharsMax = 64;
-/** The fixed beginning of an Ed25519 SubjectPublicKeyInfo (RFC 8410 §4). */
+/** The fixed prefix of an Ed25519 SubjectPublicKeyInfo (RFC 8410 §4). */
 const spkiPrefix = Buffer.from('302a300506032b6570032100', 'hex');
 
-/** Keys already unpacked; members are few, and everything else only passes through. */
-const keysKeptMax = 1_024;
+/** The size of the cache of parsed keys. Members are few, and other keys are used only briefly. */
+const cachedKeysMax = 1_024;
 const keys = new Map<NodeId, KeyObject>();
 
 /** The 32 public key bytes inside a node id, or null if it is not the id of an Ed25519 key. */
@@ -35,14 +35,14 @@ export function publicKeyOf(id: string): Uint8Array | null {
   return bytes.subarray(peerIdPrefix.length);
 }
 
-/** The id of the machine with this key of 32 bytes. */
+/** Returns the node id for a 32-byte public key. */
 export const nodeIdOf = (publicKey: Uint8Array): NodeId =>
   nodeId(base58btc.baseEncode(Buffer.concat([peerIdPrefix, publicKey])));
 
 /** True only for text that is the canonical id of an Ed25519 machine. */
 export const isNodeId = (text: unknown): text is NodeId => typeof text === 'string' && publicKeyOf(text) !== null;
 
-/** Checks a signature against the key inside the id. Never throws, whatever it is given. */
+/** Verifies a signature against the key inside the id. Never throws, whatever the input. */
 export function verifySignature(id: NodeId, bytes: Uint8Array, signature: Uint8Array): boolean {
   if (signature.length !== 64) return false;
   const key = keyOf(id);
@@ -50,7 +50,7 @@ export function verifySignature(id: NodeId, bytes: Uint8Array, signature: Uint8A
   try {
     return verify(null, bytes, key, signature);
   } catch (cause) {
-    // A point that is not on the curve is refused by the library with an exception; to us it is a bad signature.
+    // The library throws for a point that is not on the curve; treat that as an invalid signature.
     return cause === undefined;
   }
 }
@@ -61,7 +61,7 @@ function keyOf(id: NodeId): KeyObject | null {
   const raw = publicKeyOf(id);
   if (raw === null) return null;
   const key = createPublicKey({ key: Buffer.concat([spkiPrefix, raw]), format: 'der', type: 'spki' });
-  if (keys.size >= keysKeptMax) keys.clear();
+  if (keys.size >= cachedKeysMax) keys.clear();
   keys.set(id, key);
   return key;
 }

@@ -4,7 +4,7 @@
  */
 import { fail, FailureError } from '../../shared/domain/failure.ts';
 
-/** Replaces the placeholders in a word by what `encode` makes of their values. */
+/** Replaces the placeholders in an argument with their values, passed through `encode`. */
 export type Substitute = (word: string, encode: (value: string) => string) => string;
 
 /** No escape exists for `%`. An empty substring of `%cd%` after it keeps cmd from finding a variable name there. */
@@ -15,9 +15,9 @@ export const isPlainForCmd = (value: string): boolean => /^[\p{L}\p{N}\p{M}#$*+\
 const specialInWord = /^$|[\s&|<>^"]/;
 const operator = /^(?:&&?|\|\|?|\d?>&\d)$/;
 const redirection = /^\d?(?:>>?|<)/;
-/** A quoted or an unquoted run of a line. */
-const run = /"[^"]*"?|(?:\^.|[^\s"&|<>()^])+/g;
-/** Stands for a value while the syntax around it is read. Arguments cannot contain NUL. */
+/** Matches one quoted or unquoted token of a command line. */
+const tokenPattern = /"[^"]*"?|(?:\^.|[^\s"&|<>()^])+/g;
+/** Stands in for a substituted value while the surrounding syntax is parsed. Arguments cannot contain NUL. */
 const valueMark = /\0(\d+)\0/g;
 
 /** Backslashes before a quote are doubled for the C runtime of the program that finally gets the argument. */
@@ -25,25 +25,25 @@ const escapeQuotes = (text: string): string => text.replace(/(\\*)("|$)/g, '$1$1
 const escapePercent = (text: string): string => text.replaceAll('%', literalPercent);
 const quoted = (text: string): string => `"${escapeQuotes(text)}"`;
 
-/** For a command that Windows cannot run as it is given. */
-export function refuse(why: string): never {
+/** Throws `bad-input` for a command that Windows cannot run as given. */
+export function refuseWindowsCommand(why: string): never {
   throw new FailureError(fail('bad-input', why).failure);
 }
 
 /** cmd ends its command at a line break, also between quotes. */
 function refuseLineBreaks(texts: readonly string[]): void {
   if (texts.some((text) => /[\r\n]/.test(text)))
-    refuse('cmd.exe and batch files cannot take an argument that contains a line break');
+    refuseWindowsCommand('cmd.exe and batch files cannot take an argument that contains a line break');
 }
 
-/** The line that runs a batch file with exactly these arguments. Throws `bad-input` for a line break. */
-export function batchLine(script: string, args: readonly string[]): string {
+/** Builds the command line that runs a batch file with exactly these arguments. Throws `bad-input` for a line break. */
+export function batchCommandLine(script: string, args: readonly string[]): string {
   refuseLineBreaks(args);
   const word = (text: string): string => (isPlainForCmd(text) ? text : quoted(escapePercent(text)));
   return [quoted(escapePercent(script)), ...args.map(word)].join(' ');
 }
 
-/** Where the command begins in `cmd /c COMMAND…`; -1 for other programs. */
+/** Returns the index of COMMAND in `cmd /c COMMAND…`; -1 for other programs. */
 export function cmdCommandIndex(argv: readonly string[]): number {
   if (!/(?:^|[\\/])cmd(?:\.exe)?$/i.test(argv[0] ?? '')) return -1;
   const at = argv.findIndex((word, index) => index > 0 && (/^\/[ck]$/i.test(word) || !word.startsWith('/')));
@@ -51,8 +51,9 @@ export function cmdCommandIndex(argv: readonly string[]): number {
 }
 
 /**
- * Joins the command of `cmd /c COMMAND…` into one argument, in which substituted values are text. A single word is a line in cmd's
- * language already. Of several words, only operators and redirections are syntax. Throws `bad-input` for values that cannot be escaped.
+ * Joins the command of `cmd /c COMMAND…` into one argument, in which substituted values are literal text. A single word
+ * is treated as a complete cmd command line. With several words, only operators and redirections are syntax. Throws
+ * `bad-input` for values that cannot be escaped.
  */
 export function joinCmdCommand(argv: readonly string[], substitute: Substitute = (word) => word): readonly string[] {
   const at = cmdCommandIndex(argv);
@@ -70,7 +71,7 @@ function refuseExpansions(switches: string, template: string, values: readonly s
   const isPercentUnsafe = /\/e:off/i.test(switches) || /(?<!\|)\|(?!\|)|\bcall\s/i.test(template);
   const all = values.join(' ');
   if ((isPercentUnsafe && /%.*%/.test(all)) || (/\/v\b(?!:off)/i.test(switches) && all.includes('!')))
-    refuse(`cmd.exe would expand variables in “${all.slice(0, 100)}”; pass the value with --env instead`);
+    refuseWindowsCommand(`cmd.exe would expand variables in “${all.slice(0, 100)}”; pass the value with --env instead`);
 }
 
 class CmdLine {
@@ -83,7 +84,7 @@ class CmdLine {
   }
 
   fromText(template: string): string {
-    return template.replace(run, (text, at: number) => {
+    return template.replace(tokenPattern, (text, at: number) => {
       if (!text.includes('\0')) return text;
       if (text.startsWith('"')) return quoted(this.#fill(text.replaceAll('"', '')));
       if (this.#isPlain(text)) return this.#fill(text);
@@ -111,13 +112,16 @@ class CmdLine {
     return text.replace(valueMark, (_, index: string) => escapePercent(this.#values[Number(index)] ?? ''));
   }
 
-  /** `echo` would print the quotes. Carets are safe for it unless a pipe has the line parsed again. */
+  /**
+   * Escapes literal text. `echo` would print quotes, so it gets carets instead, which are safe unless a pipe causes the
+   * line to be parsed again.
+   */
   #asText(text: string, before: string): string {
     const isEchoed = !this.#hasPipe && /(?:^|&)\s*@?echo\s[^&<>]*$/i.test(before.replace(/"[^"]*"|\^./g, '_'));
     return isEchoed ? text.replace(/[&|<>^"()]/g, '^$&') : quoted(text);
   }
 }
 
-/** A word as far as it affects how the words after it are parsed. */
+/** Reduces a word to the part that affects how later words are parsed. */
 const syntaxOf = (word: string): string =>
   operator.test(word) || redirection.test(word) || !specialInWord.test(word) ? word : '_';

@@ -1,6 +1,6 @@
 /**
- * Console programs on Windows write to pipes in the machine's OEM code page, others in UTF-8, and one task may run both. Output is
- * stored as it was written; this decodes it for people, line by line.
+ * Console programs on Windows write to pipes in the machine's OEM code page, others in UTF-8, and one task may run
+ * both. Output is stored as it was written; this module decodes it for display, line by line.
  */
 import { isUtf8 } from 'node:buffer';
 import { win32 } from './win32.ts';
@@ -24,11 +24,11 @@ const lineFeed = 0x0a;
 /** The code page that the consoles of this machine start with; undefined on other systems. */
 export const consoleCodePage = (): number | undefined => win32()?.GetOEMCP();
 
-/** A code page as another machine reported it. */
+/** Validates a code page that another machine reported. */
 export const checkedCodePage = (value: unknown): number | undefined =>
   typeof value === 'number' && Number.isSafeInteger(value) ? value : undefined;
 
-/** Lines that are valid UTF-8 are read as that, others in `codePage`. */
+/** Decodes lines that are valid UTF-8 as UTF-8, and the others with `codePage`. */
 export function decodeOutput(bytes: Buffer, codePage: number | undefined): string {
   if (codePage === undefined || isUtf8(bytes)) return bytes.toString('utf8');
   let text = '';
@@ -48,19 +48,19 @@ function decodeLine(line: Buffer, codePage: number): string {
 }
 
 /** The length of `bytes` without a last character that is incomplete, which is at most three bytes. */
-export function wholeCharacters(bytes: Buffer, codePage?: number): number {
-  const whole = wholeUtf8(bytes);
+export function completeCharactersLength(bytes: Buffer, codePage?: number): number {
+  const whole = completeUtf8Length(bytes);
   const label = codePage === undefined ? undefined : doubleByteLabels[codePage];
   if (label === undefined) return whole;
   const lineStart = bytes.lastIndexOf(lineFeed) + 1;
   if (isUtf8(bytes.subarray(lineStart, whole))) return whole;
   const decoder = new TextDecoder(label);
   decoder.decode(bytes.subarray(lineStart), { stream: true });
-  // What the decoder still holds is the first byte of a pair.
+  // If the decoder still holds a byte, it is the first of an incomplete pair.
   return decoder.decode() === '' ? bytes.length : bytes.length - 1;
 }
 
-function wholeUtf8(bytes: Buffer): number {
+function completeUtf8Length(bytes: Buffer): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back++) {
     const byte = bytes[bytes.length - back] ?? 0;
     if (byte < 0x80) return bytes.length;
@@ -72,23 +72,23 @@ function wholeUtf8(bytes: Buffer): number {
   return bytes.length;
 }
 
-/** Control characters other than bell, backspace, white space and escape. */
+/** Whether the bytes contain control characters other than bell, backspace, white space and escape. */
 const isBinary = (bytes: Buffer): boolean =>
   bytes.some((byte) => byte < 0x07 || (byte > 0x0d && byte < 0x20 && byte !== 0x1b));
 
-/** Converts a stream of output to UTF-8. From the first part that looks binary on, it passes everything unchanged. */
+/** Converts a stream of output to UTF-8. Once a chunk looks binary, it and all later chunks pass through unchanged. */
 export class OutputTranscoder {
   #codePage: number | undefined;
   #isBinary = false;
   #rest: Buffer = Buffer.alloc(0);
 
-  /** `codePage` counts from the first part that names one. */
+  /** The first `codePage` that is given applies to that chunk and all later ones. */
   next(part: Uint8Array, codePage: number | undefined): Uint8Array {
     this.#codePage ??= codePage;
     if (this.#codePage === undefined) return part;
     const bytes = Buffer.concat([this.#rest, part]);
     this.#isBinary ||= isBinary(bytes);
-    const whole = this.#isBinary ? bytes.length : wholeCharacters(bytes, this.#codePage);
+    const whole = this.#isBinary ? bytes.length : completeCharactersLength(bytes, this.#codePage);
     this.#rest = bytes.subarray(whole);
     return this.#isBinary ? bytes : Buffer.from(decodeOutput(bytes.subarray(0, whole), this.#codePage));
   }

@@ -63,7 +63,7 @@ export function containTree({ pid, mark }: Tree, processors: readonly number[] =
   };
 }
 
-/** Whether the process is new to the job. */
+/** Assigns a process to a job. Returns whether it was newly added. */
 function assign(api: Win32, job: number, pid: number, affinity: bigint): boolean {
   const isNew = withHandle(api, api.OpenProcess(assignAccess, 0, pid), (process) => {
     const isMember = Buffer.alloc(4);
@@ -101,7 +101,7 @@ export function isJobRunning(mark: string): boolean {
 export const killJob = (mark: string): boolean =>
   withJob(mark, (api, job) => api.TerminateJobObject(job, killedExitCode) !== 0) === true;
 
-/** Kills a tree. For one without a job, as released command lines start them, `taskkill` follows the parent ids. */
+/** Kills a process tree. If it has no job, as when a released CLI version started it, `taskkill` follows the parent ids. */
 export function killTree({ pid, mark }: Tree): void {
   if (killJob(mark)) return;
   spawnSync('taskkill', ['/T', '/F', '/PID', String(pid)], { stdio: 'ignore', windowsHide: true });

@@ -1,4 +1,4 @@
-/** What Windows reports about processes. Without koffi, and on other systems, nothing is known. */
+/** Queries Windows about processes. Without koffi, and on other systems, these functions return empty results. */
 import { win32, withHandle, type Win32 } from './win32.ts';
 
 const PROCESS_QUERY_LIMITED_INFORMATION = 0x1000;
@@ -14,7 +14,10 @@ function query<Value>(pid: number, read: (api: Win32, process: number) => Value)
   return withHandle(api, api.OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, 0, pid), (process) => read(api, process));
 }
 
-/** When a process was created, which tells it from a later one with the same id. Null if there is none. */
+/**
+ * Returns when a process was created, which distinguishes it from a later one with the same id. Null if there is no
+ * such process.
+ */
 export const creationTime = (pid: number): bigint | null =>
   query(pid, (api, process) => {
     const [created, unused] = [Buffer.alloc(8), Buffer.alloc(8)];

@@ -64,7 +64,7 @@ function load(): Win32 | null {
       const koffi = createRequire(import.meta.url)(source) as Koffi;
       return { ...bind(koffi, 'kernel32.dll', kernel32), ...bind(koffi, 'advapi32.dll', advapi32) } as Win32;
     } catch {
-      // Not installed there.
+      // Not installed at this location; try the next.
     }
   }
   return null;

@@ -1,33 +1,33 @@
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { assert } from '../../shared/assert.ts';
 import { fail, ok, type Result } from '../../shared/domain/failure.ts';
-import { Malformed, Reader } from './reader.ts';
+import { Malformed, WireReader } from './reader.ts';
 
-/** The wire types of the protobuf encoding that we use. */
+/** The protobuf wire types in use. */
 export const wireTypes = { varint: 0, fixed64: 1, lengthDelimited: 2 } as const;
 export type WireType = (typeof wireTypes)[keyof typeof wireTypes];
 
 /**
- * One type on the wire, with its bounds. Writing a value out of bounds is our own mistake and asserts;
- * reading one is the world being itself and throws `Malformed`, which `decode` turns into a failure.
+ * Encodes and decodes one type, with bounds. Writing a value out of bounds is a bug and fails an assertion. Reading one
+ * is an expected failure and throws `Malformed`, which `decode` turns into a `Failure`.
  */
 export interface Codec<Value> {
   readonly wireType: WireType;
-  /** As in a .proto file, with its bound behind it. */
+  /** The type as written in a .proto file, and a description of its bounds. */
   readonly proto: { readonly type: string; readonly bound: string };
-  /** Message and union types that this one is made of, for `describe`. */
+  /** The message and union types that this one contains, for `describeAsProto`. */
   readonly parts: readonly Codec<unknown>[];
-  /** The body of a `message`, for `describe`. */
+  /** The body of a `message`, for `describeAsProto`. */
   readonly body: readonly string[] | null;
   write(writer: BinaryWriter, value: Value): void;
-  read(reader: Reader): Value;
+  read(reader: WireReader): Value;
 }
 
-/** The type that a codec carries. */
+/** The value type of a codec. */
 export type Infer<Descriptor> = Descriptor extends Codec<infer Value> ? Value : never;
 
-/** `true` where two types say the same, so that a table can be held against the type that it stands for. */
-export type Same<Left, Right> = [Left] extends [Right] ? ([Right] extends [Left] ? true : never) : never;
+/** `true` if two types are equivalent. Used to check a codec table against the type that it encodes. */
+export type SameType<Left, Right> = [Left] extends [Right] ? ([Right] extends [Left] ? true : never) : never;
 
 const scalar = <Value>(
   wireType: WireType,
@@ -44,7 +44,7 @@ function writeUint53(writer: BinaryWriter, value: number, max: number): void {
   else writer.uint64(value);
 }
 
-/** A whole number from 0 to `max`, at most 2^53 - 1. Short when small. */
+/** An integer from 0 to `max`, at most 2^53 - 1, as a varint. */
 export const uint53 = <Value extends number = number>(max: number = Number.MAX_SAFE_INTEGER): Codec<Value> =>
   scalar(
     wireTypes.varint,
@@ -57,14 +57,14 @@ export const uint53 = <Value extends number = number>(max: number = Number.MAX_S
     },
   );
 
-/** A finite number in eight bytes: instants, which never fit a short varint, and exit codes of either sign. */
+/** A finite number in eight bytes, for timestamps, which never fit a short varint, and for exit codes of either sign. */
 export const double = <Value extends number = number>(): Codec<Value> =>
   scalar(
     wireTypes.fixed64,
     { type: 'double', bound: 'finite' },
     (writer, value) => {
       assert(Number.isFinite(value), () => `a finite number, not ${value}`);
-      // Zero has two spellings and JSON knows one: replicas must agree on it.
+      // Normalise -0 to 0: JSON has only one zero, and replicas must agree on the value.
       writer.double(value === 0 ? 0 : value);
     },
     (reader) => {
@@ -90,7 +90,7 @@ export const bool: Codec<boolean> = scalar(
 
 const utf8BytesPerUnitMax = 3;
 
-/** Text of at most `charsMax` UTF-16 units, as strict UTF-8. What is not well formed is written with U+FFFD. */
+/** A string of at most `charsMax` UTF-16 code units, as strict UTF-8. Lone surrogates are written as U+FFFD. */
 export const text = <Value extends string = string>(charsMax: number): Codec<Value> =>
   scalar(
     wireTypes.lengthDelimited,
@@ -106,25 +106,28 @@ export const text = <Value extends string = string>(charsMax: number): Codec<Val
     },
   );
 
-/** Ids that were read lately: those of all machines and their sessions, many times over. */
-const knownIds = new Map<string, string>();
-const knownIdsMax = 2_048;
+/** Recently decoded ids. Large enough for many times the ids of all machines and their sessions. */
+const internedTexts = new Map<string, string>();
+const internedTextsMax = 2_048;
 
-/** A text that comes again and again. Entries of the log stay in memory by the ten thousand: they share one copy of it. */
-export function id<Value extends string = string>(charsMax: number): Codec<Value> {
+/** A frequently repeated string. Tens of thousands of log entries stay in memory, so they share one copy of it. */
+export function internedText<Value extends string = string>(charsMax: number): Codec<Value> {
   const plain = text<Value>(charsMax);
-  const read = (reader: Reader): Value => {
+  const read = (reader: WireReader): Value => {
     const value = plain.read(reader);
-    const known = knownIds.get(value);
+    const known = internedTexts.get(value);
     if (known !== undefined) return known as Value;
-    if (knownIds.size === knownIdsMax) knownIds.clear();
-    knownIds.set(value, value);
+    if (internedTexts.size === internedTextsMax) internedTexts.clear();
+    internedTexts.set(value, value);
     return value;
   };
   return { ...plain, read };
 }
 
-/** Exactly `byteCount` bytes in memory as lower-case hex: hashes, at half the size of their text. */
+/**
+ * Exactly `byteCount` bytes, represented in memory as lower-case hex. Hashes take half the size of their text on the
+ * wire.
+ */
 export const hex = <Value extends string = string>(byteCount: number): Codec<Value> =>
   scalar(
     wireTypes.lengthDelimited,
@@ -150,8 +153,8 @@ function toHex(bytes: Uint8Array): string {
   return result;
 }
 
-/** A closed set of words, numbered from 1 in the order given: only ever append. */
-export function word<const Word extends string>(...words: readonly Word[]): Codec<Word> {
+/** An enum of strings, numbered from 1 in the given order. Only ever append values. */
+export function stringEnum<const Word extends string>(...words: readonly Word[]): Codec<Word> {
   const numbers = new Map<string, number>(words.map((each, at) => [each, at + 1]));
   return scalar(
     wireTypes.varint,
@@ -165,40 +168,42 @@ export function word<const Word extends string>(...words: readonly Word[]): Code
       const number = reader.uint53();
       const value = words[number - 1];
       if (value !== undefined) return value;
-      // Words are appended, so a higher number is one that a newer program knows.
+      // Values are only appended, so a higher number comes from a newer version.
       throw new Malformed(number === 0 ? 'malformed' : 'unsupported-version', `a word is none of ${words.join(', ')}`);
     },
   );
 }
 
-/** Writers that are free to use again: growing a new one for every message costs more than the message. */
+/** A pool of reusable writers: growing a new one for every message costs more than encoding the message. */
 const idleWriters: BinaryWriter[] = [];
 
-/** A frame with a message in it, with the entries of that. */
+/** Writers nest three deep: a frame, a message in it, and the message's entries. */
 const idleWritersMax = 3;
 
-/** A writer whose buffer has grown beyond this is not kept. */
-const keptWriterBytesMax = 1_024 * 1_024;
+/** A writer whose buffer has grown beyond this size is not returned to the pool. */
+const pooledWriterBytesMax = 1_024 * 1_024;
 
-/** The bytes that `write` writes. May be used within itself. A writer that an assertion left half written is dropped. */
-export function written(write: (writer: BinaryWriter) => void): Uint8Array {
+/**
+ * Runs `write` with a pooled writer and returns the bytes. Reentrant. A writer left half written by a failed assertion
+ * is dropped.
+ */
+export function writeToBytes(write: (writer: BinaryWriter) => void): Uint8Array {
   const writer = idleWriters.pop() ?? new BinaryWriter();
   write(writer);
   const bytes = writer.finish();
-  if (bytes.length <= keptWriterBytesMax && idleWriters.length < idleWritersMax) idleWriters.push(writer);
+  if (bytes.length <= pooledWriterBytesMax && idleWriters.length < idleWritersMax) idleWriters.push(writer);
   return bytes;
 }
 
-/** The bytes of one value. */
 export const encode = <Value>(codec: Codec<Value>, value: Value): Uint8Array =>
-  written((writer) => {
+  writeToBytes((writer) => {
     codec.write(writer, value);
   });
 
 /** Reads exactly one value from `bytes`. Never throws: hostile bytes are `malformed`, `limit-reached` or `unsupported-version`. */
 export function decode<Value>(codec: Codec<Value>, bytes: Uint8Array): Result<Value> {
-  return guarded(() => {
-    const reader = new Reader(bytes);
+  return catchDecodeErrors(() => {
+    const reader = new WireReader(bytes);
     const value = codec.read(reader);
     if (reader.pos !== reader.len) throw new Malformed('malformed', `${reader.len - reader.pos} bytes follow the end`);
     return value;
@@ -207,8 +212,11 @@ export function decode<Value>(codec: Codec<Value>, bytes: Uint8Array): Result<Va
 
 const hint = 'The sender may run another version of Skein, or the bytes were damaged.';
 
-/** Runs a decode and turns whatever stops it into a failure. The library throws plain errors for bytes it cannot read. */
-export function guarded<Value>(read: () => Value): Result<Value> {
+/**
+ * Runs a decoder and converts anything that it throws into a failure. The library throws plain errors for bytes it
+ * cannot read.
+ */
+export function catchDecodeErrors<Value>(read: () => Value): Result<Value> {
   try {
     return ok(read());
   } catch (cause) {

@@ -10,27 +10,33 @@ import type { BinaryWriter } from '@bufbuild/protobuf/wire';
 import type { Result } from '../../shared/domain/failure.ts';
 import { frameBytesMax } from '../core/machine/limits.ts';
 import type { NodeMessage } from '../core/node/messages.ts';
-import { encode, guarded, written, type Infer } from './codec.ts';
-import { nodeMessage } from './messages.ts';
-import { Malformed, Reader } from './reader.ts';
+import { encode, catchDecodeErrors, writeToBytes, type Infer } from './codec.ts';
+import { nodeMessage } from './message-codecs.ts';
+import { Malformed, WireReader } from './reader.ts';
 
 export const frameVersion = 1;
 
-/** Messages in one frame: as many as a drain of a full window can leave for one peer. */
+/** The maximum number of messages per frame: as many as draining a full window can produce for one peer. */
 export const messagesPerFrameMax = 4_096;
 
-/** Bytes after which a frame takes no further message: large enough to amortise a write, small against its limit. */
-export const frameBytesWanted = 1_024 * 1_024;
+/**
+ * The size after which a frame takes no more messages: large enough to amortise a write, and well below the frame
+ * limit.
+ */
+export const frameBytesTarget = 1_024 * 1_024;
 
 const versionTag = 8;
 const messageTag = 18;
 
-/** Frames that carry `messages` in order: one, unless they are large. Asserts on a message that is out of its bounds. */
+/**
+ * Encodes `messages` in order, in one frame unless they are large. Fails an assertion for a message that is out of
+ * bounds.
+ */
 export function encodeFrames(messages: readonly NodeMessage[]): readonly Uint8Array[] {
   const frames: Uint8Array[] = [];
   let next = 0;
   while (next < messages.length) {
-    const frame = written((writer) => {
+    const frame = writeToBytes((writer) => {
       next = writeFrame(writer, messages, next);
     });
     frames.push(frame);
@@ -38,12 +44,12 @@ export function encodeFrames(messages: readonly NodeMessage[]): readonly Uint8Ar
   return frames;
 }
 
-/** Answers the index of the first message that did not fit. */
+/** Returns the index of the first message that did not fit. */
 function writeFrame(writer: BinaryWriter, messages: readonly NodeMessage[], first: number): number {
   writer.uint32(versionTag).uint32(frameVersion);
   let bytes = 0;
   let next = first;
-  while (bytes < frameBytesWanted && next < first + messagesPerFrameMax) {
+  while (bytes < frameBytesTarget && next < first + messagesPerFrameMax) {
     const message = messages[next];
     if (message === undefined) break;
     writer.uint32(messageTag);
@@ -82,22 +88,25 @@ function isLarge(message: NodeMessage): boolean {
   }
 }
 
-/** What one frame carries. */
+/** The decoded contents of a frame. */
 export interface Frame {
   readonly messages: readonly NodeMessage[];
-  /** Messages of a newer program that cannot be read here, in kind or in what they hold; to the protocols they are lost. */
+  /**
+   * The number of messages skipped because their type or content is from a newer version. The protocols treat them as
+   * lost.
+   */
   readonly passedOver: number;
 }
 
 /**
- * Reads a frame. Never throws; one with a malformed message is refused whole, and a message that only a newer program
- * understands is passed over, so that the others are heard.
+ * Decodes a frame. Never throws. A frame with a malformed message is refused whole; a message that only a newer version
+ * understands is skipped, so that the others are still delivered.
  */
 export function decodeFrame(bytes: Uint8Array): Result<Frame> {
-  return guarded(() => {
+  return catchDecodeErrors(() => {
     if (bytes.length > frameBytesMax) throw new Malformed('limit-reached', `a frame has ${bytes.length} bytes`);
-    // A voter writes the entries of an accept into its journal as they came.
-    const reader = new Reader(bytes, true);
+    // Cache list bytes, because a voter writes the entries of an accept to its journal exactly as received.
+    const reader = new WireReader(bytes, true);
     if (reader.uint53() !== versionTag) throw new Malformed('malformed', 'a frame does not begin with its version');
     const version = reader.uint53();
     if (version !== frameVersion)
@@ -116,8 +125,8 @@ export function decodeFrame(bytes: Uint8Array): Result<Frame> {
   });
 }
 
-/** Null for one of a newer program; the reader then stands behind it. */
-function readMessage(reader: Reader): Infer<typeof nodeMessage> | null {
+/** Returns null for a message from a newer version, leaving the reader positioned after it. */
+function readMessage(reader: WireReader): Infer<typeof nodeMessage> | null {
   const start = reader.pos;
   try {
     return nodeMessage.read(reader);

@@ -1,6 +1,6 @@
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 
-/** What stops a decode. Never leaves this room: `decode` turns it into a failure. */
+/** Aborts decoding. It never leaves this module: `decode` turns it into a `Failure`. */
 export class Malformed extends Error {
   override readonly name = 'Malformed';
   readonly code: 'malformed' | 'limit-reached' | 'unsupported-version';
@@ -11,10 +11,10 @@ export class Malformed extends Error {
   }
 }
 
-/** Above this the platform's decoder is faster. */
+/** Above this length the platform's decoder is faster. */
 const asciiBytesMax = 96;
 
-/** The text of these bytes, or null when they are not all ASCII. */
+/** Decodes the bytes as ASCII; null if any byte is not ASCII. */
 function asciiAt(bytes: Uint8Array, start: number, length: number): string | null {
   const codes = new Array<number>(length);
   for (let at = 0; at < length; at++) {
@@ -25,27 +25,27 @@ function asciiAt(bytes: Uint8Array, start: number, length: number): string | nul
   return String.fromCharCode.apply(null, codes);
 }
 
-const bytesPerGroup = 7;
+const bitsPerGroup = 7;
 const safeHighGroups = 7;
 
-/** The library's reader, with whole numbers up to 2^53 - 1 read without a detour through BigInt. */
-export class Reader extends BinaryReader {
+/** Extends the library's reader to read integers up to 2^53 - 1 without going through BigInt. */
+export class WireReader extends BinaryReader {
   readonly #bytes: Uint8Array;
-  /** Whether lists may be written again as they were read; keeps `bytes` for as long as such a list. */
-  readonly remembers: boolean;
+  /** Whether decoded lists cache their bytes for re-encoding. Such a list keeps the whole input buffer alive. */
+  readonly cachesListBytes: boolean;
 
-  constructor(bytes: Uint8Array, remembers = false) {
+  constructor(bytes: Uint8Array, cachesListBytes = false) {
     super(bytes);
     this.#bytes = bytes;
-    this.remembers = remembers;
+    this.cachesListBytes = cachesListBytes;
   }
 
-  /** The next byte without taking it, or -1 at the end. */
+  /** Returns the next byte without consuming it, or -1 at the end. */
   peek(): number {
     return this.#bytes[this.pos] ?? -1;
   }
 
-  /** A varint, refused when it is above 2^53 - 1 or longer than its value needs: one value, one spelling. */
+  /** Reads a varint. Refuses values above 2^53 - 1, and padded encodings so that each value has one encoding. */
   uint53(): number {
     let value = 0;
     let scale = 1;
@@ -58,12 +58,12 @@ export class Reader extends BinaryReader {
         if (value > Number.MAX_SAFE_INTEGER) break;
         return value;
       }
-      scale *= 1 << bytesPerGroup;
+      scale *= 1 << bitsPerGroup;
     }
     throw new Malformed('limit-reached', 'a number is above 2^53 - 1');
   }
 
-  /** The length of what follows, checked against what is left before anything is taken or allocated. */
+  /** Reads a length prefix and checks it against the remaining input before anything is consumed or allocated. */
   lengthUpTo(max: number, what: string): number {
     const length = this.uint53();
     if (length > max) throw new Malformed('limit-reached', `${what} has ${length} bytes, more than ${max}`);
@@ -71,7 +71,10 @@ export class Reader extends BinaryReader {
     return length;
   }
 
-  /** Length and text in strict UTF-8. Identifiers and most else is ASCII, which needs no decoder. */
+  /**
+   * Reads a length-prefixed string in strict UTF-8. Identifiers and most other strings are ASCII, which needs no
+   * decoder.
+   */
   text(bytesMax: number): string {
     const start = this.pos;
     const length = this.lengthUpTo(bytesMax, 'a text');

@@ -1,37 +1,43 @@
 import { RPCLink as MessagePortLink } from '@orpc/client/message-port';
 import { RPCLink as WebSocketLink } from '@orpc/client/websocket';
-import { pageProtocol, passProtocol, passScheme } from '../../shared/contract/browser-pass.ts';
+import { pageProtocol, passProtocol, passScheme } from '../../shared/contract/browser-auth.ts';
 import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
-import { portMessage, type DesktopBridge } from '../../shared/contract/desktop.ts';
+import { portMessage, type DesktopBridge } from '../../shared/contract/desktop-bridge.ts';
 import { uploadPath, type UploadPart } from '../../shared/contract/uploads.ts';
 import { fail, FailureError, isFailure, ok, type Result } from '../../shared/domain/failure.ts';
 import { BrowserSession } from './browser-session.ts';
 import { t } from '../../shared/language/words.ts';
 
-/** A live line to the node process. It ends once, with the reason in words. */
-export interface Connection {
+/** An open connection to the node process. `ended` resolves once, with the reason as text. */
+export interface WindowConnection {
   readonly client: SkeinClient;
   readonly ended: Promise<string>;
-  /** Hands over bytes of a file that has no path for the page; the desktop app needs no such way. */
+  /** Uploads the bytes of a file whose path the page cannot know. Not needed in the desktop app. */
   readonly upload?: Upload;
   close(): void;
 }
 
 export type Upload = (part: UploadPart, bytes: Blob, signal?: AbortSignal) => Promise<void>;
 
-/** Opens a line. Failures are `not-running` (nobody answers), `timed-out` and `not-authorised` (the page has no session). */
-export type Connect = () => Promise<Result<Connection>>;
+/**
+ * Opens a connection. Fails with `not-running` (nobody answers), `timed-out` or `not-authorised` (the page has no
+ * session).
+ */
+export type Connect = () => Promise<Result<WindowConnection>>;
 
 declare global {
   interface Window {
-    /** Lent by the preload script in the desktop app; a browser has none. */
+    /** Exposed by the preload script in the desktop app; undefined in a browser. */
     readonly skein?: DesktopBridge;
   }
 }
 
-const openWithinMs = 8_000;
+const openTimeoutMs = 8_000;
 
-/** In the desktop app through the preload's port, anywhere else through a WebSocket of the page's own origin. */
+/**
+ * Connects through the preload's message port in the desktop app, and otherwise through a WebSocket to the page's own
+ * origin.
+ */
 export function chooseConnect(page: Window): Connect {
   const bridge = page.skein;
   if (bridge !== undefined) return () => connectPort(page, bridge);
@@ -39,7 +45,7 @@ export function chooseConnect(page: Window): Connect {
   return () => connectWebSocket(page, session);
 }
 
-async function connectPort(page: Window, bridge: DesktopBridge): Promise<Result<Connection>> {
+async function connectPort(page: Window, bridge: DesktopBridge): Promise<Result<WindowConnection>> {
   const port = await receivePort(page, bridge);
   if (port === null) {
     return fail(
@@ -67,13 +73,13 @@ function receivePort(page: Window, bridge: DesktopBridge): Promise<MessagePort |
       if (event.source !== page || event.data !== portMessage) return;
       finish(event.ports[0] ?? null);
     };
-    const timer = setTimeout(() => finish(null), openWithinMs);
+    const timer = setTimeout(() => finish(null), openTimeoutMs);
     page.addEventListener('message', receive);
     bridge.requestPort();
   });
 }
 
-async function connectWebSocket(page: Window, session: BrowserSession): Promise<Result<Connection>> {
+async function connectWebSocket(page: Window, session: BrowserSession): Promise<Result<WindowConnection>> {
   const proof = await proveSession(page, session).catch(() => notAnswering);
   if (!proof.ok) return proof;
   const url = new URL('/api/ws', page.location.href);
@@ -81,7 +87,7 @@ async function connectWebSocket(page: Window, session: BrowserSession): Promise<
   const socket = new WebSocket(url, [pageProtocol, `${passProtocol}${proof.value}`]);
   const ended = Promise.withResolvers<string>();
   socket.addEventListener('close', (event) => ended.resolve(describeClose(event)));
-  if (!(await opened(socket))) {
+  if (!(await waitForOpen(socket))) {
     socket.close();
     return notAnswering;
   }
@@ -113,12 +119,12 @@ const notAnswering = fail(
   t`See whether it runs with “skein status”.`,
 );
 
-/** Signs in with the one-time token of the address, if there is one, and takes it out of the address bar. */
+/** Signs in with the one-time token in the URL, if there is one, and removes it from the address bar. */
 async function proveSession(page: Window, session: BrowserSession): Promise<Result<string>> {
   const token = new URLSearchParams(page.location.hash.replace(/^#\/?/, '')).get('token');
   if (token !== null) page.history.replaceState(null, '', `${page.location.pathname}${page.location.search}#/`);
   const refused = token !== null && !(await session.signIn(token));
-  // A token that was used before is no reason to stop: what this browser got for it may still be good.
+  // A token that was already used is not fatal: the pass that this browser got for it may still be valid.
   const proof = await session.proof();
   if (proof !== null) return ok(proof);
   return refused
@@ -134,9 +140,9 @@ async function proveSession(page: Window, session: BrowserSession): Promise<Resu
       );
 }
 
-function opened(socket: WebSocket): Promise<boolean> {
+function waitForOpen(socket: WebSocket): Promise<boolean> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(false), openWithinMs);
+    const timer = setTimeout(() => resolve(false), openTimeoutMs);
     const settle = (isOpen: boolean) => () => {
       clearTimeout(timer);
       resolve(isOpen);

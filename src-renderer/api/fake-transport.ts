@@ -2,13 +2,13 @@ import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 
-/** Answers one procedure: a value, or an async iterable for a live one. */
+/** Handles one procedure. Returns a value, or an async iterable for a streaming procedure. */
 export type FakeHandler = (input: unknown, signal: AbortSignal | undefined) => unknown;
 export type FakeHandlers = Readonly<Record<string, FakeHandler>>;
 
 /**
- * A client whose other side is a table of handlers by dotted name (`tasks.list`). It runs through the real client
- * code; a call without a handler fails by name, so a test never passes on an answer nobody wrote.
+ * A client backed by a table of handlers keyed by dotted name (`tasks.list`). It runs through the real client code, and
+ * a call without a handler throws, so a test never passes on a response that nobody wrote.
  */
 export function createFakeClient(handlers: FakeHandlers): SkeinClient {
   const link: ClientLink<ClientContext> = {
@@ -22,6 +22,6 @@ export function createFakeClient(handlers: FakeHandlers): SkeinClient {
   return createSkeinClient(link);
 }
 
-/** What a handler throws to answer with a failure, exactly as the contract carries it. */
+/** The error that a handler throws to respond with a failure, exactly as the API contract carries it. */
 export const fakeFailure = (failure: Failure): ORPCError<'FAILURE', Failure> =>
   new ORPCError('FAILURE', { defined: true, message: failure.message, data: failure });

@@ -6,7 +6,7 @@
   interface Props {
     text: string;
     label: string;
-    /** Shown beside the icon, and part of the label, for those who click by voice. */
+    /** Shown beside the icon. It should be part of the label, for voice control users. */
     caption?: string;
   }
   const { text, label, caption = '' }: Props = $props();

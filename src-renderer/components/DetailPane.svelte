@@ -5,11 +5,11 @@
 
   interface Props {
     title: string;
-    /** What the pane is called for those who cannot see where it stands. */
+    /** The pane's accessible name, for screen readers. */
     label: string;
-    /** The title is a name that people type: it is set like code and may break anywhere. */
+    /** Whether the title is an identifier, which is styled as code and may wrap anywhere. */
     code?: boolean;
-    /** Called by the cross and by Escape. */
+    /** Called when the user clicks the close button or presses Escape. */
     onclose: () => void;
     children: Snippet;
   }

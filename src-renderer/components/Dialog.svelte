@@ -12,9 +12,9 @@
   const { title, onclose, children, width = 'narrow' }: Props = $props();
 
   /**
-   * The browser's own dialog keeps focus inside, makes the rest inert and gives focus back when it closes. The first
-   * field has the focus at once: who opens a dialog by a key goes on typing, and a later focus would lose the first letters.
-   * Of several choices the chosen one has it, from which the arrow keys go on.
+   * Opens the native modal dialog, which traps focus and makes the rest of the page inert; focus is restored on close.
+   * The first field is focused at once, so that a keyboard user's first letters are not lost. In a radio group the
+   * checked option is focused, so that the arrow keys start from it.
    */
   function open(element: HTMLDialogElement): () => void {
     const before = document.activeElement;

@@ -4,7 +4,7 @@
   import { t, translated } from '../../shared/language/words.ts';
 
   interface Props {
-    /** What failed, from where this stands: "The list of machines could not be read". */
+    /** What failed, in the caller's terms: "The list of machines could not be read". */
     title: string;
     failure: Failure;
     onretry?: () => void;

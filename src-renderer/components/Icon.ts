@@ -1,5 +1,5 @@
 import type { Component } from 'svelte';
 
-/** Any icon of the set: it takes its size as a prop and is hidden from assistive technology by its caller's text. */
+/** An icon component. It takes its size as a prop; the caller supplies the text for assistive technology. */
 export type Icon = Component<{ size?: number | string; strokeWidth?: number | string; class?: string }>;
 export type Tone = 'good' | 'warn' | 'bad' | 'busy' | 'accent' | 'quiet';

@@ -2,9 +2,9 @@
   import type { Snippet } from 'svelte';
 
   interface Props {
-    /** What the list is called for those who cannot see it. */
+    /** The list's accessible name, for screen readers. */
     label: string;
-    /** Something is opened beside the list: cells of the class `spare` step back, since the details show them. */
+    /** Whether the detail pane is open. Cells of the class `spare` are then hidden, since the details show them. */
     split: boolean;
     /** The width of the details, in pixels. */
     detailPx: number;

@@ -1,16 +1,16 @@
 <script lang="ts">
   interface Props {
-    /** What is filled, from 0 to 1. */
+    /** The filled share, from 0 to 1. */
     share: number;
     tone?: 'accent' | 'warn';
     widthPx?: number;
-    /** Moves slowly to a new share, as something that runs out does. */
+    /** Whether to animate slowly to a new share, as for a countdown. */
     glides?: boolean;
   }
   const { share, tone = 'accent', widthPx = 56, glides = false }: Props = $props();
 </script>
 
-<!-- The words beside it say the same: it is for the eye alone. -->
+<!-- Hidden from screen readers: the text beside it gives the same information. -->
 <span class="meter" aria-hidden="true" style:inline-size="{widthPx}px"
   ><span class={tone} class:glides style:inline-size="{Math.min(1, Math.max(0, share)) * 100}%"></span></span
 >

@@ -13,7 +13,7 @@
   );
 </script>
 
-<!-- Always dark on white, in both themes: many readers do not see the inverse. -->
+<!-- Always dark on white, in both themes: many scanners cannot read an inverted code. -->
 <svg
   class="qr"
   width={code.size * pixelsPerDot}

@@ -6,7 +6,7 @@
   const { rows = 5 }: Props = $props();
 </script>
 
-<!-- It shows up only after a moment: most views answer sooner, and a flash of grey would be noise. -->
+<!-- The skeleton appears after a short delay: most views load sooner, and a grey flash would distract. -->
 <div class="skeleton" role="status">
   <span class="visually-hidden">{t`Loading`}</span>
   {#each { length: rows }, row (row)}

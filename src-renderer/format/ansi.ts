@@ -19,7 +19,7 @@ const sequence = new RegExp(
   'g',
 );
 
-/** Cuts one line into spans. Colours and bold are kept; every other control sequence is dropped. */
+/** Splits one line into spans. Colours and bold are kept; every other control sequence is dropped. */
 export function ansiSpans(line: string): readonly TextSpan[] {
   if (!line.includes('\u001b')) return [{ text: line, ...plain }];
   const spans: TextSpan[] = [];
@@ -34,7 +34,7 @@ export function ansiSpans(line: string): readonly TextSpan[] {
   return spans;
 }
 
-/** The same line without any control sequence, as search sees it. */
+/** Removes all control sequences from a line, for searching. */
 export const withoutAnsi = (line: string): string => line.replace(sequence, '');
 
 function restyle(before: Style, parameters: string): Style {
@@ -43,7 +43,7 @@ function restyle(before: Style, parameters: string): Style {
   for (let at = 0; at < codes.length; at += 1) {
     const code = codes[at] ?? 0;
     if (code === 38 || code === 48) {
-      // Extended colours carry their own arguments: 5;n or 2;r;g;b. Only the first sixteen have a place in our themes.
+      // Extended colours carry their own arguments: 5;n or 2;r;g;b. The themes only define the first sixteen.
       if (code === 38 && codes[at + 1] === 5) style = { ...style, colour: within16(codes[at + 2] ?? 0) };
       at += codes[at + 1] === 5 ? 2 : 4;
     } else style = restyleOne(style, code);

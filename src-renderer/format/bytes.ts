@@ -2,8 +2,8 @@ import { phrase, readersLocale } from '../../shared/language/words.ts';
 
 const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
 
-const whole = new Intl.NumberFormat(readersLocale(), { maximumFractionDigits: 0, useGrouping: false });
-const rough = new Intl.NumberFormat(readersLocale(), { maximumFractionDigits: 1 });
+const integerFormat = new Intl.NumberFormat(readersLocale(), { maximumFractionDigits: 0, useGrouping: false });
+const oneDecimalFormat = new Intl.NumberFormat(readersLocale(), { maximumFractionDigits: 1 });
 
 /** A size in IEC units: `512 B`, `1.2 GiB`. */
 export function formatBytes(bytes: number): string {
@@ -13,10 +13,10 @@ export function formatBytes(bytes: number): string {
     value /= 1_024;
     unit += 1;
   }
-  return `${(unit === 0 || value >= 100 ? whole : rough).format(value)} ${units[unit] ?? 'B'}`;
+  return `${(unit === 0 || value >= 100 ? integerFormat : oneDecimalFormat).format(value)} ${units[unit] ?? 'B'}`;
 }
 
-/** A count with thousands separated and its noun in the right number: `1,204 tasks`, `1 task`. */
+/** A count with thousands separators and its noun in singular or plural: `1,204 tasks`, `1 task`. */
 export function formatCount(count: number, one: string, many = `${one}s`): string {
   return phrase(`{1} ${count === 1 ? one : many}`, formatNumber(count));
 }

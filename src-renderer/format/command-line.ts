@@ -1,9 +1,9 @@
-import { flagOf, jobFields, type JobField, type JobFieldName } from '../../shared/domain/job-fields.ts';
+import { flagName, jobFields, type JobField, type JobFieldName } from '../../shared/domain/job-fields.ts';
 import { planFlags } from '../../shared/domain/plan.ts';
-import { shellWord, shellWords } from '../../shared/domain/shell-words.ts';
-import { arrayText, typedOf } from '../../shared/domain/typed-fields.ts';
+import { quoteShellArgument, quoteShellCommand } from '../../shared/domain/shell-quote.ts';
+import { formatArrayOption, formatFieldValue } from '../../shared/domain/job-field-values.ts';
 
-/** What a submission says, in the shape of the contract; kept structural so that this folder depends on nothing. */
+/** A submission in the shape of the API contract. Declared structurally, so that this folder has no dependencies. */
 export interface CommandLineSubmission extends Readonly<Partial<Record<JobFieldName, unknown>>> {
   readonly argv: readonly string[];
   readonly each?:
@@ -18,41 +18,41 @@ export interface CommandLineSubmission extends Readonly<Partial<Record<JobFieldN
     | undefined;
 }
 
-/** When it is to run, as the contract has it. */
-export interface CommandLinePlan {
+/** A job's schedule, in the shape of the API contract. */
+export interface CommandLineSchedule {
   readonly when: { readonly type: 'every' | 'at'; readonly text: string };
   readonly missed: string;
   readonly overlap: boolean;
 }
 
-/** Lines shown before a long list is named by a file instead: a preview of a hundred thousand lines helps nobody. */
+/** A list with more lines than this is shown as a file name instead of inline. */
 const previewLinesMax = 12;
 
 /**
- * The POSIX shell line that submits exactly this. Lines of input come through standard input, unless `listFile` names a
- * file for them.
+ * The POSIX shell command that submits exactly this job. Input lines are piped in through standard input, unless
+ * `listFileName` names a file for them.
  */
-export function submitCommandLine(submission: CommandLineSubmission, plan: CommandLinePlan | null = null): string {
+export function submitCommandLine(submission: CommandLineSubmission, plan: CommandLineSchedule | null = null): string {
   const flags = [...timeFlags(plan), ...eachFlags(submission), ...plainFlags(submission)];
-  const command = ['skein submit', ...flags, '--', shellWords(submission.argv)].join(' ');
+  const command = ['skein submit', ...flags, '--', quoteShellCommand(submission.argv)].join(' ');
   const each = submission.each;
-  if (each?.type !== 'lines' || listFile(submission) !== null) return command;
-  return `printf '%s\\n' ${shellWords(each.lines)} | ${command}`;
+  if (each?.type !== 'lines' || listFileName(submission) !== null) return command;
+  return `printf '%s\\n' ${quoteShellCommand(each.lines)} | ${command}`;
 }
 
-/** The file that the shell line reads its elements from; null where it holds them itself. */
-export function listFile({ each }: Pick<CommandLineSubmission, 'each'>): string | null {
+/** The file that the shell command reads its elements from; null if they are inline. */
+export function listFileName({ each }: Pick<CommandLineSubmission, 'each'>): string | null {
   if (each?.type === 'rows') return 'table.csv';
   return each?.type === 'lines' && each.lines.length > previewLinesMax ? 'lines.txt' : null;
 }
 
-function timeFlags(plan: CommandLinePlan | null): readonly string[] {
+function timeFlags(plan: CommandLineSchedule | null): readonly string[] {
   if (plan === null) return [];
   const { when, missed, overlap } = plan;
   return [
-    flag(flagOf(planFlags[when.type]), when.text),
-    ...(missed === 'run' ? [] : [flag(flagOf(planFlags.missed), missed)]),
-    ...(overlap ? [flagOf(planFlags.overlap)] : []),
+    flag(flagName(planFlags[when.type]), when.text),
+    ...(missed === 'run' ? [] : [flag(flagName(planFlags.missed), missed)]),
+    ...(overlap ? [flagName(planFlags.overlap)] : []),
   ];
 }
 
@@ -65,16 +65,16 @@ function eachFlags(submission: CommandLineSubmission): readonly string[] {
       // Quoted, so that Skein expands the pattern: the shell's own expansion would be cut at its argument limit.
       return each.globs.map((glob) => flag('--each-file', glob));
     case 'lines':
-      return [flag('--each-line', listFile(submission) ?? '-')];
+      return [flag('--each-line', listFileName(submission) ?? '-')];
     case 'messages':
       return [flag('--each-message', each.queue)];
     case 'machines':
       return ['--each-machine'];
     case 'rows':
-      return [flag('--each-row', listFile(submission) ?? '-'), ...(each.header === false ? ['--no-header'] : [])];
+      return [flag('--each-row', listFileName(submission) ?? '-'), ...(each.header === false ? ['--no-header'] : [])];
     case 'numbers':
     case 'range':
-      return [flag('--array', arrayText(each))];
+      return [flag('--array', formatArrayOption(each))];
   }
 }
 
@@ -82,11 +82,13 @@ const plainFlags = (submission: CommandLineSubmission): readonly string[] =>
   Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
     const value = submission[name as JobFieldName];
     if (value === undefined || value === '') return [];
-    if (field.kind.type === 'switch') return value === true ? [flagOf(field)] : [];
-    return typedOf(field.kind, value).map((typed) => flag(flagOf(field), typed));
+    if (field.kind.type === 'switch') return value === true ? [flagName(field)] : [];
+    return formatFieldValue(field.kind, value).map((text) => flag(flagName(field), text));
   });
 
 /** A value that begins with a dash would read as a flag of its own, so it is joined with `=`. */
 function flag(name: string, value: string): string {
-  return value.startsWith('-') && value !== '-' ? `${name}=${shellWord(value)}` : `${name} ${shellWord(value)}`;
+  return value.startsWith('-') && value !== '-'
+    ? `${name}=${quoteShellArgument(value)}`
+    : `${name} ${quoteShellArgument(value)}`;
 }

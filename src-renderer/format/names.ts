@@ -1,6 +1,6 @@
 import { t } from '../../shared/language/words.ts';
 
-/** Two letters that stand for a machine in the picture: `studio-mac` is SM, `farm` is FA. */
+/** Two letters that label a machine in diagrams: `studio-mac` is SM, `farm` is FA. */
 export function initials(name: string): string {
   const words = name.split(/[^\p{L}\p{N}]+/u).filter((word) => word !== '');
   const [first, second] = words;
@@ -9,13 +9,13 @@ export function initials(name: string): string {
   return `${first.slice(0, 1)}${second.slice(0, 1)}`.toUpperCase();
 }
 
-/** An identifier short enough for a line, whole ends kept because they differ most. */
+/** Shortens an identifier for display, keeping both ends because they differ most. */
 export function shortId(id: string): string {
   return id.length <= 14 ? id : `${id.slice(0, 6)}…${id.slice(-6)}`;
 }
 
-/** A list in words: "a", "a and b", "a, b and 3 more". */
-export function nameList(names: readonly string[], shownMax = 3): string {
+/** Formats a list of names: "a", "a and b", "a, b and 3 more". */
+export function formatNameSummary(names: readonly string[], shownMax = 3): string {
   if (names.length <= 1) return names[0] ?? '';
   if (names.length <= shownMax) return t`${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
   const shown = names.slice(0, shownMax - 1);
@@ -24,7 +24,7 @@ export function nameList(names: readonly string[], shownMax = 3): string {
 
 const systems: Readonly<Record<string, string>> = { linux: 'Linux', darwin: 'macOS', win32: 'Windows' };
 
-/** What a machine says of its system, as people call it: `darwin arm64` is macOS. */
+/** The display name of a machine's operating system: `darwin arm64` is macOS. */
 export function systemName(os: string): string {
   const [name = ''] = os.split(' ');
   return systems[name] ?? os;

@@ -1,6 +1,6 @@
 import { readersLocale, t } from '../../shared/language/words.ts';
 
-/** Durations and instants as people read them. */
+/** Formatting of durations and points in time. */
 
 const secondMs = 1_000;
 const minuteMs = 60 * secondMs;
@@ -38,7 +38,7 @@ export function formatAgo(at: number, now: number): string {
   return t`${formatAge(Math.floor(ageMs / unit) * unit)} ago`;
 }
 
-// Lists have hundreds of times, and to make one of these takes longer than to use it.
+// Created once: lists show hundreds of times, and creating a formatter costs more than using it.
 const timeFormat = new Intl.DateTimeFormat(readersLocale(), {
   hour: '2-digit',
   minute: '2-digit',
@@ -58,7 +58,7 @@ const minuteFormat = new Intl.DateTimeFormat(readersLocale(), { hour: '2-digit',
 /** The time of day without seconds, for axes. */
 export const formatMinute = (at: number): string => minuteFormat.format(at);
 
-/** A moment to come or gone, by its day and minute: `Mon 21 Dec 02:00`. */
+/** A past or future time, to the minute: `Mon 21 Dec 02:00`. */
 export function formatMoment(at: number): string {
   const day = new Date(at).toLocaleDateString(readersLocale(), { weekday: 'short', day: 'numeric', month: 'short' });
   const time = new Date(at).toLocaleTimeString(readersLocale(), { hour: '2-digit', minute: '2-digit', hour12: false });

@@ -13,33 +13,33 @@ import type { Topic } from '../../shared/contract/topics.ts';
 import type { Job, JobDetail } from '../../shared/contract/tasks.ts';
 import { fail, FailureError } from '../../shared/domain/failure.ts';
 import type { Connect } from '../api/connect.ts';
-import { Clock } from './clock.svelte.ts';
-import { JobFiles } from './job-files.svelte.ts';
-import { keptJobs } from './kept-jobs.ts';
-import type { NodeLine } from './handover.svelte.ts';
-import { Line } from './line.svelte.ts';
+import { UiClock } from './clock.svelte.ts';
+import { JobInputFiles } from './job-input-files.svelte.ts';
+import { accumulateJobs } from './accumulate-jobs.ts';
+import type { NodeUploadClient } from './browser-upload.svelte.ts';
+import { ReconnectingClient } from './reconnecting-client.svelte.ts';
 import { LiveView, type OpenFrames } from './live-view.svelte.ts';
 import { Notices } from './notices.svelte.ts';
-import { OpenPorts } from './open-ports.svelte.ts';
-import { Router } from './router.svelte.ts';
+import { WindowPortForwards } from './port-forwards.svelte.ts';
+import { HashRouter } from './router.svelte.ts';
 import { SendDraft } from './send-draft.svelte.ts';
-import { SystemNews } from './system-news.svelte.ts';
+import { SystemNotifications } from './system-notifications.svelte.ts';
 import { SubmitDraft } from './submit-draft.svelte.ts';
 import { Appearance } from './theme.svelte.ts';
 import { TrialRun } from './trial-run.svelte.ts';
 import { t } from '../../shared/language/words.ts';
 
-/** More than fill the tallest screen, and few enough to be drawn ten times a second. */
+/** More rows than fill the tallest screen, and few enough to be drawn ten times a second. */
 export const tasksPerPage = 50;
 
-/** Everything the window knows, made once and handed down by context. */
+/** The window's whole state, created once and passed down through Svelte's context. */
 export class App {
-  readonly clock = new Clock();
+  readonly clock = new UiClock();
   readonly notices = new Notices();
-  readonly router: Router;
+  readonly router: HashRouter;
   readonly appearance: Appearance;
-  readonly news: SystemNews;
-  readonly line: Line;
+  readonly news: SystemNotifications;
+  readonly line: ReconnectingClient;
   readonly overview = new LiveView<Overview>();
   readonly peers = new LiveView<PeersView>();
   readonly jobs = new LiveView<{ jobs: readonly Job[] }>();
@@ -53,36 +53,36 @@ export class App {
   readonly topics = new LiveView<{ topics: Topic[] }>();
   readonly mail = new LiveView<MailView>();
   readonly sending = new LiveView<SendingView>();
-  readonly ports = new OpenPorts();
+  readonly ports = new WindowPortForwards();
   readonly draft = new SubmitDraft();
-  /** Of the job in the form. */
+  /** The trial run of the job in the submit form. */
   readonly trial = new TrialRun();
   readonly sendDraft = new SendDraft();
-  /** What a saved job is about to run with. */
-  savedJobFiles = $state.raw(new JobFiles());
-  /** Folders of this machine that a form may begin with; null until the node has said. */
+  /** The input files for the saved job that is about to run. */
+  savedJobFiles = $state.raw(new JobInputFiles());
+  /** The local folders that forms offer as a starting point; null until the node has answered. */
   places = $state.raw<Awaited<ReturnType<SkeinClient['files']['places']>> | null>(null);
   paused = $state(false);
   paletteOpen = $state(false);
   shortcutsOpen = $state(false);
-  /** The job that `job` is about; a view of another one is shown to nobody. */
+  /** The job and page that `job` follows. A view of any other job is not shown. */
   jobFollowed = $state.raw<{ readonly selector: string; readonly offset: number } | null>(null);
 
   constructor(options: { connect: Connect; page: Window }) {
-    this.line = new Line(options.connect);
-    this.router = new Router(options.page);
-    const store = storeOf(options.page);
+    this.line = new ReconnectingClient(options.connect);
+    this.router = new HashRouter(options.page);
+    const store = localStorageOf(options.page);
     this.appearance = new Appearance(options.page.document.documentElement, store);
-    this.news = new SystemNews(options.page, store);
+    this.news = new SystemNotifications(options.page, store);
   }
 
-  /** No coordinator that can decide: locks, queues and values wait. */
+  /** Whether the swarm has a quorum. Without one, locks, queues and values wait. */
   get canDecide(): boolean {
     const state = this.overview.view?.state;
     return this.line.state === 'open' && state !== undefined && state !== 'no-quorum' && state !== 'none';
   }
 
-  /** The client, or a failure that says why there is none. */
+  /** The API client. Throws a FailureError while there is no connection. */
   get client(): SkeinClient {
     const client = this.line.client;
     if (client === null)
@@ -90,15 +90,15 @@ export class App {
     return client;
   }
 
-  /** Whom files are handed over to. */
-  get node(): NodeLine {
+  /** The client and upload function used to send files to the node. */
+  get node(): NodeUploadClient {
     return { client: this.client, upload: this.line.upload };
   }
 
   start(): void {
     this.clock.start();
     this.router.start();
-    // Every failure inside is kept as state; what is left over would be a mistake of ours, and is shown as one.
+    // Expected failures are kept as state. Anything that still rejects is a bug, and is shown as an internal error.
     this.line
       .run((client) => this.#followAll(client))
       .catch((error: unknown) => this.notices.bad({ code: 'internal', message: String(error) }));
@@ -111,7 +111,7 @@ export class App {
     this.line.stop();
   }
 
-  /** Asks for the folders a form begins with, and fills in the latest where nothing is typed yet. */
+  /** Loads `places`, and fills an empty working directory in the form with the most recent folder. */
   async findPlaces(): Promise<void> {
     this.places = await this.client.files.places();
     if (this.draft.cwd === '') this.draft.cwd = this.places.recent[0] ?? this.places.home;
@@ -126,25 +126,28 @@ export class App {
   followJob(selector: string, offset: number): void {
     if (this.jobFollowed?.selector !== selector) this.job.clear();
     this.jobFollowed = { selector, offset };
-    this.#observe(
+    this.#reportErrors(
       this.job.follow(async (signal) =>
         this.client.tasks.watchOne({ selector, offset, limit: tasksPerPage, failedFirst: true }, { signal }),
       ),
     );
   }
 
-  /** What is on screen stays as it is: parts of a page that is being taken down still look at it. */
+  /** Stops following the job but keeps its view, which components that are being unmounted still read. */
   leaveJob(): void {
     this.job.stop();
   }
 
-  /** For an effect of the page that alone needs this view: follows it while there is a line, and answers how to leave it. */
+  /**
+   * Follows a view that only one page needs, while connected. Meant for that page's `$effect`: returns the cleanup
+   * function.
+   */
   followHere<View>(
     view: LiveView<View>,
     watch: (client: SkeinClient, signal: AbortSignal) => ReturnType<OpenFrames<View>>,
   ): () => void {
     if (this.line.state === 'open')
-      untrack(() => this.#observe(view.follow(async (signal) => watch(this.client, signal))));
+      untrack(() => this.#reportErrors(view.follow(async (signal) => watch(this.client, signal))));
     return () => view.stop();
   }
 
@@ -168,22 +171,24 @@ export class App {
   }
 
   #followAll(client: SkeinClient): void {
-    this.#observe(this.overview.follow((signal) => client.swarm.watch(undefined, { signal })));
-    this.#observe(this.peers.follow((signal) => client.peers.watch(undefined, { signal })));
-    this.#observe(this.jobs.follow(async (signal) => keptJobs(await client.tasks.watchChanges(undefined, { signal }))));
-    this.#observe(this.sending.follow((signal) => client.sending.watch(undefined, { signal })));
-    this.#observe(this.locks.follow((signal) => client.locks.watch(undefined, { signal })));
+    this.#reportErrors(this.overview.follow((signal) => client.swarm.watch(undefined, { signal })));
+    this.#reportErrors(this.peers.follow((signal) => client.peers.watch(undefined, { signal })));
+    this.#reportErrors(
+      this.jobs.follow(async (signal) => accumulateJobs(await client.tasks.watchChanges(undefined, { signal }))),
+    );
+    this.#reportErrors(this.sending.follow((signal) => client.sending.watch(undefined, { signal })));
+    this.#reportErrors(this.locks.follow((signal) => client.locks.watch(undefined, { signal })));
     if (this.router.route.place === 'tasks' && this.jobFollowed?.selector === this.router.route.item)
       this.followJob(this.jobFollowed.selector, this.jobFollowed.offset);
   }
 
-  #observe(following: Promise<void>): void {
+  #reportErrors(following: Promise<void>): void {
     following.catch((error: unknown) => this.notices.bad({ code: 'internal', message: String(error) }));
   }
 }
 
-/** Browser storage, or null where it is switched off: then choices last as long as the window. */
-function storeOf(page: Window): Storage | null {
+/** Browser storage, or null if it is disabled; preferences then last as long as the window. */
+function localStorageOf(page: Window): Storage | null {
   try {
     return page.localStorage;
   } catch {

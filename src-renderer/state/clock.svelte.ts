@@ -1,8 +1,8 @@
 /**
- * Time for the screen. Ages and countdowns all read this one clock, so the page wakes once a second and not once
- * per row. `elapsedMs` is monotonic: countdowns never trust a wall clock.
+ * The UI's clock. All ages and countdowns read it, so the page wakes once a second and not once per row. `elapsedMs` is
+ * monotonic: countdowns never rely on the wall clock.
  */
-export class Clock {
+export class UiClock {
   wallTime = $state(Date.now());
   elapsedMs = $state(performance.now());
   #timer: ReturnType<typeof setInterval> | undefined;

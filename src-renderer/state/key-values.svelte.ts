@@ -4,24 +4,24 @@ import type { KvChange, KvEntry } from '../../shared/contract/kv.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 
 const pageSize = 200;
-const changesKept = 50;
+const changesMax = 50;
 const retryMs = 1_000;
 
 type Range = Awaited<ReturnType<SkeinClient['kv']['range']>>;
 
-/** The keys that begin with a prefix, as they stand and as they change: read once, then followed from that slot on. */
+/** A live view of the keys under a prefix: read once, then watched from that revision on. */
 export class KeyValues {
   entries = $state.raw<readonly KvEntry[]>([]);
   total = $state(0);
   next = $state<string | null>(null);
   provenance = $state.raw<Range['provenance'] | null>(null);
-  /** What changed while somebody looked, newest first. */
+  /** The changes seen while watching, newest first. */
   changes = $state.raw<readonly KvChange[]>([]);
   failure = $state.raw<Failure | null>(null);
   loaded = $state(false);
   #abort: AbortController | null = null;
 
-  /** Reads and follows one prefix until `stop`. What was followed before ends. */
+  /** Reads and watches one prefix until `stop`. Ends any earlier watch. */
   async follow(client: SkeinClient, prefix: string): Promise<void> {
     this.stop();
     const abort = new AbortController();
@@ -33,7 +33,7 @@ export class KeyValues {
         const through = await this.#read(client, prefix, abort.signal);
         const fromRevision = Math.max(1, through + 1);
         for await (const frame of await client.kv.watch({ prefix, fromRevision }, { signal: abort.signal }))
-          this.#take(frame.changes);
+          this.#applyChanges(frame.changes);
       } catch (error) {
         if (abort.signal.aborted) return;
         this.failure = failureOf(error);
@@ -47,7 +47,7 @@ export class KeyValues {
     this.#abort = null;
   }
 
-  /** This machine's own copy, which is there without a majority too, and says how old it is. */
+  /** Reads this machine's own copy, which is available without a majority and reports its age. */
   async #read(client: SkeinClient, prefix: string, signal: AbortSignal): Promise<number> {
     const range = await client.kv.range({ prefix, limit: pageSize, stale: true }, { signal });
     this.entries = range.entries;
@@ -59,7 +59,7 @@ export class KeyValues {
     return range.provenance.slot;
   }
 
-  #take(changes: readonly KvChange[]): void {
+  #applyChanges(changes: readonly KvChange[]): void {
     if (changes.length === 0) return;
     let entries = this.entries;
     for (const change of changes) {
@@ -70,10 +70,10 @@ export class KeyValues {
       this.total += change.type === 'put' ? (known ? 0 : 1) : known ? -1 : 0;
     }
     this.entries = entries;
-    this.changes = [...changes.toReversed(), ...this.changes].slice(0, changesKept);
+    this.changes = [...changes.toReversed(), ...this.changes].slice(0, changesMax);
   }
 }
 
-/** By code units, as the store orders them. */
+/** Sorts by code units, as the store does. */
 const sorted = (entries: readonly KvEntry[]): readonly KvEntry[] =>
   entries.toSorted((left, right) => (left.key < right.key ? -1 : left.key > right.key ? 1 : 0));

@@ -13,19 +13,19 @@ export interface Frame<View> {
   readonly view: View;
 }
 
-/** Opens the live call; ends when the signal aborts. */
+/** Opens the streaming call, which ends when the signal aborts. */
 export type OpenFrames<View> = (signal: AbortSignal) => Promise<AsyncIterable<Frame<View>>>;
 
 const firstRetryMs = 500;
-const lastRetryMs = 15_000;
-/** A view that is drawn in less costs nobody anything. */
+const retryMsMax = 15_000;
+/** A frame that renders faster than this needs no pause after it. */
 const quickMs = 8;
-const restShare = 2;
+const idleFactor = 2;
 const never = new AbortController().signal;
 
 /**
- * Mirrors one live view of the node process. The process is right; the screen follows. A frame holds the whole view,
- * so a skipped number loses nothing; a number that goes back means the order broke, and the view subscribes anew.
+ * Mirrors one live view of the node process, which is authoritative. Each frame holds the whole view, so a skipped
+ * sequence number loses nothing. A number that goes backwards means that the order broke, and the view resubscribes.
  */
 export class LiveView<View> {
   /** The latest view, or null until the first frame came. Replaced as a whole, so it need not be deeply reactive. */
@@ -37,7 +37,7 @@ export class LiveView<View> {
   /** Frames that came in while the view was paused. */
   heldBack = $state(0);
 
-  /** What came in while another one was drawn: the newest is all that is worth drawing. */
+  /** The newest frame that arrived while another was rendering. Older ones are skipped. */
   #next: Frame<View> | null = null;
   #isDrawing = false;
   #paused = false;
@@ -51,7 +51,7 @@ export class LiveView<View> {
     this.#wait = wait;
   }
 
-  /** Follows from now on. A view that is followed already is left and opened anew. */
+  /** Subscribes to the view, replacing any existing subscription. */
   follow(open: OpenFrames<View>): Promise<void> {
     this.stop();
     const abort = new AbortController();
@@ -64,7 +64,7 @@ export class LiveView<View> {
     this.#abort = null;
   }
 
-  /** Forgets what was shown: the view is about to be of something else. */
+  /** Clears the view before it follows something else. */
   clear(): void {
     this.view = null;
     this.provenance = null;
@@ -100,7 +100,7 @@ export class LiveView<View> {
     }
   }
 
-  /** False when the numbers went back: what follows cannot be trusted to be newer. */
+  /** Returns false if the sequence number went backwards, since later frames may then not be newer. */
   #receive(frame: Frame<View>): boolean {
     if (frame.sequence <= this.#sequence) {
       this.#failures += 1;
@@ -122,12 +122,12 @@ export class LiveView<View> {
     this.#isDrawing = true;
     for (let frame = this.#next; frame !== null; frame = this.#next) {
       this.#next = null;
-      const begun = performance.now();
+      const startedAt = performance.now();
       this.#show(frame);
       await this.#wait(0, never);
-      // What came meanwhile is read first, or a page that draws slowly would fall behind more and more.
-      const tookMs = performance.now() - begun;
-      if (tookMs > quickMs) await this.#wait(restShare * tookMs, never);
+      // Pause to read the frames that arrived meanwhile, or a slow page would fall further and further behind.
+      const tookMs = performance.now() - startedAt;
+      if (tookMs > quickMs) await this.#wait(idleFactor * tookMs, never);
     }
     this.#isDrawing = false;
   }
@@ -140,7 +140,7 @@ export class LiveView<View> {
   }
 
   #retryMs(): number {
-    return Math.min(lastRetryMs, firstRetryMs * 2 ** Math.min(this.#failures, 6));
+    return Math.min(retryMsMax, firstRetryMs * 2 ** Math.min(this.#failures, 6));
   }
 }
 
@@ -158,17 +158,17 @@ export function waitFor(ms: number, signal: AbortSignal): Promise<void> {
   });
 }
 
-/** Resolves at once while the page can be seen. */
-export function untilShown(page: Document, signal: AbortSignal): Promise<void> {
+/** Resolves once the page is visible, or the signal aborts. */
+export function untilPageVisible(page: Document, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    const look = (): void => {
+    const check = (): void => {
       if (page.hidden && !signal.aborted) return;
-      page.removeEventListener('visibilitychange', look);
-      signal.removeEventListener('abort', look);
+      page.removeEventListener('visibilitychange', check);
+      signal.removeEventListener('abort', check);
       resolve();
     };
-    page.addEventListener('visibilitychange', look);
-    signal.addEventListener('abort', look);
-    look();
+    page.addEventListener('visibilitychange', check);
+    signal.addEventListener('abort', check);
+    check();
   });
 }

@@ -1,25 +1,25 @@
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import type { MachineLoad } from '../../shared/contract/machine-load.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
-import { untilShown, waitFor } from './live-view.svelte.ts';
+import { untilPageVisible, waitFor } from './live-view.svelte.ts';
 
-export interface WantedLoads {
-  /** All members where it is missing. */
+export interface LoadQuery {
+  /** The machines to query; all members if omitted. */
   readonly machines?: string[];
   readonly minutes: number;
   readonly step: number;
 }
 
-/** How busy machines were, asked for again and again: only while somebody looks, since each look asks the machines themselves. */
+/** Polls the load history of machines, only while the page is visible, since each poll queries the machines themselves. */
 export class MachineLoads {
-  /** By id; empty until the first answer. */
+  /** The loads by machine id; empty until the first response. */
   machines = $state.raw<ReadonlyMap<string, MachineLoad>>(new Map());
   failure = $state.raw<Failure | null>(null);
 
-  /** Ends with `signal`. Machines of which another span is shown are asked at once. */
-  async follow(client: SkeinClient, wanted: WantedLoads, everyMs: number, signal: AbortSignal): Promise<void> {
+  /** Polls until `signal` aborts. The first poll is immediate, so a new time span shows at once. */
+  async follow(client: SkeinClient, wanted: LoadQuery, everyMs: number, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      await untilShown(document, signal);
+      await untilPageVisible(document, signal);
       try {
         const { machines } = await client.peers.loads(wanted, { signal });
         if (signal.aborted) return;

@@ -12,7 +12,7 @@ export interface Notice {
 const shownMax = 4;
 const goodShownMs = 6_000;
 
-/** Short messages at the edge of the window. Good news leaves by itself; a failure stays until it is dismissed. */
+/** Toast messages at the edge of the window. A success disappears by itself; a failure stays until it is dismissed. */
 export class Notices {
   list = $state.raw<readonly Notice[]>([]);
   #next = 1;

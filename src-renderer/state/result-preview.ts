@@ -1,37 +1,40 @@
 import type { SkeinClient } from '../../shared/contract/client.ts';
 import type { ResultFile } from '../../shared/contract/results.ts';
-import { isPicture, isVideo } from '../../shared/domain/file-kinds.ts';
-import { readTestReport, startsAsTestReport, type TestReport } from '../format/test-report.ts';
-import { beginningOfText } from '../format/text-file.ts';
-import { readResult } from './job-results.svelte.ts';
-import type { Video } from './video-frames.ts';
+import { isPicture, isVideo } from '../../shared/domain/media-types.ts';
+import { readTestReport, startsAsTestReport, type TestReport } from '../format/junit-report.ts';
+import { decodeTextPrefix } from '../format/text-file.ts';
+import { readResult } from './job-result-list.svelte.ts';
+import type { VideoPreview } from './video-frames.ts';
 
-/** What can be shown of a result without opening it. */
-export type Preview =
+/** The preview of a result file. */
+export type ResultPreviewData =
   | { readonly type: 'picture'; readonly image: ImageBitmap | HTMLCanvasElement | OffscreenCanvas }
   | { readonly type: 'tests'; readonly report: TestReport }
   | { readonly type: 'text'; readonly text: string }
-  | { readonly type: 'video'; readonly video: Video };
+  | { readonly type: 'video'; readonly video: VideoPreview };
 
-/** Twice the size on screen, for fine ones. */
-const smallPixels = 112;
+/** Twice the displayed size, for high-density screens. */
+const thumbnailPixels = 112;
 const pictureBytesMax = 24 * 1_048_576;
-/** Keeps the page waiting for 0.5 s where it is mostly text, and for 2 s where it has 180,000 tests. */
+/** Parsing a report of this size blocks the page for 0.5 s if it is mostly text, and for 2 s if it has 180,000 tests. */
 const reportBytesMax = 16 * 1_048_576;
 
-/** The middle of each eighth: the beginning and the end are often black. */
+/** The middle of each eighth of a video, since the start and the end are often black. */
 const eighths = Array.from({ length: 8 }, (_, at) => (at + 0.5) / 8);
 
-/** The bytes up to the place `to`. */
+/** Reads the bytes from offset `from` up to `to`. */
 type Read = (to: number, from?: number) => Promise<Blob>;
 
-/** Of a video, what is known grows with each frame; where there is nothing to show, nothing comes. Small ones stand in a list. */
+/**
+ * Yields the preview of a result: once per frame for a video, and never if there is nothing to show. Without `isLarge`
+ * it is a thumbnail for a list.
+ */
 export async function* readPreview(
   client: SkeinClient,
   selector: string,
   { task, path, name, bytes }: ResultFile,
   isLarge: boolean,
-): AsyncGenerator<Preview, void> {
+): AsyncGenerator<ResultPreviewData, void> {
   const read: Read = (to, from) => readResult(client, { selector, task, path }, to, from);
   if (isVideo(name)) yield* previewVideo(read, bytes, isLarge);
   else {
@@ -40,10 +43,10 @@ export async function* readPreview(
   }
 }
 
-async function* previewVideo(read: Read, bytes: number, isLarge: boolean): AsyncGenerator<Preview, void> {
+async function* previewVideo(read: Read, bytes: number, isLarge: boolean): AsyncGenerator<ResultPreviewData, void> {
   const { readVideo } = await import('./video-frames.ts');
   const file = { bytes, read: async (from: number, to: number) => (await read(to, from)).bytes() };
-  const wanted = isLarge ? { at: eighths, pixelsMax: 640 } : { at: [0.1], pixelsMax: smallPixels };
+  const wanted = isLarge ? { at: eighths, pixelsMax: 640 } : { at: [0.1], pixelsMax: thumbnailPixels };
   for await (const video of readVideo(file, wanted)) {
     const [first] = video.frames;
     if (isLarge) yield { type: 'video', video };
@@ -51,14 +54,14 @@ async function* previewVideo(read: Read, bytes: number, isLarge: boolean): Async
   }
 }
 
-async function previewPicture(read: Read, bytes: number, isLarge: boolean): Promise<Preview | null> {
+async function previewPicture(read: Read, bytes: number, isLarge: boolean): Promise<ResultPreviewData | null> {
   if (bytes > pictureBytesMax) return null;
-  return { type: 'picture', image: await scaledDown(await read(bytes), isLarge ? 1_600 : smallPixels) };
+  return { type: 'picture', image: await scaledDown(await read(bytes), isLarge ? 1_600 : thumbnailPixels) };
 }
 
-/** What a small one says of tests is all that there is. */
-async function previewText(read: Read, bytes: number, isLarge: boolean): Promise<Preview | null> {
-  const text = beginningOfText(await (await read(isLarge ? 65_536 : 512)).arrayBuffer());
+/** Only the small preview parses test reports, and it parses the whole file. */
+async function previewText(read: Read, bytes: number, isLarge: boolean): Promise<ResultPreviewData | null> {
+  const text = decodeTextPrefix(await (await read(isLarge ? 65_536 : 512)).arrayBuffer());
   if (!isLarge && bytes <= reportBytesMax && startsAsTestReport(text)) {
     const report = readTestReport(await (await read(bytes)).text());
     if (report !== null) return { type: 'tests', report };

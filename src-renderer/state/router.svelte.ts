@@ -1,4 +1,4 @@
-export const places = [
+export const pageIds = [
   'overview',
   'tasks',
   'send',
@@ -13,20 +13,20 @@ export const places = [
   'consensus',
   'settings',
 ] as const;
-export type Place = (typeof places)[number];
+export type PageId = (typeof pageIds)[number];
 
 export interface Route {
-  readonly place: Place;
-  /** What is open in the place: a job's number, a machine's id, a lock's name, or `new`. */
+  readonly place: PageId;
+  /** The item that is open on the page: a job's id, a machine's id, a lock's name, or `new`. */
   readonly item: string | null;
   readonly filters: Readonly<Record<string, string>>;
 }
 
-/** `#/tasks/81?state=failed`. Whatever cannot be read leads to the overview. */
+/** Parses a hash such as `#/tasks/81?state=failed`. An unknown page leads to the overview. */
 export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?');
   const [first = '', ...rest] = path.split('/');
-  const place = places.find((candidate) => candidate === first) ?? 'overview';
+  const place = pageIds.find((candidate) => candidate === first) ?? 'overview';
   const item = rest.length === 0 || rest[0] === '' ? null : decode(rest.join('/'));
   return { place, item, filters: Object.fromEntries(new URLSearchParams(query)) };
 }
@@ -45,8 +45,8 @@ function decode(text: string): string | null {
   }
 }
 
-/** Where the window is. The address bar holds it, so Back works and a view can be shared. */
-export class Router {
+/** The window's current route. It is stored in the URL hash, so Back works and a view can be shared. */
+export class HashRouter {
   route = $state.raw<Route>({ place: 'overview', item: null, filters: {} });
   readonly #page: Window;
   readonly #read = (): void => {
@@ -66,12 +66,12 @@ export class Router {
     this.#page.removeEventListener('hashchange', this.#read);
   }
 
-  go(place: Place, item: string | null = null, filters: Readonly<Record<string, string>> = {}): void {
+  go(place: PageId, item: string | null = null, filters: Readonly<Record<string, string>> = {}): void {
     this.#page.location.hash = formatRoute({ place, item, filters });
     this.#read();
   }
 
-  /** Changes a filter without a new step in the history: typing must not fill it. */
+  /** Changes a filter without adding a history entry, so that typing does not fill the history. */
   filter(name: string, value: string): void {
     const { [name]: _before, ...others } = this.route.filters;
     const filters = value === '' ? others : { ...others, [name]: value };

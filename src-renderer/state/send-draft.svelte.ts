@@ -1,33 +1,33 @@
-import { textCharsMax } from '../../shared/domain/parcel.ts';
-import type { Chosen } from './chosen-files.ts';
-import { Handover, type NodeLine } from './handover.svelte.ts';
+import { transferTextCharsMax } from '../../shared/domain/user-transfer.ts';
+import type { PickedEntry } from './chosen-files.ts';
+import { BrowserUpload, type NodeUploadClient } from './browser-upload.svelte.ts';
 
-/** What is about to be sent. It outlives a look at another page. */
+/** The state of the Send form. It survives navigation to another page. */
 export class SendDraft {
   text = $state('');
-  chosen = $state.raw<readonly Chosen[]>([]);
-  /** Files that a browser hands to the node, before they can be sent; null while there are none. */
-  handing = $state.raw<{ readonly to: string; readonly files: Handover } | null>(null);
+  chosen = $state.raw<readonly PickedEntry[]>([]);
+  /** The browser's upload to the node, which precedes sending; null if none is running. */
+  handing = $state.raw<{ readonly to: string; readonly files: BrowserUpload } | null>(null);
 
   get isEmpty(): boolean {
     return this.text.trim() === '' && this.chosen.length === 0;
   }
 
   get isTooLong(): boolean {
-    return this.text.length > textCharsMax;
+    return this.text.length > transferTextCharsMax;
   }
 
-  add(chosen: readonly Chosen[]): void {
+  add(chosen: readonly PickedEntry[]): void {
     const names = new Set(chosen.map(({ name }) => name));
     this.chosen = [...this.chosen.filter(({ name }) => !names.has(name)), ...chosen];
   }
 
-  remove(one: Chosen): void {
+  remove(one: PickedEntry): void {
     this.chosen = this.chosen.filter((other) => other !== one);
   }
 
-  /** Sends the files and the text, and is empty then. */
-  async send(node: NodeLine, to: { readonly id: string; readonly name: string }, wait: boolean): Promise<void> {
+  /** Sends the files and the text, and then clears the draft. */
+  async send(node: NodeUploadClient, to: { readonly id: string; readonly name: string }, wait: boolean): Promise<void> {
     if (this.chosen.length > 0) await this.sendFiles(node, to, this.chosen, wait);
     this.chosen = [];
     if (this.text.trim() !== '')
@@ -35,11 +35,11 @@ export class SendDraft {
     this.text = '';
   }
 
-  /** Where they lie, or else byte by byte. */
+  /** Sends files by path if all have one, and otherwise uploads them to the node first. */
   async sendFiles(
-    node: NodeLine,
+    node: NodeUploadClient,
     to: { readonly id: string; readonly name: string },
-    chosen: readonly Chosen[],
+    chosen: readonly PickedEntry[],
     wait: boolean,
   ): Promise<void> {
     const paths = chosen.flatMap(({ place }) => place ?? []);
@@ -47,7 +47,7 @@ export class SendDraft {
       await node.client.sending.send({ to: to.id, wait, content: { type: 'files', cwd: '/', paths } });
       return;
     }
-    const files = new Handover(chosen);
+    const files = new BrowserUpload(chosen);
     this.handing = { to: to.name, files };
     try {
       await files.run(node.upload);

@@ -1,18 +1,18 @@
-import type { PlanTime } from '../../shared/contract/plans.ts';
+import type { ScheduleTime } from '../../shared/contract/plans.ts';
 import type { Submission } from '../../shared/contract/tasks.ts';
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
-import { numbersOf } from '../../shared/contract/typed-each.ts';
-import type { Later, MissedRuns } from '../../shared/domain/plan.ts';
-import { arrayText } from '../../shared/domain/typed-fields.ts';
+import { parseArrayOption } from '../../shared/contract/each-options.ts';
+import type { JobSchedule, MissedRunPolicy } from '../../shared/domain/plan.ts';
+import { formatArrayOption } from '../../shared/domain/job-field-values.ts';
 import { fileDefaults, jobFields } from '../../shared/domain/job-fields.ts';
 import { taskMemoryMin, type PlacementPolicy } from '../../shared/domain/task.ts';
-import { shellWords } from '../../shared/domain/shell-words.ts';
-import { bytesIn, typedSize } from '../../shared/domain/sizes.ts';
-import { splitCommandLine } from '../../shared/domain/split-words.ts';
+import { quoteShellCommand } from '../../shared/domain/shell-quote.ts';
+import { parseByteSize, toSizeOption } from '../../shared/domain/byte-sizes.ts';
+import { splitCommandLine } from '../../shared/domain/split-command-line.ts';
 import { formatNumber } from '../format/bytes.ts';
-import type { Chosen } from './chosen-files.ts';
-import type { NodeLine } from './handover.svelte.ts';
-import { JobFiles } from './job-files.svelte.ts';
+import type { PickedEntry } from './chosen-files.ts';
+import type { NodeUploadClient } from './browser-upload.svelte.ts';
+import { JobInputFiles } from './job-input-files.svelte.ts';
 import { t, translated, understood } from '../../shared/language/words.ts';
 
 export type EachKind = 'once' | 'files' | 'lines' | 'rows' | 'range' | 'messages' | 'machines';
@@ -22,14 +22,14 @@ export interface DraftProblem {
   readonly message: string;
 }
 
-/** Several jobs, one after the other, as a text says them. The form has room for one. */
+/** A workflow of several jobs, parsed from text. The form itself holds only one job. */
 export interface DraftSteps {
   readonly text: string;
   readonly name: string;
   readonly steps: Parameters<SkeinClient['plans']['follow']>[0]['steps'];
 }
 
-/** The submit form as typed. It lives as long as the window, so leaving the page loses nothing. */
+/** The state of the submit form. It lives as long as the window, so leaving the page loses nothing. */
 export class SubmitDraft {
   name = $state('');
   command = $state('');
@@ -51,13 +51,16 @@ export class SubmitDraft {
   overwrite = $state(false);
   resultsTo = $state('');
   env = $state('');
-  /** A machine, or several with commas. */
+  /** One machine, or several separated by commas. */
   on = $state('');
   needs = $state('');
-  /** Names of machines, with commas. */
+  /** Machine names, separated by commas. */
   notOn = $state('');
   prefer = $state('');
-  /** The last two are no policies of the coordinator: the machines take the tasks themselves, or this one gives them out. */
+  /**
+   * `decentralized` and `balanced` are assignment strategies, not placement policies: workers take tasks themselves, or
+   * this machine assigns them.
+   */
   policy = $state<PlacementPolicy | 'decentralized' | 'balanced'>('fastest');
   priority = $state<'' | 'low' | 'high'>('');
   private = $state(false);
@@ -67,7 +70,7 @@ export class SubmitDraft {
   retries = $state(0);
   timeoutMinutes = $state('');
   stopAfter = $state('');
-  /** Numbers of jobs, with commas. */
+  /** Job ids, separated by commas. */
   after = $state('');
   /** Jobs whose results every task gets. */
   gather = $state('');
@@ -77,27 +80,27 @@ export class SubmitDraft {
   cores = $state<number | null>(null);
   once = $state(false);
   timeoutUsual = $state<number | null>(null);
-  /** Null: as many as there is room for. */
+  /** The most tasks running at once; null for no limit. */
   atOnce = $state<number | null>(null);
-  when = $state<'now' | PlanTime['type']>('now');
+  when = $state<'now' | ScheduleTime['type']>('now');
   /** As on the command line, such as `day at 02:00`. */
   time = $state('');
   skipMissed = $state(false);
   overlap = $state(false);
-  /** In place of all the others. */
+  /** A workflow, which replaces all the other fields. */
   steps = $state.raw<DraftSteps | null>(null);
 
-  /** What was dropped or chosen for its tasks. */
-  files = $state.raw(new JobFiles());
-  /** What `cwd` was before files from a browser had a folder. */
+  /** The files dropped or picked for the job's tasks. */
+  files = $state.raw(new JobInputFiles());
+  /** The value of `cwd` before it was replaced by the folder of the picked files. */
   #ownCwd = '';
 
   readonly argv = $derived(splitCommandLine(this.command));
   readonly problems = $derived.by(() => findProblems(this));
   readonly submission = $derived.by(() => toSubmission(this));
-  readonly plan = $derived.by(() => toPlan(this));
+  readonly plan = $derived.by(() => toSchedule(this));
 
-  /** Fills the form with what the swarm knows of a job. */
+  /** Fills the form from a job's details in the log. */
   fillFrom(source: {
     argv: readonly string[];
     name: string;
@@ -122,14 +125,14 @@ export class SubmitDraft {
     prefer?: readonly string[] | undefined;
   }): void {
     this.name = source.name;
-    this.command = shellWords(source.argv);
+    this.command = quoteShellCommand(source.argv);
     this.outputs = source.outputs.join('\n');
     this.env = envText(source.env);
     this.retries = source.retries;
     this.timeoutMinutes = source.timeoutMs === null ? '' : String(source.timeoutMs / 60_000);
     this.slots = source.slots;
     this.cores = source.cores ?? null;
-    this.memory = source.memoryBytes === undefined ? '' : typedSize(source.memoryBytes);
+    this.memory = source.memoryBytes === undefined ? '' : toSizeOption(source.memoryBytes);
     this.atOnce = source.atOnce ?? null;
     this.once = source.once === true;
     this.timeoutUsual = source.timeoutUsual ?? null;
@@ -143,46 +146,46 @@ export class SubmitDraft {
     this.prefer = (source.prefer ?? []).join(', ');
   }
 
-  /** Fills the form with a job as it was asked for, and when it is to run. */
-  fill(asked: Submission, later?: Later): void {
+  /** Fills the form from a job's original submission and its schedule. */
+  fill(submission: Submission, schedule?: JobSchedule): void {
     this.clear();
-    const { name = '', argv, env = {}, cwd, each = { type: 'once' } } = asked;
-    const { retries = 0, timeoutMs, slots = 1, lock = '', policy = 'fastest', priority = '' } = asked;
+    const { name = '', argv, env = {}, cwd, each = { type: 'once' } } = submission;
+    const { retries = 0, timeoutMs, slots = 1, lock = '', policy = 'fastest', priority = '' } = submission;
     this.name = name;
-    this.command = shellWords(argv);
+    this.command = quoteShellCommand(argv);
     this.env = envText(env);
     this.cwd = cwd;
-    this.inputs = (asked.inputs ?? []).join('\n');
-    this.exclude = (asked.exclude ?? []).join('\n');
-    this.gitignore = asked.gitignore === true;
-    this.outputs = (asked.outputs ?? []).join('\n');
-    this.noOutput = asked.noOutput === true;
-    this.outputFolder = asked.outputFolder ?? '';
-    this.resultsTo = asked.resultsTo ?? '';
-    this.overwrite = asked.overwrite === true;
-    this.newOnly = asked.newOnly === true;
-    this.firstOnly = asked.firstOnly === true;
-    this.on = [asked.on ?? []].flat().join(', ');
+    this.inputs = (submission.inputs ?? []).join('\n');
+    this.exclude = (submission.exclude ?? []).join('\n');
+    this.gitignore = submission.gitignore === true;
+    this.outputs = (submission.outputs ?? []).join('\n');
+    this.noOutput = submission.noOutput === true;
+    this.outputFolder = submission.outputFolder ?? '';
+    this.resultsTo = submission.resultsTo ?? '';
+    this.overwrite = submission.overwrite === true;
+    this.newOnly = submission.newOnly === true;
+    this.firstOnly = submission.firstOnly === true;
+    this.on = [submission.on ?? []].flat().join(', ');
     this.timeoutMinutes = timeoutMs === undefined ? '' : String(timeoutMs / 60_000);
-    Object.assign(this, { retries, slots, lock, priority, private: asked.private === true });
-    this.cores = asked.cores ?? null;
-    this.memory = asked.memoryBytes === undefined ? '' : typedSize(asked.memoryBytes);
-    this.atOnce = asked.atOnce ?? null;
-    this.once = asked.once === true;
-    this.timeoutUsual = asked.timeoutUsual ?? null;
-    this.policy = asked.assign ?? policy;
-    this.stopAfter = asked.stopAfter ?? '';
-    this.after = (asked.after ?? []).join(', ');
-    this.gather = (asked.gather ?? []).join(', ');
-    this.needs = asked.needs ?? '';
-    this.notOn = [asked.notOn ?? []].flat().join(', ');
-    this.prefer = [asked.prefer ?? []].flat().join(', ');
+    Object.assign(this, { retries, slots, lock, priority, private: submission.private === true });
+    this.cores = submission.cores ?? null;
+    this.memory = submission.memoryBytes === undefined ? '' : toSizeOption(submission.memoryBytes);
+    this.atOnce = submission.atOnce ?? null;
+    this.once = submission.once === true;
+    this.timeoutUsual = submission.timeoutUsual ?? null;
+    this.policy = submission.assign ?? policy;
+    this.stopAfter = submission.stopAfter ?? '';
+    this.after = (submission.after ?? []).join(', ');
+    this.gather = (submission.gather ?? []).join(', ');
+    this.needs = submission.needs ?? '';
+    this.notOn = [submission.notOn ?? []].flat().join(', ');
+    this.prefer = [submission.prefer ?? []].flat().join(', ');
     this.#fillEach(each);
-    if (later === undefined) return;
-    this.when = later.when.type;
-    this.time = later.when.text;
-    this.skipMissed = later.missed === 'skip';
-    this.overlap = later.overlap;
+    if (schedule === undefined) return;
+    this.when = schedule.when.type;
+    this.time = schedule.when.text;
+    this.skipMissed = schedule.missed === 'skip';
+    this.overlap = schedule.overlap;
   }
 
   #fillEach(each: NonNullable<Submission['each']>): void {
@@ -191,66 +194,66 @@ export class SubmitDraft {
     else if (each.type === 'lines') this.lines = each.lines.join('\n');
     else if (each.type === 'rows') [this.rows, this.hasHeader] = [each.text, each.header !== false];
     else if (each.type === 'messages') this.queue = each.queue;
-    else if (each.type === 'numbers' || each.type === 'range') this.numbers = arrayText(each);
+    else if (each.type === 'numbers' || each.type === 'range') this.numbers = formatArrayOption(each);
   }
 
-  /** The tasks are about the files that were dropped or chosen, and not about others that somebody has typed since. */
+  /** Whether the tasks are for the dropped or picked files, rather than for others typed in since. */
   get hasFiles(): boolean {
     return this.each === 'files' && this.files.taken?.folder === this.cwd;
   }
 
-  /** Takes files that were dropped or chosen: one task each. */
-  async takeFiles(node: NodeLine, chosen: readonly Chosen[]): Promise<void> {
+  /** Uses dropped or picked files for the job, one task each. */
+  async takeFiles(node: NodeUploadClient, chosen: readonly PickedEntry[]): Promise<void> {
     if (chosen.length === 0) return;
     this.leaveFiles(node);
     this.each = 'files';
     const { files } = this;
     const taken = await files.take(node, chosen);
-    // Another job may have them meanwhile.
+    // The files may have been passed to another job in the meantime.
     if (taken === null || files !== this.files) return;
     this.#ownCwd = this.cwd;
     this.cwd = taken.folder;
     this.globs = taken.files.join('\n');
   }
 
-  /** Its tasks are not about them after all. */
-  leaveFiles({ client }: Pick<NodeLine, 'client'>): void {
-    this.#forgetPlaces();
+  /** Discards the dropped or picked files. */
+  leaveFiles({ client }: Pick<NodeUploadClient, 'client'>): void {
+    this.#resetFilePaths();
     this.files.leave(client);
   }
 
-  /** Takes over files from another form, whose job this one has now. */
-  adoptFiles(files: JobFiles, ownCwd: string): void {
+  /** Takes over the files of another form whose job was moved into this one. */
+  adoptFiles(files: JobInputFiles, ownCwd: string): void {
     this.files = files;
     this.#ownCwd = ownCwd;
   }
 
-  /** Hands them to whoever runs another job with them. */
-  passFiles(): JobFiles {
+  /** Removes the files from this form and returns them, for use by another job. */
+  passFiles(): JobInputFiles {
     const { files } = this;
-    this.#forgetPlaces();
-    this.files = new JobFiles();
+    this.#resetFilePaths();
+    this.files = new JobInputFiles();
     return files;
   }
 
-  #forgetPlaces(): void {
+  #resetFilePaths(): void {
     if (!this.hasFiles) return;
     if (this.files.taken?.results !== null) this.cwd = this.#ownCwd;
     this.globs = '';
   }
 
   bringsBack(pattern: string): boolean {
-    return listOf(this.outputs).includes(pattern);
+    return splitLines(this.outputs).includes(pattern);
   }
 
   bringBack(pattern: string, on: boolean): void {
-    const others = listOf(this.outputs).filter((output) => output !== pattern);
+    const others = splitLines(this.outputs).filter((output) => output !== pattern);
     this.outputs = [...others, ...(on ? [pattern] : [])].join('\n');
     this.noOutput = false;
   }
 
   clear(): void {
-    this.#forgetPlaces();
+    this.#resetFilePaths();
     this.files.clear();
     this.steps = null;
     this.name = this.command = this.globs = this.lines = this.rows = this.queue = this.inputs = this.outputs = '';
@@ -277,13 +280,13 @@ const envText = (env: Readonly<Record<string, string>>): string =>
     .map(([name, value]) => `${name}=${value}`)
     .join('\n');
 
-const listOf = (text: string): string[] =>
+const splitLines = (text: string): string[] =>
   text
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '');
 
-const namesOf = (text: string): string[] => listOf(text.replaceAll(',', '\n'));
+const splitNames = (text: string): string[] => splitLines(text.replaceAll(',', '\n'));
 
 function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   const problems: DraftProblem[] = [];
@@ -293,7 +296,7 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   if (draft.cwd === '') add('cwd', t`Name the folder that paths are read against.`);
   else if (!isAbsolute(draft.cwd)) add('cwd', t`Give the whole path, from the root of the disk.`);
   if (draft.files.coming !== null) add('globs', t`The files are still on their way here.`);
-  else if (draft.each === 'files' && listOf(draft.globs).length === 0)
+  else if (draft.each === 'files' && splitLines(draft.globs).length === 0)
     add('globs', t`Name at least one file or pattern, such as *.png.`);
   if (draft.each === 'lines' && linesOf(draft.lines).length === 0) add('lines', t`Give at least one line.`);
   if (draft.each === 'lines' && linesOf(draft.lines).length > 100_000)
@@ -305,7 +308,7 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
     const range = rangeOf(draft);
     if ('message' in range) add('numbers', translated(range.message));
   }
-  for (const entry of listOf(draft.env)) if (!/^[^=\s]+=/.test(entry)) add('env', t`“${entry}” is not NAME=value.`);
+  for (const entry of splitLines(draft.env)) if (!/^[^=\s]+=/.test(entry)) add('env', t`“${entry}” is not NAME=value.`);
   for (const name of ['retries', 'slots'] as const) {
     const { least, most } = jobFields[name].kind;
     if (!Number.isInteger(draft[name]) || draft[name] < least || draft[name] > most)
@@ -317,14 +320,14 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
     if (given !== null && !(Number.isInteger(given) && given >= least))
       add(name, t`A whole number from ${least} on, or nothing.`);
   }
-  if (draft.memory.trim() !== '' && (bytesIn(draft.memory) ?? 0) < taskMemoryMin)
+  if (draft.memory.trim() !== '' && (parseByteSize(draft.memory) ?? 0) < taskMemoryMin)
     add('memory', t`A size such as 4G or 500 MB, or nothing.`);
   if (draft.once && draft.retries > 0) add('retries', t`What never runs twice has no tries after a failure.`);
   if (draft.policy === 'balanced' && draft.each === 'messages')
     add('queue', t`Messages of a queue need the coordinator: choose by something else than balance.`);
   if (draft.policy === 'balanced' && draft.lock.trim() !== '')
     add('lock', t`A lock needs the coordinator: leave it out, or choose by something else than balance.`);
-  if (draft.policy === 'balanced' && namesOf(draft.after).length > 0)
+  if (draft.policy === 'balanced' && splitNames(draft.after).length > 0)
     add('after', t`Waiting for a job needs the coordinator: leave it out, or choose by something else than balance.`);
   if (draft.when !== 'now' && draft.time.trim() === '') add('time', t`Say when it is to run, such as day at 02:00.`);
   if (draft.timeoutMinutes.trim() !== '' && !(minutesOf(draft) > 0))
@@ -332,13 +335,13 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   return problems;
 }
 
-/** As typed with a point or a comma. */
+/** Accepts a decimal point or comma. */
 const minutesOf = ({ timeoutMinutes }: SubmitDraft): number => Number(timeoutMinutes.replace(',', '.'));
 
-/** When it runs, by the clock of whoever fills in the form; null for now. */
-function toPlan(draft: SubmitDraft): {
-  readonly when: PlanTime;
-  readonly missed: MissedRuns;
+/** The job's schedule, in the user's time zone; null to run now. */
+function toSchedule(draft: SubmitDraft): {
+  readonly when: ScheduleTime;
+  readonly missed: MissedRunPolicy;
   readonly overlap: boolean;
 } | null {
   if (draft.when === 'now') return null;
@@ -357,13 +360,13 @@ const linesOf = (text: string): string[] =>
     .split('\n')
     .filter((line, _index, all) => all.length > 1 || line !== '');
 
-/** A path from a root, on any of the three systems. */
+/** Whether a path is absolute on Linux, macOS or Windows. */
 const isAbsolute = (path: string): boolean => /^(\/|[A-Za-z]:[\\/]|\\\\)/.test(path);
 
 function toSubmission(draft: SubmitDraft): Submission {
   const timeout = minutesOf(draft);
   const env = Object.fromEntries(
-    listOf(draft.env)
+    splitLines(draft.env)
       .filter((entry) => entry.includes('='))
       .map(splitEntry),
   );
@@ -372,29 +375,29 @@ function toSubmission(draft: SubmitDraft): Submission {
     argv: draft.argv.ok ? [...draft.argv.argv] : [],
     env,
     cwd: draft.cwd,
-    inputs: listOf(draft.inputs),
+    inputs: splitLines(draft.inputs),
     ...fileDefaults,
-    ...(listOf(draft.exclude).length === 0 ? {} : { exclude: listOf(draft.exclude) }),
+    ...(splitLines(draft.exclude).length === 0 ? {} : { exclude: splitLines(draft.exclude) }),
     ...(draft.gitignore ? { gitignore: true } : {}),
     each: eachOf(draft),
-    outputs: draft.noOutput ? [] : listOf(draft.outputs),
+    outputs: draft.noOutput ? [] : splitLines(draft.outputs),
     ...(draft.noOutput ? { noOutput: true } : {}),
     ...given('outputFolder', draft.outputFolder.trim()),
     ...(draft.overwrite ? { overwrite: true } : {}),
     ...given('resultsTo', draft.resultsTo.trim()),
     ...given('lock', draft.lock.trim()),
-    ...onOf(namesOf(draft.on)),
+    ...onOf(splitNames(draft.on)),
     ...given('needs', draft.needs.trim()),
     ...given('stopAfter', draft.stopAfter.trim()),
-    ...(namesOf(draft.after).length === 0 ? {} : { after: namesOf(draft.after) }),
-    ...(namesOf(draft.gather).length === 0 ? {} : { gather: namesOf(draft.gather) }),
-    ...(namesOf(draft.notOn).length === 0 ? {} : { notOn: namesOf(draft.notOn) }),
-    ...(namesOf(draft.prefer).length === 0 ? {} : { prefer: namesOf(draft.prefer) }),
+    ...(splitNames(draft.after).length === 0 ? {} : { after: splitNames(draft.after) }),
+    ...(splitNames(draft.gather).length === 0 ? {} : { gather: splitNames(draft.gather) }),
+    ...(splitNames(draft.notOn).length === 0 ? {} : { notOn: splitNames(draft.notOn) }),
+    ...(splitNames(draft.prefer).length === 0 ? {} : { prefer: splitNames(draft.prefer) }),
     ...(draft.timeoutMinutes.trim() !== '' && timeout > 0 ? { timeoutMs: Math.round(timeout * 60_000) } : {}),
     retries: draft.retries,
     ...(draft.policy === 'decentralized' || draft.policy === 'balanced'
       ? { assign: draft.policy }
-      : // What is usual depends on what every machine understands.
+      : // Left unset, because the default policy depends on what all machines support.
         draft.policy === 'fastest'
         ? {}
         : { policy: draft.policy }),
@@ -411,8 +414,8 @@ function toSubmission(draft: SubmitDraft): Submission {
   };
 }
 
-function memoryOf(typed: string): Pick<Submission, 'memoryBytes'> {
-  const bytes = bytesIn(typed) ?? 0;
+function memoryOf(text: string): Pick<Submission, 'memoryBytes'> {
+  const bytes = parseByteSize(text) ?? 0;
   return bytes === 0 ? {} : { memoryBytes: bytes };
 }
 
@@ -424,7 +427,7 @@ function eachOf(draft: SubmitDraft): NonNullable<Submission['each']> {
     case 'once':
       return { type: 'once' };
     case 'files':
-      return { type: 'files', globs: listOf(draft.globs) };
+      return { type: 'files', globs: splitLines(draft.globs) };
     case 'lines':
       return { type: 'lines', lines: linesOf(draft.lines) };
     case 'rows':
@@ -440,10 +443,10 @@ function eachOf(draft: SubmitDraft): NonNullable<Submission['each']> {
   }
 }
 
-/** The numbers as the contract takes them, or what is wrong with them. */
+/** Parses the numbers into the API's form, or returns the error. */
 function rangeOf({ numbers }: SubmitDraft): NonNullable<Submission['each']> | { readonly message: string } {
   try {
-    return numbersOf(numbers, t`Numbers`);
+    return parseArrayOption(numbers, t`Numbers`);
   } catch (error) {
     return failureOf(error);
   }

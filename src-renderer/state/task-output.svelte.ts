@@ -11,7 +11,7 @@ import { t } from '../../shared/language/words.ts';
 export interface OutputSource {
   readonly selector: string;
   readonly attempt: number | undefined;
-  /** Undefined for both streams. */
+  /** The only stream to show; undefined for both. */
   readonly only: Stream | undefined;
 }
 
@@ -24,22 +24,22 @@ export interface OutputLine {
 
 type ReadOutput = SkeinClient['tasks']['readOutput'];
 
-/** More lines than this are not kept in the window; the first ones give way, and the view says how many. */
+/** The most lines kept in the window. Older ones are dropped, and the view shows how many. */
 export const linesMax = 200_000;
 const chunkBytes = 262_144;
 const waitMs = 10_000;
 const retryMs = 2_000;
-/** New lines are drawn so often at most, and less often where that takes long: scrolling has to stay smooth. */
-const restMs = 100;
-const restMsMax = 500;
-const restShare = 20;
+/** The shortest pause between renders. It grows when rendering is slow, to keep scrolling smooth. */
+const renderPauseMs = 100;
+const renderPauseMsMax = 500;
+const renderPauseFactor = 20;
 
-/** What one attempt writes, read from the first byte on and then followed until it ends. */
+/** The output of one attempt, read from the first byte and then followed until it ends. */
 export class TaskOutput {
   lines = $state.raw<readonly OutputLine[]>([]);
   totalBytes = $state(0);
   missingBytes = $state(0);
-  /** Bytes the program wrote past what is kept, once it has ended. */
+  /** Bytes that the process wrote beyond the retention limit, known once it has ended. */
   pastLimitBytes = $state(0);
   droppedLines = $state(0);
   ended = $state(false);
@@ -47,12 +47,12 @@ export class TaskOutput {
   source = $state<Output['source']>('none');
   failure = $state.raw<Failure | null>(null);
   #abort: AbortController | null = null;
-  /** The last line of each stream so far without its end; they are shown last, and replaced when more of them comes. */
-  #open: Readonly<Record<Stream, string>> = { stdout: '', stderr: '' };
-  /** What has come, of which `lines` is a copy. */
-  #kept: OutputLine[] = [];
+  /** The unterminated last line of each stream. They are shown last, and replaced as more arrives. */
+  #partialLines: Readonly<Record<Stream, string>> = { stdout: '', stderr: '' };
+  /** The lines received so far; `lines` is a rendered copy. */
+  #buffer: OutputLine[] = [];
   #shownAtMs = 0;
-  #restMs = restMs;
+  #renderPauseMs = renderPauseMs;
 
   async follow(readOutput: ReadOutput, source: OutputSource): Promise<void> {
     this.stop();
@@ -75,9 +75,10 @@ export class TaskOutput {
         this.failure = null;
         this.ended = output.ended;
         const isBehind = !this.ended && isFull(output);
-        if (!isBehind || performance.now() - this.#shownAtMs > this.#restMs) await this.#show();
-        // A side that answers at once with nothing must not be asked in a tight loop.
-        if (!this.ended && !isBehind) await waitFor(output.parts.length === 0 ? 250 : this.#restMs, abort.signal);
+        if (!isBehind || performance.now() - this.#shownAtMs > this.#renderPauseMs) await this.#show();
+        // Pause, so that a node that answers at once with nothing is not polled in a tight loop.
+        if (!this.ended && !isBehind)
+          await waitFor(output.parts.length === 0 ? 250 : this.#renderPauseMs, abort.signal);
         from = output.next;
       } catch (error) {
         if (abort.signal.aborted) return;
@@ -94,21 +95,24 @@ export class TaskOutput {
   }
 
   async #show(): Promise<void> {
-    if (this.#kept.length + this.lines.length === 0) return;
-    const surplus = Math.max(0, this.#kept.length - linesMax);
-    this.#kept.splice(0, surplus);
+    if (this.#buffer.length + this.lines.length === 0) return;
+    const surplus = Math.max(0, this.#buffer.length - linesMax);
+    this.#buffer.splice(0, surplus);
     this.droppedLines += surplus;
-    const begun = performance.now();
-    this.lines = [...this.#kept];
+    const startedAt = performance.now();
+    this.lines = [...this.#buffer];
     await tick();
     this.#shownAtMs = performance.now();
-    this.#restMs = Math.min(restMsMax, Math.max(restMs, restShare * (this.#shownAtMs - begun)));
+    this.#renderPauseMs = Math.min(
+      renderPauseMsMax,
+      Math.max(renderPauseMs, renderPauseFactor * (this.#shownAtMs - startedAt)),
+    );
   }
 
   #reset(): void {
     this.lines = [];
-    this.#kept = [];
-    this.#open = { stdout: '', stderr: '' };
+    this.#buffer = [];
+    this.#partialLines = { stdout: '', stderr: '' };
     this.totalBytes = 0;
     this.missingBytes = 0;
     this.pastLimitBytes = 0;
@@ -121,34 +125,35 @@ export class TaskOutput {
 
   #append({ parts, source }: Output): void {
     if (parts.length === 0) return;
-    const openLines = Object.values(this.#open).filter((text) => text !== '').length;
-    const open = { ...this.#open };
-    this.#kept.length -= openLines;
+    const openLines = Object.values(this.#partialLines).filter((text) => text !== '').length;
+    const open = { ...this.#partialLines };
+    this.#buffer.length -= openLines;
     const write = (stream: Stream, text: string): void => {
       const ended = (open[stream] + text).split('\n');
       open[stream] = ended.pop() ?? '';
-      for (const line of ended) this.#kept.push({ stream, text: asSeen(line) });
+      for (const line of ended) this.#buffer.push({ stream, text: applyCarriageReturns(line) });
     };
     for (const { stream, missingBytes, text } of parts) {
       this.missingBytes += missingBytes;
-      // What is missing elsewhere was lost with its machine: then this is the end alone.
+      // Gaps are only marked in output read from the worker. Otherwise the machine is gone, and this is just the
+      // retained tail.
       if (missingBytes > 0 && source === 'worker')
         write(stream, `${open[stream] === '' ? '' : '\n'}${t`… ${formatBytes(missingBytes)} are not kept here …`}\n`);
       write(stream, text);
     }
     for (const stream of ['stdout', 'stderr'] as const)
-      if (open[stream] !== '') this.#kept.push({ stream, text: asSeen(open[stream]) });
-    this.#open = open;
+      if (open[stream] !== '') this.#buffer.push({ stream, text: applyCarriageReturns(open[stream]) });
+    this.#partialLines = open;
   }
 }
 
-/** There is more to read already. */
+/** Whether the response is so large that more output is probably waiting. */
 const isFull = ({ parts }: Output): boolean => parts.reduce((sum, { text }) => sum + text.length, 0) > chunkBytes / 4;
 
-/** A carriage return redraws its line on a terminal: what stood before it is not what a person saw last. */
-const asSeen = (line: string): string => line.replace(/\r$/, '').replace(/^.*\r/, '');
+/** A carriage return overwrites its line on a terminal, so only the text after the last one is shown. */
+const applyCarriageReturns = (line: string): string => line.replace(/\r$/, '').replace(/^.*\r/, '');
 
-/** Indexes of the lines that hold the text, whatever its case; none for an empty text. */
+/** The indexes of the lines that contain the text, ignoring case; none for an empty text. */
 export function findLines(lines: readonly OutputLine[], text: string): readonly number[] {
   if (text === '') return [];
   const wanted = text.toLowerCase();

@@ -8,11 +8,14 @@ interface Store {
   setItem(key: string, value: string): void;
 }
 
-/** Appearance, kept in this browser only. `system` follows the operating system live, by style sheet alone. */
+/**
+ * Appearance preferences, stored in this browser only. The `system` theme follows the operating system through CSS
+ * alone.
+ */
 export class Appearance {
   theme = $state<Theme>('system');
   density = $state<Density>('comfortable');
-  /** Whether the rail shows the pages for programs: folded until somebody uses one. */
+  /** Whether the navigation rail shows the pages for developers. They are collapsed until one is used. */
   toolsShown = $state(false);
   readonly #root: { dataset: DOMStringMap };
   readonly #store: Store | null;

@@ -1,18 +1,18 @@
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
-import type { TopicNews } from '../../shared/contract/topics.ts';
+import type { TopicEvent } from '../../shared/contract/topics.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 
 const shownMax = 500;
 const pastMs = 24 * 3_600_000;
 
-export interface NumberedNews {
+export interface TopicFeedItem {
   readonly id: number;
-  readonly news: Exclude<TopicNews, { type: 'listening' }>;
+  readonly news: Exclude<TopicEvent, { type: 'listening' }>;
 }
 
-/** What is told in one topic, the latest last, while somebody looks. */
+/** The messages of one topic, oldest first, while it is being watched. */
 export class TopicFeed {
-  items = $state.raw<readonly NumberedNews[]>([]);
+  items = $state.raw<readonly TopicFeedItem[]>([]);
   failure = $state.raw<Failure | null>(null);
   #abort: AbortController | null = null;
   #count = 0;

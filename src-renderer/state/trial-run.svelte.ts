@@ -4,22 +4,22 @@ import type { Failure } from '../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../shared/domain/task.ts';
 import { LiveView } from './live-view.svelte.ts';
 import { TaskOutput } from './task-output.svelte.ts';
-import { findUnasked, type UnaskedFiles } from './unasked-files.ts';
+import { pollUncollectedFiles, type UncollectedFiles } from './uncollected-files.ts';
 
 /**
- * The first element of a job run alone, to see what the command does and which files it makes. Those go with the folder of the
- * task; nothing follows from a trial, nor does it wait for other jobs.
+ * Runs only the first task of a job, to show what the command does and which files it creates. Those files are deleted
+ * with the task's folder. A trial triggers nothing else and does not wait for other jobs.
  */
 export class TrialRun {
-  /** Null while there is none; then the job, once it has a number. */
+  /** Null while there is no trial. `id` is null until the job is accepted. */
   job = $state.raw<{ readonly id: number | null } | null>(null);
   readonly detail = new LiveView<JobDetail>();
   readonly output = new TaskOutput();
-  /** Undefined until that is known. */
-  made = $state.raw<UnaskedFiles | null | undefined>(undefined);
+  /** The files that the trial created: undefined until known, null if there are none. */
+  made = $state.raw<UncollectedFiles | null | undefined>(undefined);
   failure = $state.raw<Failure | null>(null);
-  /** What was tried, to tell whether the form has changed since. */
-  #asked = $state('');
+  /** The submission that was tried, to detect whether the form has changed since. */
+  #submissionJson = $state('');
   #abort = new AbortController();
 
   get state(): JobDetail['job']['state'] {
@@ -31,29 +31,29 @@ export class TrialRun {
   }
 
   isOf(submission: Submission): boolean {
-    return this.#asked === JSON.stringify(trialOf(submission));
+    return this.#submissionJson === JSON.stringify(toTrialSubmission(submission));
   }
 
-  /** Goes on until all is known of it. */
+  /** Submits the trial and resolves when its output and files are known. */
   async run(client: SkeinClient, name: string, submission: Submission): Promise<void> {
     this.clear();
     const { signal } = this.#abort;
     this.job = { id: null };
-    this.#asked = JSON.stringify(trialOf(submission));
+    this.#submissionJson = JSON.stringify(toTrialSubmission(submission));
     try {
-      const { job } = await client.tasks.submit({ ...trialOf(submission), name }, { signal });
+      const { job } = await client.tasks.submit({ ...toTrialSubmission(submission), name }, { signal });
       if (signal.aborted) return;
       this.job = { id: job };
       const selector = String(job);
       void this.detail.follow((until) => client.tasks.watchOne({ selector }, { signal: until }));
       await this.output.follow(client.tasks.readOutput, { selector, attempt: undefined, only: undefined });
-      if (!signal.aborted) this.made = await findUnasked(client, selector, signal);
+      if (!signal.aborted) this.made = await pollUncollectedFiles(client, selector, signal);
     } catch (error) {
       if (!signal.aborted) this.failure = failureOf(error);
     }
   }
 
-  /** Shows it no longer. What runs of it is cancelled. */
+  /** Closes the trial, and cancels it if it is still running. */
   leave(client: SkeinClient): void {
     const id = this.job?.id ?? null;
     if (id !== null && !this.isOver) client.tasks.cancel({ selector: String(id) }).catch(() => undefined);
@@ -71,9 +71,9 @@ export class TrialRun {
   }
 }
 
-function trialOf(submission: Submission): Submission {
+function toTrialSubmission(submission: Submission): Submission {
   const { name: _name, after: _after, stopAfter: _stop, resultsTo: _queue, newOnly: _new, ...rest } = submission;
   const { outputFolder: _folder, overwrite: _overwrite, timeoutUsual: _usual, atOnce: _atOnce, ...job } = rest;
-  // Somebody waits for it.
+  // High priority, because the user is waiting.
   return { ...job, firstOnly: true, outputs: [], noOutput: true, retries: 0, priority: 'high' };
 }

@@ -1,4 +1,4 @@
-/** Takes frames out of videos. It comes with a large library: load it only once there is a video. */
+/** Extracts frames from videos. This module pulls in a large library, so import it lazily. */
 import {
   CanvasSink,
   CustomSource,
@@ -15,13 +15,13 @@ import { failureOf } from '../../shared/contract/client.ts';
 import { t, translated } from '../../shared/language/words.ts';
 
 /** What is known of a video so far. */
-export interface Video {
-  /** 0 where it is not known, as are the others. */
+export interface VideoPreview {
+  /** The duration; 0 if unknown, as are `width` and `height`. */
   readonly seconds: number;
   readonly width: number;
   readonly height: number;
   readonly frames: readonly Frame[];
-  /** Why there are no more frames; empty where none is missing. */
+  /** Why there are no more frames; empty if none is missing. */
   readonly lack: string;
 }
 
@@ -35,14 +35,14 @@ interface VideoFile {
   readonly read: (from: number, to: number) => Promise<Uint8Array>;
 }
 
-interface WantedFrames {
-  /** Where in the video, as shares of its length, in their order. */
+interface FrameRequest {
+  /** Positions in the video as shares of its length, in ascending order. */
   readonly at: readonly number[];
-  /** Of the longer side. */
+  /** The maximum length of a frame's longer side. */
   readonly pixelsMax: number;
 }
 
-/** Long films begin or end with a table of some MiB, and a frame in 4K takes up to two. */
+/** Long videos start or end with an index of several MiB, and a 4K frame takes up to 2 MiB. */
 const bytesReadMax = 32 * 1_048_576;
 
 const codecNames: Readonly<Record<VideoCodec, string>> = {
@@ -54,11 +54,11 @@ const codecNames: Readonly<Record<VideoCodec, string>> = {
   prores: 'ProRes',
 };
 
-/** Tells what is known with each frame anew. Whoever stops listening ends it. */
-export async function* readVideo(file: VideoFile, wanted: WantedFrames): AsyncGenerator<Video, void> {
-  let video: Video = { seconds: 0, width: 0, height: 0, frames: [], lack: '' };
-  let lack = t`This video seems to be damaged or cut off.`;
-  const source = sourceOf(file, (why) => (lack = why));
+/** Yields the preview again with each decoded frame. Decoding stops when the caller stops iterating. */
+export async function* readVideo(file: VideoFile, wanted: FrameRequest): AsyncGenerator<VideoPreview, void> {
+  let video: VideoPreview = { seconds: 0, width: 0, height: 0, frames: [], lack: '' };
+  let problem = t`This video seems to be damaged or cut off.`;
+  const source = sourceOf(file, (why) => (problem = why));
   const input = new Input({ source, formats: [MP4, QTFF, WEBM, MATROSKA] });
   try {
     const track = await input.getPrimaryVideoTrack();
@@ -78,14 +78,14 @@ export async function* readVideo(file: VideoFile, wanted: WantedFrames): AsyncGe
     for await (const frame of framesOf(track, video, wanted))
       yield (video = { ...video, frames: [...video.frames, frame] });
   } catch {
-    yield { ...video, lack };
+    yield { ...video, lack: problem };
   } finally {
     input.dispose();
   }
 }
 
-/** Reads no more than it may; `onlack` hears why it gave less than it was asked for. */
-function sourceOf(file: VideoFile, onlack: (why: string) => void): CustomSource {
+/** A source that reads at most `bytesReadMax`. `onFailure` receives the reason when a read fails. */
+function sourceOf(file: VideoFile, onFailure: (why: string) => void): CustomSource {
   let bytesRead = 0;
   return new CustomSource({
     getSize: () => file.bytes,
@@ -95,13 +95,13 @@ function sourceOf(file: VideoFile, onlack: (why: string) => void): CustomSource 
         if (bytesRead > bytesReadMax) throw new Error(t`To show more, too much of this video would have to be read.`);
         return await file.read(from, to);
       } catch (error) {
-        onlack(translated(failureOf(error).message));
+        onFailure(translated(failureOf(error).message));
         throw error;
       }
     },
     prefetchProfile: 'fileSystem',
     maxCacheSize: bytesReadMax,
-    // What was read ahead in vain is asked for again where it is needed.
+    // A failed prefetch can be ignored: the data is requested again if it is needed.
     handleUnhandledError: () => undefined,
   });
 }
@@ -112,14 +112,14 @@ async function whyUndecodable(track: InputVideoTrack): Promise<string> {
   return (await track.canDecode()) ? '' : t`Videos in ${codecNames[codec]} cannot be decoded here.`;
 }
 
-/** Throws where the video ends before it should. */
+/** Throws if the video ends before its stated duration. */
 async function* framesOf(
   track: InputVideoTrack,
-  { seconds, width, height }: Video,
-  { at, pixelsMax }: WantedFrames,
+  { seconds, width, height }: VideoPreview,
+  { at, pixelsMax }: FrameRequest,
 ): AsyncGenerator<Frame, void> {
   const near = seconds / 20;
-  const times = await timesNear(
+  const times = await snapToKeyFrames(
     track,
     at.map((share) => share * seconds),
     near,
@@ -137,10 +137,10 @@ async function* framesOf(
 }
 
 /**
- * The times themselves, or those of frames shortly before them that stand for themselves: for any other, all since the last
- * of those must be read and decoded.
+ * Moves each time back to a key frame if one is within `near`. Any other frame requires reading and decoding everything
+ * since the last key frame.
  */
-export async function timesNear(
+export async function snapToKeyFrames(
   track: InputVideoTrack,
   wanted: readonly number[],
   near: number,
@@ -149,8 +149,8 @@ export async function timesNear(
   const first = await track.getFirstTimestamp();
   const times: number[] = [];
   for (const time of wanted) {
-    const whole = await packets.getKeyPacket(time, { metadataOnly: true });
-    times.push(whole !== null && time - whole.timestamp <= near ? whole.timestamp : Math.max(time, first));
+    const keyPacket = await packets.getKeyPacket(time, { metadataOnly: true });
+    times.push(keyPacket !== null && time - keyPacket.timestamp <= near ? keyPacket.timestamp : Math.max(time, first));
   }
   return times;
 }

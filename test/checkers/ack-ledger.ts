@@ -1,14 +1,15 @@
-/** One thing as it is found after everything healed. */
-export interface Found {
+/** An item as it is observed after all faults have healed. */
+export interface ObservedItem {
   readonly id: string;
-  /** Accepted ends: 1 when it is done, 0 while it is still live, more when it was done twice. */
+  /** Accepted completions: 0 while the item is live, 1 when it is done, and more if it was completed twice. */
   readonly completions: number;
   readonly state: string;
 }
 
 /**
- * What clients were promised, kept outside the product: each acknowledged item must be found exactly once when all
- * is healed, live or ended, and ended at most once (P3, T1, T2). Items that were never acknowledged may be there too.
+ * Records what was acknowledged to clients, independently of the product. After healing, each acknowledged item must
+ * exist exactly once, live or completed, and be completed at most once (P3, T1, T2). Unacknowledged items may exist
+ * too.
  */
 export class AckLedger {
   readonly #acknowledged = new Map<string, number>();
@@ -21,13 +22,13 @@ export class AckLedger {
     return [...this.#acknowledged.keys()];
   }
 
-  /** Somebody was told, at this moment, that the swarm has `id`. */
+  /** Records that `id` was acknowledged to a client at time `at`. */
   acknowledge(id: string, at: number): void {
     if (!this.#acknowledged.has(id)) this.#acknowledged.set(id, at);
   }
 
-  /** Answers what is missing, there twice, or completed twice, in words. */
-  problems(found: readonly Found[]): string[] {
+  /** Returns a message for each item that is missing, duplicated or completed twice. */
+  problems(found: readonly ObservedItem[]): string[] {
     const byId = Map.groupBy(found, ({ id }) => id);
     const problems: string[] = [];
     for (const [id, at] of this.#acknowledged) {

@@ -1,4 +1,4 @@
-/** Somebody believed to hold `resource` from `start` to `end`; null while it still does. */
+/** A period in which a client believed that it held `resource`. `end` is null while it still does. */
 export interface Tenure {
   readonly resource: string;
   readonly client: string;
@@ -7,8 +7,11 @@ export interface Tenure {
   readonly end: number | null;
 }
 
-/** Somebody wrote to `resource` showing `token`; the resource let it or refused it. In the order it happened. */
-export interface Effect {
+/**
+ * A write to `resource` with a fencing token, which the resource accepted or rejected. Lists of these are in time
+ * order.
+ */
+export interface FencedWrite {
   readonly resource: string;
   readonly client: string;
   readonly token: number;
@@ -17,9 +20,9 @@ export interface Effect {
 }
 
 /**
- * The timeline of one lock as its users lived it. Tokens belong to one holder each and grow with time: a grant that
- * began after another had been received has the larger one. With `exclusive`, no two tenures overlap either, which
- * holds only where no holder can be asleep, stopped or cut off while its lease runs out. O(n log n).
+ * Checks the timeline of each lock as its clients saw it. Each token has one holder, and a grant received later has a
+ * larger token. With `exclusive`, tenures must not overlap either, which holds only if no holder can be asleep,
+ * suspended or disconnected while its lease expires. O(n log n).
  */
 export function checkTenures(tenures: readonly Tenure[], { exclusive }: { exclusive: boolean }): string[] {
   const problems: string[] = [];
@@ -43,10 +46,10 @@ export function checkTenures(tenures: readonly Tenure[], { exclusive }: { exclus
   return problems;
 }
 
-/** At a resource that checks tokens, none is accepted that is lower than one it has seen (L3). */
-export function checkEffects(effects: readonly Effect[]): string[] {
+/** Checks that no resource accepted a token lower than one it had already seen (L3). */
+export function checkFencedWrites(writes: readonly FencedWrite[]): string[] {
   const problems: string[] = [];
-  for (const ofOne of byResource(effects)) {
+  for (const ofOne of byResource(writes)) {
     let highest = Number.NEGATIVE_INFINITY;
     for (const { resource, client, token, at, accepted } of ofOne) {
       if (accepted && token < highest)

@@ -1,17 +1,17 @@
 /**
- * What clients did and what they were told, in a form that any outside checker can read: JSON lines, one operation
- * per line. Everything a checker judges is in it; nothing of the product's own code is needed to judge it.
+ * The history format: client operations and their results as JSON lines, one operation per line. It is self-contained,
+ * so an external checker can verify it without any of the product's code.
  */
 export type Scalar = string | number | boolean | null;
 export type Fields = Readonly<Record<string, Scalar>>;
 
 /**
- * One operation of one client. Times are milliseconds of one clock for the whole history.
+ * One operation of one client. Times are milliseconds on a single clock for the whole history.
  *
  * Kinds with a sequential model (see models.ts):
  * `get` → `{value}`; `put {value}`; `append {value}`; `delete`; `cas {expected, value}` → `{swapped}`;
  * `acquire` → `{token}` or `{held: true}`; `release {token}` → `{released}`. An absent value is `null`.
- * Other kinds are carried, and judged by other checkers.
+ * Other kinds are allowed, and are left to other checkers.
  */
 export interface Operation {
   readonly client: string;
@@ -23,7 +23,10 @@ export interface Operation {
   readonly start: number;
   /** Null exactly when `result` is. */
   readonly end: number | null;
-  /** Where the reply says it stands in the replicated log: for a write its own place, for a read the place it saw. */
+  /**
+   * The position in the replicated log that the reply reports: a write's own position, or the position that a read
+   * observed.
+   */
   readonly index?: number;
 }
 
@@ -32,7 +35,7 @@ const lineCharsMax = 1_000_000;
 export const writeHistory = (operations: readonly Operation[]): string =>
   operations.map((operation) => `${JSON.stringify(operation)}\n`).join('');
 
-/** Reads what `writeHistory` wrote. Throws with the line's number when one is not an operation. */
+/** Parses the output of `writeHistory`. Throws with the line number if a line is not a valid operation. */
 export function readHistory(text: string): Operation[] {
   return text
     .split('\n')
@@ -42,25 +45,25 @@ export function readHistory(text: string): Operation[] {
 }
 
 function readOperation(line: string, number: number): Operation {
-  const refuse = (why: string): Error => new Error(`line ${number} is not an operation: ${why}`);
-  if (line.length > lineCharsMax) throw refuse(`it has more than ${lineCharsMax} characters`);
+  const invalid = (why: string): Error => new Error(`line ${number} is not an operation: ${why}`);
+  if (line.length > lineCharsMax) throw invalid(`it has more than ${lineCharsMax} characters`);
   let parsed: unknown;
   try {
     parsed = JSON.parse(line);
   } catch (cause) {
     throw new Error(`line ${number} is not JSON`, { cause });
   }
-  if (!isRecord(parsed)) throw refuse('it is not an object');
-  const { client, kind, key, arguments: given, result, start, end, index } = parsed;
+  if (!isRecord(parsed)) throw invalid('it is not an object');
+  const { client, kind, key, arguments: args, result, start, end, index } = parsed;
   if (typeof client !== 'string' || typeof kind !== 'string' || typeof key !== 'string')
-    throw refuse('client, kind and key must be text');
-  if (!isFields(given)) throw refuse('arguments must be an object of plain values');
-  if (result !== null && !isFields(result)) throw refuse('result must be an object of plain values, or null');
+    throw invalid('client, kind and key must be text');
+  if (!isFields(args)) throw invalid('arguments must be an object of plain values');
+  if (result !== null && !isFields(result)) throw invalid('result must be an object of plain values, or null');
   if (typeof start !== 'number' || !(end === null || (typeof end === 'number' && end >= start)))
-    throw refuse('start must be a number, and end a number not before it, or null');
-  if ((end === null) !== (result === null)) throw refuse('an unknown outcome has neither result nor end');
-  if (index !== undefined && !Number.isSafeInteger(index)) throw refuse('index must be a whole number');
-  const operation = { client, kind, key, arguments: given, result, start, end };
+    throw invalid('start must be a number, and end a number not before it, or null');
+  if ((end === null) !== (result === null)) throw invalid('an unknown outcome has neither result nor end');
+  if (index !== undefined && !Number.isSafeInteger(index)) throw invalid('index must be a whole number');
+  const operation = { client, kind, key, arguments: args, result, start, end };
   return typeof index === 'number' ? { ...operation, index } : operation;
 }
 

@@ -1,14 +1,15 @@
 /**
- * Judges recorded histories: `node test/checkers/judge.ts [--expect VERDICTS] [--seconds N] FILE…`. Reads the
- * project's own JSON lines and the logs of two well-known checkers' test data. With `--expect`, a file of lines
- * `name linearizable|violation`, every verdict must agree. Exit code 0: all are fine, or all agree.
+ * Checks recorded histories for linearizability: `node test/checkers/judge.ts [--expect VERDICTS] [--seconds N] FILE…`.
+ * Reads the project's own JSON lines and the test data formats of two well-known checkers. `--expect` names a file of
+ * `name linearizable|violation` lines that every verdict must match. The exit code is 0 if all histories are
+ * linearizable, or if all verdicts match.
  */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
-import { importHistory } from './importers.ts';
+import { importHistory } from './import-history.ts';
 import { checkLinearizability } from './linearizability.ts';
-import { checkWitness } from './witness.ts';
+import { checkWitness } from './log-order-witness.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -23,7 +24,7 @@ if (values.expect !== undefined) {
 }
 
 let [agreed, disagreed, violations, undecided, witnessed] = [0, 0, 0, 0, 0];
-const began = performance.now();
+const runStartedAt = performance.now();
 for (const file of positionals) {
   const operations = importHistory(readFileSync(file, 'utf8'));
   const startedAt = performance.now();
@@ -44,7 +45,7 @@ for (const file of positionals) {
   if (problems.length > 0) violations += 1;
   for (const problem of problems.slice(0, 10)) console.log(`  witness: ${problem}`);
 }
-const seconds = ((performance.now() - began) / 1_000).toFixed(1);
+const seconds = ((performance.now() - runStartedAt) / 1_000).toFixed(1);
 console.log(
   `judged ${positionals.length} histories (${witnessed} with a witness) in ${seconds} s: ${violations} violations, ${undecided} undecided` +
     (expected.size === 0 ? '' : `; ${agreed} verdicts agree, ${disagreed} do not`),

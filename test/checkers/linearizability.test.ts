@@ -3,23 +3,23 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../src-main/core/machine/random.ts';
 import { readHistory, writeHistory, type Operation } from './history.ts';
-import { importHistory } from './importers.ts';
+import { importHistory } from './import-history.ts';
 import { checkLinearizability } from './linearizability.ts';
-import { modelOf } from './models.ts';
+import { modelOf } from './sequential-models.ts';
 import { randomHistory, type HistoryShape } from './random-history.ts';
-import { checkWindows } from './windows.ts';
-import { checkWitness } from './witness.ts';
+import { checkWindows } from './windowed-linearizability.ts';
+import { checkWitness } from './log-order-witness.ts';
 
 const op = (
   client: string,
   kind: string,
   times: readonly [number, number | null],
-  given: Operation['arguments'],
+  args: Operation['arguments'],
   result: Operation['result'],
   key = 'x',
-): Operation => ({ client, kind, key, arguments: given, result, start: times[0], end: times[1] });
+): Operation => ({ client, kind, key, arguments: args, result, start: times[0], end: times[1] });
 
-/** Tries every order: slow, and too simple to be wrong. */
+/** A brute-force reference that tries every order: slow, but too simple to be wrong. */
 function anyOrderFits(operations: readonly Operation[]): boolean {
   const search = (left: readonly Operation[], states: ReadonlyMap<string, string>): boolean => {
     if (left.every(({ end }) => end === null)) return true;
@@ -46,8 +46,8 @@ const shapes: readonly HistoryShape[] = [
   { clients: 5, operations: 400, keys: 1, kinds: 'lock', unknownShare: 0 },
 ];
 
-/** Makes one read answer what it cannot have seen. */
-function spoil(history: readonly Operation[], random: { below(limit: number): number }): Operation[] {
+/** Makes one read return a value that was never written. */
+function corruptOneRead(history: readonly Operation[], random: { below(limit: number): number }): Operation[] {
   const reads = history.filter(({ kind, result }) => kind === 'get' && result !== null);
   const victim = reads[random.below(reads.length)];
   return history.map((each) => (each === victim ? { ...each, result: { value: 'never written' } } : each));
@@ -63,7 +63,7 @@ describe('the linearizability checker', () => {
     expect(checkLinearizability(history).verdict).toBe('ok');
   });
 
-  it('refuses a read that goes back in time', () => {
+  it('rejects a read that goes back in time', () => {
     const history = [
       op('a', 'put', [0, 10], { value: '1' }, {}),
       op('b', 'get', [1, 3], {}, { value: '1' }),
@@ -83,7 +83,7 @@ describe('the linearizability checker', () => {
     expect(checkLinearizability([late, ...twice]).verdict).toBe('violation');
   });
 
-  it('refuses two holders of one lock, and a token that does not grow', () => {
+  it('rejects two holders of one lock, and a token that does not increase', () => {
     const grant = (client: string, token: number, times: readonly [number, number]): Operation =>
       op(client, 'acquire', times, {}, { token });
     expect(checkLinearizability([grant('a', 1, [0, 1]), grant('b', 2, [2, 3])]).verdict).toBe('violation');
@@ -92,7 +92,7 @@ describe('the linearizability checker', () => {
     expect(checkLinearizability([grant('a', 5, [0, 1]), expired, grant('b', 4, [2, 3])]).verdict).toBe('violation');
   });
 
-  it('says unknown when a bound is met', () => {
+  it('returns unknown when a search limit is reached', () => {
     const random = seededRandom(7);
     const history = randomHistory(random, {
       ...shapes[0],
@@ -102,19 +102,19 @@ describe('the linearizability checker', () => {
       kinds: 'key-value',
       unknownShare: 0.2,
     });
-    expect(checkLinearizability(spoil(history, random), { configurationsMax: 50 }).verdict).toBe('unknown');
+    expect(checkLinearizability(corruptOneRead(history, random), { configurationsMax: 50 }).verdict).toBe('unknown');
   });
 
-  it('decides a key whole where one of its windows asks for too much', () => {
+  it('searches the whole history of a key when one of its windows exceeds the limit', () => {
     const shape = { clients: 4, operations: 200, keys: 1, kinds: 'key-value', unknownShare: 0.05 } as const;
     const history = randomHistory(seededRandom(8), shape);
     const judged = checkWindows(history, { configurationsMax: 300 });
     expect(judged).toMatchObject({ verdict: 'ok', windows: 3, undecided: 0 });
-    // More than its windows alone visit, one of which has given up.
+    // More than the windows alone visit; one of them hit the limit.
     expect(judged.configurations).toBeGreaterThan(538);
   });
 
-  it.each(shapes)('accepts what a correct object did: $clients clients, $kinds, $unknownShare unanswered', (shape) => {
+  it.each(shapes)('accepts a correct history: $clients clients, $kinds, $unknownShare unanswered', (shape) => {
     for (let seed = 1; seed <= 10; seed++) {
       const history = randomHistory(seededRandom(seed), shape);
       expect(checkLinearizability(history)).toMatchObject({ verdict: 'ok', operations: history.length });
@@ -124,12 +124,12 @@ describe('the linearizability checker', () => {
   });
 
   it.each(shapes.filter(({ kinds }) => kinds === 'key-value'))(
-    'refuses a read of what was never written: $clients clients, $unknownShare unanswered',
+    'rejects a read of a value that was never written: $clients clients, $unknownShare unanswered',
     (shape) => {
       let seenInWindows = 0;
       for (let seed = 1; seed <= 5; seed++) {
         const random = seededRandom(seed);
-        const history = spoil(randomHistory(random, { ...shape, operations: 200 }), random);
+        const history = corruptOneRead(randomHistory(random, { ...shape, operations: 200 }), random);
         expect(checkLinearizability(history).verdict).toBe('violation');
         if (checkWindows(history).verdict === 'violation') seenInWindows += 1;
         expect(checkWitness(history)).not.toEqual([]);
@@ -139,13 +139,13 @@ describe('the linearizability checker', () => {
     },
   );
 
-  it('agrees with trying every order, on histories of a few operations, legal or not', () => {
+  it('agrees with brute force on short histories, linearizable or not', () => {
     const tally = { ok: 0, violation: 0 };
     for (let seed = 1; seed <= 600; seed++) {
       const random = seededRandom(seed);
       const kinds = seed % 3 === 0 ? 'lock' : 'key-value';
       const legal = randomHistory(random, { clients: 3, operations: 6, keys: 1, kinds, unknownShare: 0.2 });
-      // Results moved from one operation to another of its kind: sometimes still legal, mostly not.
+      // Swap results between operations of the same kind, which usually makes the history non-linearizable.
       const history = legal.map((each) => {
         const other = legal[random.below(legal.length)];
         const swapped = other?.kind === each.kind && other.result !== null && each.result !== null;
@@ -177,7 +177,7 @@ describe('the history format', () => {
     ['{"client":"a","kind":"get","key":"x","arguments":{},"result":null,"start":1,"end":2}', 'unknown outcome'],
     ['{"client":"a","kind":"get","key":"x","arguments":{},"result":{},"start":3,"end":2}', 'not before it'],
     ['nonsense', 'line 2 is not JSON'],
-  ])('refuses %s', (line, why) => {
+  ])('rejects %s', (line, why) => {
     expect(() => readHistory(`\n${line}\n`)).toThrow(why);
   });
 
@@ -209,7 +209,7 @@ describe('the history format', () => {
 const folder = process.env['SKEIN_HISTORIES'] ?? join(import.meta.dirname, '../../../shared/histories');
 
 describe.skipIf(!existsSync(join(folder, 'verdicts.txt')))('recorded histories with known verdicts', () => {
-  it('are judged as the outside checker judged them, every one', () => {
+  it('all get the same verdict as from the external checker', () => {
     const lines = readFileSync(join(folder, 'verdicts.txt'), 'utf8').trim().split('\n');
     const known = new Set(readdirSync(folder));
     const disagreeing = lines.filter((line) => {

@@ -1,39 +1,41 @@
 import type { Operation } from './history.ts';
-import { modelOf, type SequentialModel } from './models.ts';
-import { EntryList, Placed } from './search-state.ts';
+import { modelOf, type SequentialModel } from './sequential-models.ts';
+import { EntryList, LinearizedSet } from './linearizability-search-state.ts';
 
-export type Verdict = 'ok' | 'violation' | 'unknown';
+export type LinearizabilityVerdict = 'ok' | 'violation' | 'unknown';
 
-export interface Judgement {
-  readonly verdict: Verdict;
+export interface LinearizabilityResult {
+  readonly verdict: LinearizabilityVerdict;
   readonly operations: number;
-  /** Distinct configurations visited, over all keys: the price. */
+  /** The number of distinct configurations visited over all keys, as a measure of the search's cost. */
   readonly configurations: number;
-  /** For a violation, where the search got stuck; for unknown, which bound was met. */
+  /** For a violation, where the search got stuck. For `unknown`, which limit was reached. */
   readonly detail: string;
 }
 
 export interface SearchBounds {
-  /** For one key. */
+  /** Time limit per key. */
   readonly withinMs?: number;
-  /** Remembered configurations for one key; each takes about 100 bytes. */
+  /** Limit on memoised configurations per key. Each takes about 100 bytes. */
   readonly configurationsMax?: number;
-  /** Where the history begins, when it is a window of a longer one. */
+  /** The initial state, for a history that is a window of a longer one. */
   readonly from?: string;
 }
 
 const defaultWithinMs = 20_000;
 const defaultConfigurationsMax = 3_000_000;
-/** The clock is read once in this many steps. */
-const stepsPerLook = 4_096;
+const stepsPerClockCheck = 4_096;
 
 /**
- * Is there an order of the operations that respects real time and that the sequential model could have produced?
- * Depth-first search of Wing and Gong (JPDC 1993), with visited configurations remembered as in Lowe (CCPE 2017),
- * section 3, for each key by itself: a history is linearizable exactly if its keys are (P-compositionality, Horn and
- * Kroening, FORTE 2015, section 3). Kinds without a model are passed over.
+ * Searches for an order of the operations that respects real time and that the sequential model could have produced.
+ * Uses the depth-first search of Wing and Gong (JPDC 1993), with memoised configurations as in Lowe (CCPE 2017),
+ * section 3. Each key is checked separately, because a history is linearizable if and only if each key's is
+ * (P-compositionality, Horn and Kroening, FORTE 2015, section 3). Kinds without a model are skipped.
  */
-export function checkLinearizability(operations: readonly Operation[], bounds: SearchBounds = {}): Judgement {
+export function checkLinearizability(
+  operations: readonly Operation[],
+  bounds: SearchBounds = {},
+): LinearizabilityResult {
   const parts = new Map<string, { model: SequentialModel; operations: Operation[] }>();
   for (const operation of operations) {
     const model = modelOf(operation.kind);
@@ -44,20 +46,24 @@ export function checkLinearizability(operations: readonly Operation[], bounds: S
     part.operations.push(operation);
   }
   let [judged, configurations] = [0, 0];
-  let worst: { verdict: Verdict; detail: string } = { verdict: 'ok', detail: '' };
+  let worst: { verdict: LinearizabilityVerdict; detail: string } = { verdict: 'ok', detail: '' };
   for (const [name, part] of parts) {
-    const judgement = checkOne(part.model, part.operations, bounds);
+    const result = checkOne(part.model, part.operations, bounds);
     judged += part.operations.length;
-    configurations += judgement.configurations;
-    const { verdict } = judgement;
+    configurations += result.configurations;
+    const { verdict } = result;
     if (verdict === 'ok' || worst.verdict === 'violation') continue;
-    if (verdict === 'violation' || worst.verdict === 'ok') worst = { verdict, detail: `${name}: ${judgement.detail}` };
+    if (verdict === 'violation' || worst.verdict === 'ok') worst = { verdict, detail: `${name}: ${result.detail}` };
   }
   return { ...worst, operations: judged, configurations };
 }
 
-function checkOne(model: SequentialModel, operations: readonly Operation[], bounds: SearchBounds): Judgement {
-  // A read of which nobody learned anything, like any operation that cannot change anything, constrains nothing.
+function checkOne(
+  model: SequentialModel,
+  operations: readonly Operation[],
+  bounds: SearchBounds,
+): LinearizabilityResult {
+  // A read with an unknown outcome changes nothing and so constrains nothing.
   const relevant = operations.filter((operation) => operation.end !== null || !model.isRead(operation));
   return new Search(model, relevant, bounds).run();
 }
@@ -65,14 +71,17 @@ function checkOne(model: SequentialModel, operations: readonly Operation[], boun
 interface Choice {
   readonly operation: number;
   readonly before: string;
-  /** It only looked. Whatever can follow without it can follow with it, so it is never taken back alone. */
+  /**
+   * The operation is a pure read. Any order that works without it also works with it, so backtracking never stops at
+   * it.
+   */
   readonly free: boolean;
 }
 
 class Search {
   readonly #model: SequentialModel;
   readonly #list: EntryList;
-  readonly #placed: Placed;
+  readonly #linearized: LinearizedSet;
   readonly #bounds: Required<SearchBounds>;
   readonly #seen = new Set<string>();
   readonly #chosen: Choice[] = [];
@@ -82,7 +91,7 @@ class Search {
   constructor(model: SequentialModel, operations: readonly Operation[], bounds: SearchBounds) {
     this.#model = model;
     this.#list = new EntryList(operations);
-    this.#placed = new Placed(this.#list.operations, (operation) => model.rank(operation));
+    this.#linearized = new LinearizedSet(this.#list.operations, (operation) => model.rank(operation));
     this.#bounds = {
       withinMs: defaultWithinMs,
       configurationsMax: defaultConfigurationsMax,
@@ -92,50 +101,50 @@ class Search {
     this.#state = this.#bounds.from;
   }
 
-  run(): Judgement {
+  run(): LinearizabilityResult {
     const deadline = performance.now() + this.#bounds.withinMs;
     let entry = this.#list.first;
-    for (let step = 0; this.#placed.requiredLeft > 0; step++) {
+    for (let step = 0; this.#linearized.requiredLeft > 0; step++) {
       if (this.#seen.size > this.#bounds.configurationsMax)
-        return this.#judge('unknown', `more than ${this.#bounds.configurationsMax} configurations`);
-      if (step % stepsPerLook === stepsPerLook - 1 && performance.now() > deadline)
-        return this.#judge('unknown', `not decided within ${this.#bounds.withinMs} ms`);
+        return this.#result('unknown', `more than ${this.#bounds.configurationsMax} configurations`);
+      if (step % stepsPerClockCheck === stepsPerClockCheck - 1 && performance.now() > deadline)
+        return this.#result('unknown', `not decided within ${this.#bounds.withinMs} ms`);
       if (this.#list.isCall(entry)) {
-        entry = this.#place(entry) ? this.#list.first : this.#list.after(entry);
+        entry = this.#tryLinearize(entry) ? this.#list.first : this.#list.after(entry);
         continue;
       }
-      this.#noteStuck(entry);
-      const last = this.#takeBack();
-      if (last === null) return this.#judge('violation', this.#deepest.stuckAt);
+      this.#recordDeadEnd(entry);
+      const last = this.#backtrack();
+      if (last === null) return this.#result('violation', this.#deepest.stuckAt);
       entry = this.#list.after(last.operation);
     }
-    return this.#judge('ok', '');
+    return this.#result('ok', '');
   }
 
-  /** Undoes choices up to the latest one that had alternatives; null when there is none. */
-  #takeBack(): Choice | null {
+  /** Undoes choices back to the latest one that had alternatives, and returns it. Returns null if there is none. */
+  #backtrack(): Choice | null {
     for (let last = this.#chosen.pop(); last !== undefined; last = this.#chosen.pop()) {
       this.#state = last.before;
-      this.#placed.remove(last.operation);
+      this.#linearized.remove(last.operation);
       this.#list.putBack(last.operation);
       if (!last.free) return last;
     }
     return null;
   }
 
-  /** Puts the operation next in the order, if it fits and leads to a configuration not seen before. */
-  #place(index: number): boolean {
+  /** Appends the operation to the linearization, if the model allows it and it leads to a new configuration. */
+  #tryLinearize(index: number): boolean {
     const operation = this.#list.operation(index);
     const next = this.#model.step(this.#state, operation);
     if (next === null) return false;
-    // An operation that nobody was answered and that changes nothing here may as well never have happened.
+    // An operation with an unknown outcome that changes nothing here may as well never have happened.
     if (operation.end === null && next === this.#state) return false;
     const rank = this.#model.rank(operation);
-    if (rank !== null && this.#placed.misses(rank)) return false;
-    this.#placed.add(index);
-    const configuration = `${this.#placed.text()}${next}`;
+    if (rank !== null && this.#linearized.wouldSkipRank(rank)) return false;
+    this.#linearized.add(index);
+    const configuration = `${this.#linearized.text()}${next}`;
     if (this.#seen.has(configuration)) {
-      this.#placed.remove(index);
+      this.#linearized.remove(index);
       return false;
     }
     this.#seen.add(configuration);
@@ -146,7 +155,7 @@ class Search {
     return true;
   }
 
-  #noteStuck(entry: number): void {
+  #recordDeadEnd(entry: number): void {
     if (this.#chosen.length <= this.#deepest.placed) return;
     const blocked = this.#list.operationOfReturn(entry);
     const what = blocked === null ? 'the end' : JSON.stringify(blocked);
@@ -156,7 +165,7 @@ class Search {
     };
   }
 
-  #judge(verdict: Verdict, detail: string): Judgement {
+  #result(verdict: LinearizabilityVerdict, detail: string): LinearizabilityResult {
     return { verdict, detail, operations: this.#list.operations.length, configurations: this.#seen.size };
   }
 }

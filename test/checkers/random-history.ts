@@ -1,29 +1,29 @@
 import type { Random } from '../../src-main/core/machine/random.ts';
 import type { Operation } from './history.ts';
-import { modelOf } from './models.ts';
+import { modelOf } from './sequential-models.ts';
 
 export interface HistoryShape {
   readonly clients: number;
   readonly operations: number;
   readonly keys: number;
   readonly kinds: 'key-value' | 'lock';
-  /** Share of the operations that nobody is answered. */
+  /** The fraction of operations that get no response. */
   readonly unknownShare: number;
 }
 
-/** A client's operation under way: called, maybe already in effect, not yet answered. */
-interface Underway {
+/** A client's operation in flight: invoked, possibly applied, but not yet answered. */
+interface PendingOperation {
   readonly call: Omit<Operation, 'result' | 'end'>;
   done: Pick<Operation, 'result' | 'index'> | null;
 }
 
 /**
- * A legal history: clients call, operations take effect one by one at some moment in between, clients are answered.
- * The order of effects is the `index`, as a replicated log would tell it.
+ * Generates a linearizable history: each operation takes effect atomically between its call and its response. `index`
+ * is the order of effects, as a replicated log would report it.
  */
 export function randomHistory(random: Random, shape: HistoryShape): Operation[] {
   const states = new Map<string, string>();
-  const busy = new Map<number, Underway>();
+  const busy = new Map<number, PendingOperation>();
   const history: Operation[] = [];
   let [now, index, called] = [0, 0, 0];
   while (called < shape.operations || busy.size > 0) {
@@ -35,9 +35,9 @@ export function randomHistory(random: Random, shape: HistoryShape): Operation[] 
       called += 1;
       busy.set(client, { call: drawCall(random, shape, states, `c${client}`, now, called), done: null });
     } else if (own.done === null) {
-      // Some of what is never answered never happens.
+      // Some unanswered operations never take effect.
       const forgotten = random.next() < shape.unknownShare;
-      if (!forgotten || random.next() < 0.5) own.done = effect(own.call, states, ++index);
+      if (!forgotten || random.next() < 0.5) own.done = applyCall(own.call, states, ++index);
       if (!forgotten) continue;
       history.push({ ...own.call, result: null, end: null });
       busy.delete(client);
@@ -75,8 +75,8 @@ function drawCall(
   return { client, kind: 'cas', key, arguments: { expected, value }, start };
 }
 
-/** What really happens, computed without the models' `step` for answers: only the new state comes from there. */
-function effect(
+/** Applies a call. The result is computed independently of the model; only the new state comes from the model's `step`. */
+function applyCall(
   call: Omit<Operation, 'result' | 'end'>,
   states: Map<string, string>,
   index: number,
@@ -84,15 +84,15 @@ function effect(
   const model = modelOf(call.kind);
   if (model === null) throw new Error(`nothing is known of ${call.kind}`);
   const state = states.get(call.key) ?? model.initial;
-  const result = answer(call, state, index);
+  const result = computeResult(call, state, index);
   const next = model.step(state, { ...call, result, end: call.start });
   if (next === null) throw new Error(`${call.kind} cannot answer ${JSON.stringify(result)} in state ${state}`);
   states.set(call.key, next);
   return { result, index };
 }
 
-function answer(
-  { kind, arguments: given }: Omit<Operation, 'result' | 'end'>,
+function computeResult(
+  { kind, arguments: args }: Omit<Operation, 'result' | 'end'>,
   state: string,
   index: number,
 ): NonNullable<Operation['result']> {
@@ -101,11 +101,11 @@ function answer(
     case 'get':
       return { value };
     case 'cas':
-      return { swapped: value === given['expected'] };
+      return { swapped: value === args['expected'] };
     case 'acquire':
       return state.startsWith('held:') ? { held: true } : { token: index };
     case 'release':
-      return { released: state === `held:${String(given['token'])}` };
+      return { released: state === `held:${String(args['token'])}` };
     default:
       return {};
   }

@@ -1,40 +1,40 @@
 import { assert } from '../../shared/assert.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import {
-  applyToContent,
-  applyToNames,
-  type Content,
+  applyToFileContents,
+  applyToDirectory,
+  type FileContents,
   type DiskOperation,
-  type Image,
-  type Names,
+  type DiskImage,
+  type DirectoryEntries,
 } from './memory-disk.ts';
 
 export interface ImageOptions {
-  /** What a disk writes whole or not at all. Small in tests, so that small files span many. */
+  /** The unit that a disk writes atomically. It is small in tests, so that small files span many sectors. */
   readonly sectorBytes: number;
-  /** Images of one moment; where there are more, some are drawn. */
+  /** Limit on images per crash point. If there are more, a random sample is taken. */
   readonly imagesMax: number;
   readonly random: Random;
 }
 
-/** All subsets up to this many items; beyond, the telling ones and some drawn. */
+/** Up to this many items, all subsets are tried. Beyond that: prefixes, all but one, single items, and a random sample. */
 const wholeSubsetsMax = 8;
 const drawnSubsets = 40;
 
 function* subsets<Item>(items: readonly Item[], random: Random): Generator<readonly Item[]> {
   if (items.length <= wholeSubsetsMax) {
-    for (let mask = 0; mask < 2 ** items.length; mask++) yield items.filter((_, place) => (mask & (1 << place)) !== 0);
+    for (let mask = 0; mask < 2 ** items.length; mask++) yield items.filter((_, index) => (mask & (1 << index)) !== 0);
     return;
   }
   for (let length = 0; length <= items.length; length++) {
     yield items.slice(0, length);
-    yield items.filter((_, place) => place !== length);
-    yield items.filter((_, place) => place === length);
+    yield items.filter((_, index) => index !== length);
+    yield items.filter((_, index) => index === length);
   }
   for (let draw = 0; draw < drawnSubsets; draw++) yield items.filter(() => random.next() < 0.5);
 }
 
-/** The parts of a write that reach the disk apart from one another. */
+/** Splits a write into sector-sized parts that reach the disk independently. */
 function fragments(operation: DiskOperation, sectorBytes: number): readonly DiskOperation[] {
   if (operation.type !== 'write') return [operation];
   const parts: DiskOperation[] = [];
@@ -47,47 +47,47 @@ function fragments(operation: DiskOperation, sectorBytes: number): readonly Disk
   return parts;
 }
 
-/** One file: what is certainly on disk, and what may be. In the order written. */
+/** The writes to one file, in order: those that are certainly durable, and those that may be. */
 class FileHistory {
-  #settled: Uint8Array;
-  #open: { readonly operation: DiskOperation; certain: boolean; lost: boolean }[] = [];
+  #durable: Uint8Array;
+  #pending: { readonly operation: DiskOperation; certain: boolean; lost: boolean }[] = [];
 
   constructor(settled: Uint8Array = new Uint8Array()) {
-    this.#settled = settled;
+    this.#durable = settled;
   }
 
   add(operation: DiskOperation): void {
-    this.#open.push({ operation, certain: false, lost: false });
+    this.#pending.push({ operation, certain: false, lost: false });
   }
 
   sync(): void {
-    for (const one of this.#open) if (!one.lost) one.certain = true;
-    while (this.#open[0]?.certain === true) this.#settle(this.#open.shift()?.operation);
+    for (const one of this.#pending) if (!one.lost) one.certain = true;
+    while (this.#pending[0]?.certain === true) this.#settle(this.#pending.shift()?.operation);
   }
 
   syncFailed(): void {
-    for (const one of this.#open) if (!one.certain) one.lost = true;
+    for (const one of this.#pending) if (!one.certain) one.lost = true;
   }
 
   #settle(operation: DiskOperation | undefined): void {
     if (operation === undefined || !('file' in operation)) return;
-    const content: Content = new Map([[operation.file, this.#settled]]);
-    applyToContent(content, operation);
-    this.#settled = content.get(operation.file) ?? this.#settled;
+    const content: FileContents = new Map([[operation.file, this.#durable]]);
+    applyToFileContents(content, operation);
+    this.#durable = content.get(operation.file) ?? this.#durable;
   }
 
-  /** What this file may hold after a power cut. */
+  /** Yields the contents that this file may have after a power cut. */
   *variants({ sectorBytes, random }: ImageOptions): Generator<Uint8Array> {
-    const parts = this.#open.flatMap(({ operation, certain }) =>
+    const parts = this.#pending.flatMap(({ operation, certain }) =>
       (certain ? [operation] : fragments(operation, sectorBytes)).map((part) => ({ part, certain })),
     );
     const doubtful = parts.filter(({ certain }) => !certain);
     for (const chosen of subsets(doubtful, random)) {
-      const kept = parts.filter((one) => one.certain || chosen.includes(one));
-      yield this.#with(kept.map(({ part }) => part));
-      yield* this.#torn(kept, random);
+      const persisted = parts.filter((one) => one.certain || chosen.includes(one));
+      yield this.#with(persisted.map(({ part }) => part));
+      yield* this.#torn(persisted, random);
     }
-    // The length may have reached the disk before any of the bytes: the rest reads as zeros.
+    // The new length may reach the disk before any of the data, in which case the rest reads as zeros.
     const longest = Math.max(
       0,
       ...parts.map(({ part }) => (part.type === 'write' ? part.offset + part.bytes.byteLength : 0)),
@@ -100,36 +100,36 @@ class FileHistory {
     }
   }
 
-  /** The last part cut somewhere: not every disk keeps its word about sectors. */
+  /** Yields a torn write that cuts the last part at a random byte, because not every disk writes sectors atomically. */
   *#torn(
-    kept: readonly { readonly part: DiskOperation; readonly certain: boolean }[],
+    persisted: readonly { readonly part: DiskOperation; readonly certain: boolean }[],
     random: Random,
   ): Generator<Uint8Array> {
-    const last = kept.at(-1);
+    const last = persisted.at(-1);
     if (last?.part.type !== 'write' || last.certain || last.part.bytes.byteLength < 2) return;
-    const before = kept.slice(0, -1).map(({ part }) => part);
+    const before = persisted.slice(0, -1).map(({ part }) => part);
     const length = 1 + random.below(last.part.bytes.byteLength - 1);
     yield this.#with([...before, { ...last.part, bytes: last.part.bytes.subarray(0, length) }]);
   }
 
   #with(operations: readonly DiskOperation[]): Uint8Array {
-    const content: Content = new Map([[-1, this.#settled]]);
+    const content: FileContents = new Map([[-1, this.#durable]]);
     for (const operation of operations) {
       if (operation.type === 'write' || operation.type === 'truncate')
-        applyToContent(content, { ...operation, file: -1 });
+        applyToFileContents(content, { ...operation, file: -1 });
     }
-    return content.get(-1) ?? this.#settled;
+    return content.get(-1) ?? this.#durable;
   }
 }
 
-/** Follows the operations of a run and tells at any moment what a power cut could leave. */
+/** Tracks a run's disk operations and yields, at any point, the disk images that a power cut could leave. */
 export class CrashImages {
   readonly #files = new Map<number, FileHistory>();
-  readonly #names: Names = new Map();
+  readonly #names: DirectoryEntries = new Map();
   #pendingNames: DiskOperation[] = [];
 
-  /** Begins with what is certainly on disk; files are numbered as a `MemoryDisk` of the same image does. */
-  constructor(from: Image = new Map()) {
+  /** Starts from a durable image. Files are numbered as in a `MemoryDisk` of the same image. */
+  constructor(from: DiskImage = new Map()) {
     let file = 0;
     for (const [path, bytes] of from) {
       file += 1;
@@ -159,7 +159,7 @@ export class CrashImages {
         this.#history(operation.file).syncFailed();
         break;
       case 'sync-folder':
-        for (const named of this.#pendingNames) applyToNames(this.#names, named);
+        for (const named of this.#pendingNames) applyToDirectory(this.#names, named);
         this.#pendingNames = [];
         break;
       case 'promise':
@@ -173,11 +173,11 @@ export class CrashImages {
     return known;
   }
 
-  /** Each state in which the disk may be found; names and contents reach it independently of one another. */
-  *images(options: ImageOptions): Generator<Image> {
+  /** Yields each possible state of the disk. Directory entries and file contents reach it independently. */
+  *images(options: ImageOptions): Generator<DiskImage> {
     const namings = [...subsets(this.#pendingNames, options.random)].map((named) => {
-      const seen: Names = new Map(this.#names);
-      for (const operation of named) applyToNames(seen, operation);
+      const seen: DirectoryEntries = new Map(this.#names);
+      for (const operation of named) applyToDirectory(seen, operation);
       return seen;
     });
     const files = [...this.#files].filter(([file]) => namings.some((names) => [...names.values()].includes(file)));
@@ -185,11 +185,11 @@ export class CrashImages {
     const total = variants.reduce((product, { all }) => product * all.length, namings.length);
     const share = Math.min(total, options.imagesMax);
     for (let index = 0; index < share; index++) {
-      // Every one where they fit, in counting order; otherwise drawn.
+      // Enumerate all combinations if they fit in the limit, otherwise sample at random.
       let number = total <= options.imagesMax ? index : Math.floor(options.random.next() * total);
       const names = namings[number % namings.length] ?? this.#names;
       number = Math.floor(number / namings.length);
-      const contents: Content = new Map();
+      const contents: FileContents = new Map();
       for (const { file, all } of variants) {
         contents.set(file, all[number % all.length] ?? new Uint8Array());
         number = Math.floor(number / all.length);

@@ -1,14 +1,14 @@
 import type { JournalFileSystem } from '../../src-main/adapters/disk/journal-file-system.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
-import type { DiskOperation, Fault, MemoryDisk } from './memory-disk.ts';
+import type { DiskOperation, DiskFault, MemoryDisk } from './memory-disk.ts';
 
-type Faults = (random: Random) => (change: DiskOperation, number: number) => Fault | null;
+type Faults = (random: Random) => (change: DiskOperation, number: number) => DiskFault | null;
 
-/** Operations of a run among which the first refused one is drawn. */
+/** The first failing operation is drawn from this many operations at the start of a run. */
 const operationsLikely = 60;
 
-/** One sync fails; what was written before it may be gone although every reader still sees it. */
-export const oneFailedSync: Faults = (random) => {
+/** One fsync fails. Data written before it may be lost, although readers still see it. */
+export const failOneSync: Faults = (random) => {
   const from = random.below(operationsLikely);
   let failed = false;
   return (change, number) => {
@@ -18,8 +18,8 @@ export const oneFailedSync: Faults = (random) => {
   };
 };
 
-/** For a while every write finds too little space, and takes what it can. */
-export const fullForAWhile: Faults = (random) => {
+/** For a few operations, every write fails with ENOSPC after writing part of its data. */
+export const temporarilyFullDisk: Faults = (random) => {
   const from = random.below(operationsLikely);
   const until = from + 1 + random.below(6);
   return (change, number) => {
@@ -28,8 +28,8 @@ export const fullForAWhile: Faults = (random) => {
   };
 };
 
-/** A disk with some of its calls replaced: where the fault of a wrong writer is put in. */
-export function replacing(disk: MemoryDisk, wrong: Partial<JournalFileSystem>): JournalFileSystem {
+/** Wraps a disk with some calls replaced, to inject a buggy writer's mistake. */
+export function overrideDisk(disk: MemoryDisk, overrides: Partial<JournalFileSystem>): JournalFileSystem {
   return {
     makeFolder: () => disk.makeFolder(),
     list: (folder) => disk.list(folder),
@@ -38,7 +38,7 @@ export function replacing(disk: MemoryDisk, wrong: Partial<JournalFileSystem>): 
     rename: (from, to) => disk.rename(from, to),
     remove: (path) => disk.remove(path),
     syncFolder: () => disk.syncFolder(),
-    ...wrong,
+    ...overrides,
   };
 }
 
@@ -50,30 +50,30 @@ const ignoring = async (work: Promise<void>, code: string): Promise<void> => {
   }
 };
 
-export interface WrongWriter {
+export interface BuggyWriter {
   readonly name: string;
   readonly through: (disk: MemoryDisk) => JournalFileSystem;
   readonly faults?: Faults;
 }
 
-/** Each does one thing that a writer must never do; the enumeration has to notice every one. */
-export const wrongWriters: readonly WrongWriter[] = [
+/** Writers that each have one durability bug. The crash enumeration must catch every one. */
+export const buggyWriters: readonly BuggyWriter[] = [
   {
     name: 'rename without a sync of the folder',
-    through: (disk) => replacing(disk, { syncFolder: () => Promise.resolve() }),
+    through: (disk) => overrideDisk(disk, { syncFolder: () => Promise.resolve() }),
   },
   {
     name: 'no sync at all',
     through: (disk) =>
-      replacing(disk, {
+      overrideDisk(disk, {
         open: async (path, create) => ({ ...(await disk.open(path, create)), sync: () => Promise.resolve() }),
       }),
   },
   {
     name: 'a failed sync ignored',
-    faults: oneFailedSync,
+    faults: failOneSync,
     through: (disk) =>
-      replacing(disk, {
+      overrideDisk(disk, {
         open: async (path, create) => {
           const file = await disk.open(path, create);
           return { ...file, sync: () => ignoring(file.sync(), 'EIO') };
@@ -82,9 +82,9 @@ export const wrongWriters: readonly WrongWriter[] = [
   },
   {
     name: 'a failed sync made again',
-    faults: oneFailedSync,
+    faults: failOneSync,
     through: (disk) =>
-      replacing(disk, {
+      overrideDisk(disk, {
         open: async (path, create) => {
           const file = await disk.open(path, create);
           return { ...file, sync: () => file.sync().catch(() => file.sync()) };
@@ -93,9 +93,9 @@ export const wrongWriters: readonly WrongWriter[] = [
   },
   {
     name: 'a full disk ignored',
-    faults: fullForAWhile,
+    faults: temporarilyFullDisk,
     through: (disk) =>
-      replacing(disk, {
+      overrideDisk(disk, {
         open: async (path, create) => {
           const file = await disk.open(path, create);
           return { ...file, write: (bytes, offset) => ignoring(file.write(bytes, offset), 'ENOSPC') };
@@ -104,12 +104,12 @@ export const wrongWriters: readonly WrongWriter[] = [
   },
 ];
 
-/** Trusts the cache for what an earlier process wrote: caught only where a sync has failed in between. */
-export const trustingTheCache: WrongWriter = {
+/** Trusts the page cache for data written by an earlier process. This is only detectable if an fsync failed in between. */
+export const cacheTrustingWriter: BuggyWriter = {
   name: 'a tail that only the cache may hold is not written again',
-  faults: oneFailedSync,
+  faults: failOneSync,
   through: (disk) =>
-    replacing(disk, {
+    overrideDisk(disk, {
       open: async (path, create) => {
         const file = await disk.open(path, create);
         return {

@@ -1,19 +1,19 @@
 import type { JournalFileSystem } from '../../src-main/adapters/disk/journal-file-system.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import { writeFileAtomically } from '../../src-main/swarm/atomic-file.ts';
-import type { Writer } from './enumerate.ts';
-import type { DiskOperation, Fault, MemoryDisk } from './memory-disk.ts';
+import type { CrashTestWriter } from './enumerate-crashes.ts';
+import type { DiskOperation, DiskFault, MemoryDisk } from './memory-disk.ts';
 
 const path = '/home/policy.json';
 
-/** The writer of every small file: policy, membership, node record, addresses. */
+/** Crash-tests `writeFileAtomically`, which writes all small files: policy, membership, node record and addresses. */
 export function fileWriter(
   options: {
     readonly name?: string;
     readonly through?: (disk: MemoryDisk) => JournalFileSystem;
-    readonly faults?: (random: Random) => (change: DiskOperation, number: number) => Fault | null;
+    readonly faults?: (random: Random) => (change: DiskOperation, number: number) => DiskFault | null;
   } = {},
-): Writer {
+): CrashTestWriter {
   return {
     name: options.name ?? 'a small file',
     async record(disk, random) {

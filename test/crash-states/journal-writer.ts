@@ -3,8 +3,8 @@ import type { JournalFileSystem } from '../../src-main/adapters/disk/journal-fil
 import { openJournal as openShipped } from '../../src-main/adapters/disk/segment-journal.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import type { Journal } from '../../src-main/ports/journal.ts';
-import type { Writer } from './enumerate.ts';
-import type { DiskOperation, Fault, MemoryDisk } from './memory-disk.ts';
+import type { CrashTestWriter } from './enumerate-crashes.ts';
+import type { DiskOperation, DiskFault, MemoryDisk } from './memory-disk.ts';
 
 const dir = '/journal';
 /** Small, so that a short run seals several segments. */
@@ -17,16 +17,19 @@ const joined = (records: readonly Uint8Array[]): string =>
 export interface JournalWriterOptions {
   readonly name?: string;
   readonly openJournal?: typeof openShipped;
-  /** Stands between the writer, not the recovery, and the disk: where a fault of the writer is put in. */
+  /** Wraps the disk for the writer, but not for recovery, to inject a bug into the writer. */
   readonly through?: (disk: MemoryDisk) => JournalFileSystem;
-  /** Every process closes its journal; otherwise some just end. */
-  readonly endsWell?: boolean;
-  /** Draws which operation the disk refuses, if any. */
-  readonly faults?: (random: Random) => (change: DiskOperation, number: number) => Fault | null;
+  /** Every process closes its journal. Otherwise some exit without closing it. */
+  readonly closesCleanly?: boolean;
+  /** Chooses at random which disk operations fail, if any. */
+  readonly faults?: (random: Random) => (change: DiskOperation, number: number) => DiskFault | null;
 }
 
-/** The journal over several lives of a process on one disk: appends, group commits, new heads, sealed segments. */
-export function journalWriter(options: JournalWriterOptions = {}): Writer {
+/**
+ * Crash-tests the journal over several process runs on one disk: appends, group commits, head replacements and sealed
+ * segments.
+ */
+export function journalWriter(options: JournalWriterOptions = {}): CrashTestWriter {
   const openJournal = options.openJournal ?? openShipped;
   return {
     name: options.name ?? 'the journal',
@@ -34,15 +37,15 @@ export function journalWriter(options: JournalWriterOptions = {}): Writer {
       const faults = options.faults?.(random);
       if (faults !== undefined) disk.fault = faults;
       const files = options.through?.(disk) ?? disk;
-      for (let life = 1, lives = 2 + random.below(2); life <= lives; life++) {
-        const timers = new LifeTimers();
+      for (let life = 1, runs = 2 + random.below(2); life <= runs; life++) {
+        const timers = new ProcessTimers();
         const opened = await openJournal(dir, { files, lockPath: null, segmentBytesMax, setTimer: timers.set });
         if (!opened.ok) continue;
         const contents = [joined(opened.value.records)];
         disk.operations.push({ type: 'promise', contents, certain: 0 });
-        await new Life(opened.value.journal, { disk, contents, random, life }).live();
-        // Sometimes a process just ends.
-        if (random.below(2) === 0 || options.endsWell === true) await opened.value.journal.close();
+        await new ProcessRun(opened.value.journal, { disk, contents, random, life }).run();
+        // Sometimes the process exits without closing the journal.
+        if (random.below(2) === 0 || options.closesCleanly === true) await opened.value.journal.close();
         timers.end();
       }
       disk.fault = () => null;
@@ -54,8 +57,8 @@ export function journalWriter(options: JournalWriterOptions = {}): Writer {
   };
 }
 
-/** Timers that fire as soon as nothing else happens, and that end with their process. */
-class LifeTimers {
+/** Timers that fire as soon as the event loop is idle, and are cancelled when their process ends. */
+class ProcessTimers {
   readonly #waiting = new Set<NodeJS.Immediate>();
 
   readonly set = (_afterMs: number, fire: () => void): (() => void) => {
@@ -72,8 +75,8 @@ class LifeTimers {
   }
 }
 
-/** One process with the journal open. */
-class Life {
+/** One run of a process with the journal open. */
+class ProcessRun {
   readonly #journal: Journal;
   readonly #disk: MemoryDisk;
   readonly #contents: string[];
@@ -93,9 +96,9 @@ class Life {
     this.#name = parts.life;
   }
 
-  async live(): Promise<void> {
+  async run(): Promise<void> {
     for (let step = 2 + this.#random.below(4); step > 0 && !this.#failed; step--) {
-      // Several at once share a write and a sync.
+      // Concurrent appends share one write and one fsync.
       await Promise.all(Array.from({ length: 1 + this.#random.below(3) }, () => this.#work()));
     }
   }
@@ -131,7 +134,7 @@ class Life {
     });
   }
 
-  /** No two alike; now and then one that looks like a marker. */
+  /** Returns a unique record, which occasionally contains text that looks like a sync marker. */
   #record(): string {
     this.#records += 1;
     const padding = this.#random.below(6) === 0 ? 'SYNCMARK' : 'x'.repeat(this.#random.below(12));

@@ -1,25 +1,28 @@
 import type { JournalFile, JournalFileSystem } from '../../src-main/adapters/disk/journal-file-system.ts';
 
-/** Everything asked of a disk, in order, with what the test itself knows to hold from some moment on. */
+/** An entry in a disk's trace: a disk operation, or a test's marker of what must be durable from that point on. */
 export type DiskOperation =
   | { readonly type: 'create'; readonly path: string; readonly file: number }
   | { readonly type: 'write'; readonly file: number; readonly offset: number; readonly bytes: Uint8Array }
   | { readonly type: 'truncate'; readonly file: number; readonly length: number }
   | { readonly type: 'sync'; readonly file: number }
-  /** The sync was refused: what was written before it may or may not be on disk, and no later sync changes that. */
+  /** A failed fsync. Earlier writes may or may not be on disk, and no later fsync changes that. */
   | { readonly type: 'sync-failed'; readonly file: number }
-  /** `file` is what had the name `from` when this was asked: a folder on disk says which file a name means. */
+  /** `file` is the file that was named `from` at the time of the call, because a directory on disk maps names to files. */
   | { readonly type: 'rename'; readonly from: string; readonly to: string; readonly file: number }
   | { readonly type: 'remove'; readonly path: string }
   | { readonly type: 'sync-folder' }
-  /** From here on a recovery must find one of `contents` from `certain` on; later ones are added as they are written. */
+  /**
+   * From here on, recovery must find one of `contents` at index `certain` or later. Later contents are appended as they
+   * are written.
+   */
   | { readonly type: 'promise'; readonly contents: readonly string[]; readonly certain: number };
 
 type Change = Exclude<DiskOperation, { type: 'promise' }>;
-export type Content = Map<number, Uint8Array>;
-export type Names = Map<string, number>;
-/** Files by path, as a machine finds them. */
-export type Image = ReadonlyMap<string, Uint8Array>;
+export type FileContents = Map<number, Uint8Array>;
+export type DirectoryEntries = Map<string, number>;
+/** File contents by path, as found after a restart. */
+export type DiskImage = ReadonlyMap<string, Uint8Array>;
 
 function patched(old: Uint8Array, offset: number, bytes: Uint8Array): Uint8Array {
   const next = new Uint8Array(Math.max(old.byteLength, offset + bytes.byteLength));
@@ -34,7 +37,7 @@ function resized(old: Uint8Array, length: number): Uint8Array {
   return next;
 }
 
-export function applyToContent(content: Content, operation: DiskOperation): void {
+export function applyToFileContents(content: FileContents, operation: DiskOperation): void {
   if (operation.type === 'create') content.set(operation.file, new Uint8Array());
   if (operation.type !== 'write' && operation.type !== 'truncate') return;
   const old = content.get(operation.file) ?? new Uint8Array();
@@ -44,7 +47,7 @@ export function applyToContent(content: Content, operation: DiskOperation): void
   );
 }
 
-export function applyToNames(names: Names, operation: DiskOperation): void {
+export function applyToDirectory(names: DirectoryEntries, operation: DiskOperation): void {
   if (operation.type === 'create') names.set(operation.path, operation.file);
   if (operation.type === 'remove') names.delete(operation.path);
   if (operation.type !== 'rename') return;
@@ -52,27 +55,27 @@ export function applyToNames(names: Names, operation: DiskOperation): void {
   names.set(operation.to, operation.file);
 }
 
-/** What goes wrong with one operation: the system's code, and for a write the bytes that were taken all the same. */
-export interface Fault {
+/** An injected failure: the error code and, for a write, how many bytes were written anyway. */
+export interface DiskFault {
   readonly code: string;
   readonly bytesTaken?: number;
 }
 
 /**
- * A disk in memory with a cache in front of it: readers see the cache. It records each operation and fails where a test
- * says so. A sync that fails leaves the cache as it is and marks it clean, as common file systems do.
+ * An in-memory disk with a page cache, which is what readers see. It records each operation and fails where a test
+ * tells it to. A failed fsync leaves the cache unchanged and marks it clean, as common file systems do.
  */
 export class MemoryDisk implements JournalFileSystem {
   readonly operations: DiskOperation[] = [];
-  /** The operation of this number, from 0, and all after it reject with `code`. */
+  /** Operation number `at` (from 0) and all later ones reject with `code`. */
   failure: { readonly at: number; readonly code: string } | null = null;
-  /** Asked before each operation, with its number. */
-  fault: (change: Change, number: number) => Fault | null = () => null;
-  readonly #content: Content = new Map();
-  readonly #names: Names = new Map();
+  /** Called before each operation with its number, to decide whether it fails. */
+  fault: (change: Change, number: number) => DiskFault | null = () => null;
+  readonly #content: FileContents = new Map();
+  readonly #names: DirectoryEntries = new Map();
   #files = 0;
 
-  constructor(from: Image = new Map()) {
+  constructor(from: DiskImage = new Map()) {
     for (const [path, bytes] of from) {
       const file = ++this.#files;
       this.#names.set(path, file);
@@ -80,35 +83,35 @@ export class MemoryDisk implements JournalFileSystem {
     }
   }
 
-  /** What a process sees that starts now, without any power cut. */
-  snapshot(): Image {
+  /** Returns what a process starting now would see, without a power cut. */
+  snapshot(): DiskImage {
     return new Map([...this.#names].map(([path, file]) => [path, this.#content.get(file) ?? new Uint8Array()]));
   }
 
   async #do(operation: Change): Promise<void> {
-    // One turn, as a real disk takes at least: batches form in between.
+    // Yield once, as a real disk would at least, so that batches can form.
     await Promise.resolve();
     const number = this.operations.length;
     if (this.failure !== null && number >= this.failure.at) throw systemError(this.failure.code);
     const fault = this.fault(operation, number);
     if (fault !== null) {
-      this.#leave(operation, fault);
+      this.#applyPartially(operation, fault);
       throw systemError(fault.code);
     }
-    this.#note(operation);
+    this.#apply(operation);
   }
 
-  #note(operation: Change): void {
+  #apply(operation: Change): void {
     this.operations.push(operation);
-    applyToContent(this.#content, operation);
-    applyToNames(this.#names, operation);
+    applyToFileContents(this.#content, operation);
+    applyToDirectory(this.#names, operation);
   }
 
-  /** What a refused operation leaves behind all the same. */
-  #leave(operation: Change, { bytesTaken = 0 }: Fault): void {
-    if (operation.type === 'sync') this.#note({ type: 'sync-failed', file: operation.file });
+  /** Records the partial effect of a failed operation. */
+  #applyPartially(operation: Change, { bytesTaken = 0 }: DiskFault): void {
+    if (operation.type === 'sync') this.#apply({ type: 'sync-failed', file: operation.file });
     if (operation.type === 'write' && bytesTaken > 0)
-      this.#note({ ...operation, bytes: operation.bytes.subarray(0, bytesTaken) });
+      this.#apply({ ...operation, bytes: operation.bytes.subarray(0, bytesTaken) });
   }
 
   makeFolder(): Promise<void> {

@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => swarm?.dispose(), 30_000);
 
 it.each(['coordinator', 'balanced', 'decentralized'] as const)(
-  'tasks that wait behind long ones go to the machine that is free, and run once: %s',
+  'tasks queued behind long ones move to a free machine, and run once: %s',
   async (assign) => {
     const ada = swarm.nodes[0]!;
     const { id } = (await ada.api.swarm.overview()).view.self;

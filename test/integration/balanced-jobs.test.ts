@@ -35,7 +35,7 @@ async function submit(node: NodeProcess, name: string, seconds: number): Promise
   return { job, cwd };
 }
 
-it('a job that its submitter gives out runs on all machines and stands in the list of each', async () => {
+it('a job assigned by its submitter runs on all machines and appears in the job list of each', async () => {
   const [ada, ...others] = swarm.nodes;
   if (ada === undefined) throw new Error('four machines were asked for');
   const { job } = await submit(ada, 'words', 0.5);
@@ -54,7 +54,7 @@ it('a job that its submitter gives out runs on all machines and stands in the li
   });
 }, 60_000);
 
-it('without a majority it runs on whoever is there, and ends though its submitter is killed meanwhile', async () => {
+it('without a majority a balanced job runs on the reachable machines, and finishes although its submitter is killed and restarted', async () => {
   const { view } = await swarm.nodes[0]!.api.swarm.overview();
   const votes = ({ name }: NodeProcess): boolean => view.quorum.voters.some(({ node }) => node.name === name);
   const [submitter, ...lost] = swarm.nodes.filter(votes);

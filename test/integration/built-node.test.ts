@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { buildNodeProgram } from '../../scripts/build-desktop.ts';
+import { buildNodeBundle } from '../../scripts/build-desktop.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess } from '../../scripts/swarm/node-process.ts';
-import { controlPath } from '../../src-main/hosts/cli/control-path.ts';
+import { controlPath } from '../../src-main/hosts/cli/control-socket-path.ts';
 
 async function post(node: NodeProcess, procedure: string, body: Response): Promise<unknown> {
   const asking = request({
@@ -25,7 +25,7 @@ async function post(node: NodeProcess, procedure: string, body: Response): Promi
 it('the built node accepts calls as JSON and as a form', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'skein-built-'));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
-  const program = await buildNodeProgram(folder);
+  const program = await buildNodeBundle(folder);
   const swarm = await LocalSwarm.found({
     name: 'workshop',
     machines: ['ada', 'ben'],

@@ -29,7 +29,7 @@ const codeOf = (call: Promise<unknown>): Promise<unknown> =>
     (error: unknown) => (error instanceof SkeinError ? error.code : error),
   );
 
-/** The next frames of something that goes on, in the order in which they come. */
+/** Returns the next `count` items of a stream, in order. */
 async function take<Item>(count: number, items: AsyncIterable<Item>): Promise<Item[]> {
   const taken: Item[] = [];
   for await (const item of items) if (taken.push(item) === count) break;
@@ -37,7 +37,7 @@ async function take<Item>(count: number, items: AsyncIterable<Item>): Promise<It
 }
 
 describe('values', () => {
-  it('are read and written, also only where they are as expected', async () => {
+  it('are read, written, deleted and compared-and-set', async () => {
     expect(await skein.get('release')).toBeNull();
     await skein.put('release', '1');
     expect(await skein.compareAndSet('release', '1', '2')).toBe(true);
@@ -47,7 +47,7 @@ describe('values', () => {
     expect(await skein.delete('release')).toBe(false);
   });
 
-  it('are watched from how they stand', async () => {
+  it('are watched starting from the current value', async () => {
     await skein.put('colour', 'red');
     const colours: (string | null)[] = [];
     for await (const colour of skein.watch('colour')) {
@@ -61,7 +61,7 @@ describe('values', () => {
 });
 
 describe('a lock', () => {
-  it('lets in one after another and is given back when the function ends', async () => {
+  it('admits one holder at a time and is released when the callback returns', async () => {
     const other = await connect({ home: node.home });
     const addOne = (program: Skein) =>
       program.lock('count', async (lock) => {
@@ -76,7 +76,7 @@ describe('a lock', () => {
     await other.close();
   });
 
-  it('passes on what the function throws, and refuses writes of who no longer holds it', async () => {
+  it('rethrows errors from the callback, and refuses writes from a former holder', async () => {
     const mine = new Error('mine');
     const lost = await skein.lock('gone', ({ name, token }) => ({ name, token }));
     await expect(skein.lock('gone', () => Promise.reject(mine))).rejects.toBe(mine);
@@ -84,7 +84,7 @@ describe('a lock', () => {
     expect(await skein.get('late')).toBeNull();
   });
 
-  it('is refused at once where nobody wants to wait, or after as long as somebody does', async () => {
+  it('fails immediately with wait set to false, or after waitMs', async () => {
     const codes = await skein.lock('busy', () =>
       Promise.all([{ wait: false }, { waitMs: 50 }].map((options) => codeOf(skein.lock('busy', () => 'in', options)))),
     );
@@ -115,7 +115,7 @@ describe('a job', () => {
 });
 
 describe('a queue', () => {
-  it('hands out one message after the other, again after a failure, and the last one is finished', async () => {
+  it('delivers messages one at a time, redelivers after a failure, and finishes the current one on abort', async () => {
     const messages = ['one', 'two', 'three'].map((body) => ({ body }));
     await skein.api.queues.put({ queue: 'work', messages });
     const leaving = new AbortController();
@@ -139,7 +139,7 @@ describe('a queue', () => {
 });
 
 describe('a service', () => {
-  it('answers in this program, and both sides stream', async () => {
+  it('is handled in the client process, and streams both request and response', async () => {
     const offer = await skein.offer('shout', (request) => {
       const louder = new TransformStream<Uint8Array, Uint8Array>({
         transform: (bytes, controller) => controller.enqueue(Buffer.from(Buffer.from(bytes).toString().toUpperCase())),
@@ -163,7 +163,7 @@ describe('a service', () => {
     expect(await codeOf(skein.call('shout'))).toBe('not-found');
   });
 
-  it('hears that its caller has gone, and an answer that breaks off is no whole one', async () => {
+  it('is notified when its caller disconnects, and a truncated response is an error', async () => {
     const errors: unknown[] = [];
     const left = Promise.withResolvers<void>();
     const mine = new Error('mine');
@@ -197,7 +197,7 @@ describe('a service', () => {
     await offer.close();
   });
 
-  it('that throws tells its callers nothing else', async () => {
+  it('that throws does not reveal the error to its callers', async () => {
     const errors: unknown[] = [];
     const mine = new Error('a secret');
     const offer = await skein.offer('broken', () => Promise.reject(mine), { onError: (error) => errors.push(error) });
@@ -209,13 +209,13 @@ describe('a service', () => {
 });
 
 describe('a node', () => {
-  it('that is not there is named, with the next step', async () => {
+  it('that is not running gives an error with a hint', async () => {
     const error: unknown = await connect({ home: join(swarm.folder, 'nobody') }).catch((thrown: unknown) => thrown);
     expect(error).toMatchObject({ code: 'not-running', hint: 'Start it with: skein daemon start' });
   });
 
   it.skipIf(process.platform === 'win32')(
-    'that hangs is taken to have lost the lock, before others get it',
+    'that hangs makes the client treat its lock as lost before others can get it',
     async () => {
       const { leaseMs } = (await skein.lock('hang', () => skein.api.locks.show({ name: 'hang' }))).view.holder ?? {};
       const startedAt = performance.now();
@@ -231,7 +231,7 @@ describe('a node', () => {
     },
   );
 
-  it('that is started again is waited for, and what went on goes on', async () => {
+  it('that restarts is waited for, and watches and services resume', async () => {
     await skein.put('tide/level', '1');
     const { entry } = await skein.api.kv.get({ key: 'tide/level' });
     const changes = take(3, skein.changes({ prefix: 'tide/', fromRevision: entry?.revision }));

@@ -49,7 +49,7 @@ describe('without output patterns', { timeout: 60_000 }, () => {
     expect(await listing()).toEqual(['a.txt', 'a.txt.copy', 'sub', 'sub/b.txt', 'sub/b.txt.copy']);
   });
 
-  it('nothing comes back with noOutput, for an API call that does not ask, or where nothing was created', async () => {
+  it('nothing comes back with noOutput, for an API call without createdFiles, or when nothing was created', async () => {
     const jobs = [
       await run('echo > made', { noOutput: true }),
       await run('echo > made', { createdFiles: undefined }),
@@ -60,7 +60,7 @@ describe('without output patterns', { timeout: 60_000 }, () => {
     await expect(run('true', { noOutput: true, outputs: ['x'] })).rejects.toThrow('cannot be used together');
   });
 
-  it('neither a file of the same name nor a changed input is overwritten, also with its date set back', async () => {
+  it('neither a file of the same name nor a changed input is overwritten, even with its mtime restored', async () => {
     await writeFile(join(cwd, 'mine'), 'mine');
     await writeFile(join(cwd, 'input'), 'old');
     const script = 'echo new > mine; touch -r input date; printf new > input; touch -r date input; rm date';
@@ -76,19 +76,19 @@ describe('without output patterns', { timeout: 60_000 }, () => {
     expect(results.sort().join('')).toBe('1\n2\n3\n4\n5\n6\n');
   });
 
-  it('a worker adds no hook to a repository, and brings nothing from behind a link', async () => {
+  it('a worker cannot add a hook to a repository, and symlinks out of the folder are not followed', async () => {
     await mkdir(join(cwd, '.git'));
     const { id, delivery } = await run(`mkdir .git; echo > .git/hook; echo > .done; ln -s '${ben.home}' home`);
     expect(await listing()).toEqual(['.done', '.git', `.git (from job ${id})`, `.git (from job ${id})/hook`]);
     expect(delivery?.remarks).toContain('home points out of the folder and is left out.');
   });
 
-  it('what a failed task left goes to a folder that says so', async () => {
+  it('the files of a failed task go to a folder marked as failed', async () => {
     const { id } = await run('echo > report; exit 1');
     expect(await listing()).toEqual([`job ${id} (failed)`, `job ${id} (failed)/report`]);
   });
 
-  it('results above the limit stay on the worker, through its restart, until they are fetched', async () => {
+  it('results above the limit stay on the worker, across its restart, until they are fetched', async () => {
     const count = createdFilesLimits.fileCount + 1;
     const { id, delivery, endedAt } = await run(`seq ${count} | xargs touch`);
     expect(delivery).toMatchObject({ delivered: 0, deferred: { tasks: 1, on: [{ name: 'ben' }] } });
@@ -111,14 +111,14 @@ describe('without output patterns', { timeout: 60_000 }, () => {
 });
 
 describe('results behave as the files of a local command', { timeout: 60_000 }, () => {
-  it('new files and folders get the umask of the submitter; a folder that was there stays as it is', async () => {
+  it('new files and folders get the umask of the submitter; an existing folder keeps its mode', async () => {
     await mkdir(join(cwd, 'old'), 0o755);
     await run('umask 022; mkdir -p new old; echo > new/a; echo > old/b; echo > tool; chmod 755 tool', { umask: 0o077 });
     const names = ['new', 'new/a', 'old', 'old/b', 'tool'];
     expect(await Promise.all(names.map(modeOf))).toEqual([0o700, 0o600, 0o755, 0o600, 0o700]);
   });
 
-  it('a replaced file keeps its permissions and owner, unless the program changed them', async () => {
+  it('a replaced file keeps its permissions and owner, unless the task changed them', async () => {
     const isRoot = process.getuid?.() === 0;
     for (const name of ['report', 'script']) {
       await writeFile(join(cwd, name), 'old');

@@ -12,7 +12,7 @@ const root = join(import.meta.dirname, '../..');
 
 // electron-builder validates the configuration against its schema before it packs.
 it.skipIf(process.platform !== 'linux')(
-  'the packed app holds a working headless package beside its archive, and the languages that Skein speaks',
+  'the packaged app contains a working headless package next to its archive, and the locales that Skein supports',
   async () => {
     const output = await mkdtemp(join(tmpdir(), 'skein-package-'));
     onTestFinished(() => rm(output, { recursive: true, force: true }));

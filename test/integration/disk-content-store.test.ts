@@ -10,7 +10,7 @@ import { openContentStore } from '../../src-main/adapters/disk/file-content-stor
 import { readOutput, readTail } from '../../src-main/adapters/disk/output-reader.ts';
 import { readSmallFile, writeFileAtomically } from '../../src-main/swarm/atomic-file.ts';
 import type { ContentStore } from '../../src-main/ports/content-store.ts';
-import { nothingKept } from '../unit/services/fakes.ts';
+import { nothingRetained } from '../unit/services/fakes.ts';
 
 let dir = '';
 beforeEach(async () => {
@@ -30,7 +30,7 @@ async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8A
 }
 
 describe('the content store', () => {
-  it('finds what was put by its hash, also after it was opened again', async () => {
+  it('finds a blob by its hash, also after the store is reopened', async () => {
     const store = await open();
     const bytes = Buffer.alloc(1_000_000, 'content');
     await writeFile(join(dir, 'input'), bytes);
@@ -47,7 +47,7 @@ describe('the content store', () => {
     expect(await again.read(hashOf(bytes), 10)).toMatchObject({ failure: { code: 'limit-reached' } });
   });
 
-  it('stores a stream or bytes that are what they should be, and nothing of others', async () => {
+  it('stores a stream or buffer only if it matches the expected hash and size', async () => {
     const store = await open();
     const bytes = Buffer.alloc(300_000, 'stream');
     const expected = { hash: hashOf(bytes), bytes: bytes.byteLength };
@@ -61,7 +61,7 @@ describe('the content store', () => {
     expect(await store.putStream(expected, inChunks(bytes, 70_000))).toEqual({ ok: true, value: expected });
   });
 
-  it('keeps nothing of a stream that breaks off or a disk that is full, and says which it was', async () => {
+  it('leaves nothing behind after a broken stream or a full disk, and reports the cause', async () => {
     const store = await open();
     async function* breaking(error: Error): AsyncGenerator<Uint8Array> {
       yield Buffer.from('begin');
@@ -84,7 +84,7 @@ describe('the content store', () => {
     expect(store.bytes).toBe(0);
   });
 
-  it('sweeps what an unfinished write left, and says what is not there', async () => {
+  it('removes the leftovers of an unfinished write, and reports missing blobs', async () => {
     const store = await open();
     await writeFile(join(dir, 'content', 'incoming', 'half'), 'half');
     await open();
@@ -99,7 +99,7 @@ describe('the content store', () => {
     });
   });
 
-  it('places a copy with its executable bit, over an older file, and notices damage before it does', async () => {
+  it('places a copy with its executable bit, and detects a corrupt blob before overwriting the target', async () => {
     const store = await open();
     const put = await store.putBytes(Buffer.from('#!/bin/sh\n'));
     if (!put.ok) throw new Error(put.failure.message);
@@ -116,7 +116,7 @@ describe('the content store', () => {
     expect(await readdir(join(dir, 'deep', 'er'))).toEqual(['tool']);
   });
 
-  it('clears what a crash left beside the files that it was placing, once they are placed again', async () => {
+  it('removes the temporary files left by a crash when the same files are placed again', async () => {
     const to = join(dir, 'results');
     const files = Array.from({ length: 2_000 }, (_, at) => ({ at: 0, bytes: 5, to: join(to, `${at}.txt`), ...plain }));
     const store = await open();
@@ -141,7 +141,7 @@ describe('the content store', () => {
     expect((await readdir(to)).sort()).toEqual(files.map((file) => basename(file.to)).sort());
   });
 
-  it('prunes what was unused for longest, useful things after others and needed ones never', async () => {
+  it('prunes least recently used blobs first, useful blobs last and needed blobs never', async () => {
     const store = await open();
     const hashes = [];
     for (const letter of ['a', 'b', 'c']) {
@@ -166,7 +166,7 @@ describe('the content store', () => {
     expect(await readdir(join(dir, 'content', 'incoming'))).toEqual([]);
   });
 
-  it('says how much is on its way before it writes, all that comes at once together', async () => {
+  it('reserves space before it writes, summing concurrent writes', async () => {
     const asked: number[] = [];
     const opened = await openContentStore(join(dir, 'content'), async (bytes) => void asked.push(bytes));
     if (!opened.ok) throw new Error(opened.failure.message);
@@ -174,11 +174,11 @@ describe('the content store', () => {
     await writeFile(join(dir, 'input'), Buffer.alloc(500));
     await Promise.all([store.putBytes(Buffer.alloc(1_000)), store.putBytes(Buffer.alloc(2_000))]);
     await store.putFile(join(dir, 'input'));
-    await store.roomFor(7);
+    await store.ensureSpaceFor(7);
     expect(asked).toEqual([1_000, 3_000, 500, 7]);
   });
 
-  it('removes nothing that somebody holds, from before it is there until the last of them lets go', async () => {
+  it('never prunes a held blob, from before it is stored until the last hold is released', async () => {
     const store = await open();
     const bytes = Buffer.from('wanted');
     const [first, second] = [store.hold(), store.hold()];
@@ -187,22 +187,23 @@ describe('the content store', () => {
     await store.putBytes(Buffer.from('not wanted'));
     first.release();
     first.release();
-    await store.prune(1_000_000, nothingKept);
+    await store.prune(1_000_000, nothingRetained);
     expect(await store.has(hashOf(bytes))).toBe(true);
     expect(store.bytes).toBe(bytes.byteLength);
-    // Put on record and let go while the records are read, which may be too late to be found there.
+    // The hold is released while prune reads the list of retained blobs. A record of the blob written just before may
+    // be missing from that list, so the blob must survive this prune.
     await store.prune(1_000_000, () => {
       second.release();
-      return nothingKept();
+      return nothingRetained();
     });
     expect(await store.has(hashOf(bytes))).toBe(true);
-    await store.prune(1_000_000, nothingKept);
+    await store.prune(1_000_000, nothingRetained);
     expect(store.bytes).toBe(0);
   });
 });
 
 describe('a small file', () => {
-  it('is replaced whole, with its mode, leaving no temporary', async () => {
+  it('is replaced atomically, with its mode, leaving no temporary file', async () => {
     const path = join(dir, 'sub', 'policy.json');
     await writeFileAtomically(path, 'one');
     expect(await writeFileAtomically(path, '{"two":2}')).toEqual({ ok: true, value: null });
@@ -215,7 +216,7 @@ describe('a small file', () => {
 });
 
 describe('output', () => {
-  it('is read from an offset, waits for more, and has a tail', async () => {
+  it('can be read from an offset, waited for, and tailed', async () => {
     const path = join(dir, 'out');
     await writeFile(path, 'hello');
     const text = (result: Awaited<ReturnType<typeof readOutput>>): string =>

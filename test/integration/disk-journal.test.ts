@@ -17,7 +17,7 @@ journalSuite('the segment journal on this machine', async () => {
 });
 
 describe('a journal on this machine', () => {
-  it('is held by one process, is free again when that is killed, and has kept what it acknowledged', async () => {
+  it('is locked by one process, is released when that process is killed, and retains every acknowledged record', async () => {
     const dir = await mkdtemp(join(tmpdir(), 'skein-journal-'));
     const script = join(dir, 'owner.ts');
     await writeFile(

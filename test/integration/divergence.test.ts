@@ -6,10 +6,10 @@ import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import type { ConsensusView } from '../../shared/contract/consensus.ts';
 import { openJournal } from '../../src-main/adapters/disk/segment-journal.ts';
 import { entriesPerCheckpoint } from '../../src-main/core/machine/limits.ts';
-import type { NodeFact } from '../../src-main/core/node/messages.ts';
+import type { NodeDurableRecord } from '../../src-main/core/node/messages.ts';
 import type { Entry } from '../../src-main/core/paxos/messages.ts';
 import type { LoggedRequest } from '../../src-main/core/state-machine/command.ts';
-import { decodeJournal, encodeFact, encodeSnapshot } from '../../src-main/wire/facts.ts';
+import { decodeJournal, encodeDurableRecord, encodeSnapshot } from '../../src-main/wire/journal-records.ts';
 
 const altered = 'k/7';
 const waitMs = 30_000;
@@ -45,7 +45,7 @@ function withOtherValue(entry: Entry<LoggedRequest>): Entry<LoggedRequest> {
   return { type: 'payload', payload: { ...entry.payload, request: { ...request, command } } };
 }
 
-/** Writes another value into one entry of the journal, with checksums that are right. */
+/** Changes the value in one journal entry, and rewrites the journal with valid checksums. */
 async function alterJournal(home: string): Promise<void> {
   const opened = await openJournal(join(home, 'journal'), { makeRoom: () => Promise.resolve(false) });
   if (!opened.ok) throw new Error(opened.failure.message);
@@ -53,18 +53,18 @@ async function alterJournal(home: string): Promise<void> {
   const recovered = decodeJournal(records);
   if (!recovered.ok) throw new Error(recovered.failure.message);
   const { snapshot } = recovered.value;
-  const facts = recovered.value.facts.map((fact): NodeFact =>
+  const facts = recovered.value.facts.map((fact): NodeDurableRecord =>
     'entries' in fact ? { ...fact, entries: fact.entries.map(withOtherValue) } : fact,
   );
   expect(facts).not.toEqual(recovered.value.facts);
-  const head = [...(snapshot === null ? [] : encodeSnapshot(snapshot)), ...facts.flatMap(encodeFact)];
+  const head = [...(snapshot === null ? [] : encodeSnapshot(snapshot)), ...facts.flatMap(encodeDurableRecord)];
   await new Promise<void>((resolve, reject) => {
     journal.replaceHead(head, (failure) => (failure === undefined ? resolve() : reject(new Error(failure.message))));
   });
   await journal.close();
 }
 
-it('a machine whose journal says something else, with right checksums, is found and learns from the others', async () => {
+it('a machine whose journal diverges despite valid checksums is detected and resynchronises from the others', async () => {
   swarm = await LocalSwarm.found({ name: 'drill', machines: ['ada', 'bob', 'cyd'] });
   const [ada, , cyd] = swarm.nodes;
   if (ada === undefined || cyd === undefined) throw new Error('three machines were asked for');

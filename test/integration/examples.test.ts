@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { buildClient } from '../../scripts/build-desktop.ts';
-import { findProgram } from '../../scripts/programs.ts';
+import { findSystemTool } from '../../scripts/system-tools.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
 import { connect } from '../../src-main/hosts/client/main.ts';
@@ -15,8 +15,8 @@ import { connect } from '../../src-main/hosts/client/main.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const run = promisify(execFile);
 
-it.skipIf(findProgram('python3') === null)(
-  'the examples in Python work together on two machines',
+it.skipIf(findSystemTool('python3') === null)(
+  'the Python examples work together on two machines',
   async () => {
     const swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada', 'ben'] });
     const [ada, ben] = swarm.nodes;
@@ -60,7 +60,7 @@ it.skipIf(findProgram('python3') === null)(
   90_000,
 );
 
-it('the examples in TypeScript work together on two machines', async () => {
+it('the TypeScript examples work together on two machines', async () => {
   const swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada', 'ben'] });
   const [ada, ben] = swarm.nodes;
   if (ada === undefined || ben === undefined) throw new Error('two machines were asked for');

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { SkeinNode } from '../../src-main/adapters/libp2p/create-node.ts';
 import { Libp2pGossip } from '../../src-main/adapters/libp2p/gossip.ts';
 import { gossipBytesMax } from '../../src-main/adapters/libp2p/limits.ts';
-import { checkBodySize } from '../../src-main/services/topics/posts.ts';
+import { checkBodySize } from '../../src-main/services/topics/post-codec.ts';
 import { connectedPair, TestSwarm, until, type TestMember } from './libp2p-swarm.ts';
 
 const releasedFrameBytesMax = 64 * 1_024;
@@ -21,7 +21,7 @@ beforeEach(async () => {
 });
 afterEach(() => swarm.stop());
 
-/** Publishes in both directions until a message of that size has arrived in each. */
+/** Publishes in both directions until each member has received a message of `bytes` bytes. */
 async function gossipFlows(bytes = 1): Promise<void> {
   const heard = new Set<TestMember | undefined>();
   for (const member of [sender, receiver])
@@ -39,7 +39,7 @@ function gossipStream(direction: Stream['direction']): Stream {
   return found;
 }
 
-test('no frame exceeds what released versions accept, and a post that would is refused', async () => {
+test('no frame exceeds what released versions accept, and an oversized message is refused', async () => {
   const send = vi.spyOn(gossipStream('outbound'), 'send');
   for (const bytes of [gossipBytesMax + 1, releasedFrameBytesMax])
     sender?.network.broadcast.publish('news', new Uint8Array(bytes));

@@ -4,15 +4,18 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
-import { findProgram, installPackages, mayInstallPackages } from '../../scripts/programs.ts';
+import { findSystemTool, installPackages, mayInstallPackages } from '../../scripts/system-tools.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../scripts/swarm/node-process.ts';
 
 const waitMs = 30_000;
-/** Asked of the system itself: if Skein only thought that its sandbox does not hold, nothing would be tested. */
+/**
+ * Probes the system directly rather than asking Skein: if Skein wrongly considered its sandbox unusable, the test would
+ * be skipped.
+ */
 const hasNamespaces = (): boolean =>
   process.platform === 'linux' &&
-  (findProgram('bwrap') !== null || (mayInstallPackages() && installPackages(['bubblewrap'], 120_000))) &&
+  (findSystemTool('bwrap') !== null || (mayInstallPackages() && installPackages(['bubblewrap'], 120_000))) &&
   spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', 'true']).status === 0;
 let swarm: LocalSwarm;
 let toolbox: string;
@@ -39,7 +42,7 @@ function machines(): readonly [NodeProcess, NodeProcess, NodeProcess] {
   return [ada, ben, cleo];
 }
 
-it('a job goes where all that it needs is, waits for nothing that can never be, and begins once that is there', async () => {
+it('a job runs on a machine that meets its requirements, warns if none does, and starts once one does', async () => {
   const [ada, , cleo] = machines();
   const job = { argv: ['true'], cwd: swarm.folder };
   const ended = async (selector: string): Promise<readonly string[]> =>
@@ -58,7 +61,7 @@ it('a job goes where all that it needs is, waits for nothing that can never be, 
   expect(await ended(String(tagged.job))).toEqual(['succeeded', 'cleo']);
 }, 60_000);
 
-it('only the submitter of a private job and the machine that runs it read what it is about', async () => {
+it('only the submitter and the worker can read the details of a private job', async () => {
   const [ada, ben, cleo] = machines();
   const cwd = join(swarm.folder, 'letters');
   await mkdir(cwd);
@@ -95,7 +98,7 @@ it('only the submitter of a private job and the machine that runs it read what i
 }, 60_000);
 
 it.skipIf(!hasNamespaces())(
-  'the work of others sees nothing of its owner in a sandbox, whatever it brings along',
+  'a sandboxed task cannot see the files of the machine owner, whatever inputs and environment it brings',
   async () => {
     const [ada, ben] = machines();
     expect(await ben.api.sandbox.set({ on: true })).toEqual({ on: true, network: false, flaw: null });
@@ -106,7 +109,7 @@ it.skipIf(!hasNamespaces())(
     const letter = join(letters, 'letter');
     await writeFile(letter, 'dear diary');
     await writeFile(join(cwd, 'given.txt'), 'given');
-    // What starts the sandbox, and what is asked for its version, must not be a file of the job.
+    // Decoys: input files of the job must never be run to start the sandbox or to probe a version.
     for (const name of ['bwrap', 'sh', 'env', 'loom'])
       await writeFile(join(cwd, name), `#!/bin/sh\n: > '${escaped}'\necho loom 9.9\n`, { mode: 0o755 });
     const look = 'cat given.txt; cat "$0" && exit 3; ln -s "$0" stolen; echo 50 > "$SKEIN_PROGRESS"; echo done > made';
@@ -133,7 +136,7 @@ it.skipIf(!hasNamespaces())(
   180_000,
 );
 
-it('a job for each machine runs once on all, and says where it could not', async () => {
+it('a job for each machine runs once on every machine, and reports where it failed', async () => {
   const [ada] = machines();
   const submitted = await ada.api.tasks.submit({
     ...{ argv: ['loom', '{machine}'], cwd: swarm.folder, on: 'all' },
@@ -153,7 +156,7 @@ it('a job for each machine runs once on all, and says where it could not', async
   expect(text).toBe('woven cleo\n');
 }, 60_000);
 
-it('machines take the tasks of a decentralized job by themselves', async () => {
+it('machines claim the tasks of a decentralized job themselves', async () => {
   const [ada, , cleo] = machines();
   const { job } = await ada.api.tasks.submit({
     argv: ['echo', '{index}'],
@@ -171,7 +174,7 @@ it('machines take the tasks of a decentralized job by themselves', async () => {
   expect(view.tasks.every(({ attempts }) => attempts.length === 1)).toBe(true);
 }, 60_000);
 
-it('a job goes to the machine that has its program, which is known before', async () => {
+it('a job goes to the machine that has its executable, as the preview shows', async () => {
   const [ada] = machines();
   const each = { type: 'range', from: 1, to: 6 } as const;
   const work = { argv: ['loom', '{index}'], cwd: swarm.folder, each };
@@ -200,7 +203,7 @@ it('a job goes to the machine that has its program, which is known before', asyn
   expect(view.job.counts.succeeded).toBe(6);
 }, 60_000);
 
-it('a program that is nowhere is told at once, though a machine is busy', async () => {
+it('an executable that no machine has is reported immediately, even while a machine is busy', async () => {
   const [ada] = machines();
   const blocker = await ada.api.tasks.submit({ argv: ['sleep', '60'], cwd: swarm.folder, on: 'ada', slots: 2 });
   for (const isFollowed of [true, false]) {
@@ -214,13 +217,13 @@ it('a program that is nowhere is told at once, though a machine is busy', async 
   await ada.api.tasks.cancel({ selector: String(blocker.job), reason: 'enough' });
 }, 60_000);
 
-it('what a program says of how far it is stands on all machines, with the time that is left', async () => {
+it('the progress reported by a task is visible on all machines, with the estimated time left', async () => {
   const [ada, ben] = machines();
   const argv = ['sh', '-c', 'sleep 1; echo "50 frame 5 of 10" > "$SKEIN_PROGRESS"; sleep 60'];
   const { job } = await ada.api.tasks.submit({ argv, cwd: swarm.folder, on: 'ada' });
   const { view } = await until('ben to hear of it', waitMs, async () => {
     const shown = await ben.api.tasks.show({ selector: String(job) }).catch(() => null);
-    // The time that is left is worked out once a second.
+    // The time left is estimated only once a second, so wait for it to appear.
     return shown?.view.job.reason.endsWith('left') === true ? shown : null;
   });
   expect(view.tasks[0]?.progress).toEqual({ percent: 50, text: 'frame 5 of 10' });
@@ -228,7 +231,7 @@ it('what a program says of how far it is stands on all machines, with the time t
   await ada.api.tasks.cancel({ selector: String(job), reason: 'enough' });
 }, 60_000);
 
-it('a job for each machine leaves out one that is away and is known to lack what it needs', async () => {
+it('a job for each machine skips an offline machine that is known not to meet the requirements', async () => {
   const [ada, ben, cleo] = machines();
   await cleo.api.policy.set({ tags: ['weaving'] });
   await ben.stop();
@@ -245,7 +248,7 @@ it('a job for each machine leaves out one that is away and is known to lack what
   await ben.start();
 }, 60_000);
 
-it('steps that another machine has saved work on the results of those before them, each when they are there', async () => {
+it('a workflow saved by another machine runs each step once the results of the previous step are available', async () => {
   const [ada, ben] = machines();
   const folder = join(swarm.folder, 'steps');
   await mkdir(folder);
@@ -271,12 +274,12 @@ steps:
   expect(await readFile(join(folder, 'all'), 'utf8')).toBe('ONETWO');
   const selector = String(job);
   expect((await ada.api.tasks.readLog({ selector, stream: 'stdout' })).text).toBe('ONETWO\n');
-  // By that all machines see what belongs together.
+  // The `after` field lets every machine see which jobs belong to one workflow.
   const { view } = await until('ben to know of the job', waitMs, () => ben.api.tasks.show({ selector }));
   expect(view.job.after).toEqual([`${Number(job) - 1}:succeeded`]);
 }, 60_000);
 
-it('a list of a million lines is taken at once, its first tasks run, and the rest is cancelled', async () => {
+it('a job of a million lines is accepted immediately, its first tasks run, and the rest can be cancelled', async () => {
   const [ada, ben] = machines();
   const lines = Array.from({ length: 1_000_000 }, (_, at) => `line ${at}`);
   const task = { argv: ['echo', '{}'], cwd: swarm.folder, each: { type: 'lines' as const, lines } };

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { openAddressBook } from '../../src-main/adapters/libp2p/address-book.ts';
-import { endpointOf } from '../../src-main/adapters/libp2p/endpoint.ts';
+import { parseMultiaddr } from '../../src-main/adapters/libp2p/endpoint.ts';
 import { createInviter } from '../../src-main/adapters/libp2p/inviter.ts';
 import { createPairingNode } from '../../src-main/adapters/libp2p/pairing-node.ts';
 import { parseInvitation } from '../../src-main/swarm/invitation.ts';
@@ -11,20 +11,21 @@ let swarm: TestSwarm;
 beforeEach(() => void (swarm = new TestSwarm()));
 afterEach(() => swarm.stop());
 
-const portOf = ({ network }: TestMember) => endpointOf(network.addresses()[0] ?? '')?.port;
-const hostsOf = (addresses: readonly string[]) => addresses.map((address) => endpointOf(address)?.host);
+const portOf = ({ network }: TestMember) => parseMultiaddr(network.addresses()[0] ?? '')?.port;
+const hostsOf = (addresses: readonly string[]) => addresses.map((address) => parseMultiaddr(address)?.host);
 
-async function alone(listenHost = '127.0.0.1'): Promise<TestMember> {
+async function startSingleMember(listenHost = '127.0.0.1'): Promise<TestMember> {
   const identities = await swarm.identities(1);
-  const member = await swarm.add(identities[0], swarm.found(identities), { listenHost });
+  const member = await swarm.add(identities[0], swarm.createMembership(identities), { listenHost });
   must(await member.network.start());
   return member;
 }
 
-// libp2p counts the documentation ranges as private, so these are real public ones. With one member and no mDNS nothing is sent.
+// These are real public addresses, because libp2p treats the documentation ranges as private. With one member and no
+// mDNS, nothing is sent to them.
 test('public and VPN addresses are announced, and are part of an invitation', async () => {
   fakeInterfaces({ eth0: ['131.159.0.7', '2001:4ca0::7', 'fe80::7'], tailscale0: ['100.101.102.103'] });
-  const { identity, membership, network } = await alone('0.0.0.0');
+  const { identity, membership, network } = await startSingleMember('0.0.0.0');
   expect(hostsOf(network.addresses())).toEqual(['131.159.0.7', '100.101.102.103']);
   const inviter = createInviter({
     identity,
@@ -39,7 +40,7 @@ test('public and VPN addresses are announced, and are part of an invitation', as
 });
 
 test('a second node on one machine falls back to another port, and keeps it', async () => {
-  const [first, second] = [await alone('0.0.0.0'), await alone('0.0.0.0')];
+  const [first, second] = [await startSingleMember('0.0.0.0'), await startSingleMember('0.0.0.0')];
   const port = portOf(second);
   expect(port).not.toBe(portOf(first));
   await Promise.all([first.network.stop(), second.network.stop()]);
@@ -47,14 +48,14 @@ test('a second node on one machine falls back to another port, and keeps it', as
   expect(portOf(second)).toBe(port);
 });
 
-test('a typed host name is stored as a name', async () => {
+test('a host name entered by the user is stored unresolved', async () => {
   const [first, second] = await connectedPair(swarm);
   expect(must(await second.network.connect(`localhost:${portOf(first)}`))).toBe(first.identity.id);
   expect((await openAddressBook(second.home)).of(first.identity.id)).toContain(`/dns/localhost/tcp/${portOf(first)}`);
 });
 
-test('connecting says whether it found this machine, a stranger or nobody', async () => {
-  const [own, stranger] = [await alone(), await alone()];
+test('connecting reports whether the address is this machine, a non-member or unreachable', async () => {
+  const [own, stranger] = [await startSingleMember(), await startSingleMember()];
   const at = (port = 0) => own.network.connect(`127.0.0.1:${port}`);
   const port = portOf(stranger);
   expect(await at(portOf(own))).toMatchObject({ failure: { code: 'bad-input' } });

@@ -5,7 +5,12 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { wallTime } from '../../shared/domain/ids.ts';
 import { createIdentity, openIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import { verifySignature } from '../../src-main/swarm/signature.ts';
-import { foundSwarm, keepSaved, openMembership, saveMembership } from '../../src-main/swarm/swarm-file.ts';
+import {
+  foundSwarm,
+  autosaveMembership,
+  openMembership,
+  saveMembership,
+} from '../../src-main/swarm/membership-file.ts';
 import { must } from './libp2p-swarm.ts';
 
 let home: string;
@@ -16,7 +21,7 @@ afterEach(async () => {
   await rm(home, { recursive: true, force: true });
 });
 
-test('an identity is made once, kept for its owner only, and signs for its id', async () => {
+test('an identity is created once, is readable only by its owner, and signs for its id', async () => {
   const first = must(await openIdentity(home));
   const again = must(await openIdentity(home));
   const bytes = Buffer.from('words');
@@ -26,18 +31,18 @@ test('an identity is made once, kept for its owner only, and signs for its id', 
   if (process.platform !== 'win32') expect((await stat(join(home, 'identity.key'))).mode & 0o777).toBe(0o600);
 });
 
-test('a damaged key is reported and left as it is', async () => {
+test('a corrupt key is reported and left untouched', async () => {
   await writeFile(join(home, 'identity.key'), 'garbage');
   expect(await openIdentity(home)).toMatchObject({ ok: false, failure: { code: 'corrupt' } });
   expect(await readdir(home)).toEqual(['identity.key']);
 });
 
-test('a swarm comes back from disk as it was, with every change made meanwhile', async () => {
+test('the membership is restored from disk with all later changes', async () => {
   const founder = await createIdentity();
   const set = must(foundSwarm(founder, { name: 'home', founderName: 'desk', now: wallTime(1) }));
   expect(await openMembership(home)).toEqual({ ok: true, value: null });
   must(await saveMembership(home, set));
-  const saver = keepSaved(home, set, ({ message }) => {
+  const saver = autosaveMembership(home, set, ({ message }) => {
     throw new Error(message);
   });
   for (let count = 0; count < 5; count += 1) {
@@ -48,7 +53,7 @@ test('a swarm comes back from disk as it was, with every change made meanwhile',
   expect(await readdir(home)).toEqual(['swarm.json']);
 });
 
-test('a damaged swarm file is a failure that names the file', async () => {
+test('a corrupt swarm file gives a failure that names the file', async () => {
   await writeFile(join(home, 'swarm.json'), '{"version":1,"genesis":');
   const opened = await openMembership(home);
   expect(opened).toMatchObject({ ok: false, failure: { code: 'corrupt' } });

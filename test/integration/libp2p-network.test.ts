@@ -7,7 +7,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { wallTime } from '../../shared/domain/ids.ts';
-import { sharedParts } from '../../src-main/adapters/libp2p/create-node.ts';
+import { baseLibp2pConfig } from '../../src-main/adapters/libp2p/create-node.ts';
 import { frameBytesMax } from '../../src-main/core/machine/limits.ts';
 import { must, TestSwarm, until } from './libp2p-swarm.ts';
 import type { TestMember } from './libp2p-swarm.ts';
@@ -20,10 +20,10 @@ afterEach(async () => {
   await swarm.stop();
 });
 
-/** A running swarm; each machine but the first is told only the first one's address. */
-async function running(count: number): Promise<readonly [TestMember, TestMember, ...TestMember[]]> {
+/** Starts a swarm of `count` machines, gives the others only the first one's address, and waits until all are connected. */
+async function startConnected(count: number): Promise<readonly [TestMember, TestMember, ...TestMember[]]> {
   const identities = await swarm.identities(count);
-  const set = swarm.found(identities);
+  const set = swarm.createMembership(identities);
   for (const identity of identities) await swarm.add(identity, set);
   for (const { network } of swarm.members) must(await network.start());
   const [first, second, ...rest] = swarm.members;
@@ -37,15 +37,15 @@ async function running(count: number): Promise<readonly [TestMember, TestMember,
 }
 
 test('three machines find each other through the address of one', async () => {
-  const [first, second] = await running(3);
+  const [first, second] = await startConnected(3);
   expect(first.network.peers().map(({ id, connected }) => [id, connected])).toEqual(
     swarm.members.slice(1).map(({ identity }) => [identity.id, true]),
   );
   expect(must(await first.network.ping(second.identity.id))).toBeLessThan(5_000);
 });
 
-test('frames of both directions arrive whole and in order', async () => {
-  const [first, second] = await running(2);
+test('frames arrive intact and in order in both directions', async () => {
+  const [first, second] = await startConnected(2);
   const received: number[][] = [[], []];
   const lengths: number[] = [];
   second.network.transport.onFrame((_from, frame) => {
@@ -55,7 +55,7 @@ test('frames of both directions arrive whole and in order', async () => {
   first.network.transport.onFrame((_from, frame) => received[1]?.push(Buffer.from(frame).readUInt32BE(0)));
   const numbers = Array.from({ length: 5_000 }, (_, index) => index);
   for (const number of numbers) {
-    // One large frame among small ones must neither be cut nor overtaken.
+    // One large frame among small ones must be neither truncated nor reordered.
     const frame = Buffer.alloc(number === 2_500 ? 3 * 1_024 * 1_024 : 64);
     frame.writeUInt32BE(number, 0);
     first.network.transport.send(second.identity.id, frame);
@@ -66,15 +66,15 @@ test('frames of both directions arrive whole and in order', async () => {
   expect(lengths[2_500]).toBe(3 * 1_024 * 1_024);
 });
 
-test('a frame too long, or for nobody, is dropped and counted', async () => {
-  const [first, second] = await running(2);
+test('a frame that is too long or has no recipient is dropped and counted', async () => {
+  const [first, second] = await startConnected(2);
   first.network.transport.send(second.identity.id, Buffer.alloc(frameBytesMax + 1));
   first.network.transport.send(first.identity.id, Buffer.alloc(1));
   expect(first.network.counters()).toMatchObject({ framesDropped: 2, framesSent: 0 });
 });
 
-test('a slow reader stops the writer, and all bytes arrive unchanged', async () => {
-  const [first, second] = await running(2);
+test('a slow reader applies backpressure to the writer, and all bytes arrive unchanged', async () => {
+  const [first, second] = await startConnected(2);
   const hash = createHash('sha256');
   let release: () => void = () => undefined;
   const released = new Promise<void>((resolve) => {
@@ -103,7 +103,7 @@ test('a slow reader stops the writer, and all bytes arrive unchanged', async () 
     before = written;
     return still;
   }, 'the writer waits');
-  // The reader's buffer and one window are far less than this.
+  // The reader's buffer plus one flow-control window hold far less than this.
   expect(written).toBeLessThan(pieces / 10);
   release();
   await writing;
@@ -112,8 +112,8 @@ test('a slow reader stops the writer, and all bytes arrive unchanged', async () 
   expect(answer).toBe(expected.digest('hex'));
 });
 
-test('a reader that is slower than its writer all the way gets everything', async () => {
-  const [first, second] = await running(2);
+test('a reader that is always slower than the writer receives all bytes', async () => {
+  const [first, second] = await startConnected(2);
   const bytes = 12 * 1_024 * 1_024;
   second.network.streams.handle('pour', (stream) => stream.write(Buffer.alloc(bytes)));
   const stream = await first.network.streams.open(second.identity.id, 'pour');
@@ -125,8 +125,8 @@ test('a reader that is slower than its writer all the way gets everything', asyn
   expect(taken).toBe(bytes);
 });
 
-test('a signal ends the streams that are open, and keeps none of those that are over', async () => {
-  const [first, second] = await running(2);
+test('an abort signal cancels open streams, and closed streams leave no listener on it', async () => {
+  const [first, second] = await startConnected(2);
   second.network.streams.handle('echo', async (stream) => {
     for await (const chunk of stream.chunks) await stream.write(chunk);
   });
@@ -144,8 +144,8 @@ test('a signal ends the streams that are open, and keeps none of those that are 
   await expect(reading).rejects.toThrow('cancelled');
 });
 
-test('an unknown service and an absent machine are failures with a name', async () => {
-  const [first, second] = await running(2);
+test('an unknown service and an unreachable machine fail with peer-unreachable', async () => {
+  const [first, second] = await startConnected(2);
   const stream = await first.network.streams.open(second.identity.id, 'nothing-here');
   await expect(stream.chunks[Symbol.asyncIterator]().next()).rejects.toMatchObject({
     failure: { code: 'peer-unreachable' },
@@ -155,8 +155,8 @@ test('an unknown service and an absent machine are failures with a name', async 
   });
 });
 
-test('a machine that stops is missed at once, and found again when it is back', async () => {
-  const [first, second] = await running(2);
+test('a stopped machine is detected immediately, and reconnected when it restarts', async () => {
+  const [first, second] = await startConnected(2);
   const seen: boolean[] = [];
   first.network.transport.onPeer((_peer, connected) => seen.push(connected));
   await second.network.stop();
@@ -166,10 +166,10 @@ test('a machine that stops is missed at once, and found again when it is back', 
   expect(seen).toEqual([false, true]);
 });
 
-test('a stranger is refused before any protocol runs', async () => {
-  const [first] = await running(2);
+test('a non-member is refused before any protocol runs', async () => {
+  const [first] = await startConnected(2);
   const stranger = await createLibp2p({
-    ...sharedParts(),
+    ...baseLibp2pConfig(),
     services: { identify: identify({ protocolPrefix: 'skein' }) },
   });
   try {
@@ -183,7 +183,7 @@ test('a stranger is refused before any protocol runs', async () => {
 });
 
 test('a revoked machine is disconnected everywhere', async () => {
-  const [first, second, third] = await running(3);
+  const [first, second, third] = await startConnected(3);
   must(
     first.membership.revoke(first.identity, { member: second.identity.id, reason: 'retired', now: wallTime(9_000) }),
   );
@@ -193,14 +193,14 @@ test('a revoked machine is disconnected everywhere', async () => {
 });
 
 test('a broadcast reaches the others with the id of its publisher', async () => {
-  const [first, second, third] = await running(3);
+  const [first, second, third] = await startConnected(3);
   const heard: string[] = [];
   for (const network of [second.network, third?.network]) {
     network?.broadcast.subscribe('news', (from, bytes) => {
       if (from === first.identity.id) heard.push(Buffer.from(bytes).toString());
     });
   }
-  // Subscriptions travel in their own time, and a hint may be lost: say it until it was heard.
+  // Subscriptions propagate asynchronously and a broadcast may be lost, so publish until it is received.
   const timer = setInterval(() => {
     first.network.broadcast.publish('news', Buffer.from('hello'));
   }, 100);
@@ -210,8 +210,8 @@ test('a broadcast reaches the others with the id of its publisher', async () => 
   expect(heard).toContain('hello');
 });
 
-test('the hash table knows the closest members and the newest record', async () => {
-  const [first, , third] = await running(3);
+test('the DHT returns the closest members and the newest record', async () => {
+  const [first, , third] = await startConnected(3);
   const closest = await first.network.dht.closestPeers(Buffer.from('key'));
   expect(closest.peers.map(({ id }) => id).sort()).toEqual(swarm.members.map(({ identity }) => identity.id).sort());
   expect(closest.peers.map(({ commonBits }) => commonBits)).toEqual(
@@ -228,22 +228,22 @@ test('the hash table knows the closest members and the newest record', async () 
   expect({ ...found, value: Buffer.from(found.value).toString() }).toEqual({ value: 'new', sequence: 2 });
 });
 
-test('a port that was asked for and is taken is named', async () => {
+test('a requested port that is in use is named in the failure', async () => {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const address = server.address();
   const port = typeof address === 'object' && address !== null ? address.port : 0;
   const identities = await swarm.identities(1);
-  const { network } = await swarm.add(identities[0], swarm.found(identities), { port });
+  const { network } = await swarm.add(identities[0], swarm.createMembership(identities), { port });
   const started = await network.start();
   await new Promise((resolve) => server.close(resolve));
   expect(started).toMatchObject({ ok: false, failure: { code: 'port-in-use' } });
   expect(started.ok ? '' : started.failure.message).toBe(`Another program has port ${port} on 127.0.0.1.`);
 });
 
-test('whoever has connected and says nothing, or speaks too late, holds up no end', async () => {
+test('incoming connections that are silent or send late do not delay stopping', async () => {
   const identities = await swarm.identities(1);
-  const { network } = await swarm.add(identities[0], swarm.found(identities));
+  const { network } = await swarm.add(identities[0], swarm.createMembership(identities));
   must(await network.start());
   const port = Number(/\/tcp\/(\d+)/.exec(network.addresses()[0] ?? '')?.[1]);
   const strangers = Array.from({ length: 20 }, () => connect(port, '127.0.0.1').on('error', () => undefined));
@@ -255,9 +255,9 @@ test('whoever has connected and says nothing, or speaks too late, holds up no en
   expect(performance.now() - began).toBeLessThan(3_000);
 });
 
-test('an address to listen on that this machine does not have is named', async () => {
+test('a listen address that this machine does not have is named in the failure', async () => {
   const identities = await swarm.identities(1);
-  const { network } = await swarm.add(identities[0], swarm.found(identities), { listenHost: '192.0.2.1' });
+  const { network } = await swarm.add(identities[0], swarm.createMembership(identities), { listenHost: '192.0.2.1' });
   expect(await network.start()).toMatchObject({
     ok: false,
     failure: { code: 'bad-input', message: 'This machine has no address 192.0.2.1.' },
@@ -266,7 +266,7 @@ test('an address to listen on that this machine does not have is named', async (
 
 test('a restart listens on the port of the last run', async () => {
   const identities = await swarm.identities(1);
-  const { network } = await swarm.add(identities[0], swarm.found(identities));
+  const { network } = await swarm.add(identities[0], swarm.createMembership(identities));
   must(await network.start());
   const before = network.addresses();
   await network.stop();

@@ -2,7 +2,7 @@ import { Socket } from 'node:net';
 import { createLibp2p } from 'libp2p';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Libp2pByteStreams } from '../../src-main/adapters/libp2p/byte-streams.ts';
-import { sharedParts } from '../../src-main/adapters/libp2p/create-node.ts';
+import { baseLibp2pConfig } from '../../src-main/adapters/libp2p/create-node.ts';
 import { ping } from '../../src-main/adapters/libp2p/liveness.ts';
 import { connectedPair, TestSwarm, until } from './libp2p-swarm.ts';
 
@@ -15,7 +15,7 @@ afterEach(async () => {
   await swarm.stop();
 });
 
-test('a small frame costs one write to a socket, and its answer one more', async () => {
+test('a small frame costs one socket write, and its reply one more', async () => {
   const [first, second] = await connectedPair(swarm);
   let answers = 0;
   const frame = Buffer.alloc(200);
@@ -29,11 +29,11 @@ test('a small frame costs one write to a socket, and its answer one more', async
     first.network.transport.send(second.identity.id, frame);
     await until(() => answers === sent, 'the answer arrives');
   }
-  // What gossip and look-ups of a young swarm write meanwhile is far less than one write per frame.
+  // The margin covers the gossip and DHT lookups of a new swarm, which take far less than one write per frame.
   expect(written.mock.calls.length).toBeLessThan(2 * frames + frames / 2);
 });
 
-test('a broadcast costs one write to a socket for each machine, and no answer', async () => {
+test('a broadcast costs one socket write per machine, and no reply', async () => {
   const [first, second] = await connectedPair(swarm);
   let heard = 0;
   second.network.broadcast.subscribe('news', () => {
@@ -41,7 +41,7 @@ test('a broadcast costs one write to a socket for each machine, and no answer', 
   });
   let said = 0;
   const say = (): void => first.network.broadcast.publish('news', Buffer.from(`number ${String(said++)}`));
-  // Nobody hears anything before the publisher knows who listens.
+  // Messages are not delivered until the publisher has learned of the subscription.
   await until(() => {
     say();
     return heard > 0;
@@ -56,11 +56,11 @@ test('a broadcast costs one write to a socket for each machine, and no answer', 
   expect(written.mock.calls.length).toBeLessThan(1.5 * messages);
 });
 
-test('a machine is asked whether it is there without a stream of its own', async () => {
+test('a liveness ping does not open a stream', async () => {
   const listen = { host: '127.0.0.1', port: 0 };
   const [asker, asked] = await Promise.all([
-    createLibp2p(sharedParts({ listen })),
-    createLibp2p(sharedParts({ listen })),
+    createLibp2p(baseLibp2pConfig({ listen })),
+    createLibp2p(baseLibp2pConfig({ listen })),
   ]);
   try {
     const connection = await asker.dial(asked.getMultiaddrs());
@@ -73,7 +73,7 @@ test('a machine is asked whether it is there without a stream of its own', async
   }
 });
 
-test('both ends know for how long an exchange is under way, however it ends', async () => {
+test('both ends track whether a stream exchange is in progress, however it ends', async () => {
   const [first, second] = await connectedPair(swarm);
   const isUnderWay = () => [
     (first.network.streams as Libp2pByteStreams).isInExchange(second.identity.id),

@@ -9,7 +9,7 @@ import type { Identity } from '../../src-main/adapters/libp2p/identity.ts';
 import { createInviter } from '../../src-main/adapters/libp2p/inviter.ts';
 import type { Inviter } from '../../src-main/adapters/libp2p/inviter.ts';
 import { joinWithLink } from '../../src-main/adapters/libp2p/join.ts';
-import type { JoinRequest } from '../../src-main/adapters/libp2p/letting-in.ts';
+import type { JoinRequest } from '../../src-main/adapters/libp2p/pairing-admission.ts';
 import { PairingChannel } from '../../src-main/adapters/libp2p/pairing-channel.ts';
 import {
   createPairingNode,
@@ -19,9 +19,15 @@ import {
 import { formatInvitation } from '../../src-main/swarm/invitation.ts';
 import type { Invitation } from '../../src-main/swarm/invitation.ts';
 import type { MembershipSet } from '../../src-main/swarm/membership-set.ts';
-import { commitmentTo, comparisonWords, freshNonce, olderSideCaution, proofOf } from '../../src-main/swarm/pairing.ts';
-import type { Comparison, PairingMessage, Transcript } from '../../src-main/swarm/pairing.ts';
-import { foundSwarm } from '../../src-main/swarm/swarm-file.ts';
+import {
+  commitmentTo,
+  comparisonWords,
+  freshNonce,
+  legacyPeerCaution,
+  computePairingProof,
+} from '../../src-main/swarm/pairing-protocol.ts';
+import type { WordComparison, PairingMessage, Transcript } from '../../src-main/swarm/pairing-protocol.ts';
+import { foundSwarm } from '../../src-main/swarm/membership-file.ts';
 import { formatReleasedInvitation } from '../fixtures/released-invitation.ts';
 import { must, quiet } from './libp2p-swarm.ts';
 
@@ -66,7 +72,7 @@ const codeOf = (result: Awaited<ReturnType<typeof join>>): string => (result.ok 
 test('a confirmed joiner becomes a member, and both screens show the same words', async () => {
   const identity = await createIdentity();
   const { link } = await open();
-  const shown: Comparison[] = [];
+  const shown: WordComparison[] = [];
   const joined = must(
     await joinWithLink(link, {
       identity,
@@ -84,19 +90,19 @@ test('a confirmed joiner becomes a member, and both screens show the same words'
   expect(requests).toMatchObject([{ member: identity.id, name: 'laptop', os: 'linux x64', role: 'worker' }]);
 });
 
-test('an invitation serves once', async () => {
+test('an invitation can be used once', async () => {
   const { link } = await open(true);
   expect([codeOf(await join(link)), codeOf(await join(link))]).toEqual(['joined', 'invitation-used']);
   expect(requests).toEqual([]);
 });
 
-const breaksSilence = async (side: Socket): Promise<void> => {
+const waitForKeepalive = async (side: Socket): Promise<void> => {
   side.setTimeout(300);
   await once(side, 'timeout');
   await once(side, 'data');
 };
 
-test('while a person thinks, both machines give signs of life, or the silent connection would be cut', async () => {
+test('both machines send heartbeats while waiting for approval, so that the idle connection is not closed', async () => {
   const { invitation } = await open();
   const port = Number(/\/tcp\/(\d+)/.exec(invitation.addresses[0] ?? '')?.[1]);
   const ask = confirm;
@@ -112,14 +118,14 @@ test('while a person thinks, both machines give signs of life, or the silent con
   onTestFinished(() => void between.close());
   confirm = async (request) => {
     // The earlier sockets belong to the joiner's TCP probe.
-    await Promise.all(sides.slice(-2).map(breaksSilence));
+    await Promise.all(sides.slice(-2).map(waitForKeepalive));
     return ask(request);
   };
   const addresses = [`/ip4/127.0.0.1/tcp/${(between.address() as AddressInfo).port}`];
   expect(codeOf(await join(formatInvitation({ ...invitation, addresses })))).toBe('joined');
 });
 
-test('an invitation for several machines serves as many, also when all come at once, and says how many came', async () => {
+test('an invitation for several machines admits exactly that many, even concurrently, and counts its uses', async () => {
   const { link } = await open(true, 12);
   const codes = await Promise.all(Array.from({ length: 12 }, async () => codeOf(await join(link))));
   expect(codes).toEqual(Array.from({ length: 12 }, () => 'joined'));
@@ -128,7 +134,7 @@ test('an invitation for several machines serves as many, also when all come at o
   expect(membership.members()).toHaveLength(13);
 });
 
-test('a machine that did not hear that it was let in may ask again with the same link', async () => {
+test('a machine that missed its admission reply may retry with the same link', async () => {
   const identity = await createIdentity();
   const { link } = await open(true);
   const again = () => joinWithLink(link, { identity, name: 'laptop', os: 'linux x64', now: () => now });
@@ -138,13 +144,13 @@ test('a machine that did not hear that it was let in may ask again with the same
   expect(codeOf(await again())).toBe('invitation-used');
 });
 
-test('used invitations do not keep from inviting more machines', async () => {
+test('used invitations do not count towards the limit of open invitations', async () => {
   for (let machine = 1; machine <= 20; machine++) expect(codeOf(await join((await open(true)).link))).toBe('joined');
   const opened = await Promise.all(Array.from({ length: 9 }, () => inviter.open({ role: 'worker', ttlMs: 60_000 })));
   expect(opened.filter(({ ok }) => ok)).toHaveLength(8);
 });
 
-test('an invitation that was taken back lets nobody in, nor who waits for an answer', async () => {
+test('a withdrawn invitation admits nobody, including a joiner that is waiting for approval', async () => {
   const asked = Promise.withResolvers<null>();
   confirm = () => {
     asked.resolve(null);
@@ -161,7 +167,7 @@ test('an invitation that was taken back lets nobody in, nor who waits for an ans
 
 const olderLink = (invitation: Invitation): string => formatReleasedInvitation({ ...invitation, swarmName: 'home' });
 
-test('a link of an older program lets in, too', async () => {
+test('a link in the format of an older version is accepted', async () => {
   const { invitation } = await open();
   expect(codeOf(await join(olderLink(invitation)))).toBe('joined');
 });
@@ -173,7 +179,7 @@ test('an expired invitation is refused by the inviter', async () => {
   expect(membership.members()).toHaveLength(1);
 });
 
-test('a wrong secret is refused, and three of them end the invitation', async () => {
+test('a wrong secret is refused, and three wrong secrets invalidate the invitation', async () => {
   const { link, invitation } = await open();
   const wrong = formatInvitation({ ...invitation, secret: '00'.repeat(16) });
   const codes = [await join(wrong), await join(wrong), await join(wrong), await join(link)].map(codeOf);
@@ -186,7 +192,7 @@ test('a wrong secret is refused, and three of them end the invitation', async ()
   expect(membership.members()).toHaveLength(1);
 });
 
-test('an invitation for another swarm or from another machine is foreign', async () => {
+test('an invitation for another swarm or from another machine is rejected as foreign', async () => {
   const { invitation } = await open();
   const stranger = await createIdentity();
   const { swarm } = must(foundSwarm(stranger, { name: 'x', founderName: 'y', now }));
@@ -198,14 +204,14 @@ test('an invitation for another swarm or from another machine is foreign', async
   ]);
 });
 
-test('a denied joiner is told so and does not get in', async () => {
+test('a denied joiner is notified and not admitted', async () => {
   answer = false;
   const { link } = await open();
   expect(codeOf(await join(link))).toBe('invitation-denied');
   expect(membership.members()).toHaveLength(1);
 });
 
-test('a truncated link is malformed, and an inviter that has stopped unreachable', async () => {
+test('a truncated link is malformed, and a stopped inviter is unreachable', async () => {
   const { link } = await open();
   await inviter.close();
   expect([codeOf(await join(link.slice(0, -3))), codeOf(await join(link))]).toEqual([
@@ -214,8 +220,11 @@ test('a truncated link is malformed, and an inviter that has stopped unreachable
   ]);
 });
 
-/** A link to the inviter by way of a relay, which is asked about each visitor that says something. */
-async function linkThrough(visit: (pass: () => void, drop: () => void) => void): Promise<string> {
+/**
+ * Returns an invitation link that goes through a TCP proxy. `visit` decides whether to pass or drop each connection
+ * that sends data.
+ */
+async function linkThroughProxy(visit: (pass: () => void, drop: () => void) => void): Promise<string> {
   const { invitation } = await open();
   const port = Number(invitation.addresses[0]?.split('/').at(-1));
   const relay = createServer((joiner) => {
@@ -232,22 +241,22 @@ async function linkThrough(visit: (pass: () => void, drop: () => void) => void):
   return formatInvitation({ ...invitation, addresses });
 }
 
-test('an inviter that is too busy to shake hands for three seconds is waited for', async () => {
-  expect(codeOf(await join(await linkThrough((pass) => setTimeout(pass, 3_000))))).toBe('joined');
+test('the joiner waits for an inviter whose handshake is delayed by three seconds', async () => {
+  expect(codeOf(await join(await linkThroughProxy((pass) => setTimeout(pass, 3_000))))).toBe('joined');
 });
 
 test.for([
   [2, 3, 'joined'],
   [Infinity, 5, 'peer-unreachable'],
-] as const)('an inviter that gives up %d handshakes is tried %d times: %s', async ([dropped, tries, code]) => {
+] as const)('an inviter that drops %d handshakes is tried %d times: %s', async ([dropped, tries, code]) => {
   let visits = 0;
-  const link = await linkThrough((pass, drop) => (++visits > dropped ? pass() : drop()));
+  const link = await linkThroughProxy((pass, drop) => (++visits > dropped ? pass() : drop()));
   expect([codeOf(await join(link)), visits]).toEqual([code, tries]);
 });
 
 const steps = { bytesMax: 1_000_000, timeoutMs: 10_000 };
 
-/** Asks with the invitation's link as a program of its own would, message by message. */
+/** Dials the inviter and returns the raw pairing channel, so that a test can act as the joiner message by message. */
 async function dialInviter(invitation: Invitation, identity: Identity, protocol: string): Promise<PairingChannel> {
   const node = await createPairingNode(identity);
   await node.start();
@@ -256,8 +265,11 @@ async function dialInviter(invitation: Invitation, identity: Identity, protocol:
   return new PairingChannel(invitation.inviter, await node.dialProtocol(targets, protocol));
 }
 
-/** An inviter that speaks as told, and the link to it. */
-async function inviteBy(protocol: string, speak: (channel: PairingChannel) => Promise<void>): Promise<Invitation> {
+/** Starts a fake inviter that runs `speak` on each pairing stream, and returns an invitation that points to it. */
+async function startScriptedInviter(
+  protocol: string,
+  speak: (channel: PairingChannel) => Promise<void>,
+): Promise<Invitation> {
   const node = await createPairingNode(founder, { listen: { host: '127.0.0.1', port: 0 } });
   await node.handle(protocol, (stream, connection) =>
     speak(new PairingChannel(nodeId(connection.remotePeer.toString()), stream)),
@@ -269,7 +281,7 @@ async function inviteBy(protocol: string, speak: (channel: PairingChannel) => Pr
   return { ...invitation, addresses };
 }
 
-test('the inviter tells its part of the words only when the joiner has told its own and proved the secret', async () => {
+test('the inviter reveals its nonce only after the joiner has sent its own and proved the secret', async () => {
   const { invitation } = await open();
   const { swarm, inviter: id, secret } = invitation;
   const identity = await createIdentity();
@@ -280,7 +292,11 @@ test('the inviter tells its part of the words only when the joiner has told its 
     if (first.type !== 'commitment') throw new Error(`it began with ${first.type}`);
     const nonces = { inviterNonce: first.commitment, joinerNonce: freshNonce() };
     const transcript = { swarm, inviter: id, joiner: identity.id, ...nonces };
-    await channel.send({ type: 'proof', proof: proofOf(known, 'joiner', transcript), nonce: nonces.joinerNonce });
+    await channel.send({
+      type: 'proof',
+      proof: computePairingProof(known, 'joiner', transcript),
+      nonce: nonces.joinerNonce,
+    });
     return { answer: await channel.receive(steps), transcript };
   };
   expect((await ask('00'.repeat(16))).answer).toMatchObject({ type: 'refused' });
@@ -291,14 +307,14 @@ test('the inviter tells its part of the words only when the joiner has told its 
   expect(requests[0]?.words).toEqual(comparisonWords(secret, { ...transcript, inviterNonce: reveal.nonce }));
 });
 
-test('a joiner goes away from an inviter that chooses its part of the words anew, and shows none', async () => {
-  const invitation = await inviteBy(pairingProtocol, async (channel) => {
+test('a joiner rejects an inviter whose nonce does not match its commitment, and shows no verification words', async () => {
+  const invitation = await startScriptedInviter(pairingProtocol, async (channel) => {
     await channel.receive(steps);
     await channel.send({ type: 'commitment', commitment: commitmentTo(freshNonce()), swarm: membership.swarm });
     await channel.receive(steps);
     await channel.send({ type: 'reveal', nonce: freshNonce() });
   });
-  const shown: Comparison[] = [];
+  const shown: WordComparison[] = [];
   const joined = await joinWithLink(formatInvitation(invitation), {
     identity: await createIdentity(),
     name: 'laptop',
@@ -309,9 +325,9 @@ test('a joiner goes away from an inviter that chooses its part of the words anew
   expect([codeOf(joined), shown]).toEqual(['invitation-foreign', []]);
 });
 
-test('a machine gets in where the inviting program is older, and is told what the words are worth', async () => {
+test('a machine can join through an older inviter, and is warned that the verification words are weaker', async () => {
   const identity = await createIdentity();
-  const invitation = await inviteBy(olderPairingProtocol, async (channel) => {
+  const invitation = await startScriptedInviter(olderPairingProtocol, async (channel) => {
     const hello = await channel.receive(steps);
     if (hello.type !== 'hello' || hello.nonce === undefined) throw new Error('older programs need its nonce now');
     const { swarm } = membership;
@@ -320,13 +336,13 @@ test('a machine gets in where the inviting program is older, and is told what th
     await channel.send({ type: 'challenge', nonce: nonces.inviterNonce });
     expect(await channel.receive(steps)).toEqual({
       type: 'proof',
-      proof: proofOf(invitation.secret, 'joiner', transcript),
+      proof: computePairingProof(invitation.secret, 'joiner', transcript),
     });
     must(membership.grant(founder, { member: channel.peer, name: hello.name, role: 'worker', now }));
-    const proof = proofOf(invitation.secret, 'inviter', transcript);
+    const proof = computePairingProof(invitation.secret, 'inviter', transcript);
     await channel.send({ type: 'admitted', proof, membership: membership.encode(), addresses: [] });
   });
-  const shown: Comparison[] = [];
+  const shown: WordComparison[] = [];
   const joined = await joinWithLink(olderLink(invitation), {
     identity,
     name: 'laptop',
@@ -335,5 +351,5 @@ test('a machine gets in where the inviting program is older, and is told what th
     now: () => now,
   });
   expect(must(joined).role).toBe('worker');
-  expect(shown).toEqual([{ words: must(joined).words, caution: olderSideCaution }]);
+  expect(shown).toEqual([{ words: must(joined).words, caution: legacyPeerCaution }]);
 });

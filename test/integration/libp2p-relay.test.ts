@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { wallTime } from '../../shared/domain/ids.ts';
 import type { Libp2pFrames } from '../../src-main/adapters/libp2p/frame-transport.ts';
-import type { Line } from '../../src-main/ports/lines.ts';
+import type { BulkConnection } from '../../src-main/ports/bulk-connections.ts';
 import { must, TestSwarm, until, type TestMember } from './libp2p-swarm.ts';
 
 const never = new AbortController().signal;
@@ -16,9 +16,9 @@ afterEach(() => swarm.stop());
 
 /** Refuses the member's incoming TCP connections for as long as it is in `firewalled`. */
 function addFirewall(member: TestMember): void {
-  const through = member.cable.through.bind(member.cable);
+  const through = member.cable.wrapUpgrader.bind(member.cable);
   firewalled.add(member);
-  member.cable.through = (upgrader) => ({
+  member.cable.wrapUpgrader = (upgrader) => ({
     ...through(upgrader),
     upgradeInbound: (connection, options) =>
       firewalled.has(member) ? Promise.reject(new Error('firewall')) : upgrader.upgradeInbound(connection, options),
@@ -28,7 +28,7 @@ function addFirewall(member: TestMember): void {
 /** A fully connected swarm whose first members are behind firewalls. */
 async function start(behindFirewalls: number, open: number): Promise<[TestMember, TestMember, ...TestMember[]]> {
   const identities = await swarm.identities(behindFirewalls + open);
-  const membership = swarm.found(identities);
+  const membership = swarm.createMembership(identities);
   for (const identity of identities) await swarm.add(identity, membership);
   const { members } = swarm;
   members.slice(0, behindFirewalls).forEach(addFirewall);
@@ -49,7 +49,7 @@ const connectionOf = (from: TestMember, to: TestMember) =>
 
 const blockBytes = 1_024 * 1_024;
 
-function openEcho(from: TestMember, to: TestMember, service: string, signal = never): Promise<Line> {
+function openEcho(from: TestMember, to: TestMember, service: string, signal = never): Promise<BulkConnection> {
   to.network.lines.handle(service, async (line) => {
     for (const block = Buffer.alloc(blockBytes); ;) {
       await line.read(block);
@@ -59,7 +59,7 @@ function openEcho(from: TestMember, to: TestMember, service: string, signal = ne
   return from.network.lines.open(to.identity.id, service, signal);
 }
 
-async function echoes(line: Line): Promise<boolean> {
+async function echoes(line: BulkConnection): Promise<boolean> {
   const [sent, received] = [randomBytes(blockBytes), Buffer.alloc(blockBytes)];
   await line.write(sent);
   await line.read(received);
@@ -68,7 +68,7 @@ async function echoes(line: Line): Promise<boolean> {
 
 async function bufferedBytes(): Promise<number> {
   setFlagsFromString('--expose-gc');
-  // Buffers are freed after the collection that finds them.
+  // Collect several times, because buffers are freed only after the garbage collection that finds them unreachable.
   for (let round = 0; round < 3; round++) await nextTurn(runInNewContext('gc()'));
   return process.memoryUsage().arrayBuffers;
 }
@@ -85,11 +85,11 @@ async function untilFramesAndGossipArrive(from: TestMember, to: TestMember): Pro
   }, 'a frame and a broadcast arrive');
 }
 
-test('members behind firewalls talk through a third, which sets no limits and keeps nothing in memory', async () => {
+test('members behind firewalls communicate through a relay, which sets no limits and does not accumulate buffers', async () => {
   const [anna, boris, relay] = await start(2, 1);
   expect([linkOf(anna, boris)?.via, linkOf(boris, anna)?.via]).toEqual([relay?.identity.id, relay?.identity.id]);
   expect(connectionOf(anna, boris)?.limits).toBeUndefined();
-  expect(await anna.network.reaches(boris.identity.id)).toBe(false);
+  expect(await anna.network.isPortReachable(boris.identity.id)).toBe(false);
   await untilFramesAndGossipArrive(anna, boris);
   const opening = new AbortController();
   const line = await openEcho(anna, boris, 'echo', opening.signal);
@@ -99,7 +99,7 @@ test('members behind firewalls talk through a third, which sets no limits and ke
   expect((await bufferedBytes()) - before).toBeLessThan(16 * blockBytes);
 });
 
-test('a direct path takes over without a disconnect, and only resumable lines are broken for it', async () => {
+test('a direct path takes over without a disconnect, and only resumable connections are closed for it', async () => {
   const [anna, boris] = await start(2, 1);
   const circuit = connectionOf(anna, boris);
   const [forward, transfer] = [await openEcho(anna, boris, 'echo'), await openEcho(anna, boris, 'resumable')];
@@ -108,7 +108,7 @@ test('a direct path takes over without a disconnect, and only resumable lines ar
   firewalled.delete(boris);
   await until(() => linkOf(anna, boris)?.via === null && linkOf(boris, anna)?.via === null, 'the path is direct');
   await expect(echoes(transfer)).rejects.toMatchObject({ failure: { code: 'peer-unreachable' } });
-  expect((await openEcho(anna, boris, 'resumable')).constructor.name).toBe('TlsLine');
+  expect((await openEcho(anna, boris, 'resumable')).constructor.name).toBe('TlsBulkConnection');
   expect(await echoes(forward)).toBe(true);
   forward.close();
   await until(() => circuit?.status !== 'open', 'the unused circuit is closed');
@@ -127,7 +127,7 @@ test('another member takes over when the relay stops', async () => {
   await untilFramesAndGossipArrive(anna, boris);
 });
 
-test('a removed member relays no longer', async () => {
+test('a removed member stops acting as a relay', async () => {
   const [anna, boris, relay = anna] = await start(2, 1);
   const line = await openEcho(anna, boris, 'echo');
   must(anna.membership.revoke(anna.identity, { member: relay.identity.id, reason: 'sold', now: wallTime(9_000) }));

@@ -5,13 +5,13 @@ import type { Result } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
 import { createIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import type { Identity } from '../../src-main/adapters/libp2p/identity.ts';
-import { NetworkCable } from '../../src-main/adapters/libp2p/network-cable.ts';
+import { SimulatedCable } from '../../src-main/adapters/libp2p/simulated-cable.ts';
 import { createSkeinNetwork } from '../../src-main/adapters/libp2p/network.ts';
 import type { SkeinNetwork } from '../../src-main/adapters/libp2p/network.ts';
 import type { Logger } from '../../src-main/ports/logger.ts';
 import { decodeMembership } from '../../src-main/swarm/membership-set.ts';
 import type { MembershipSet } from '../../src-main/swarm/membership-set.ts';
-import { foundSwarm } from '../../src-main/swarm/swarm-file.ts';
+import { foundSwarm } from '../../src-main/swarm/membership-file.ts';
 
 export const quiet: Logger = {
   debug: () => undefined,
@@ -25,16 +25,16 @@ export interface TestMember {
   readonly membership: MembershipSet;
   readonly home: string;
   readonly network: SkeinNetwork;
-  readonly cable: NetworkCable;
+  readonly cable: SimulatedCable;
 }
 
-/** Takes the value out of a result that has to be good. */
+/** Returns the value of a result, or throws if it is a failure. */
 export function must<Value>(result: Result<Value>): Value {
   if (!result.ok) throw new Error(`${result.failure.code}: ${result.failure.message}`);
   return result.value;
 }
 
-/** Waits for a condition by looking again, for a bounded time. */
+/** Polls until the condition holds, and throws after `timeoutMs`. */
 export async function until(condition: () => boolean, what: string, timeoutMs = 10_000): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   while (!condition()) {
@@ -43,21 +43,21 @@ export async function until(condition: () => boolean, what: string, timeoutMs = 
   }
 }
 
-/** Networks and folders of one test, all gone afterwards. */
+/** The libp2p networks and folders of one test. `stop` removes them all. */
 export class TestSwarm {
   readonly members: TestMember[] = [];
   readonly #homes: string[] = [];
 
   async identities(count: number): Promise<readonly [Identity, ...Identity[]]> {
     const made = await Promise.all(Array.from({ length: count }, createIdentity));
-    // In the order of their ids, so that a test knows which side opens streams.
+    // Sorted by id, so that a test knows which side opens streams.
     const [first, ...rest] = made.sort((left, right) => (left.id < right.id ? -1 : 1));
     if (first === undefined) throw new Error('a swarm needs a founder');
     return [first, ...rest];
   }
 
-  /** A founded set in which all of these are members; the first is the founder. */
-  found(identities: readonly [Identity, ...Identity[]]): MembershipSet {
+  /** Returns a membership set that contains all these identities, with the first as founder. */
+  createMembership(identities: readonly [Identity, ...Identity[]]): MembershipSet {
     const [founder, ...others] = identities;
     const set = must(foundSwarm(founder, { name: 'home', founderName: 'founder', now: wallTime(1_000) }));
     for (const [index, { id }] of others.entries()) {
@@ -73,9 +73,9 @@ export class TestSwarm {
   ): Promise<TestMember> {
     const home = options.home ?? (await mkdtemp(join(tmpdir(), 'skein-net-')));
     this.#homes.push(home);
-    // Every machine has its own copy, or they would agree without any network.
+    // Each machine gets its own copy, or they would agree without using the network.
     const own = must(decodeMembership(membership.encode()));
-    const cable = new NetworkCable();
+    const cable = new SimulatedCable();
     const network = createSkeinNetwork({
       home,
       identity,
@@ -83,7 +83,7 @@ export class TestSwarm {
       listenHost: options.listenHost ?? '127.0.0.1',
       mdns: false,
       topics: ['news'],
-      resumableLines: ['resumable'],
+      resumableServices: ['resumable'],
       logger: quiet,
       cable,
       ...(options.port === undefined ? {} : { port: options.port }),
@@ -102,7 +102,7 @@ export class TestSwarm {
 /** Two machines of one swarm, running and connected. */
 export async function connectedPair(swarm: TestSwarm): Promise<readonly [TestMember, TestMember]> {
   const identities = await swarm.identities(2);
-  const set = swarm.found(identities);
+  const set = swarm.createMembership(identities);
   for (const identity of identities) await swarm.add(identity, set);
   for (const { network } of swarm.members) must(await network.start());
   const [first, second] = swarm.members;

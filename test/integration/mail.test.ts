@@ -27,7 +27,7 @@ async function mail(node: NodeProcess, ...args: string[]): Promise<[number, stri
   return [Number(exit[0]), out, error];
 }
 
-it('messages for a machine that is off wait without a majority, arrive in order, and stay until a command has dealt with them', async () => {
+it('messages for an offline machine are queued without a majority, arrive in order, and stay until a command has handled them', async () => {
   expect((await mail(ada, 'send', 'ben', 'orders', 'one'))[0]).toBe(0);
   await ben.kill();
   const [code, , said] = await mail(ada, 'send', 'ben', 'orders', 'two');
@@ -43,7 +43,7 @@ it('messages for a machine that is off wait without a majority, arrive in order,
   expect((await mail(ben, 'peek', 'orders'))[0]).toBe(3);
 }, 90_000);
 
-it('a program reads on after its node was started again, and gets nothing twice that it has confirmed', async () => {
+it('a client resumes reading after its node restarts, and never receives a confirmed message twice', async () => {
   const [sender, reader] = await Promise.all([connect({ home: ada.home }), connect({ home: ben.home })]);
   const sent = ['one', 'two', 'three'];
   for (const body of sent) expect(await sender.send('ben', 'letters', body)).toMatchObject({ arrived: true });

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import * as z from 'zod/mini';
 import { submissionSchema } from '../../shared/contract/tasks.ts';
-import { createSkein, type Skein } from '../../src-main/compose.ts';
-import type { Call } from '../../src-main/api/services.ts';
+import { createSkein, type Skein } from '../../src-main/compose/compose.ts';
+import type { Call } from '../../src-main/api/service-interfaces.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
 
 const count = 12;
@@ -19,9 +19,9 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true, maxRetries: 5 });
 });
 
-it('a dozen machines come with one invitation, work together, and share what they know', async () => {
+it('a dozen machines join with one invitation, run a job together, and share their state', async () => {
   folder = await mkdtemp(join(tmpdir(), 'skein-many-'));
-  // In one process: a dozen of them would mostly compile.
+  // The nodes share one process, because a dozen processes would spend most of their time compiling.
   machines = await Promise.all(
     Array.from({ length: count }, (_, index) =>
       createSkein({
@@ -63,7 +63,7 @@ it('a dozen machines come with one invitation, work together, and share what the
   expect(ended.counts.succeeded).toBe(24);
   expect(ended.where.length).toBeGreaterThan(1);
 
-  // An owner wants the machine back while it works for another, and then leaves it.
+  // An owner's sharing hours suspend another member's running task, and clearing the hours resumes it.
   const [, lender] = machines as [Skein, Skein];
   const long = await founder.services.tasks.submit(
     z.parse(submissionSchema, { argv: ['sleep', '60'], cwd, on: 'machine-1' }),

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { valueOf } from '../../shared/domain/failure.ts';
+import { unwrapResult } from '../../shared/domain/failure.ts';
 import { ChildProcessRunner } from '../../src-main/adapters/process/child-process-runner.ts';
 import type { ProcessExit, ProcessRequest } from '../../src-main/ports/process-runner.ts';
 
@@ -25,29 +25,32 @@ async function run(argv: readonly string[], changes: Partial<ProcessRequest> = {
   const env = { PATH: process.env['PATH'] ?? '/usr/bin:/bin' };
   const paths = { cwd: dir, stdoutPath: join(dir, name), stderrPath: join(dir, `${name}.err`) };
   const started = await runner.start({ argv, env, ...paths, outputBytesMax: 10_000, timeoutMs: 20_000, ...changes });
-  return valueOf(started).exit;
+  return unwrapResult(started).exit;
 }
 const written = async (name = 'out'): Promise<string> => (await readFile(join(dir, name), 'utf8')).trim();
 
-/** Programs of which one, `tail`, holds on to so many megabytes while what follows runs. */
-const keeping = (megabytes: number, then: string): readonly string[] => [
+/** Returns the argv of a pipeline in which `tail` holds `megabytes` of memory while the command `then` runs. */
+const allocateInChild = (megabytes: number, then: string): readonly string[] => [
   'sh',
   '-c',
   `(head -c ${megabytes * megabyte} /dev/zero; ${then}) | tail -c 1G > /dev/null`,
 ];
 
-/** A shell that holds them itself, as do all that it begins; it takes a second for 20 of them. */
-const holding = (megabytes: number, then: string): readonly string[] => [
+/**
+ * Returns the argv of a shell that holds `megabytes` itself, shared with its forks, while `then` runs. Allocating takes
+ * about a second per 20 MB.
+ */
+const allocateInShell = (megabytes: number, then: string): readonly string[] => [
   'bash',
   '-c',
   `held=$(head -c ${megabytes * megabyte} /dev/zero | tr '\\0' x); ${then}`,
 ];
 
 it.runIf(onLinux)(
-  'a program that takes more memory than it may is ended with all that it started, and others go on',
+  'a process that exceeds its memory limit is killed with its children, and others keep running',
   async () => {
-    const other = run(keeping(20, 'sleep 1'), { memoryBytes: 400 * megabyte }, 'other');
-    const exit = await run(['bash', '-c', '"$@"; echo went on', '-', ...keeping(200, 'sleep 20')], {
+    const other = run(allocateInChild(20, 'sleep 1'), { memoryBytes: 400 * megabyte }, 'other');
+    const exit = await run(['bash', '-c', '"$@"; echo went on', '-', ...allocateInChild(200, 'sleep 20')], {
       memoryBytes: 100 * megabyte,
     });
     expect(exit).toMatchObject({ type: 'over-memory' });
@@ -57,15 +60,15 @@ it.runIf(onLinux)(
   },
 );
 
-it.runIf(onLinux)('memory that processes share counts once, and what they took at most is known', async () => {
-  // Where a look takes long, as on a busy computer, the next comes a second or two later.
+it.runIf(onLinux)('memory shared between processes counts once, and peak usage is reported', async () => {
+  // The forks live for 3 s because a slow poll, as on a busy computer, delays the next one by a second or two.
   const forks = Array.from({ length: 6 }, () => '(sleep 3; :) &').join(' ');
-  const exit = await run(holding(100, `${forks} wait`), { memoryBytes: 500 * megabyte });
+  const exit = await run(allocateInShell(100, `${forks} wait`), { memoryBytes: 500 * megabyte });
   expect(exit).toMatchObject({ type: 'exited', exitCode: 0 });
   expect(exit.peakBytes).toBeGreaterThan(100 * megabyte);
 });
 
-it.runIf(onLinux && availableParallelism() > 1)('a program counts only the cores that it is to use', async () => {
+it.runIf(onLinux && availableParallelism() > 1)('a process sees only the cores assigned to it', async () => {
   const processors = 'grep Cpus_allowed_list /proc/self/status';
   const [one, other] = ['one', 'other'].map((name) =>
     run(['sh', '-c', `sleep 0.2; ${processors}`], { cores: 1 }, name),
@@ -79,17 +82,20 @@ it.runIf(onLinux && availableParallelism() > 1)('a program counts only the cores
 });
 
 it.runIf(onLinux && availableParallelism() > 1)(
-  'programs that share a part of the machine get no more of it together',
+  'processes that share a resource allowance are limited to it together',
   async () => {
     const part = { cores: 1, memoryBytes: 400 * megabyte };
     const processors = 'grep Cpus_allowed_list /proc/self/status';
     const [one, other] = ['one', 'other'].map((name) => run(['sh', '-c', `sleep 0.2; ${processors}`], { part }, name));
     await Promise.all([one, other]);
     expect(await written('one')).toBe(await written('other'));
-    expect(await run(keeping(450, 'sleep 3'), { part })).toMatchObject({ type: 'over-memory', isShared: false });
-    const alone = run(keeping(450, 'sleep 3'), {}, 'alone');
+    expect(await run(allocateInChild(450, 'sleep 3'), { part })).toMatchObject({
+      type: 'over-memory',
+      isShared: false,
+    });
+    const alone = run(allocateInChild(450, 'sleep 3'), {}, 'alone');
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
-    const exits = await Promise.all(names.map((name) => run(keeping(75, 'sleep 3'), { part }, name)));
+    const exits = await Promise.all(names.map((name) => run(allocateInChild(75, 'sleep 3'), { part }, name)));
     const over = exits.filter((exit) => exit.type === 'over-memory');
     expect(over.length).toBeGreaterThan(0);
     expect(over.every(({ isShared }) => isShared)).toBe(true);
@@ -98,7 +104,7 @@ it.runIf(onLinux && availableParallelism() > 1)(
   },
 );
 
-it('a program that is not there is said to be so also where it is to be bound to some cores', async () => {
+it('a missing executable is reported as not found, also with CPU affinity', async () => {
   const env = { PATH: process.env['PATH'] ?? '/usr/bin:/bin' };
   const paths = { cwd: dir, stdoutPath: join(dir, 'out'), stderrPath: join(dir, 'err') };
   const request = { argv: ['no-such-program'], env, ...paths, outputBytesMax: 10_000, timeoutMs: null, cores: 1 };

@@ -13,7 +13,7 @@ it.each([
   ['not-found', { kind: 'running', process: null }],
   ['unsupported-version', { kind: 'running', process: null }],
   ['internal', { kind: 'restarting' }],
-] as const)('the desktop app takes a node that answers %s for %o', async (code, expected) => {
+] as const)('the desktop app treats a node that responds with %s as %o', async (code, expected) => {
   const home = await mkdtemp(join(tmpdir(), 'skein-supervisor-'));
   const services = fakeServices({});
   const process = () => Promise.reject(new FailureError({ code, message: 'no answer' }));

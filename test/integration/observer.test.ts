@@ -14,7 +14,7 @@ afterEach(async () => {
   [guest, swarm] = [null, null];
 });
 
-it('a machine that was invited as an observer sees all and changes nothing, and is told why', async () => {
+it('an observer can read everything, and its writes are refused with a reason', async () => {
   swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada'] });
   const [ada] = swarm.nodes;
   if (ada === undefined) throw new Error('a machine was asked for');
@@ -63,7 +63,7 @@ it('a machine that was invited as an observer sees all and changes nothing, and 
   expect((await ada.api.locks.show({ name: 'door' })).view.holders).toHaveLength(1);
   expect((await ada.api.tasks.show({ selector: String(job) })).view.job.counts.cancelled).toBe(0);
 
-  // Looking on is not working for others, also where its owner would have it so.
+  // An observer never runs other members' tasks, even if its owner's policy accepts them.
   await api.policy.set({ accepts: { from: 'everyone' } });
   const { machines } = await ada.api.tasks.preview(work);
   expect(machines.filter(({ able }) => able).map(({ node }) => node.name)).toEqual(['ada']);

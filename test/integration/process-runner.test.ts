@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { valueOf } from '../../shared/domain/failure.ts';
+import { unwrapResult } from '../../shared/domain/failure.ts';
 import { readOutput, readTail } from '../../src-main/adapters/disk/output-reader.ts';
 import { ChildProcessRunner } from '../../src-main/adapters/process/child-process-runner.ts';
-import { endTree } from '../../src-main/adapters/process/guarded-trees.ts';
-import { birthOf, liveProcesses } from '../../src-main/adapters/process/process-tree.ts';
+import { terminateTree } from '../../src-main/adapters/process/guarded-trees.ts';
+import { processStartTime, liveProcesses } from '../../src-main/adapters/process/process-tree.ts';
 import type { ProcessExit, ProcessRequest, RunningProcess } from '../../src-main/ports/process-runner.ts';
 
 const runnerUrl = new URL('../../src-main/adapters/process/child-process-runner.ts', import.meta.url).href;
@@ -58,7 +58,7 @@ async function eventually(what: string, holds: () => Promise<boolean> | boolean)
   }
 }
 
-/** Process ids that programs wrote, one per line, to `pids`. */
+/** Waits until the test processes have written `count` process ids to the file `pids`, one per line, and returns them. */
 async function writtenPids(count: number): Promise<readonly number[]> {
   let pids: readonly number[] = [];
   await eventually(`${String(count)} processes run`, async () => {
@@ -76,21 +76,21 @@ const alive = (pids: readonly number[]): readonly number[] =>
     .map((one) => one.pid)
     .filter((pid) => pids.includes(pid));
 
-/** Its state as one letter, and the process that started it. */
+/** Returns the fields of `/proc/<pid>/stat` after the command name: first the state letter, then the parent's pid. */
 async function statusOf(pid: number): Promise<readonly string[]> {
   const status = await readFile(`/proc/${String(pid)}/stat`, 'latin1');
   return status.slice(status.lastIndexOf(')') + 2).split(' ');
 }
 const helperOf = async ({ pid }: RunningProcess): Promise<number> => Number((await statusOf(pid))[1]);
-const allStand = async (pids: readonly number[]): Promise<boolean> =>
+const allSuspended = async (pids: readonly number[]): Promise<boolean> =>
   (await Promise.all(pids.map(async (pid) => (await statusOf(pid))[0]))).every((state) => state === 'T');
 
-/** A program with a child of its own, and a grandchild in a session of its own that ignores polite requests. */
+/** A script that starts a child, and another descendant that has its own session and ignores SIGTERM. */
 const family =
   'echo $$ >> pids; (echo $BASHPID >> pids; exec sleep 60) & setsid bash -c \'trap "" TERM; echo $$ >> pids; while :; do sleep 1; done\' & wait';
 
-describe('a program', () => {
-  it('ends with its own exit code, its output in its files', async () => {
+describe('a process', () => {
+  it('reports its exit code, and writes its output to its files', async () => {
     expect(await run(['sh', '-c', 'echo to out; echo to err >&2; exit 3'])).toMatchObject({
       type: 'exited',
       exitCode: 3,
@@ -99,17 +99,17 @@ describe('a program', () => {
     expect(await readFile(join(dir, 'err'), 'utf8')).toBe('to err\n');
   });
 
-  it('that writes to both streams in turn leaves a note of the order', async () => {
+  it('that alternates between stdout and stderr has the order recorded', async () => {
     const until = (file: string): string => `until grep -qs x ${file}; do sleep 0.01; done`;
     await run(['sh', '-c', `echo x; ${until('out')}; echo x >&2; ${until('err')}; echo more`]);
     expect(await readFile(join(dir, 'out.order'), 'utf8')).toBe('out 2\nerr 2\n');
   });
 
-  it('that a signal ends is reported with the name of the signal', async () => {
+  it('that is killed by a signal is reported with the name of the signal', async () => {
     expect(await run(['sh', '-c', 'kill -USR1 $$'])).toMatchObject({ type: 'signalled', signal: 'SIGUSR1' });
   });
 
-  it('sees the given environment, the mark of its tree and nothing else, and an empty input', async () => {
+  it('gets only the given environment and its tree marker, and an empty stdin', async () => {
     expect(await run(['env'], { env: { PATH: '/usr/bin:/bin', GREETING: 'hello there' } })).toMatchObject({
       exitCode: 0,
     });
@@ -121,7 +121,7 @@ describe('a program', () => {
     expect(await run(['cat'])).toMatchObject({ type: 'exited', exitCode: 0 });
   });
 
-  it('reads a file or bytes as they come, asked for only as it takes them, and need not read them all', async () => {
+  it('reads stdin from a file or a stream with backpressure, and need not read all of it', async () => {
     await writeFile(join(dir, 'in'), 'from a file');
     await run(['cat'], { input: join(dir, 'in') });
     expect(await readFile(join(dir, 'out'), 'utf8')).toBe('from a file');
@@ -144,7 +144,7 @@ describe('a program', () => {
     expect(asked).toBeLessThan(10);
   });
 
-  it('ends when its input breaks', async () => {
+  it('is killed when its input stream fails', async () => {
     const broken = async function* (): AsyncGenerator<Uint8Array> {
       yield Buffer.from('half');
       throw new Error('the other half is gone');
@@ -152,7 +152,7 @@ describe('a program', () => {
     expect(await run(['cat'], { input: broken() })).toMatchObject({ type: 'killed' });
   });
 
-  it('that does not exist, may not be executed or has no folder is refused with the reason', async () => {
+  it('that does not exist, is not executable or has no working folder is refused with the reason', async () => {
     await writeFile(join(dir, 'plain'), 'text', { mode: 0o644 });
     expect(await runner.start(request(['no-such-program']))).toMatchObject({ failure: { code: 'not-found' } });
     expect(await runner.start(request([join(dir, 'plain')]))).toMatchObject({ failure: { code: 'not-authorised' } });
@@ -161,18 +161,18 @@ describe('a program', () => {
     });
   });
 
-  it('that writes more than its limit runs to its end, and its beginning and its end are kept', async () => {
+  it('that exceeds its output limit runs to completion, and the head and tail of its output are retained', async () => {
     const outputBytesMax = 80_000;
     const written = Array.from({ length: 400_000 }, (_, line) => `${String(line)}\n`).join('');
     expect(await run(['seq', '0', '399999'], { outputBytesMax })).toMatchObject({ type: 'exited', exitCode: 0 });
     const path = join(dir, 'out');
-    const first = valueOf(await readOutput(path, 0, 1_000_000));
+    const first = unwrapResult(await readOutput(path, 0, 1_000_000));
     expect(Buffer.from(first.bytes).toString()).toBe(written.slice(0, 30_000));
-    const last = valueOf(await readTail(path, 40_000));
+    const last = unwrapResult(await readTail(path, 40_000));
     expect(last).toMatchObject({ totalBytes: written.length, nextOffset: written.length });
     expect(Buffer.from(last.bytes).toString()).toBe(written.slice(-40_000));
-    // Whoever reads on from the beginning is told where the rest goes on.
-    const next = valueOf(await readOutput(path, first.nextOffset, 10));
+    // A reader that continues after the head gets the offset at which the retained output resumes.
+    const next = unwrapResult(await readOutput(path, first.nextOffset, 10));
     expect(next.offset).toBeGreaterThan(written.length - outputBytesMax);
     expect(Buffer.from(next.bytes).toString()).toBe(written.slice(next.offset, next.offset + 10));
     const files = (await readdir(dir)).filter((name) => name.startsWith('out'));
@@ -180,15 +180,15 @@ describe('a program', () => {
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThanOrEqual(outputBytesMax);
   });
 
-  it('waits for whoever follows it, who gets every byte of much more than is kept', async () => {
+  it('waits for a follower, which receives every byte even beyond the output limit', async () => {
     const program = await start(['seq', '0', '399999'], { outputBytesMax: 80_000, isFollowed: true });
     const parts: Uint8Array[] = [];
     let over = false;
     void program.exit.then(() => (over = true));
     for (let offset = 0; ;) {
       const wasOver = over;
-      runner.heed(join(dir, 'out'), offset);
-      const piece = valueOf(await readOutput(join(dir, 'out'), offset, 50_000, wasOver ? 0 : 60));
+      runner.acknowledgeOutput(join(dir, 'out'), offset);
+      const piece = unwrapResult(await readOutput(join(dir, 'out'), offset, 50_000, wasOver ? 0 : 60));
       expect(piece.offset).toBe(offset);
       offset = piece.nextOffset;
       parts.push(piece.bytes);
@@ -201,14 +201,14 @@ describe('a program', () => {
 });
 
 describe.runIf(onLinux)('a process tree', () => {
-  it('ends whole at its timeout', async () => {
+  it('is killed entirely at its timeout', async () => {
     const program = await start(['bash', '-c', family], { timeoutMs: 1_500 });
     const pids = await writtenPids(3);
     expect(await program.exit).toMatchObject({ type: 'timed-out' });
     expect(alive(pids)).toEqual([]);
   });
 
-  it('ends whole when it is killed, a grandchild in its own session included', async () => {
+  it('is killed entirely, including a grandchild in its own session', async () => {
     const program = await start(['bash', '-c', family]);
     const pids = await writtenPids(3);
     expect(alive(pids)).toHaveLength(3);
@@ -218,16 +218,19 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(alive(pids)).toEqual([]);
   });
 
-  it('stands still whole while it is held, and goes on', async () => {
+  it('is suspended and resumed as a whole', async () => {
     const program = await start(['bash', '-c', family]);
     const pids = await writtenPids(3);
     program.hold(true);
-    await eventually('all stand still', () => allStand(pids));
+    await eventually('all stand still', () => allSuspended(pids));
     program.hold(false);
-    await eventually('they go on', async () => !(await allStand(pids.slice(0, 1))) && !(await allStand(pids.slice(2))));
+    await eventually(
+      'they go on',
+      async () => !(await allSuspended(pids.slice(0, 1))) && !(await allSuspended(pids.slice(2))),
+    );
   });
 
-  it('that is held still hears that it is to end, and has its time for that', async () => {
+  it('that is suspended still receives SIGTERM and gets its grace period', async () => {
     const program = await start([
       'bash',
       '-c',
@@ -235,19 +238,19 @@ describe.runIf(onLinux)('a process tree', () => {
     ]);
     const pids = await writtenPids(1);
     program.hold(true);
-    await eventually('it stands still', () => allStand(pids));
+    await eventually('it stands still', () => allSuspended(pids));
     program.kill(5_000);
     expect(await program.exit).toMatchObject({ type: 'killed' });
     expect(await readFile(join(dir, 'out'), 'utf8')).toBe('bye\n');
   });
 
-  it('that yields has a low priority, and so has what it starts', async () => {
+  it('that yields runs at low priority, as do its children', async () => {
     await run(['sh', '-c', 'until [ "$(nice)" = 10 ]; do :; done; nice'], { yields: true });
     expect(await readFile(join(dir, 'out'), 'utf8')).toBe('10\n');
   });
 
   it.skipIf(!existsSync('/proc/self/autogroup'))(
-    'that yields and stays has a low priority between sessions',
+    'that yields and keeps running gets a low autogroup priority',
     async () => {
       const script = 'until grep -q "nice 10" /proc/self/autogroup; do sleep 0.01; done';
       expect(await run(['sh', '-c', script], { yields: true, timeoutMs: 10_000 })).toMatchObject({ exitCode: 0 });
@@ -260,12 +263,12 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(await readFile(join(dir, 'out'), 'utf8')).toBe('1000\n');
   });
 
-  it('is known to be silent where neither stream has a byte', async () => {
+  it('is reported as silent only if both streams are empty', async () => {
     const exits = [await run(['true']), await run(['echo']), await run(['sh', '-c', 'echo >&2'])];
     expect(exits.map(({ isSilent }) => isSilent)).toEqual([true, false, false]);
   });
 
-  it('does not outlive its program', async () => {
+  it('does not outlive its root process', async () => {
     const program = await start([
       'bash',
       '-c',
@@ -275,7 +278,7 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(alive(await writtenPids(1))).toEqual([]);
   });
 
-  it('leaves no zombie of what has lost its parent, and does not cost another program its own', async () => {
+  it('reaps orphaned zombies, and does not kill the orphans of another tree', async () => {
     const lasting = await start(['sh', '-c', '(sleep 60 & echo $! >> pids); (true & echo $! >> pids); exec sleep 60']);
     const [orphan = 0, ended = 0] = await writtenPids(2);
     await eventually('the ended one is gone', () => !existsSync(`/proc/${ended}`));
@@ -286,7 +289,7 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(alive([orphan])).toEqual([]);
   });
 
-  it('that wipes its environment is still found by its session', async () => {
+  it('that clears its environment is still found by its session', async () => {
     const program = await start([
       'bash',
       '-c',
@@ -298,7 +301,7 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(alive(pids)).toEqual([]);
   });
 
-  it('dies with the process that owns it, even when that is killed outright', async () => {
+  it('dies with the owning process, even when that gets SIGKILL', async () => {
     const script = join(dir, 'owner.ts');
     await writeFile(
       script,
@@ -313,7 +316,7 @@ describe.runIf(onLinux)('a process tree', () => {
     await eventually('the tree is gone', () => alive(pids).length === 0);
   });
 
-  it('is reported as killed when the helper dies, and the next program starts through a new helper', async () => {
+  it('is reported as killed when the helper dies, and the next process starts through a new helper', async () => {
     const program = await start(['bash', '-c', family]);
     const pids = await writtenPids(3);
     process.kill(await helperOf(program), 'SIGKILL');
@@ -322,7 +325,7 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(await run(['true'])).toMatchObject({ type: 'exited', exitCode: 0 });
   });
 
-  it('ends in time when the process that owns it hangs, as do the programs of others that it guards', async () => {
+  it('is killed in time when the owning process hangs, as are the external processes that it guards', async () => {
     const script = join(dir, 'owner.ts');
     await writeFile(
       script,
@@ -349,9 +352,9 @@ describe.runIf(onLinux)('a process tree', () => {
     owner.kill('SIGKILL');
   });
 
-  it('goes on after the lease where it needs no agreement of the swarm', async () => {
+  it('outlives the lease if it does not depend on consensus', async () => {
     const [bound, free] = [undefined, true].map(async (outlivesLease) =>
-      valueOf(await runner.start(request(['sleep', '60'], { outlivesLease }))),
+      unwrapResult(await runner.start(request(['sleep', '60'], { outlivesLease }))),
     );
     runner.rely(() => 50, 50);
     expect(await (await bound)?.exit).toMatchObject({ type: 'killed' });
@@ -361,7 +364,7 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(await other?.exit).toMatchObject({ type: 'killed' });
   });
 
-  it('ends although the helper hangs, and the next program starts through a new helper', async () => {
+  it('is killed although the helper hangs, and the next process starts through a new helper', async () => {
     const program = await start(['bash', '-c', family]);
     const pids = await writtenPids(3);
     process.kill(await helperOf(program), 'SIGSTOP');
@@ -371,26 +374,26 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(await run(['true'])).toMatchObject({ type: 'exited', exitCode: 0 });
   });
 
-  it('is not taken for a stranger that has its number by now', async () => {
+  it('is not confused with an unrelated process that has reused its pid', async () => {
     const stranger = spawn('sleep', ['60'], { detached: true, stdio: 'ignore' });
     const pid = stranger.pid ?? 0;
     const tree = { pid, mark: 'lock-x.1.', isAsked: false };
-    await endTree({ ...tree, birth: '1' }, 0);
+    await terminateTree({ ...tree, birth: '1' }, 0);
     expect(alive([pid])).toEqual([pid]);
-    await endTree({ ...tree, birth: birthOf(pid) }, 0);
+    await terminateTree({ ...tree, birth: processStartTime(pid) }, 0);
     expect(alive([pid])).toEqual([]);
   });
 
-  it('ends by its mark when nobody has said yet which process leads it', async () => {
+  it('is killed by its marker while its root pid is still unknown', async () => {
     const mark = 'lock-x.2.';
     const env = { ...process.env, SKEIN_TREE: `another,${mark}` };
     spawn('bash', ['-c', family], { cwd: dir, env, detached: true, stdio: 'ignore' });
     const pids = await writtenPids(3);
-    await endTree({ pid: 0, mark, birth: '', isAsked: false }, 0);
+    await terminateTree({ pid: 0, mark, birth: '', isAsked: false }, 0);
     await eventually('the tree is gone', () => alive(pids).length === 0);
   });
 
-  it('left behind by an earlier run of the same state folder is ended by the next one', async () => {
+  it('left behind by an earlier run with the same state folder is killed by the next run', async () => {
     const program = await start(['sleep', '60']);
     const next = new ChildProcessRunner({ stateDir: dir });
     expect(await program.exit).toMatchObject({ type: 'signalled', signal: 'SIGKILL' });
@@ -398,8 +401,8 @@ describe.runIf(onLinux)('a process tree', () => {
   });
 });
 
-describe('many programs', () => {
-  it('that follow brief silent ones lose no output, leave nothing behind and can be ended', async () => {
+describe('many processes', () => {
+  it('that follow short silent ones lose no output, leave nothing behind and can be killed', async () => {
     const afterSilence = async (script: string): Promise<RunningProcess> => {
       for (let turn = 0; turn < 3; turn++) await run(['true']);
       return start(['sh', '-c', script], { outputBytesMax: 1_000_000 });
@@ -419,11 +422,12 @@ describe('many programs', () => {
     expect(await long.exit).toMatchObject({ type: 'killed' });
   });
 
-  it.runIf(onLinux)('that are still being started when their owner goes do not stay', async () => {
-    // The helper alone: a runner that lives on would end what that has missed.
+  it.runIf(onLinux)('that are still starting when their owner exits do not survive', async () => {
+    // Test the helper without a runner, because a live runner would kill whatever the helper missed.
     const mark = `late-${String(process.pid)}.`;
     const program = fileURLToPath(new URL('spawn-helper.ts', runnerUrl));
-    // Its only thread is taken when the orders come, so that none has begun before it looks for what to end.
+    // Occupy the helper's only pool thread when the requests arrive, so that no process has started by the time the
+    // helper looks for processes to kill.
     const takeThread = `process.stdin.once('data', () => process.getBuiltinModule('crypto').pbkdf2('', '', 2e6, 32, 'sha256', () => {}))`;
     const helper = spawn(process.execPath, ['--import', `data:text/javascript,${takeThread}`, program, mark], {
       env: { ...process.env, UV_THREADPOOL_SIZE: '1' },
@@ -438,7 +442,7 @@ describe('many programs', () => {
     expect(liveProcesses().filter(({ marks }) => marks.some((each) => each.startsWith(mark)))).toEqual([]);
   });
 
-  it('start one after the other and side by side', async () => {
+  it('start sequentially and in parallel', async () => {
     const count = 300;
     const from = performance.now();
     let left = count;

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { findProgram } from '../../scripts/programs.ts';
+import { findSystemTool } from '../../scripts/system-tools.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
 
@@ -40,8 +40,8 @@ except SkeinError as error:
     print(error.code, error)
 `;
 
-it.skipIf(findProgram('python3') === null)(
-  'programs in Python go on with jobs and queues when the node was started again, and know that a lock is lost',
+it.skipIf(findSystemTool('python3') === null)(
+  'Python clients resume jobs and queues after a node restart, and detect a lost lock',
   async () => {
     const swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada'] });
     const [ada] = swarm.nodes;

@@ -38,7 +38,7 @@ function skein(node: NodeProcess, ...args: string[]): ChildProcessWithoutNullStr
   return child;
 }
 
-async function say(node: NodeProcess, input: string, ...args: string[]): Promise<[number, string, string]> {
+async function runQueueCommand(node: NodeProcess, input: string, ...args: string[]): Promise<[number, string, string]> {
   const child = skein(node, ...args);
   child.stdin.end(input);
   const [exit, out, error] = await Promise.all([once(child, 'exit'), text(child.stdout), text(child.stderr)]);
@@ -47,26 +47,28 @@ async function say(node: NodeProcess, input: string, ...args: string[]): Promise
 
 const countsOf = async (node: NodeProcess, queue: string) => (await node.api.queues.show({ queue })).queue;
 
-it('programs on two machines share the messages of a third, and a failure is kept with its reason', async () => {
+it('consumers on two machines share the messages from a third, and a failed message is retained with its reason', async () => {
   const lines = Array.from({ length: 12 }, (_, at) => `letter ${at}`);
   expect(
-    (await say(nodeAt(0), [...lines, 'bad'].join('\n'), 'put', 'letters', '--each-line', '--retries', '0'))[0],
+    (
+      await runQueueCommand(nodeAt(0), [...lines, 'bad'].join('\n'), 'put', 'letters', '--each-line', '--retries', '0')
+    )[0],
   ).toBe(0);
   const work = ['take', 'letters', '--until-empty', '--', process.execPath, '-e', workSource];
-  const results = await Promise.all([say(nodeAt(1), '', ...work), say(nodeAt(2), '', ...work)]);
+  const results = await Promise.all([runQueueCommand(nodeAt(1), '', ...work), runQueueCommand(nodeAt(2), '', ...work)]);
   expect(results.map(([code]) => code)).toEqual([0, 0]);
   const done = results.flatMap(([, out]) => out.split('\n').filter((line) => line !== ''));
   expect(done.toSorted()).toEqual(lines.toSorted());
   expect(await countsOf(nodeAt(0), 'letters')).toMatchObject({ done: 12, failed: 1, ready: 0 });
-  const [, shown] = await say(nodeAt(0), '', 'show', 'letters');
+  const [, shown] = await runQueueCommand(nodeAt(0), '', 'show', 'letters');
   expect(shown).toMatch(/failed +bad +1 of 1 .*exit code 3/);
-  expect((await say(nodeAt(0), '', 'retry', 'letters'))[2]).toContain('1 of “letters”');
-  expect((await say(nodeAt(0), '', 'take', 'letters'))[1]).toBe('bad\n');
+  expect((await runQueueCommand(nodeAt(0), '', 'retry', 'letters'))[2]).toContain('1 of “letters”');
+  expect((await runQueueCommand(nodeAt(0), '', 'take', 'letters'))[1]).toBe('bad\n');
   const slow = ['--timeout', '500ms', '--until-empty', '--', process.execPath, '-e', 'setInterval(() => 0, 1_000)'];
   await nodeAt(0).api.queues.put({ queue: 'letters', messages: [{ body: 'endless', retries: 0 }] });
-  expect((await say(nodeAt(0), '', 'take', 'letters', ...slow))[0]).toBe(0);
-  expect((await say(nodeAt(0), '', 'show', 'letters'))[1]).toMatch(/failed +endless .*took over 500 ms/);
-  expect((await say(nodeAt(0), '', 'purge', 'letters'))[0]).toBe(0);
+  expect((await runQueueCommand(nodeAt(0), '', 'take', 'letters', ...slow))[0]).toBe(0);
+  expect((await runQueueCommand(nodeAt(0), '', 'show', 'letters'))[1]).toMatch(/failed +endless .*took over 500 ms/);
+  expect((await runQueueCommand(nodeAt(0), '', 'purge', 'letters'))[0]).toBe(0);
   expect((await nodeAt(1).api.queues.list()).view.queues).toEqual([]);
 }, 120_000);
 
@@ -76,7 +78,7 @@ const workSource = `
   console.log(message);
 `;
 
-it('a message whose machine is killed goes to another, and the late word is refused', async () => {
+it('a message is redelivered when the machine of its consumer is killed, and a late acknowledgement is refused', async () => {
   const [ada, ben, cleo] = [nodeAt(0), nodeAt(1), nodeAt(2)];
   await ada.api.queues.put({ queue: 'parcels', messages: [{ body: 'one' }] });
   const leaving = new AbortController();
@@ -98,21 +100,31 @@ it('a message whose machine is killed goes to another, and the late word is refu
   await until('cleo to be back', waitMs, async () => ((await countsOf(cleo, 'parcels')).taken === 1 ? true : null));
 }, 120_000);
 
-it('a message of any size and bytes outlives the machine that put it, and leaves the disks when it is done', async () => {
+it('a large or binary message outlives the machine that put it, and its copies are deleted when it is done', async () => {
   const [ada, ben, cleo] = [nodeAt(0), nodeAt(1), nodeAt(2)];
   const film = randomBytes(5_000_000);
   const path = join(cleo.home, 'film');
   await writeFile(path, film);
-  expect((await say(cleo, '', 'put', 'films', '--file', path))[0]).toBe(0);
-  expect((await say(cleo, `letter\n${'x'.repeat(20_000)}`, 'put', 'films'))[0]).toBe(0);
+  expect((await runQueueCommand(cleo, '', 'put', 'films', '--file', path))[0]).toBe(0);
+  expect((await runQueueCommand(cleo, `letter\n${'x'.repeat(20_000)}`, 'put', 'films'))[0]).toBe(0);
   const promisedBy = ({ home }: NodeProcess) => readdir(join(home, 'copies')).catch(() => []);
   const promised = async () => (await Promise.all([ada, ben].map(promisedBy))).flat();
   expect(await promised()).toHaveLength(2);
   await cleo.kill();
-  const [, shown] = await say(ada, '', 'show', 'films');
+  const [, shown] = await runQueueCommand(ada, '', 'show', 'films');
   expect(shown).toMatch(/ready +\(4\.8 MiB\).*\n.*ready +letter \(19\.5 KiB\)/);
   const digest = `process.stdin.pipe(require('node:crypto').createHash('sha256').setEncoding('hex')).pipe(process.stdout)`;
-  const [code, digests] = await say(ben, '', 'take', 'films', '--until-empty', '--', process.execPath, '-e', digest);
+  const [code, digests] = await runQueueCommand(
+    ben,
+    '',
+    'take',
+    'films',
+    '--until-empty',
+    '--',
+    process.execPath,
+    '-e',
+    digest,
+  );
   expect(code).toBe(0);
   const hashOf = (bytes: string | Buffer): string => createHash('sha256').update(bytes).digest('hex');
   expect(digests).toBe(hashOf(film) + hashOf(`letter\n${'x'.repeat(20_000)}`));
@@ -120,7 +132,7 @@ it('a message of any size and bytes outlives the machine that put it, and leaves
   await cleo.start();
 }, 120_000);
 
-it('a large message leaves the disks though it was in the queue for a moment, or never for its key', async () => {
+it('the copies of a large message are deleted if it is purged right away or rejected as a duplicate key', async () => {
   const [ada, ben] = [nodeAt(0), nodeAt(1)];
   const put = (key: string) => ben.api.queues.put({ queue: 'stills', messages: [{ body: key.repeat(20_000), key }] });
   const kept = async () =>
@@ -134,12 +146,12 @@ it('a large message leaves the disks though it was in the queue for a moment, or
   await until('the copies to be let go', waitMs, async () => ((await keptSince()).length === 0 ? true : null));
 }, 90_000);
 
-interface Told {
+interface ResultMessage {
   readonly task: number;
   readonly files: readonly string[];
 }
 
-it('a job makes a task of each message, whatever its size, tells another queue of each, and gives back what failed', async () => {
+it('a job runs one task per message of any size, posts each result to another queue, and returns failed messages', async () => {
   const [ada, ben] = [nodeAt(0), nodeAt(1)];
   const bodies = ['good\n', `good\n${'x'.repeat(50_000)}`, 'bad\n'];
   await ben.api.queues.put({ queue: 'orders', messages: bodies.map((body) => ({ body, retries: 0 })) });
@@ -174,7 +186,7 @@ it('a job makes a task of each message, whatever its size, tells another queue o
   expect(messages).toMatchObject([{ body: 'bad\n', reason: expect.stringContaining(`task ${id}.2 failed`) }]);
   const told = await until('a message for each result', waitMs, async () => {
     const shown = await ben.api.queues.show({ queue: 'bills' }).catch(() => null);
-    return shown?.messages.length === 3 ? shown.messages.map(({ body }) => JSON.parse(body) as Told) : null;
+    return shown?.messages.length === 3 ? shown.messages.map(({ body }) => JSON.parse(body) as ResultMessage) : null;
   });
   expect(told.toSorted((one, other) => one.task - other.task)).toMatchObject([
     { job: id, task: 0, element: 'good', state: 'succeeded', exitCode: 0, fileCount: 1 },
@@ -185,11 +197,11 @@ it('a job makes a task of each message, whatever its size, tells another queue o
   expect(await readFile(bill, 'utf8')).toBe('50005');
 }, 60_000);
 
-it('messages are whole, too, where so many wait that their bytes lie beside the log', async () => {
+it('messages stay intact when the backlog is so large that their bodies are stored outside the log', async () => {
   const [ada, ben] = [nodeAt(0), nodeAt(1)];
   const crowd = Array.from({ length: 64 }, () => ({ body: 'x'.repeat(16_000) }));
   for (let puts = 0; puts < 16; puts++) await ada.api.queues.put({ queue: 'crowd', messages: crowd });
-  // A little below what the log takes.
+  // Fill up to just below the limit of message bytes stored in the log.
   await ada.api.queues.put({ queue: 'crowd', messages: [...crowd.slice(0, 24), { body: 'x'.repeat(6_000) }] });
   const long = [1, 2, 3].map((number) => `${number} ${'ä'.repeat(1_000)}`);
   const messages = [...long, 'short'].map((body) => ({ body }));
@@ -199,7 +211,7 @@ it('messages are whole, too, where so many wait that their bytes lie beside the 
   expect(shown.map(({ body, bytes }) => [body, bytes])).toEqual([...long, 'short'].map((body) => [body, undefined]));
   expect(await readdir(join(ada.home, 'copies'))).not.toEqual([]);
   const echo = ['--until-empty', '--', process.execPath, '-e', 'process.stdin.pipe(process.stdout)'];
-  expect((await say(ben, '', 'take', 'late', ...echo))[1]).toBe([...long, 'short'].join(''));
+  expect((await runQueueCommand(ben, '', 'take', 'late', ...echo))[1]).toBe([...long, 'short'].join(''));
   const echoed = `process.stdout.write(String(process.argv[1] === require('node:fs').readFileSync(0, 'utf8')))`;
   const argv = [process.execPath, '-e', echoed, '{}'];
   const { job } = await ben.api.tasks.submit({ argv, cwd: ben.home, each: { type: 'messages', queue: 'tasks' } });
@@ -213,7 +225,7 @@ it('messages are whole, too, where so many wait that their bytes lie beside the 
   await ada.api.queues.purge({ queue: 'crowd', failedOnly: false });
 }, 120_000);
 
-it('what a program does not settle goes back when it leaves', async () => {
+it('an unsettled message returns to the queue when its consumer disconnects', async () => {
   const [ada, ben] = [nodeAt(0), nodeAt(1)];
   await ada.api.queues.put({ queue: 'notes', messages: [{ body: 'one' }] });
   const leaving = new AbortController();
@@ -224,10 +236,11 @@ it('what a program does not settle goes back when it leaves', async () => {
   await until('the message to be back', waitMs, async () => ((await countsOf(ada, 'notes')).ready === 1 ? true : null));
 }, 60_000);
 
-it('a message that kills its taker ends among the failed, its command is ended each time, and its neighbour is done', async () => {
+it('a poison message that kills its consumer ends up failed, its command is killed each time, and the other message completes', async () => {
   const [ada, ben] = [nodeAt(0), nodeAt(1)];
   await ada.api.queues.put({ queue: 'traps', messages: ['poison', 'good'].map((body) => ({ body, retries: 1 })) });
-  // The poison's command holds a port for as long as it lives: its second try fails in another way unless the first is gone.
+  // The poison message's command holds a port while it is alive, so the second try fails differently unless the first
+  // process is gone.
   const source = `
     const fs = require('node:fs');
     const isPoison = fs.readFileSync(0, 'utf8') === 'poison';
@@ -253,7 +266,7 @@ it('a message that kills its taker ends among the failed, its command is ended e
   expect(messages).toMatchObject([{ body: 'poison', tries: 2, reason: expect.stringContaining('without finishing') }]);
 }, 60_000);
 
-it('a taker goes on after a restart of its node, which fails no message', async () => {
+it('a consumer resumes after its node restarts, and no message fails', async () => {
   const [ada, ben] = [nodeAt(0), nodeAt(1)];
   const bodies = ['1', '2', '3', '4', '5', '6'];
   await ada.api.queues.put({ queue: 'steady', messages: bodies.map((body) => ({ body, retries: 0 })) });
@@ -264,7 +277,7 @@ it('a taker goes on after a restart of its node, which fails no message', async 
   const out = text(child.stdout);
   await ben.stop();
   await ben.start();
-  // On a slow machine the node may give up waiting for a command, whose message then comes again.
+  // Compare as sets: on a slow machine the node may stop waiting for a command, and that message is then redelivered.
   expect([(await exit)[0], new Set(await out)]).toEqual([0, new Set(bodies)]);
   expect(await countsOf(ben, 'steady')).toMatchObject({ done: bodies.length, failed: 0 });
 }, 60_000);

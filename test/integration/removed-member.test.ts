@@ -57,7 +57,7 @@ it('mail, transfers and plans stop waiting for a removed member', async () => {
   expect((await desk.api.policy.set({ accepts })).accepts).toEqual({ from: 'listed', members: [] });
 });
 
-it('a machine that was off learns of its removal, and remembers it after a restart', async () => {
+it('a machine that was offline learns of its removal, and remembers it after a restart', async () => {
   await attic.start();
   await eventually(statusOfAttic).toMatchObject({ swarm: null, removed: true, message });
   await attic.stop();
@@ -68,7 +68,7 @@ it('a machine that was off learns of its removal, and remembers it after a resta
   );
 });
 
-it('it can join again, and a removal while it is connected ends its subscriptions', async () => {
+it('a removed machine can join again, and a removal while it is connected ends its subscriptions', async () => {
   await joinSwarm(attic.api, (await desk.api.swarm.invite({ autoApprove: true })).link);
   await eventually(statusOfAttic).toMatchObject({ members: { reachable: 2 } });
   expect((await statusOfAttic()).removed).toBeUndefined();

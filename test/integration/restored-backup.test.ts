@@ -5,7 +5,7 @@ import { afterEach, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import type { ConsensusView } from '../../shared/contract/consensus.ts';
-import { folderBirth } from '../../src-main/services/swarm/folder-birth.ts';
+import { folderFingerprint } from '../../src-main/services/swarm/folder-fingerprint.ts';
 
 const waitMs = 30_000;
 let swarm: LocalSwarm | null = null;
@@ -19,18 +19,18 @@ const consensus = async (node: NodeProcess): Promise<ConsensusView> => (await no
 const own = (view: ConsensusView) => view.replicas.find(({ self }) => self);
 
 const probe = await mkdtemp(join(tmpdir(), 'skein-birth-'));
-const systemTells = (await folderBirth(probe)) !== null;
+const hasFolderFingerprint = (await folderFingerprint(probe)) !== null;
 await rmdir(probe);
 
-it.runIf(systemTells)(
-  'a voter that came back from a backup votes under another name, once it has the log',
+it.runIf(hasFolderFingerprint)(
+  'a voter restored from a backup votes under a new incarnation once it has caught up',
   async () => {
     swarm = await LocalSwarm.found({ name: 'backup', machines: ['ada', 'bob', 'cyd'] });
     const [ada, , cyd] = swarm.nodes;
     if (ada === undefined || cyd === undefined) throw new Error('three machines were asked for');
     await until('three voters', waitMs, async () => ((await consensus(ada)).config?.voters === 3 ? true : null));
     const seat = own(await consensus(cyd))?.incarnation;
-    // Killed each time: a machine that says goodbye gives its seat away first.
+    // Kill the node rather than stop it, because a node that stops gracefully hands over its voter seat first.
     await cyd.kill();
     const backup = `${cyd.home}-backup`;
     await cp(cyd.home, backup, {

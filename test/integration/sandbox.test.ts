@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { bubblewrap } from '../../src-main/adapters/process/bubblewrap.ts';
 import { ChildProcessRunner } from '../../src-main/adapters/process/child-process-runner.ts';
-import type { AttemptFolder } from '../../src-main/services/files/attempt-folder.ts';
-import { errorLine } from '../../src-main/services/jobs/output/last-errors.ts';
-import { Confinement } from '../../src-main/services/jobs/run/confinement.ts';
+import type { AttemptFolder } from '../../src-main/services/files/task-folders/attempt-folder.ts';
+import { lastErrorLine } from '../../src-main/services/jobs/output/last-errors.ts';
+import { SandboxPolicy } from '../../src-main/services/jobs/run/sandbox-policy.ts';
 
 const works = (program: string, ...args: string[]): boolean => spawnSync(program, args).status === 0;
 const hasSandbox = works('bwrap', '--unshare-all', '--ro-bind', '/', '/', 'true');
@@ -24,7 +24,7 @@ const onPath = [
 
 let home: string;
 let runner: ChildProcessRunner;
-let confinement: Confinement;
+let confinement: SandboxPolicy;
 
 async function put(path: string, text: string, mode = 0o644): Promise<void> {
   await mkdir(dirname(join(home, path)), { recursive: true });
@@ -42,14 +42,17 @@ interface Ran {
   readonly error: string;
 }
 
-/** `brought`: a script in the task's folder, which prints its arguments. */
+/**
+ * Runs `argv` as a task, sandboxed by default. `brought` names a script that is put in the task's folder and prints its
+ * arguments.
+ */
 async function run(argv: string[], { brought = 'a.sh', isConfined = true, path = '' } = {}): Promise<Ran> {
   const root = await mkdtemp(join(home, '.local/share/skein/task-'));
   const [cwd, stdoutPath, stderrPath] = [join(root, 'work'), join(root, 'stdout'), join(root, 'stderr')];
   await mkdir(dirname(join(cwd, brought)), { recursive: true });
   await writeFile(join(cwd, brought), '#!/bin/sh\necho ran "$@"\n', { mode: 0o755 });
   const folder = { root, progress: join(root, 'progress') } as AttemptFolder;
-  const started = await (isConfined ? confinement.within(runner, folder) : runner).start({
+  const started = await (isConfined ? confinement.wrapRunner(runner, folder) : runner).start({
     ...{ argv, cwd, stdoutPath, stderrPath, outputBytesMax: 2 ** 26, timeoutMs: null, cores: 1 },
     env: { PATH: `${process.env['PATH'] ?? ''}:${path}` },
   });
@@ -95,7 +98,7 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
     vi.stubEnv('RUSTUP_HOME', undefined);
     vi.stubEnv('PATH', [...onPath.map((path) => join(home, path)), '/usr/bin', '/bin'].join(':'));
     runner = new ChildProcessRunner({ stateDir: home });
-    confinement = await Confinement.open(join(home, '.local/share/skein'), bubblewrap);
+    confinement = await SandboxPolicy.open(join(home, '.local/share/skein'), bubblewrap);
     expect(confinement.refusal()).toBeNull();
   });
 
@@ -106,7 +109,7 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
   });
 
   it.each(['plain', 'nested', 'linked', 'prefix', 'npm', 'cargo', 'shim', 'venv'])(
-    'runs the tool %s from the home',
+    'runs the tool %s from the home folder',
     async (tool) => expect(await run([tool])).toEqual({ code: 0, out: tool, error: '' }),
   );
 
@@ -126,30 +129,30 @@ describe.skipIf(!hasSandbox)('the sandbox', () => {
     expect(await run(['later'])).toMatchObject({ code: 0, out: 'later' });
   });
 
-  it('hides the secrets beside the tools, and lets no tool be changed', async () => {
+  it('hides secrets next to the tools, and makes the tools read-only', async () => {
     const paths = [...secrets, 'bin/keys/id_ed25519', 'bin/key'].map((path) => join(home, path));
     expect(await run(['grep', '-ls', 'secret', ...paths])).toMatchObject({ code: 2, out: '' });
     expect((await run(['touch', join(home, 'bin/plain')])).error).toContain('Read-only');
   });
 
-  it('is named when a program is hidden, missing or not executable', async () => {
+  it('is mentioned in the error when an executable is hidden, missing or not executable', async () => {
     const hidden = [['tool'], [join(home, 'private/tool')], ['wrapper']];
     for (const argv of [...hidden, ['./a=1'], ['no-interpreter'], ['not-executable'], ['sh', '-c', 'nothing']]) {
       const { code, error } = await run(argv, { path: join(home, 'private') });
       expect(code).toBe(argv[0] === 'not-executable' ? 126 : 127);
-      expect(errorLine(error)).toContain('sandbox');
+      expect(lastErrorLine(error)).toContain('sandbox');
     }
   });
 
-  it("is named after other errors without displacing the program's own, and not after a silent failure", async () => {
+  it('is mentioned after other errors without replacing the error of the task, and not after a silent failure', async () => {
     const { error } = await run(['cat', join(home, 'Documents/letter')]);
     expect(error).toContain('sandbox');
-    expect(errorLine(error)).toMatch(/^cat: /);
+    expect(lastErrorLine(error)).toMatch(/^cat: /);
     expect(await run(['false'])).toEqual({ code: 1, out: '', error: '' });
   });
 
   it.each(['./lr=1.sh', 'lr=1/a.sh', 'lr=1', '-i', '-', '--', '-a=b', '-d/a.sh'])(
-    'runs a program named %s, as happens without it',
+    'runs an executable named %s, just as without the sandbox',
     async (name) => {
       for (const isConfined of [true, false])
         expect(await run([name, 'x=1', '-v'], { brought: name, isConfined, path: '.' })).toEqual({

@@ -19,7 +19,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
-import type { Parcel } from '../../shared/contract/sending.ts';
+import type { UserTransfer } from '../../shared/contract/sending.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../scripts/swarm/node-process.ts';
 
@@ -29,14 +29,14 @@ let swarm: LocalSwarm;
 let ada: NodeProcess;
 let ben: NodeProcess;
 
-const personOf = (node: NodeProcess): string => join(node.home, 'person');
-const downloads = (node: NodeProcess, ...names: string[]): string => join(personOf(node), 'Downloads', ...names);
+const userHomeOf = (node: NodeProcess): string => join(node.home, 'person');
+const downloads = (node: NodeProcess, ...names: string[]): string => join(userHomeOf(node), 'Downloads', ...names);
 
 beforeAll(async () => {
   swarm = await LocalSwarm.found({
     name: 'workshop',
     machines: ['ada', 'ben'],
-    // Each machine has a person with a home of their own.
+    // Give each node its own user home folder.
     build: (name, home) =>
       new NodeProcess({
         name,
@@ -51,33 +51,34 @@ beforeAll(async () => {
 afterAll(() => swarm.dispose(), 30_000);
 beforeEach(async () => {
   for (const node of [ada, ben]) {
-    await rm(personOf(node), { recursive: true, force: true });
-    await mkdir(personOf(node));
+    await rm(userHomeOf(node), { recursive: true, force: true });
+    await mkdir(userHomeOf(node));
   }
 });
 
-const parcelsOf = async (node: NodeProcess): Promise<Parcel[]> => (await node.api.sending.list()).view.parcels;
+const listTransfers = async (node: NodeProcess): Promise<UserTransfer[]> =>
+  (await node.api.sending.list()).view.parcels;
 
-/** The newest that came, once it stands like this. */
-const arrival = (node: NodeProcess, state: Parcel['state']): Promise<Parcel> =>
+/** Waits until the newest incoming transfer is in `state`, and returns it. */
+const waitForIncoming = (node: NodeProcess, state: UserTransfer['state']): Promise<UserTransfer> =>
   until(`something ${state} at ${node.name}`, waitMs, async () => {
-    const [newest] = (await parcelsOf(node)).filter(({ incoming }) => incoming);
+    const [newest] = (await listTransfers(node)).filter(({ incoming }) => incoming);
     return newest?.state === state ? newest : null;
   });
 
-const sent = (node: NodeProcess, id: number, state: Parcel['state']): Promise<Parcel> =>
+const waitForOutgoing = (node: NodeProcess, id: number, state: UserTransfer['state']): Promise<UserTransfer> =>
   until(`what ${node.name} sends to be ${state}`, waitMs, async () => {
-    const parcel = (await parcelsOf(node)).find((one) => one.id === id);
+    const parcel = (await listTransfers(node)).find((one) => one.id === id);
     return parcel?.state === state ? parcel : null;
   });
 
 async function file(name: string, content: string | Buffer): Promise<string> {
-  await writeFile(join(personOf(ada), name), content);
+  await writeFile(join(userHomeOf(ada), name), content);
   return name;
 }
 
 async function send(...paths: string[]): Promise<number> {
-  const content = { type: 'files' as const, cwd: personOf(ada), paths };
+  const content = { type: 'files' as const, cwd: userHomeOf(ada), paths };
   return (await ada.api.sending.send({ to: 'ben', content })).id;
 }
 
@@ -89,19 +90,19 @@ interface Command {
 function skein(node: NodeProcess, ...args: string[]): Command {
   const child = spawn(process.execPath, [program, ...args], {
     env: { ...process.env, SKEIN_HOME: node.home },
-    cwd: personOf(node),
+    cwd: userHomeOf(node),
   });
-  // Read from the start: what nobody reads is gone with the process.
+  // Start reading immediately, because unread output is lost when the process exits.
   const exit = once(child, 'exit').then(([code]) => Number(code));
   return { child, end: Promise.all([exit, text(child.stdout), text(child.stderr)]) };
 }
 
-it('brings a file once the person has said yes, beside one that has its name', async () => {
+it('transfers a file once the recipient accepts, without overwriting a file of the same name', async () => {
   await mkdir(downloads(ben), { recursive: true });
   await writeFile(downloads(ben, 'photo.jpg'), 'mine');
   await file('photo.jpg', 'yours');
   const sending = skein(ada, 'send', 'ben', 'photo.jpg');
-  const { id } = await arrival(ben, 'asked');
+  const { id } = await waitForIncoming(ben, 'asked');
   expect((await ben.api.swarm.overview()).view.inbox).toEqual(['ada sends photo.jpg, 5 B']);
   const path = downloads(ben, 'photo (2).jpg');
   expect(await skein(ben, 'inbox', 'accept').end).toEqual([0, `${path}\n`, expect.any(String)]);
@@ -110,11 +111,11 @@ it('brings a file once the person has said yes, beside one that has its name', a
   expect(await readFile(downloads(ben, 'photo.jpg'), 'utf8')).toBe('mine');
   expect((await readdir(downloads(ben))).toSorted()).toEqual(['photo (2).jpg', 'photo.jpg']);
   expect((await ben.api.swarm.overview()).view.inbox).toEqual([]);
-  expect((await parcelsOf(ben)).find((one) => one.id === id)?.paths).toEqual([path]);
+  expect((await listTransfers(ben)).find((one) => one.id === id)?.paths).toEqual([path]);
 }, 60_000);
 
 it('brings folders as they are, with odd names, links, modes and times', async () => {
-  const trip = join(personOf(ada), 'trip');
+  const trip = join(userHomeOf(ada), 'trip');
   await mkdir(join(trip, 'closed'), { recursive: true });
   const odd = 'line\nbreak \u202Egpj.exe';
   await writeFile(join(trip, odd), 'odd');
@@ -126,8 +127,8 @@ it('brings folders as they are, with odd names, links, modes and times', async (
   await chmod(join(trip, 'closed'), 0o555);
   await chmod(trip, 0o555);
   const id = await send('trip');
-  await ben.api.sending.accept({ id: (await arrival(ben, 'asked')).id });
-  const { note } = await sent(ada, id, 'done');
+  await ben.api.sending.accept({ id: (await waitForIncoming(ben, 'asked')).id });
+  const { note } = await waitForOutgoing(ada, id, 'done');
   expect(note).toBe('trip/lost points to /nowhere/at all, which does not exist, and is left out.');
   expect(await readlink(downloads(ben, 'trip', 'link'))).toBe('closed/run.sh');
   expect((await stat(downloads(ben, 'trip', 'link'))).mode & 0o777).toBe(0o755);
@@ -143,24 +144,24 @@ it('brings folders as they are, with odd names, links, modes and times', async (
 it('tells the sender of a no, and the person of what was taken back', async () => {
   await file('a', 'a');
   const declined = skein(ada, 'send', 'ben', 'a');
-  await ben.api.sending.decline({ id: (await arrival(ben, 'asked')).id });
+  await ben.api.sending.decline({ id: (await waitForIncoming(ben, 'asked')).id });
   expect(await declined.end).toEqual([7, '', expect.stringContaining('ben declined a.')]);
   const interrupted = skein(ada, 'send', 'ben', 'a');
-  const { id } = await arrival(ben, 'asked');
+  const { id } = await waitForIncoming(ben, 'asked');
   interrupted.child.kill('SIGINT');
   expect((await interrupted.end)[0]).toBe(130);
-  expect((await arrival(ben, 'cancelled')).id).toBe(id);
+  expect((await waitForIncoming(ben, 'cancelled')).id).toBe(id);
   await expect(
     ben.api.sending.accept({ id }).catch((error: unknown) => Promise.reject(failureOf(error))),
   ).rejects.toMatchObject({ code: 'not-found' });
-  expect(await readdir(personOf(ben))).toEqual([]);
+  expect(await readdir(userHomeOf(ben))).toEqual([]);
 }, 60_000);
 
-it('shows a text at once, and takes standard input as one or as a file', async () => {
+it('shows a text immediately, and sends stdin as a text or as a file', async () => {
   const short = skein(ada, 'send', 'ben', '-');
   short.child.stdin.end('straße\n4711\n');
   expect((await short.end)[0]).toBe(0);
-  expect((await arrival(ben, 'done')).text).toBe('straße\n4711');
+  expect((await waitForIncoming(ben, 'done')).text).toBe('straße\n4711');
   expect((await skein(ben, 'inbox', 'accept').end).slice(0, 2)).toEqual([0, 'straße\n4711\n']);
   await ben.api.sending.trust({ machine: 'ada', always: true });
   const bytes = randomBytes(100_000);
@@ -171,30 +172,30 @@ it('shows a text at once, and takes standard input as one or as a file', async (
   await ben.api.sending.trust({ machine: 'ada', always: false });
 }, 60_000);
 
-it('goes on after either machine was killed in the middle', async () => {
+it('resumes after either machine was killed mid-transfer', async () => {
   const bytes = randomBytes(300 * 1_024 * 1_024);
   await file('film.mov', bytes);
   const id = await send('film.mov');
-  await ben.api.sending.accept({ id: (await arrival(ben, 'asked')).id, always: true });
-  await until('a part to arrive', waitMs, async () => ((await parcelsOf(ben))[0]?.arrived ?? 0) > 0 || null);
+  await ben.api.sending.accept({ id: (await waitForIncoming(ben, 'asked')).id, always: true });
+  await until('a part to arrive', waitMs, async () => ((await listTransfers(ben))[0]?.arrived ?? 0) > 0 || null);
   await ben.kill();
   await ben.start();
-  await until('more to arrive', waitMs, async () => ((await parcelsOf(ben))[0]?.arrived ?? 0) > 0 || null);
+  await until('more to arrive', waitMs, async () => ((await listTransfers(ben))[0]?.arrived ?? 0) > 0 || null);
   await ada.kill();
   await ada.start();
-  await sent(ada, id, 'done');
+  await waitForOutgoing(ada, id, 'done');
   expect((await readFile(downloads(ben, 'film.mov'))).equals(bytes)).toBe(true);
   expect(await readdir(downloads(ben))).toEqual(['film.mov']);
   await ben.api.sending.trust({ machine: 'ada', always: false });
 }, 120_000);
 
-it('lets only so many things of one sender wait', async () => {
+it('limits the number of pending transfers per sender', async () => {
   await file('a', 'a');
-  for (const { id, incoming } of await parcelsOf(ben)) if (incoming) await ben.api.sending.see({ id });
+  for (const { id, incoming } of await listTransfers(ben)) if (incoming) await ben.api.sending.see({ id });
   const ids: number[] = [];
   for (let count = 0; count < 21; count++) ids.push(await send('a'));
   const failed = await until('one to be refused', waitMs, async () => {
-    const over = (await parcelsOf(ada)).filter(({ id, state }) => ids.includes(id) && state === 'failed');
+    const over = (await listTransfers(ada)).filter(({ id, state }) => ids.includes(id) && state === 'failed');
     return over.length === 1 ? over[0] : null;
   });
   expect(failed?.note).toContain('20 things from here wait there already.');
@@ -204,7 +205,7 @@ it('lets only so many things of one sender wait', async () => {
   );
 }, 60_000);
 
-it('says at once that a machine is away, or waits for it', async () => {
+it('reports an offline recipient immediately, or waits for it with --wait', async () => {
   await file('a', 'a');
   await ben.stop();
   await until('ada to notice', waitMs, async () =>
@@ -215,5 +216,5 @@ it('says at once that a machine is away, or waits for it', async () => {
   const waiting = skein(ada, 'send', 'ben', '--text', 'later', '--wait');
   await ben.start();
   expect((await waiting.end)[0]).toBe(0);
-  expect((await arrival(ben, 'done')).text).toBe('later');
+  expect((await waitForIncoming(ben, 'done')).text).toBe('later');
 }, 90_000);

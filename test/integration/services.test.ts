@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
 import { connect as connectClient, type Skein } from '../../src-main/hosts/client/main.ts';
-import { findProgram } from '../../scripts/programs.ts';
+import { findSystemTool } from '../../scripts/system-tools.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 
@@ -48,7 +48,7 @@ async function call(node: NodeProcess, input: string | Buffer, ...args: string[]
   return [Number(exit[0]), out, error];
 }
 
-/** Offers until the test ends, or the function it answers is called. */
+/** Registers a service until the test ends or the returned function is called. */
 async function offer(node: NodeProcess, name: string, port: number, more: object = {}): Promise<() => Promise<void>> {
   const leaving = new AbortController();
   const frames = await node.api.services.offer({ name, target: { port }, ...more }, { signal: leaving.signal });
@@ -72,19 +72,19 @@ async function listening(server: Server | ReturnType<typeof createTcpServer>): P
 const answering = (answer: string): Promise<number> =>
   listening(createServer((request, response) => void request.resume().on('end', () => response.end(answer))));
 
-const places = async (node: NodeProcess, name: string): Promise<string[]> =>
+const instanceMachines = async (node: NodeProcess, name: string): Promise<string[]> =>
   (await node.api.services.list()).view.services
     .filter((service) => service.name === name)
     .flatMap(({ instances }) => instances.map((instance) => instance.node.name));
 
-const known = (name: string, machines: readonly string[]): Promise<true> =>
+const waitForInstances = (name: string, machines: readonly string[]): Promise<true> =>
   until(`${name} to be at ${machines.join()}`, waitMs, async () =>
-    (await places(nodeAt(0), name)).toSorted().join() === machines.join() ? true : null,
+    (await instanceMachines(nodeAt(0), name)).toSorted().join() === machines.join() ? true : null,
   );
 
 it('a command answers calls of other machines: any bytes, its exit code, and what it is asked for', async () => {
   skein(nodeAt(1), 'serve', 'Shell', '--', 'sh', '-c', 'cat; exit ${SKEIN_CALL_PATH#/}');
-  await known('shell', ['ben']);
+  await waitForInstances('shell', ['ben']);
   expect(await call(nodeAt(0), 'straße', 'shell', '0')).toEqual([0, 'straße', '']);
   expect(await call(nodeAt(2), 'out', 'SHELL', '/7')).toEqual([7, 'out', '']);
   const large = randomBytes(3_000_000).toString('hex');
@@ -94,7 +94,7 @@ it('a command answers calls of other machines: any bytes, its exit code, and wha
 it('a call that nobody waits for any more ends its program', async () => {
   const path = join(nodeAt(1).home, 'ended');
   skein(nodeAt(1), 'serve', 'slow', '--', 'sh', '-c', `trap 'echo > ${path}; exit' TERM; sleep 60 & wait`);
-  await known('slow', ['ben']);
+  await waitForInstances('slow', ['ben']);
   const [code, , said] = await call(nodeAt(0), '', 'slow', '--timeout', '500ms');
   expect([code, said]).toEqual([8, 'skein: No answer came within 500 ms.\n']);
   await until('the program to end', waitMs, () =>
@@ -105,11 +105,11 @@ it('a call that nobody waits for any more ends its program', async () => {
   );
 }, 60_000);
 
-it('goes on at the other machine when a program or its machine is gone', async () => {
+it('fails over to the other instance when a server is gone', async () => {
   const gone = createServer((_request, response) => response.end('ben'));
   await offer(nodeAt(1), 'who', await listening(gone));
   await offer(nodeAt(2), 'who', await answering('cleo'));
-  await known('who', ['ben', 'cleo']);
+  await waitForInstances('who', ['ben', 'cleo']);
   const answers = new Set<string>();
   for (let at = 0; at < 4; at++) answers.add((await call(nodeAt(0), '', 'who', '--policy', 'round-robin'))[1]);
   expect([...answers].toSorted()).toEqual(['ben', 'cleo']);
@@ -117,13 +117,13 @@ it('goes on at the other machine when a program or its machine is gone', async (
   gone.closeAllConnections();
   await until('the registry to hear of it', waitMs, async () => {
     expect(await call(nodeAt(0), '', 'who')).toEqual([0, 'cleo', '']);
-    return (await places(nodeAt(0), 'who')).join() === 'cleo' ? true : null;
+    return (await instanceMachines(nodeAt(0), 'who')).join() === 'cleo' ? true : null;
   });
 }, 90_000);
 
-it('lets only those call whom the owner named', async () => {
+it('accepts calls only from the callers that the owner listed', async () => {
   await offer(nodeAt(1), 'diary', await answering('dear'), { callers: ['cleo'] });
-  await known('diary', ['ben']);
+  await waitForInstances('diary', ['ben']);
   expect(await call(nodeAt(2), '', 'diary')).toEqual([0, 'dear', '']);
   expect(await call(nodeAt(0), '', 'diary')).toEqual([
     7,
@@ -132,14 +132,14 @@ it('lets only those call whom the owner named', async () => {
   ]);
 }, 60_000);
 
-it('a forwarded port leads to any server, whole in both directions', async () => {
+it('a forwarded port reaches any TCP server, with data intact in both directions', async () => {
   const server = createTcpServer({ allowHalfOpen: true }, (socket) => {
     const parts: Buffer[] = [];
     socket.on('data', (part: Buffer) => parts.push(part));
     socket.on('end', () => socket.end(Buffer.concat(parts).reverse()));
   });
   await offer(nodeAt(1), 'mirror', await listening(server), { speaks: 'tcp' });
-  await known('mirror', ['ben']);
+  await waitForInstances('mirror', ['ben']);
   expect((await call(nodeAt(0), '', 'mirror'))[2]).toContain('skein forward mirror');
   const leaving = new AbortController();
   const news = await nodeAt(0).api.services.forward({ name: 'mirror' }, { signal: leaving.signal });
@@ -154,7 +154,7 @@ it('a forwarded port leads to any server, whole in both directions', async () =>
   expect((await news.next()).value).toMatchObject({ type: 'connected', machine: 'ben' });
 }, 60_000);
 
-it('is not offered while its check fails, and calls over the web port need the token', async () => {
+it('a service is unavailable while its health check fails, and calls over the web port need the token', async () => {
   let status = 500;
   const seen: IncomingMessage['headers'][] = [];
   const server = createServer((request, response) => {
@@ -175,7 +175,7 @@ it('is not offered while its check fails, and calls over the web port need the t
   });
   status = 204;
   expect((await frames.next()).value).toMatchObject({ isOffered: true });
-  await known('checked', ['ben']);
+  await waitForInstances('checked', ['ben']);
   status = 200;
   const token = (await readFile(join(nodeAt(0).home, 'api-token'), 'utf8')).trim();
   const url = new URL('/api/call/checked/x?y=1', nodeAt(0).address);
@@ -204,11 +204,11 @@ async function clientOf(node: NodeProcess): Promise<Skein> {
   return client;
 }
 
-it('calls to a busy command wait their turn, however they come', async () => {
-  // The folder cannot be made while another run is under way.
+it('calls to a busy command are queued, whichever client they come from', async () => {
+  // `mkdir` fails while another run is in progress, which detects overlapping runs.
   const script = 'mkdir "$0" || exit 9; sleep 0.2; rmdir "$0"; printf %s "$SKEIN_CALL_PATH"';
   skein(nodeAt(1), 'serve', 'single', '--slots', '1', '--', 'sh', '-c', script, join(nodeAt(1).home, 'running'));
-  await known('single', ['ben']);
+  await waitForInstances('single', ['ben']);
   const [client, origin] = [await clientOf(nodeAt(0)), await forwarded('single')];
   const answers = await Promise.all([
     call(nodeAt(0), '', 'single', '/a ü').then(([, out]) => out),
@@ -230,7 +230,7 @@ it('a call prefers a free instance, and waits when all are busy', async () => {
     };
     await (await clientOf(node)).offer('pair', handler, { slots: 1 });
   }
-  await known('pair', ['ben', 'cleo']);
+  await waitForInstances('pair', ['ben', 'cleo']);
   const client = await clientOf(nodeAt(0));
   const calls = [client.call('pair', { policy: 'nearest' }), client.call('pair', { policy: 'nearest' })];
   await expect.poll(() => started.toSorted(), { timeout: waitMs }).toEqual(['ben', 'cleo']);
@@ -240,12 +240,12 @@ it('a call prefers a free instance, and waits when all are busy', async () => {
   expect((await Promise.all(calls)).map(({ status }) => status)).toEqual([200, 200, 200]);
 }, 60_000);
 
-it('output flows before the command ends, and a failure after it is one for every client', async () => {
+it('output streams before the command exits, and a later failure is an error for every kind of client', async () => {
   // Each run fails only when its caller has seen the first line and removed the file.
   const script = 'f="$0$SKEIN_CALL_PATH"; : >"$f"; echo first; while [ -e "$f" ]; do sleep 0.05; done; exit 3';
   const { home } = nodeAt(1);
   skein(nodeAt(1), 'serve', 'late', '--', 'sh', '-c', script, home);
-  await known('late', ['ben']);
+  await waitForInstances('late', ['ben']);
   const [client, origin] = [await clientOf(nodeAt(0)), await forwarded('late')];
   const ways = {
     library: () => client.call('late', { path: '/library' }),
@@ -263,7 +263,7 @@ it('output flows before the command ends, and a failure after it is one for ever
   await once(child.stdout, 'data');
   expect((await Promise.all([once(child, 'exit'), rm(join(home, 'cli'))]))[0]).toEqual([3, null]);
 
-  if (findProgram('python3') === null) return;
+  if (findSystemTool('python3') === null) return;
   const python = `
 import os, sys, skein
 try:
@@ -290,7 +290,7 @@ it.skipIf(!hasIpv6)(
     const first = await serverOn('::1', 0);
     const { port } = first.address() as AddressInfo;
     await offer(nodeAt(1), 'vite', port);
-    await known('vite', ['ben']);
+    await waitForInstances('vite', ['ben']);
     expect(await (await overHttp('/api/call/vite')).text()).toBe('::1');
     first.close();
     await serverOn('127.0.0.1', port);
@@ -299,7 +299,7 @@ it.skipIf(!hasIpv6)(
   60_000,
 );
 
-it('refusals over HTTP are 4xx, also those of subscriptions', async () => {
+it('refusals over HTTP have 4xx statuses, also for subscriptions', async () => {
   await nodeAt(1).api.locks.acquire({ name: 'door' });
   const taken = await answering('');
   const refusals = [

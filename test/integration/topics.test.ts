@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
-import type { TopicNews } from '../../shared/contract/topics.ts';
+import type { TopicEvent } from '../../shared/contract/topics.ts';
 
 const waitMs = 30_000;
 let swarm: LocalSwarm;
@@ -21,25 +21,25 @@ const nodeAt = (at: number): NodeProcess => {
   return node;
 };
 
-/** What a machine hears, as it comes. */
+/** Subscribes `node` to a topic, and returns an array to which messages are appended as they arrive. */
 async function listen(node: NodeProcess, topic: string, before: object = {}): Promise<string[]> {
   const heard: string[] = [];
   const news = await node.api.topics.subscribe({ topic, ...before }, { signal: leaving.signal });
   expect((await news.next()).value).toMatchObject({ type: 'listening' });
   void (async () => {
-    for await (const one of news) heard.push(words(one));
+    for await (const one of news) heard.push(formatEvent(one));
   })().catch(() => undefined);
   return heard;
 }
-const words = (one: TopicNews): string => (one.type === 'post' ? one.body : JSON.stringify(one));
+const formatEvent = (one: TopicEvent): string => (one.type === 'post' ? one.body : JSON.stringify(one));
 
-const say = (node: NodeProcess, topic: string, body: string, order: 'sender' | 'causal' | 'total' = 'sender') =>
+const publish = (node: NodeProcess, topic: string, body: string, order: 'sender' | 'causal' | 'total' = 'sender') =>
   node.api.topics.publish({ topic, body, order });
 
-it('everybody hears each sender in its order, and who comes later what was said before', async () => {
+it('every subscriber receives the messages of a sender in order, and late subscribers can replay the history', async () => {
   const heard = [await listen(nodeAt(1), 'builds'), await listen(nodeAt(2), 'builds')];
   const texts = Array.from({ length: 40 }, (_, at) => `build ${at}`);
-  for (const text of texts) await say(nodeAt(0), 'builds', text);
+  for (const text of texts) await publish(nodeAt(0), 'builds', text);
   for (const each of heard) await until('all to be heard', waitMs, async () => (each.length >= 40 ? true : null));
   expect(heard).toEqual([texts, texts]);
   const late = await listen(nodeAt(2), 'builds', { sinceMs: 60_000 });
@@ -56,39 +56,39 @@ it('everybody hears each sender in its order, and who comes later what was said 
   expect((await nodeAt(1).api.topics.list()).view.topics).toMatchObject([{ name: 'builds', kept: 40 }]);
 }, 90_000);
 
-it('a machine that was away hears what it missed', async () => {
+it('a machine that was offline receives the messages that it missed', async () => {
   const [ada, , cleo] = [nodeAt(0), nodeAt(1), nodeAt(2)];
   await cleo.stop();
-  for (const text of ['one', 'two', 'three']) await say(ada, 'news', text);
+  for (const text of ['one', 'two', 'three']) await publish(ada, 'news', text);
   await cleo.start();
   const heard = await listen(cleo, 'news', { sinceMs: 600_000 });
   await until('the news to come', waitMs, async () => (heard.length >= 3 ? true : null));
-  await say(ada, 'news', 'four');
+  await publish(ada, 'news', 'four');
   await until('the next to come', waitMs, async () => (heard.length >= 4 ? true : null));
   expect(heard).toEqual(['one', 'two', 'three', 'four']);
 }, 90_000);
 
 it('a subscriber that resumes after a restart of its node gets what it missed, and nothing twice', async () => {
   const [ada, cleo] = [nodeAt(0), nodeAt(2)];
-  await say(cleo, 'doors', 'old', 'total');
-  await say(cleo, 'doors', 'older');
+  await publish(cleo, 'doors', 'old', 'total');
+  await publish(cleo, 'doors', 'older');
   const first = await cleo.api.topics.subscribe({ topic: 'doors' }, { signal: leaving.signal });
   const { done, value: listening } = await first.next();
   if (done === true || listening.type !== 'listening') throw new Error('it does not listen');
   await first.return?.();
   await cleo.stop();
-  await say(ada, 'doors', 'one');
+  await publish(ada, 'doors', 'one');
   await cleo.start();
-  await say(ada, 'doors', 'two');
+  await publish(ada, 'doors', 'two');
   const heard = await listen(cleo, 'doors', { cursor: listening.cursor });
   await until('both to come', waitMs, async () => (heard.includes('two') ? true : null));
   expect(heard).toEqual(['one', 'two']);
 }, 90_000);
 
-it('the total order is the same for everybody, whoever speaks', async () => {
+it('total order is the same for all subscribers, whoever publishes', async () => {
   const heard = await Promise.all(swarm.nodes.map((node) => listen(node, 'moves')));
   const says = swarm.nodes.flatMap((node, who) =>
-    Array.from({ length: 10 }, (_, at) => say(node, 'moves', `${who}.${at}`, 'total')),
+    Array.from({ length: 10 }, (_, at) => publish(node, 'moves', `${who}.${at}`, 'total')),
   );
   await Promise.all(says);
   for (const each of heard) await until('all to be heard', waitMs, async () => (each.length >= 30 ? true : null));

@@ -8,7 +8,7 @@ import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import type { NodeProcess } from '../../scripts/swarm/node-process.ts';
 
 let swarm: LocalSwarm;
-/** Ada founded the swarm, and is its only voter. */
+/** The founder of the swarm and its only voter. */
 let ada: NodeProcess;
 let ben: NodeProcess;
 
@@ -33,7 +33,7 @@ function skein({ home }: NodeProcess, flags: string, script?: string) {
   return { child, text: () => text, done: once(child, 'close').then(([code]) => ({ code: code as number, text })) };
 }
 
-it('a job ends after its submitter has been told that it can be closed, and is gone', async () => {
+it('a job finishes without its submitter once the CLI has reported that the machine can be closed', async () => {
   await mkdir(join(swarm.folder, 'in'));
   for (const name of ['a', 'b', 'c']) await writeFile(join(swarm.folder, 'in', name), name.repeat(5_000_000));
   const gate = join(swarm.folder, 'gate');
@@ -46,14 +46,14 @@ it('a job ends after its submitter has been told that it can be closed, and is g
   await soon(async () => (await show(ben, '1')).job).toMatchObject({ state: 'succeeded', extraAttempts: 0 });
 });
 
-it('the machine that is left runs commands, and says what does not work', async () => {
+it('the remaining machine runs commands, and reports what does not work', async () => {
   expect(await skein(ben, 'run', 'echo hi').done).toMatchObject({ code: 0, text: expect.stringMatching(/^hi$/m) });
   const { code, text } = await skein(ben, 'doctor').done;
   expect(code).toBe(1);
   expect(text).toMatch(/ada is missing\. Jobs go on[^]*Results wait here/);
 });
 
-it('waiting commands say why and what would help', async () => {
+it('blocked commands report why they wait and what would help', async () => {
   const late = `touch ${join(swarm.folder, 'late')}`;
   const commands = [skein(ben, 'run --on ada', late), skein(ben, 'run --lock door', late), skein(ben, 'kv put a b')];
   for (const { text } of commands) await soon(text).toMatch(/Waiting for .*Turn on ada/);
@@ -61,7 +61,7 @@ it('waiting commands say why and what would help', async () => {
   await soon(async () => (await show(ben, 'last')).job.state).toBe('cancelled');
 });
 
-it('results outlive a restart of their worker, and what was interrupted never runs', async () => {
+it('results survive a restart of their worker, and interrupted commands never run', async () => {
   await ben.kill();
   await Promise.all([ben.start(), ada.start()]);
   expect((await skein(ada, 'wait 1').done).code).toBe(0);
@@ -78,7 +78,7 @@ it('results outlive a restart of their worker, and what was interrupted never ru
   expect(existsSync(join(swarm.folder, 'late'))).toBe(false);
 });
 
-it('a worker that cannot store files hands its task on, says so, and recovers', async () => {
+it('a worker that cannot store files passes its task on, reports the fault, and recovers', async () => {
   const content = join(ben.home, 'content');
   await rename(content, `${content}.aside`);
   await writeFile(content, '');
@@ -98,7 +98,7 @@ it('a worker that cannot store files hands its task on, says so, and recovers', 
   expect((await ben.api.swarm.overview()).view.state).toBe('healthy');
 });
 
-it('a damaged job log is set aside and restored from the other machine', async () => {
+it('a corrupt job log is quarantined and restored from the other machine', async () => {
   const { self } = (await ada.api.swarm.overview()).view;
   await ada.stop();
   const folder = join(ada.home, 'shared-books', self.id);

@@ -15,7 +15,7 @@ describe.skipIf(process.platform === 'win32')('the PATH of the desktop app’s n
     return PATH.split(':');
   }
 
-  it('begins with the login shell’s, whatever its start-up files print or leave running', async () => {
+  it('starts with the PATH of the login shell, whatever its start-up files print or leave running', async () => {
     const path = await pathWith('printf "PATH=/wrong"; sleep 5 & PATH="/opt/my tööls:/usr/bin"');
     expect(path).toEqual(['/opt/my tööls', '/usr/bin', '/dock', '/bin']);
   });
@@ -24,7 +24,7 @@ describe.skipIf(process.platform === 'win32')('the PATH of the desktop app’s n
     ['exits', 'exit 1', '/bin/sh'],
     ['hangs', 'exec sleep 600', '/bin/sh'],
     ['is missing', '', '/no/such/shell'],
-  ])('stays as it was if the shell %s', async (_what, profile, shell) => {
+  ])('is unchanged if the shell %s', async (_what, profile, shell) => {
     expect(await pathWith(profile, shell, 300)).toEqual(['/dock', '/usr/bin', '/bin']);
   });
 });

@@ -13,7 +13,7 @@
  *   force            forceRelease of whoever holds the lock in the log, with a delay after it or without
  *   expire           endSession; that it is never early is shown by session-lock.pml
  *   next, grant      #grantWaiting, #grantFirst: the token is the ticket, or else the slot of the grant
- *   MAY_USE          core/locks/turns.ts turnOf, on what S has applied, and only while S trusts its lease
+ *   MAY_USE          core/locks/local-handoff.ts findLocalHolder, on what S has applied, and only while S trusts its lease
  *   see              S applies one more entry, and stops what the log took away: runtime/lock-claims.ts #ended
  *   ended            lock-claims.ts leave and #end, also of a place that nobody used
  *   tick             as in session-lock.pml: when its trust ends, S has stopped what it runs

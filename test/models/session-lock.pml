@@ -9,9 +9,9 @@
  *   stopped_first    while A is awake, what it runs under the lock has ended before B is granted it
  *   fenced           the tokens that the resource accepts never go down (L3)
  * STEPS AND THE CODE
- *   RENEW, TRUST     services/session-keeper.ts: trust is counted from the moment a successful renewal was sent
+ *   RENEW, TRUST     services/replica/session-manager.ts: trust is counted from the moment a successful renewal was sent
  *   apply_renew      core/locks/sessions.ts renew: an older number changes nothing
- *   WATCH, EXPIRE    core/node/coordinator-duties.ts watch, overdueSessions: counted from when this coordinator applied the
+ *   WATCH, EXPIRE    core/node/coordinator-monitor.ts watch, overdueSessions: counted from when this coordinator applied the
  *                    renewal; beginTerm forgets everything, so a new one gives a full lease
  *   apply_expire     core/state-machine/apply-sessions.ts expire: void when the session was renewed since
  *   grant, end       core/locks/lock-table.ts request, release, endSession, vacate: a token is the slot of the grant

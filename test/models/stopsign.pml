@@ -21,7 +21,7 @@
  * ABSTRACTED
  *   As in paxos.pml, and: whoever learns may do so the moment something is chosen (more than messages allow), and
  *   learns all of it up to the next stop-sign in one step (paxos.pml has the steps in between). One proposer per ballot, which may stop for ever at any step. The voters of the next
- *   configuration are fixed by the scenario; that they are caught up first (voter-choice.ts) is not relied on.
+ *   configuration are fixed by the scenario; that they are caught up first (voter-selection.ts) is not relied on.
  *   Incarnations, snapshots and epochs are left out.
  * TWINS (each must fail)
  *   EFFECT_ON_RECEIVE  the next configuration counts from the vote for a stop-sign, not from its choice

@@ -16,9 +16,9 @@
  *   apply_end     apply-sessions.ts endSession, task-table.ts endSession
  *   apply_finish  task-table.ts finish, reported: number, token and session of the live attempt
  *   apply_cancel  task-table.ts cancel
- *   SEE, BEGIN    services/jobs/run/supervisor.ts: a worker knows the log up to some entry, begins what is
+ *   SEE, BEGIN    services/jobs/run/attempt-supervisor.ts: a worker knows the log up to some entry, begins what is
  *                 its own there, and ends what no longer is
- *   END           supervisor.ts run, attempt-reports.ts: the report names attempt and token, and is sent until it is answered
+ *   END           attempt-supervisor.ts run, attempt-reporter.ts: the report names attempt and token, and is sent until it is answered
  *   RESTART       a new run of the machine opens a new session, which ends the old one (core/locks/sessions.ts open)
  * ABSTRACTED
  *   The log is one sequence of applied entries (paxos.pml); entries on their way may be lost, come late, twice and in any

@@ -9,7 +9,7 @@ import {
   readRequests,
   readUpdate,
   readWanted,
-} from '../../src-main/services/jobs/log/log-protocol.ts';
+} from '../../src-main/services/jobs/log/job-log-protocol.ts';
 import { streamPair } from '../unit/services/paired-streams.ts';
 
 const peer = nodeId('peer');
@@ -29,7 +29,7 @@ const { message } = fc.letrec((tie) => ({
   ),
 }));
 
-it('reads any message on a job log stream, or refuses it with a failure', async () => {
+it('parses any message on a job log stream or rejects it with a Failure', async () => {
   const readers = [(reader: StreamReader) => readHello(reader, peer), readReply, readWanted, readUpdate, readRequests];
   await fc.assert(
     fc.asyncProperty(message, fc.constantFrom(...readers), async (sent, read) => {

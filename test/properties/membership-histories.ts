@@ -1,10 +1,10 @@
 import fc from '../seeded-check.ts';
-import { valueOf } from '../../shared/domain/failure.ts';
+import { unwrapResult } from '../../shared/domain/failure.ts';
 import { nodeId, wallTime, type NodeId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
 import { decodeMembership, MembershipSet } from '../../src-main/swarm/membership-set.ts';
-import type { SignedRecord } from '../../src-main/swarm/records.ts';
-import { foundSwarm } from '../../src-main/swarm/swarm-file.ts';
+import type { SignedRecord } from '../../src-main/swarm/signed-records.ts';
+import { foundSwarm } from '../../src-main/swarm/membership-file.ts';
 import { ReleasedMembership } from '../fixtures/released-membership.ts';
 import { createSigner } from '../unit/swarm/signers.ts';
 
@@ -59,7 +59,7 @@ export class Partitioned {
 
   constructor(released: (machine: number) => boolean = () => false) {
     const founder = signers[0] ?? createSigner();
-    const founded = valueOf(foundSwarm(founder, { name: 'home', founderName: '0', now: wallTime(1_000) }));
+    const founded = unwrapResult(foundSwarm(founder, { name: 'home', founderName: '0', now: wallTime(1_000) }));
     const { genesis } = JSON.parse(founded.encode()) as { genesis: SignedRecord };
     this.lists = signers.map((_, number) =>
       released(number) ? new ReleasedMembership(founded.genesis, genesis) : new MembershipSet(founded.genesis, genesis),
@@ -132,4 +132,4 @@ export const membersOf = (list: MembershipSet | ReleasedMembership): readonly st
 export const decode = (document: {
   readonly genesis: SignedRecord;
   readonly records: readonly SignedRecord[];
-}): MembershipSet => valueOf(decodeMembership(JSON.stringify({ version: 1, ...document })));
+}): MembershipSet => unwrapResult(decodeMembership(JSON.stringify({ version: 1, ...document })));

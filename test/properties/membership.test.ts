@@ -12,7 +12,10 @@ function after(list: readonly Step[], released?: (machine: number) => boolean): 
 
 const isRemoval = (deed: Deed): boolean => deed.do === 'remove' && deed.by !== deed.whom;
 
-/** Its signer, or somebody who had to stand behind its signer, was removed by a machine that had not seen it. */
+/**
+ * Whether the record's signer, or an admin in the signer's chain of grants, was removed by a machine that had not seen
+ * the record.
+ */
 function mayBeVoid(deed: Deed, deeds: readonly Deed[], asked: readonly Deed[] = []): boolean {
   if (asked.includes(deed)) return true;
   const about = deeds.filter(({ whom }) => whom === deed.by);
@@ -22,12 +25,15 @@ function mayBeVoid(deed: Deed, deeds: readonly Deed[], asked: readonly Deed[] = 
 }
 
 interface Safe {
-  /** With the grant that made each an admin; the founder needed none. */
+  /** Maps each admin to the grant that made it one. The founder needs no grant. */
   readonly admins: ReadonlyMap<number, string>;
   readonly members: ReadonlySet<number>;
 }
 
-/** Machines that nobody removed, let in by such ones from the founder on. Whoever has left is no member, but what it signed holds. */
+/**
+ * Returns the machines that were never removed and whose chain of grants from the founder has no removed admin. A
+ * machine that left is not a member, but the records it signed stay valid.
+ */
 function neverRemoved(deeds: readonly Deed[]): Safe {
   const removed = new Set(deeds.filter(isRemoval).map(({ whom }) => whom));
   const admins = new Map(removed.has(0) ? [] : [[0, '']]);
@@ -46,7 +52,7 @@ function neverRemoved(deeds: readonly Deed[]): Safe {
 const isIn = (members: readonly string[], machine: number): boolean =>
   members.some((member) => member.startsWith(`${String(machine)} `));
 
-it('whatever the clocks say and whoever was apart, all machines end with the same members, none of them removed', () => {
+it('all machines converge on the same members, without the removed ones, despite clock skew and partitions', () => {
   let returned = 0;
   let stayedOut = 0;
   let overruled = 0;
@@ -56,7 +62,7 @@ it('whatever the clocks say and whoever was apart, all machines end with the sam
       const all = swarm.everything();
       const whole = decode(all);
       const members = membersOf(whole);
-      // Everybody hears the rest in an order and in pieces of its own.
+      // Each machine receives the remaining records in its own order and in two batches.
       for (const own of swarm.lists) {
         const orders = [...dice.take(all.records.length)];
         const shuffled = all.records.map((record, at) => ({ record, order: orders[at] ?? 0 }));
@@ -75,7 +81,7 @@ it('whatever the clocks say and whoever was apart, all machines end with the sam
         );
         if (again) returned += 1;
         expect(again || mayBeVoid(removal, swarm.deeds), removal.text).toBe(true);
-        // Whoever is an admin to this day, by no later word than it had then, has removed whom it removed.
+        // A removal can be void only if its signer has lost the admin role or has received a newer grant since.
         const renewed = swarm.deeds.some(
           ({ do: what, whom, text }) => what === 'admit' && whom === removal.by && !removal.known.has(text),
         );
@@ -88,7 +94,7 @@ it('whatever the clocks say and whoever was apart, all machines end with the sam
   expect(Math.min(returned, stayedOut, overruled)).toBeGreaterThan(5);
 }, 120_000);
 
-it('a removal by a machine that nobody removed always holds, and nobody is out who was never removed', () => {
+it('a removal signed by a machine that was never removed always holds, and only removed machines lose membership', () => {
   fc.assert(
     fc.property(steps, (list) => {
       const swarm = after(list);
@@ -108,7 +114,7 @@ it('a removal by a machine that nobody removed always holds, and nobody is out w
   );
 }, 120_000);
 
-it('the list of a swarm of the first release is kept as it is, with the members that it had', () => {
+it('a membership list from the first release is preserved unchanged, with the same members', () => {
   fc.assert(
     fc.property(steps, (list) => {
       const honest = list.map((step) => ({ ...step, now: step.now % 2 ** 45 }));
@@ -122,7 +128,7 @@ it('the list of a swarm of the first release is kept as it is, with the members 
   );
 }, 120_000);
 
-it('in a swarm of both programs nobody is out who was never removed, for either, and their lists become the same', () => {
+it('in a mixed-version swarm only removed machines lose membership on either version, and the lists converge', () => {
   fc.assert(
     fc.property(steps, (list) => {
       const honest = list.map((step) => ({ ...step, now: step.now % 2 ** 45 }));
@@ -140,7 +146,7 @@ it('in a swarm of both programs nobody is out who was never removed, for either,
   );
 }, 120_000);
 
-it('both programs have the same members while all hear of everything', () => {
+it('both versions agree on the members when every change reaches every machine', () => {
   fc.assert(
     fc.property(steps, (list) => {
       const swarm = new Partitioned((machine) => machine % 2 === 1);

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { chmod, lstat, mkdir, readdir, readFile, readlink, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import fc from '../seeded-check.ts';
-import { nameFromBytes } from '../../shared/domain/file-names.ts';
+import { nameFromBytes } from '../../shared/domain/file-name-encoding.ts';
 import { pieceBytes } from '../../src-main/core/machine/limits.ts';
-import { systemPath } from '../../src-main/system-path.ts';
+import { toFsPath } from '../../src-main/os/fs-path.ts';
 
 /** A file, folder or link in one of the folders before it. */
 interface RandomNode {
@@ -44,10 +44,10 @@ export async function growTree(root: string, nodes: readonly RandomNode[]): Prom
   for (const { kind, within, mode, modifiedMs, bytes, target, ...entry } of nodes) {
     const path = posix.join(folders[within % folders.length] ?? '', entry.name);
     if (paths.includes(path)) continue;
-    const place = systemPath(join(root, path));
+    const place = toFsPath(join(root, path));
     if (kind === 'link') {
       const to = paths[target % paths.length] ?? '';
-      await symlink(systemPath(posix.relative(posix.dirname(path), to) || '.'), place);
+      await symlink(toFsPath(posix.relative(posix.dirname(path), to) || '.'), place);
     } else if (kind === 'file') {
       await writeFile(place, Buffer.alloc(bytes, `${path}${bytes}`));
       made.push({ path, mode, modifiedMs });
@@ -59,7 +59,7 @@ export async function growTree(root: string, nodes: readonly RandomNode[]): Prom
     paths.push(path);
   }
   for (const { path, mode, modifiedMs } of made.toReversed()) {
-    const place = systemPath(join(root, path));
+    const place = toFsPath(join(root, path));
     await utimes(place, modifiedMs / 1_000, modifiedMs / 1_000);
     await chmod(place, mode);
   }
@@ -68,10 +68,10 @@ export async function growTree(root: string, nodes: readonly RandomNode[]): Prom
 /** Everything of a tree that is to arrive, a line for each entry. */
 export async function describeTree(root: string, umask = 0, path = ''): Promise<readonly string[]> {
   const lines: string[] = [];
-  const names = await readdir(systemPath(join(root, path)), { encoding: 'buffer' });
+  const names = await readdir(toFsPath(join(root, path)), { encoding: 'buffer' });
   for (const bytes of names.toSorted((left, right) => left.compare(right))) {
     const inner = posix.join(path, nameFromBytes(bytes));
-    const place = systemPath(join(root, inner));
+    const place = toFsPath(join(root, inner));
     const found = await lstat(place);
     const shown = `${JSON.stringify(inner)} ${(found.mode & 0o777 & ~umask).toString(8)} ${Math.round(found.mtimeMs)}`;
     if (found.isSymbolicLink())

@@ -16,7 +16,7 @@ const levels = fc.constantFrom(lowestLevel, supportedLevel);
 
 function logAt(level: number): Log {
   const log = new Log();
-  log.state.levels.begin(level);
+  log.state.levels.initialize(level);
   return log;
 }
 
@@ -26,7 +26,10 @@ function restored(state: SwarmState): SwarmState {
   return result.value;
 }
 
-/** All that a state can be asked for. Only signed jobs keep the exit code of what could not start. */
+/**
+ * Returns everything that can be queried from a state. Only signed jobs retain the exit code of an attempt that could
+ * not start.
+ */
 function contentsOf(state: SwarmState): unknown {
   const { tasks, locks, sessions, kv, queues, ranks, levels } = state;
   const attemptsOf = (job: Job): unknown =>
@@ -115,7 +118,7 @@ describe('the replicated state under random commands', () => {
     );
   });
 
-  it('never begins a second attempt of a task before the first has ended, and accepts one result per attempt', () => {
+  it('never starts a second attempt of a task before the first has ended, and accepts one result per attempt', () => {
     fc.assert(
       fc.property(steps, (list) => {
         const log = new Log();
@@ -138,7 +141,7 @@ describe('the replicated state under random commands', () => {
     );
   });
 
-  it('has one holder per lock at a time, whose token is above every earlier one', () => {
+  it('has one holder per lock at a time, with a token higher than all earlier ones', () => {
     fc.assert(
       fc.property(steps, (list) => {
         const log = new Log();
@@ -152,7 +155,7 @@ describe('the replicated state under random commands', () => {
               held.set(event.name, event.token);
               highest.set(event.name, event.token);
             } else if (event.type === 'lock-ended') {
-              // A lost machine may have passed the lock on to somebody who did not hold it in the log yet.
+              // A lost machine may have handed the lock to a successor that the log does not yet list as the holder.
               const isSuccessor = event.cause === 'session-ended' && event.token > (held.get(event.name) ?? 0);
               if (isSuccessor) continue;
               expect(held.get(event.name)).toBe(event.token);
@@ -168,7 +171,7 @@ describe('the replicated state under random commands', () => {
 });
 
 describe('restoring a snapshot', () => {
-  it('answers a failure to any text or damaged snapshot and never throws', () => {
+  it('returns a failure for arbitrary text or a damaged snapshot, and never throws', () => {
     const log = new Log();
     log.open('a');
     log.submit(3, { lock: null });

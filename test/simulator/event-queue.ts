@@ -5,7 +5,7 @@ interface Scheduled {
   cancelled: boolean;
 }
 
-/** Virtual time: a binary heap of what happens next, by time and then by the order of scheduling. */
+/** Virtual time: a binary heap of pending events, ordered by time and then by the order of scheduling. */
 export class EventQueue {
   readonly #heap: Scheduled[] = [];
   #now = 0;
@@ -16,7 +16,7 @@ export class EventQueue {
     return this.#now;
   }
 
-  /** Runs `run` at that time, never before now. Returns its cancellation. */
+  /** Schedules `run` at `time`, or now if that is in the past. Returns a function that cancels it. */
   at(time: number, run: () => void): () => void {
     const scheduled: Scheduled = { at: Math.max(time, this.#now), order: this.#order++, run, cancelled: false };
     this.#heap.push(scheduled);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../src-main/core/machine/random.ts';
-import { households, hourMs, schedule } from './household.ts';
+import { households, hourMs, drawTransitions } from './household-profiles.ts';
 import { simulate } from './world.ts';
 
-it('lets every machine that sleeps at night fall asleep on the last evening, too', () => {
+it('puts every machine that sleeps at night to sleep on the last evening too', () => {
   for (const [name, habits] of Object.entries(households)) {
-    const transitions = schedule(habits, 7, seededRandom(1));
+    const transitions = drawTransitions(habits, 7, seededRandom(1));
     const last = habits.map((_, machine) => transitions.findLast((each) => each.machine === machine));
-    // A window that reaches past the end has no end within it.
+    // A waking period that extends past the end of the run has no transition to sleep.
     const wakeful = last.filter((each) => each?.awake !== false).length;
     expect(wakeful, name).toBe(name.startsWith('always-on') ? 1 : 0);
     expect(Math.max(...transitions.map(({ atMs }) => atMs)), name).toBeLessThan(7 * 24 * hourMs);
@@ -16,7 +16,7 @@ it('lets every machine that sleeps at night fall asleep on the last evening, too
 
 describe('a household whose home base is always on', () => {
   it.each([false, true])(
-    'is coordinated practically always (nobody says goodbye: %s)',
+    'has a coordinator practically all the time (unannounced departures: %s)',
     (silent) => {
       const { violation, household } = simulate(1, false, { name: 'always-on box and three laptops', days: 1, silent });
       expect(violation).toBeNull();

@@ -4,16 +4,16 @@ import type { KvCompare, KvOperation } from '../../src-main/core/kv/commands.ts'
 import { revisionOf } from '../../src-main/core/kv/records.ts';
 import type { NodeMachine } from '../../src-main/core/node/node.ts';
 import type { Command } from '../../src-main/core/state-machine/command.ts';
-import { chance, pick } from './forks.ts';
+import { chance, pick } from './random-streams.ts';
 import type { World } from './world.ts';
 
 const keyNames = 6;
-const changesPerLook = 50;
+const changesPerPoll = 50;
 
-/** The keys in use, each in turn. */
+/** Cycles through the keys in use. */
 export const drawnKey = (number: number): KvKey => kvKey(`key/${number % keyNames}`);
 
-/** Draws transactions of one machine, from plain puts to several keys with comparisons that sometimes hold. */
+/** Draws a random transaction, from a plain put to several keys with comparisons that sometimes hold. */
 export function drawTransaction(random: Random, node: NodeId, session: SessionId, machine: NodeMachine): Command {
   const { kv, locks } = machine.state;
   const key = (): KvKey => kvKey(`key/${random.below(keyNames)}`);
@@ -45,29 +45,29 @@ export function drawTransaction(random: Random, node: NodeId, session: SessionId
   return { type: 'kv-transacted', by: node, compares, thenOperations: branch(), elseOperations: branch() };
 }
 
-/** Follows all changes from its start on, as a watcher does: it reads on in the replicated history. */
+/** Follows all key changes from its start by reading the replicated history, as a watcher does. */
 export class KvFollower {
   readonly #world: World;
-  readonly #who: string;
+  readonly #name: string;
   readonly #machine: NodeMachine;
   #next: Slot;
 
   constructor(world: World, who: string, machine: NodeMachine) {
     this.#world = world;
-    this.#who = who;
+    this.#name = who;
     this.#machine = machine;
     this.#next = slot(machine.committed + 1);
   }
 
-  look(): void {
+  poll(): void {
     const { kv } = this.#machine.state;
     for (;;) {
-      const changes = kv.changesFrom(this.#next, changesPerLook);
+      const changes = kv.changesFrom(this.#next, changesPerPoll);
       const last = changes?.at(-1);
       if (changes === null) this.#next = kv.oldestRevision;
       else if (last === undefined) return;
       else {
-        this.#world.keyValues.watched(this.#who, this.#next, changes);
+        this.#world.keyValues.onWatchDelivery(this.#name, this.#next, changes);
         this.#next = slot(revisionOf(last) + 1);
       }
     }

@@ -1,12 +1,12 @@
 import type { Random } from '../../src-main/core/machine/random.ts';
 import type { NodeTiming } from '../../src-main/core/machine/timing.ts';
-import { between, chance, type Forks } from './forks.ts';
+import { between, chance, type RandomStreams } from './random-streams.ts';
 
-/** What one seed decides about its world. Many rates are zero in many seeds (swarm testing). */
+/** The parameters of one seed's world. Many rates are zero in many seeds (swarm testing). */
 export interface SimOptions {
   readonly nodes: number;
-  readonly stormMs: number;
-  /** What differs from the timers as shipped. */
+  readonly faultPhaseMs: number;
+  /** Overrides of the default timers. */
   readonly timing: Partial<NodeTiming>;
   readonly network: {
     readonly delayMs: number;
@@ -18,86 +18,86 @@ export interface SimOptions {
     readonly partitionEveryMs: number;
     readonly oneWayShare: number;
     readonly flapEveryMs: number;
-    /** Mean time between machines that lose all their connections at once; 0 for none. */
+    /** Mean time between faults in which a machine loses all its connections at once; 0 for none. */
     readonly unplugEveryMs: number;
-    /** Mean time between cuts that follow the coordinator; 0 for none. */
+    /** Mean time between partitions that follow the coordinator; 0 for none. */
     readonly pursuitEveryMs: number;
   };
   readonly disk: {
     readonly syncMs: number;
     readonly slowEveryMs: number;
     readonly failEveryMs: number;
-    /** Between power cuts after which a disk gives back something else than was written. */
+    /** Mean time between power cuts that leave a corrupted record on disk. */
     readonly rotEveryMs: number;
-    /** Between disks that fill up for a while. */
+    /** Mean time between disks filling up temporarily. */
     readonly fullEveryMs: number;
     readonly tearShare: number;
   };
   readonly machine: {
     readonly crashEveryMs: number;
     readonly downMs: number;
-    /** Several crash at once. */
+    /** Mean time between simultaneous crashes of several machines. */
     readonly outageEveryMs: number;
     readonly sleepEveryMs: number;
     readonly sleepMs: number;
     readonly drift: number;
     readonly jumpEveryMs: number;
-    /** Mean time between time servers that go wrong for everybody, a step at a time; 0 for none. */
-    readonly misledEveryMs: number;
-    /** Mean time in which an hour passes on everybody's calendar; 0 where they keep step with the clocks. */
+    /** Mean time between faults in which a bad time server shifts all clocks in small steps; 0 for none. */
+    readonly badTimeServerEveryMs: number;
+    /** Mean time between advancing every machine's calendar by an hour; 0 if calendars follow the clocks. */
     readonly hourEveryMs: number;
-    /** Mean time between hand-overs by whoever coordinates. */
+    /** Mean time between coordinator hand-overs. */
     readonly handOverEveryMs: number;
   };
   readonly upheaval: {
-    /** How long a learner must be steady to take the seat of a silent voter; ten minutes as shipped. */
+    /** How long a learner must be stable before it replaces a silent voter. The default is ten minutes. */
     readonly voterStableMs: number;
-    /** How long a voter may be silent where one more silence would stop everything; ten seconds as shipped. */
+    /** How long a voter may be silent when losing one more would lose the quorum. The default is ten seconds. */
     readonly voterSilentMs: number;
     /** Mean time between lost state directories; 0 for none. */
     readonly wipeEveryMs: number;
-    /** Between disks that return to an earlier state. */
+    /** Mean time between disks being restored from a backup. */
     readonly restoreEveryMs: number;
-    /** Between machines that say goodbye before they sleep or stop. */
+    /** Mean time between announced sleeps or shutdowns. */
     readonly departEveryMs: number;
-    /** Between members that are removed, and later admitted again. */
+    /** Mean time between removals of a member, which is later readmitted. */
     readonly removeEveryMs: number;
   };
-  /** The machine of this index may only look on, and tries everything all the same; null for none. */
+  /** The index of a machine that has the observer role but attempts everything anyway; null for none. */
   readonly observer: number | null;
-  /** Two versions of the program in one swarm. */
+  /** Settings for a swarm that runs two versions of Skein. */
   readonly versions: {
-    /** Machines that begin with the older program; 0 for a world in which there is none. */
+    /** The fraction of machines that start with the older version; 0 for none. */
     readonly olderShare: number;
-    /** Of their restarts, how many are updates. */
+    /** The fraction of their restarts that include an update. */
     readonly updateShare: number;
     /** Mean time between updates at other moments; 0 for none. */
     readonly updateEveryMs: number;
-    /** Between machines on which the older program is put back. */
+    /** Mean time between downgrades to the older version. */
     readonly downgradeEveryMs: number;
-    /** After the storm only those machines are updated that cannot go on otherwise. */
+    /** After the fault phase, update only the machines that cannot continue otherwise. */
     readonly endsMixed: boolean;
-    /** Of the jobs of the newer program, how many have a priority. */
+    /** The fraction of jobs from the newer version that have a priority. */
     readonly priorityShare: number;
   };
   readonly work: {
     readonly lockEveryMs: number;
     readonly lockNames: number;
-    /** Mean time between programs of one machine that take one lock again and again; 0 for none. */
-    readonly comingsEveryMs: number;
+    /** Mean time between bursts of clients on one machine that repeatedly take the same lock; 0 for none. */
+    readonly returningClientsEveryMs: number;
     readonly jobEveryMs: number;
     readonly taskMs: number;
     /** Mean time between linearizable reads of one machine; 0 for none. */
     readonly readEveryMs: number;
-    /** Mean time between wishes of one machine's owner about who coordinates; 0 for none. */
+    /** Mean time between rank pin changes from one machine; 0 for none. */
     readonly pinEveryMs: number;
     readonly failShare: number;
     readonly lockedJobShare: number;
     readonly cancelShare: number;
     readonly kvEveryMs: number;
-    /** Mean time between renewals of one session that come just when it is about to end; 0 for none. */
+    /** Mean time between renewals of one session that arrive just as it expires; 0 for none. */
     readonly lateRenewalEveryMs: number;
-    /** Results that are reported once more, later. */
+    /** The fraction of results that are reported a second time later. */
     readonly repeatedResultShare: number;
   };
 }
@@ -107,11 +107,11 @@ const maybe = (random: Random, probability: number, low: number, high: number): 
   return chance(random, probability) ? value : 0;
 };
 
-export function drawOptions(forks: Forks): SimOptions {
+export function drawOptions(forks: RandomStreams): SimOptions {
   const sizes = forks.named('options/size');
   const network = forks.named('options/network');
   const disk = forks.named('options/disk');
-  const troubles = forks.named('options/disk-troubles');
+  const diskFaults = forks.named('options/disk-troubles');
   const machine = forks.named('options/machine');
   const work = forks.named('options/work');
   const upheaval = forks.named('options/upheaval');
@@ -122,8 +122,8 @@ export function drawOptions(forks: Forks): SimOptions {
   return {
     // Five voters need seven machines.
     nodes: chance(upheaval, 0.08) ? 7 : small,
-    stormMs: between(sizes, 60_000, 240_000),
-    // Where machines are few, the others would never be a crowd.
+    faultPhaseMs: between(sizes, 60_000, 240_000),
+    // These swarms are too small to batch messages to learners, unless the threshold is lowered.
     timing: chance(forks.named('options/crowd'), 0.4) ? { crowdFrom: 0 } : {},
     network: {
       delayMs: between(network, 0.1, 30),
@@ -141,8 +141,8 @@ export function drawOptions(forks: Forks): SimOptions {
       syncMs: between(disk, 0.1, 20),
       slowEveryMs: maybe(disk, 0.3, 5_000, 40_000),
       failEveryMs: maybe(disk, 0.2, 30_000, 120_000),
-      rotEveryMs: maybe(troubles, 0.3, 10_000, 60_000),
-      fullEveryMs: maybe(troubles, 0.3, 5_000, 60_000),
+      rotEveryMs: maybe(diskFaults, 0.3, 10_000, 60_000),
+      fullEveryMs: maybe(diskFaults, 0.3, 5_000, 60_000),
       tearShare: maybe(disk, 0.5, 0, 1),
     },
     machine: {
@@ -153,7 +153,7 @@ export function drawOptions(forks: Forks): SimOptions {
       sleepMs: between(machine, 500, 40_000),
       drift: maybe(machine, 0.5, 0, 0.01),
       jumpEveryMs: maybe(machine, 0.3, 10_000, 60_000),
-      misledEveryMs: maybe(forks.named('options/misled'), 0.25, 15_000, 60_000),
+      badTimeServerEveryMs: maybe(forks.named('options/misled'), 0.25, 15_000, 60_000),
       hourEveryMs: maybe(forks.named('options/hours'), 0.5, 1_000, 15_000),
       handOverEveryMs: maybe(machine, 0.5, 3_000, 40_000),
     },
@@ -170,7 +170,7 @@ export function drawOptions(forks: Forks): SimOptions {
     work: {
       lockEveryMs: between(work, 300, 4_000),
       lockNames: 1 + work.below(3),
-      comingsEveryMs: maybe(forks.named('options/comings'), 0.5, 1_000, 15_000),
+      returningClientsEveryMs: maybe(forks.named('options/comings'), 0.5, 1_000, 15_000),
       jobEveryMs: between(work, 1_000, 10_000),
       taskMs: between(work, 50, 6_000),
       failShare: maybe(work, 0.5, 0, 0.4),
@@ -185,8 +185,8 @@ export function drawOptions(forks: Forks): SimOptions {
   };
 }
 
-/** No older program anywhere, and none of what only newer ones know. */
-export const oneVersion: SimOptions['versions'] = {
+/** All machines run the current version, and jobs have no priorities. */
+export const singleVersionOptions: SimOptions['versions'] = {
   olderShare: 0,
   updateShare: 0,
   updateEveryMs: 0,
@@ -198,7 +198,7 @@ export const oneVersion: SimOptions['versions'] = {
 const drawObserver = (random: Random): number | null => (chance(random, 0.3) ? random.below(4) : null);
 
 function drawVersions(random: Random): SimOptions['versions'] {
-  if (!chance(random, 0.3)) return oneVersion;
+  if (!chance(random, 0.3)) return singleVersionOptions;
   return {
     olderShare: between(random, 0.2, 1),
     updateShare: maybe(random, 0.6, 0, 0.6),
@@ -209,14 +209,17 @@ function drawVersions(random: Random): SimOptions['versions'] {
   };
 }
 
-/** A world in which the memory of one machine is altered: enough of them to tell who is right, and no other losses. */
-export function drawAlteration(forks: Forks): SimOptions {
-  const drawn = drawDrill(forks);
-  return { ...drawn, nodes: 3 + forks.named('options/alteration').below(3), stormMs: 2 * drawn.stormMs };
+/** Options for a run with memory corruption on one machine: enough machines to outvote it, and no other data loss. */
+export function drawCorruptionOptions(forks: RandomStreams): SimOptions {
+  const drawn = drawRecoveryOptions(forks);
+  return { ...drawn, nodes: 3 + forks.named('options/alteration').below(3), faultPhaseMs: 2 * drawn.faultPhaseMs };
 }
 
-/** A world for drills of recovery: its own faults are crashes, sleep and slow networks; machines are lost by the drill. */
-export function drawDrill(forks: Forks): SimOptions {
+/**
+ * Options for a forced recovery run. The random faults are crashes, sleep and slow networks; only the recovery scenario
+ * loses machines.
+ */
+export function drawRecoveryOptions(forks: RandomStreams): SimOptions {
   const drawn = drawOptions(forks);
   const none = { wipeEveryMs: 0, restoreEveryMs: 0, departEveryMs: 0, removeEveryMs: 0 };
   return {
@@ -225,7 +228,7 @@ export function drawDrill(forks: Forks): SimOptions {
     network: { ...drawn.network, partitionEveryMs: 0, pursuitEveryMs: 0, unplugEveryMs: 0 },
     disk: { ...drawn.disk, failEveryMs: 0, rotEveryMs: 0 },
     upheaval: { ...drawn.upheaval, ...none },
-    // A forced new quorum may go back to before a level was raised.
-    versions: oneVersion,
+    // A forced new quorum may roll back to before a feature level was raised.
+    versions: singleVersionOptions,
   };
 }

@@ -4,10 +4,10 @@ import type { Random } from '../../src-main/core/machine/random.ts';
 import type { NodeEvent } from '../../src-main/core/node/messages.ts';
 import type { NodeMachine } from '../../src-main/core/node/node.ts';
 import type { MessageOutcome } from '../../src-main/core/queues/commands.ts';
-import type { Taken } from '../../src-main/core/queues/records.ts';
+import type { QueueDelivery } from '../../src-main/core/queues/records.ts';
 import type { Command } from '../../src-main/core/state-machine/command.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
-import { chance, exponential, pick } from './forks.ts';
+import { chance, exponential, pick } from './random-streams.ts';
 
 export interface QueueClientOptions {
   readonly node: NodeId;
@@ -19,9 +19,9 @@ export interface QueueClientOptions {
 }
 
 const queues = [queueName('letters'), queueName('parcels')] as const;
-const programs = ['one', 'two'] as const;
+const consumers = ['one', 'two'] as const;
 
-/** Programs of one machine that put messages into queues and take them out, forget some, and report late. */
+/** Simulates one machine's queue producers and consumers, including late and duplicate acknowledgements. */
 export class QueueClient {
   readonly #options: QueueClientOptions;
   #count = 0;
@@ -43,7 +43,7 @@ export class QueueClient {
       }));
       return ask({ type: 'messages-put', queue, by: node, messages });
     }
-    ask({ type: 'message-wanted', queue, session: session(), owner: pick(random, programs) });
+    ask({ type: 'message-wanted', queue, session: session(), owner: pick(random, consumers) });
   }
 
   onEvent(event: NodeEvent): void {
@@ -52,7 +52,7 @@ export class QueueClient {
       if (change.type === 'message-taken' && change.session === this.#options.session()) this.#work(change);
   }
 
-  #work({ queue, session, message, token }: Taken): void {
+  #work({ queue, session, message, token }: QueueDelivery): void {
     const { random, later, ask } = this.#options;
     const outcomes: readonly MessageOutcome[] = [
       { type: 'done' },
@@ -64,7 +64,7 @@ export class QueueClient {
       ask({ type: 'message-settled', queue, session, message, token, outcome: pick(random, outcomes) });
     };
     later(exponential(random, 2_000), settle);
-    // A report that went astray comes in again, when somebody else may have the message.
+    // A delayed duplicate report arrives when another consumer may hold the message.
     if (chance(random, 0.2)) later(exponential(random, 10_000), settle);
   }
 }

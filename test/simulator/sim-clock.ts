@@ -3,7 +3,7 @@ import { instant } from '../../src-main/core/machine/time.ts';
 import type { Clock } from '../../src-main/ports/clock.ts';
 import type { EventQueue } from './event-queue.ts';
 
-/** The wall clock of the simulated world at its beginning. */
+/** The wall clock time at which the simulation starts. */
 const epochMs = 1_800_000_000_000;
 
 /** The clocks of one machine: they drift, the wall clock jumps, and sleep stops the monotonic one on some systems. */
@@ -47,7 +47,7 @@ export class SimClock {
     this.#fireOverdue();
   }
 
-  /** A machine that wakes finds everything due at once, in the order in which it came due. */
+  /** On waking, all overdue timers fire at once, in the order in which they came due. */
   #fireOverdue(): void {
     const overdue = this.#overdue;
     this.#overdue = [];
@@ -58,7 +58,7 @@ export class SimClock {
     this.#wallOffset += byMs;
   }
 
-  /** The clock as one process of this machine sees it; `isAlive` says whether its timers still count. */
+  /** Returns the clock as seen by one process of this machine. Its timers fire only while `isAlive` returns true. */
   forProcess(isAlive: () => boolean): Clock {
     return {
       now: () => instant((this.#queue.now - this.#sleptMs) * this.#rate),

@@ -1,58 +1,60 @@
 import { nodeId, wallTime, type NodeId, type SessionId } from '../../shared/domain/ids.ts';
 import { fail, type Failure } from '../../shared/domain/failure.ts';
-import { foundingSnapshot } from '../../src-main/core/node/founding.ts';
+import { foundingSnapshot } from '../../src-main/core/node/founding-snapshot.ts';
 import { createNode, type NodeMachine } from '../../src-main/core/node/node.ts';
 import type { NodeEvent, NodeInput } from '../../src-main/core/node/messages.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
-import type { EvidenceRecord } from '../../src-main/core/ranks/evidence-record.ts';
+import type { UptimeRecord } from '../../src-main/core/ranks/uptime-record.ts';
 import type { Logger } from '../../src-main/ports/logger.ts';
 import type { FrameTransport } from '../../src-main/ports/transport.ts';
 import { createDriver, type Driver } from '../../src-main/runtime/driver.ts';
 import { ReadIndex } from '../../src-main/runtime/read-index.ts';
-import { Requests } from '../../src-main/runtime/requests.ts';
-import { decodeJournal, encodeSnapshot } from '../../src-main/wire/facts.ts';
-import type { Run } from './checkers/checker.ts';
-import { SimClient } from './client.ts';
-import { SimDisk } from './disk.ts';
-import { heardByOlder, readableByOlder } from './older-program.ts';
+import { RequestTracker } from '../../src-main/runtime/request-tracker.ts';
+import { decodeJournal, encodeSnapshot } from '../../src-main/wire/journal-records.ts';
+import type { NodeRun } from './checkers/checker.ts';
+import { SimClient } from './sim-client.ts';
+import { SimDisk } from './sim-disk.ts';
+import { decodeAsOlderVersion, isReadableByOlderVersion } from './older-version.ts';
 import { SimClock } from './sim-clock.ts';
 import type { World } from './world.ts';
 
 const silent: Logger = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
 
-/** What a new disk holds. */
-const nothing = { records: [], evidence: null };
+const emptyDisk = { records: [], evidence: null };
 
-interface Process extends Run {
+interface Process extends NodeRun {
   readonly driver: Driver;
-  readonly requests: Requests;
+  readonly requests: RequestTracker;
   readonly reads: ReadIndex;
   readonly client: SimClient;
   alive: boolean;
 }
 
-/** A transport whose frames are heard as another program hears them. */
-const heardBy = (hear: (frame: Uint8Array) => readonly Uint8Array[], transport: FrameTransport): FrameTransport => ({
+/** Wraps a transport so that incoming frames pass through `filter`, to imitate another version's decoder. */
+const filterFrames = (
+  filter: (frame: Uint8Array) => readonly Uint8Array[],
+  transport: FrameTransport,
+): FrameTransport => ({
   ...transport,
   onFrame: (handler) =>
     transport.onFrame((from, frame) => {
-      for (const heard of hear(frame)) handler(from, heard);
+      for (const filtered of filter(frame)) handler(from, filtered);
     }),
 });
 
-/** A machine: a disk and clocks that last, and a node process that comes and goes. */
+/** A simulated machine: a disk and clocks that persist, and a node process that starts and stops. */
 export class SimNode {
   readonly id: NodeId;
   readonly disk: SimDisk;
   readonly clock: SimClock;
-  /** Its owner has put it to rest, asleep or shut down: nobody restarts it until it is wanted. */
+  /** The machine's owner has put it to sleep or shut it down, so it is not restarted automatically. */
   retired = false;
   readonly #world: World;
   #incarnation = 1;
   #boot = 0;
-  /** What was seen of the others' hours, as it lies on the disk: a machine that is killed loses the present hour. */
-  #evidence: EvidenceRecord | null = null;
-  #backup: { readonly records: readonly Uint8Array[]; readonly evidence: EvidenceRecord | null } = nothing;
+  /** The stored uptime evidence about other machines. A killed process loses the current hour. */
+  #evidence: UptimeRecord | null = null;
+  #backup: { readonly records: readonly Uint8Array[]; readonly evidence: UptimeRecord | null } = emptyDisk;
   #process: Process | null = null;
 
   constructor(world: World, index: number) {
@@ -67,7 +69,7 @@ export class SimNode {
     });
   }
 
-  get run(): Run | null {
+  get run(): NodeRun | null {
     return this.#process;
   }
 
@@ -89,33 +91,33 @@ export class SimNode {
     return this.#process !== null;
   }
 
-  /** Starts the swarm on this machine. */
-  found(): void {
+  /** Writes the founding snapshot of a new swarm to this machine's disk. */
+  foundSwarm(): void {
     this.disk.records = encodeSnapshot(
       foundingSnapshot({ node: this.id, incarnation: this.incarnation }, 100, this.#world.versions.foundedLevel),
     );
   }
 
-  /** Of its present state directory. */
+  /** The incarnation of the current state directory. */
   get incarnation(): string {
     return `i${this.#incarnation}`;
   }
 
-  /** Keeps a copy of the disk, which is all that a backup is. */
+  /** Takes a backup, which is just a copy of the disk. */
   backUp(): void {
     this.#backup = { records: this.disk.records, evidence: this.#evidence };
   }
 
-  /** The state directory was lost, or came back as a copy of what it once was: either way it is a new one. */
+  /** Wipes the state directory or restores it from the backup. Either way it gets a new incarnation. */
   renewDirectory(how: 'wiped' | 'restored'): void {
-    const { records, evidence } = how === 'wiped' ? nothing : this.#backup;
+    const { records, evidence } = how === 'wiped' ? emptyDisk : this.#backup;
     this.disk.records = records;
     this.#evidence = evidence;
     this.#incarnation += 1;
     this.#boot = 0;
   }
 
-  tell(input: NodeInput): void {
+  dispatch(input: NodeInput): void {
     this.#process?.driver.input(input);
   }
 
@@ -130,16 +132,16 @@ export class SimNode {
     const world = this.#world;
     if (this.disk.full) return world.restartLater(this);
     const recovered = decodeJournal(this.disk.records);
-    if (!recovered.ok) return world.broken('recovery', `${this.id}: ${recovered.failure.message}`);
-    world.versions.booting(this);
+    if (!recovered.ok) return world.reportViolation('recovery', `${this.id}: ${recovered.failure.message}`);
+    world.versions.onBoot(this);
     const supports = world.versions.supportedBy(this.id);
     const isOlder = supports < supportedLevel;
-    if (isOlder && !readableByOlder(recovered.value.facts)) return world.versions.isTooOld(this);
+    if (isOlder && !isReadableByOlderVersion(recovered.value.facts)) return world.versions.onTooOld(this);
     const session = this.nextSession();
     const boot = this.#boot;
     const self = { node: this.id, incarnation: this.incarnation };
-    const lives = (): boolean => this.#process === process;
-    const clock = this.clock.forProcess(() => lives());
+    const isAlive = (): boolean => this.#process === process;
+    const clock = this.clock.forProcess(() => isAlive());
     const { voterSilentMs, voterStableMs } = world.options.upheaval;
     const machine = createNode({
       self,
@@ -159,16 +161,16 @@ export class SimNode {
           world.stepped(process, input, effects);
           return effects;
         },
-        durableFacts: () => machine.durableFacts(),
+        durableRecords: () => machine.durableRecords(),
       },
       journal: this.disk.open(),
-      transport: isOlder ? heardBy(heardByOlder, transport) : transport,
+      transport: isOlder ? filterFrames(decodeAsOlderVersion, transport) : transport,
       clock,
       logger: silent,
       onEvent: (event) => this.#onEvent(process, event),
       onFailed: (failure) => this.#onFailed(process, failure),
     });
-    const requests = new Requests({
+    const requests = new RequestTracker({
       client: session,
       clock,
       submit: (request) => {
@@ -201,7 +203,7 @@ export class SimNode {
       alive: true,
     };
     this.#process = process;
-    world.line(`${this.id} boots as ${session} at slot ${machine.committed}`);
+    world.log(`${this.id} boots as ${session} at slot ${machine.committed}`);
     world.booted(process);
     driver.start();
     client.start();
@@ -210,10 +212,10 @@ export class SimNode {
 
   #onEvent(process: Process, event: NodeEvent): void {
     if (this.#process !== process) return;
-    if (event.type !== 'applied') this.#world.noteEvent(process, event);
+    if (event.type !== 'applied') this.#world.logEvent(process, event);
     if (event.type === 'hours-counted') this.#evidence = event.evidence;
     if (event.type === 'diverged' && event.divergence.node === this.id && event.divergence.settled)
-      return this.#becomeSuspect(process);
+      return this.#discardDivergedState(process);
     if (event.type === 'outdated') return this.#becomeOutdated(process);
     process.requests.onEvent(event);
     process.reads.onEvent(event);
@@ -222,26 +224,26 @@ export class SimNode {
 
   #onFailed(process: Process, failure: Failure): void {
     if (this.#process !== process) return;
-    this.#world.line(`${this.id} halts: ${failure.code} ${failure.message}`);
-    if (failure.code === 'internal') this.#world.broken('assertion', `${this.id}: ${failure.message}`);
+    this.#world.log(`${this.id} halts: ${failure.code} ${failure.message}`);
+    if (failure.code === 'internal') this.#world.reportViolation('assertion', `${this.id}: ${failure.message}`);
     process.requests.end(failure);
     process.reads.end(failure);
     this.stop(false);
     if (failure.code === 'disk-failed' && this.#world.disks.failed(this))
-      this.#world.line(`${this.id} trusts its disk no more`);
+      this.#world.log(`${this.id} trusts its disk no more`);
     this.#world.restartLater(this);
   }
 
-  /** It stays as it is until somebody updates it. */
+  /** The node stays out of the swarm until it is updated. */
   #becomeOutdated(process: Process): void {
     const failure = fail('unsupported-version', 'this machine is too old for the swarm').failure;
     process.requests.end(failure);
     process.reads.end(failure);
-    this.#world.versions.isTooOld(this);
+    this.#world.versions.onTooOld(this);
   }
 
-  /** What it has is put aside: it comes back as another voter, from what the others have. */
-  #becomeSuspect(process: Process): void {
+  /** Discards the diverged state. The machine returns as a new voter and catches up from the others. */
+  #discardDivergedState(process: Process): void {
     const failure = fail('corrupt', 'this machine has something else than the others').failure;
     process.requests.end(failure);
     process.reads.end(failure);
@@ -255,7 +257,7 @@ export class SimNode {
     this.#process?.driver.input(input);
   }
 
-  /** Ends the process: killed, or with the whole machine when power is lost. */
+  /** Stops the process, either by killing it or by cutting the machine's power. */
   stop(powerLost: boolean): void {
     const process = this.#process;
     if (process === null) return;
@@ -265,6 +267,6 @@ export class SimNode {
     this.#world.network.detach(this.id, powerLost);
     this.disk.crash();
     this.clock.wakeNow();
-    this.#world.line(`${this.id} stops${powerLost ? ' without power' : ''}`);
+    this.#world.log(`${this.id} stops${powerLost ? ' without power' : ''}`);
   }
 }

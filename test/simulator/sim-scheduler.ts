@@ -7,10 +7,10 @@ import { placementViewOf } from '../../src-main/core/state-machine/state.ts';
 import { waitingTasks } from '../../src-main/core/tasks/job-record.ts';
 import { isOpen } from '../../src-main/core/tasks/job.ts';
 import type { MutableJob } from '../../src-main/core/tasks/mutable-job.ts';
-import { place, waitingFor } from '../../src-main/core/tasks/placement.ts';
+import { placeTasks, schedulableJobs } from '../../src-main/core/tasks/placement.ts';
 import type { Clock } from '../../src-main/ports/clock.ts';
 import { EarliestTimer } from '../../src-main/services/common/earliest-timer.ts';
-import { strategyOf } from '../../src-main/services/jobs/assign/strategies.ts';
+import { strategyOf } from '../../src-main/services/jobs/assign/assignment-strategies.ts';
 
 interface Options {
   readonly self: NodeId;
@@ -19,7 +19,10 @@ interface Options {
   readonly propose: (command: Command) => void;
 }
 
-/** Assigns the tasks of the consensus log. This simulator cannot await, so the shipped `Scheduler` runs in `jobs/` instead. */
+/**
+ * Assigns the tasks of the consensus log. This simulator cannot await, so the real `Scheduler` is tested in `jobs/`
+ * instead.
+ */
 export class SimScheduler {
   readonly #options: Options;
   readonly #timer: EarliestTimer;
@@ -46,11 +49,11 @@ export class SimScheduler {
       isOpen(attempt) && machine.state.sessions.ofNode(attempt.node) !== null;
     const candidates = (job: MutableJob) =>
       [...waitingTasks(job)].filter(({ attempts }) => !attempts.some(mayReport)).values();
-    for (const [strategy, jobs] of Map.groupBy(waitingFor(view), ({ spec }) => strategyOf(spec))) {
+    for (const [strategy, jobs] of Map.groupBy(schedulableJobs(view), ({ spec }) => strategyOf(spec))) {
       const isOwn = (worker: NodeId): boolean =>
         strategy.proposer({ coordinator, writer: coordinator }, worker) === self;
       const own = isOwn(self)
-        ? place({ ...view, candidates }, 256, jobs).assignments.filter(({ node }) => isOwn(node))
+        ? placeTasks({ ...view, candidates }, 256, jobs).assignments.filter(({ node }) => isOwn(node))
         : [];
       if (own.length === 0) continue;
       this.#proposedAt = clock.now();

@@ -1,9 +1,12 @@
 /**
- * Runs seeds of the simulated swarm: `node test/simulator/simulate.ts --seeds N [--from S] [--twice]`,
- * `--drill` for recoveries by a forced new quorum, `--alteration` for a machine whose memory is altered,
- * `--seed S --transcript` for one in full, `--mutants` for the table of deliberate faults and who catches them.
- * `--histories DIR` writes what clients did and were told, one file a seed (test/checkers/history.ts).
- * Windows and snapshot intervals are small unless `--shipped-limits`, so that minutes reach what else takes days.
+ * Runs seeds of the simulated swarm: `node test/simulator/simulate.ts --seeds N [--from S] [--twice]`.
+ *
+ * `--drill` runs recoveries by a forced new quorum, and `--alteration` corrupts one machine's memory. `--seed S
+ * --transcript` prints one run in full. `--mutants` lists the deliberate bugs and the checker that catches each.
+ * `--histories DIR` writes the client histories, one file per seed (test/checkers/history.ts).
+ *
+ * Unless `--shipped-limits` is given, windows and snapshot intervals are small, so that minutes reach what would
+ * otherwise take days.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -33,8 +36,8 @@ const usage = `simulate: whole swarms in virtual time, with faults, under checke
   --histories DIR    what clients did and were told, a file a world
   --shipped-limits   windows and snapshot intervals as shipped; without it they are small`;
 
-function refuse(complaint: string): never {
-  console.error(`simulate: ${complaint}\n\n${usage}`);
+function exitWithUsage(message: string): never {
+  console.error(`simulate: ${message}\n\n${usage}`);
   process.exit(2);
 }
 
@@ -63,57 +66,57 @@ function parse() {
       },
     }).values;
   } catch (error) {
-    return refuse(error instanceof Error ? error.message : String(error));
+    return exitWithUsage(error instanceof Error ? error.message : String(error));
   }
 }
 
 const values = parse();
 
-/** What the flag says, as a whole number from `least` on; `otherwise` where it is not given. */
-function wholeNumber(flag: 'seeds' | 'from' | 'seed' | 'days', otherwise: number, least = 1): number {
-  const number = Number(values[flag] ?? otherwise);
+/** Parses a flag as an integer of at least `least`. Returns `fallback` if the flag is absent. */
+function wholeNumber(flag: 'seeds' | 'from' | 'seed' | 'days', fallback: number, least = 1): number {
+  const number = Number(values[flag] ?? fallback);
   return Number.isSafeInteger(number) && number >= least
     ? number
-    : refuse(`--${flag} takes a whole number from ${least} on`);
+    : exitWithUsage(`--${flag} takes a whole number from ${least} on`);
 }
 
 const firstSeed = wholeNumber('seed', wholeNumber('from', 1, 0), 0);
 
-/** What became of altered memory; empty where none was altered. */
-function foundWords({ foundAfter }: { readonly foundAfter: number | null | undefined }): string {
+/** Describes whether the memory corruption was detected. Empty if there was none. */
+function formatDetection({ foundAfter }: { readonly foundAfter: number | null | undefined }): string {
   if (foundAfter === undefined) return '';
   return foundAfter === null ? ', altered memory gone with its process' : `, found after ${foundAfter} entries`;
 }
 
 type WorldKind = 'storm' | 'drill' | 'alteration';
 
-/** Worlds in which something was found, kept to be run again and again. */
-const foundWorlds = (): readonly { readonly seed: number; readonly kind: WorldKind }[] =>
+/** The seeds that once found a bug, which are run as regression tests. */
+const regressionSeeds = (): readonly { readonly seed: number; readonly kind: WorldKind }[] =>
   JSON.parse(readFileSync(new URL('seeds.json', import.meta.url), 'utf8')) as never;
 
 async function runSeeds(): Promise<boolean> {
-  const { mutantNamed, rewriteSources, smallLimits } = await import('./mutants/inject.ts');
+  const { mutantNamed, rewriteSources, smallLimits } = await import('./mutants/rewrite-sources.ts');
   rewriteSources([
     ...(values['shipped-limits'] ? [] : smallLimits),
     ...(values.mutant === undefined
       ? []
-      : (mutantNamed(values.mutant) ?? refuse(`there is no mutant ${values.mutant}`))),
+      : (mutantNamed(values.mutant) ?? exitWithUsage(`there is no mutant ${values.mutant}`))),
   ]);
   const { simulate, simulateAlteration, simulateDrill } = await import('./world.ts');
   const { drawOptions } = await import('./options.ts');
-  const { Forks } = await import('./forks.ts');
+  const { RandomStreams } = await import('./random-streams.ts');
   const kind: WorldKind = values.drill ? 'drill' : values.alteration ? 'alteration' : 'storm';
   const first = firstSeed;
   const drawn = Array.from({ length: values.seed === undefined ? wholeNumber('seeds', 20) : 1 }, (_, at) => first + at);
-  const worlds = values.found ? foundWorlds() : drawn.map((seed) => ({ seed, kind }));
+  const worlds = values.found ? regressionSeeds() : drawn.map((seed) => ({ seed, kind }));
   const count = worlds.length;
   console.log(`${values.found ? 'kept seeds' : `seeds ${first} to ${first + count - 1}`} at commit ${commit()}`);
-  const began = process.cpuUsage();
+  const cpuBefore = process.cpuUsage();
   let [simulatedMs, failed, bereft, operations, windows, undecided] = [0, 0, 0, 0, 0, 0];
   if (values.histories !== undefined) mkdirSync(values.histories, { recursive: true });
   for (const world of worlds) {
     const { seed } = world;
-    if (values.transcript) console.log(`options ${JSON.stringify(drawOptions(new Forks(seed)))}`);
+    if (values.transcript) console.log(`options ${JSON.stringify(drawOptions(new RandomStreams(seed)))}`);
     const run = { storm: simulate, drill: simulateDrill, alteration: simulateAlteration }[world.kind];
     const outcome = run(seed, values.transcript);
     simulatedMs += outcome.simulatedMs;
@@ -127,18 +130,18 @@ async function runSeeds(): Promise<boolean> {
     const seconds = (outcome.simulatedMs / 1_000).toFixed(0);
     if (outcome.violation !== null || again !== outcome.hash) {
       failed += 1;
-      console.log(`options ${JSON.stringify(drawOptions(new Forks(seed)))}`);
+      console.log(`options ${JSON.stringify(drawOptions(new RandomStreams(seed)))}`);
       for (const line of outcome.tail.slice(-25)) console.log(`  ${line.slice(0, 400)}`);
       const claim = outcome.violation?.claim ?? 'the second run took another course';
       console.log(`seed ${seed} FAILED: ${claim}: ${outcome.violation?.detail.slice(0, 600) ?? again}`);
       if (values.mutant !== undefined) break;
     } else if (count < 50)
       console.log(
-        `seed ${seed} ok: ${outcome.slots} slots in ${seconds} s, ${outcome.lines} lines, ${outcome.hash}${foundWords(outcome)}${outcome.bereft ? ', its voters lost as they were chosen' : ''}`,
+        `seed ${seed} ok: ${outcome.slots} slots in ${seconds} s, ${outcome.lines} lines, ${outcome.hash}${formatDetection(outcome)}${outcome.bereft ? ', its voters lost as they were chosen' : ''}`,
       );
   }
   const hours = simulatedMs / 3_600_000;
-  const used = process.cpuUsage(began);
+  const used = process.cpuUsage(cpuBefore);
   const coreHours = (used.user + used.system) / 3_600_000_000;
   console.log(
     `${count} seeds, ${failed} failed, ${bereft} lost their voters as they were chosen, ${operations} operations in ${windows} windows (${undecided} undecided), ${hours.toFixed(2)} simulated hours, ${(hours / coreHours).toFixed(0)} per core-hour`,
@@ -149,7 +152,7 @@ async function runSeeds(): Promise<boolean> {
 if (values.help) {
   console.log(usage);
 } else if (values.households) {
-  const { rewriteSources, smallLimits } = await import('./mutants/inject.ts');
+  const { rewriteSources, smallLimits } = await import('./mutants/rewrite-sources.ts');
   rewriteSources(values['shipped-limits'] ? [] : smallLimits);
   const { runHouseholds } = await import('./run-households.ts');
   const days = wholeNumber('days', 28);
@@ -158,7 +161,7 @@ if (values.help) {
     name: values.household ?? null,
     days,
     firstSeed,
-    lives: values.seed === undefined ? wholeNumber('seeds', 1) : 1,
+    runs: values.seed === undefined ? wholeNumber('seeds', 1) : 1,
     silent: values.silent,
     print: values.transcript,
   };

@@ -1,9 +1,9 @@
-import { fnv1a } from './forks.ts';
+import { fnv1a } from './random-streams.ts';
 
-/** Lines kept for printing when a seed fails. */
+/** The number of lines retained for printing when a seed fails. */
 const linesKeptMax = 400;
 
-/** One line per event; a hash of all of them stands for the run. */
+/** Records one line per event. A hash of all lines identifies the run. */
 export class Transcript {
   readonly #print: boolean;
   #hash = 0x811c9dc5;
@@ -33,7 +33,7 @@ export class Transcript {
     return [this.#hash, this.#second].map((part) => (part >>> 0).toString(16).padStart(8, '0')).join('');
   }
 
-  /** The last lines, for a person who looks at a failure. */
+  /** Returns the last lines, for diagnosing a failure. */
   tail(count: number): readonly string[] {
     return this.#lines.slice(-count);
   }

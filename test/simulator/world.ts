@@ -1,4 +1,4 @@
-import { afterOf } from '../../shared/domain/after-jobs.ts';
+import { decodeJobDependency } from '../../shared/domain/job-dependencies.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import type { JobId, NodeId, Slot } from '../../shared/domain/ids.ts';
 import type { MemberRole } from '../../shared/domain/member.ts';
@@ -6,44 +6,44 @@ import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { NodeEvent, NodeInput, NodeMessage } from '../../src-main/core/node/messages.ts';
 import type { Command, CommandResult } from '../../src-main/core/state-machine/command.ts';
 import { takeSnapshot } from '../../src-main/core/state-machine/snapshot.ts';
-import type { NodeEffect } from '../../src-main/runtime/outbox.ts';
+import type { NodeEffect } from '../../src-main/runtime/effect-queue.ts';
 import { decodeFrame } from '../../src-main/wire/frame.ts';
 import type { Operation } from '../checkers/history.ts';
-import { Agreement } from './checkers/agreement.ts';
-import { Alteration } from './alteration.ts';
-import { Ballots, Choice } from './checkers/ballots.ts';
-import { Divergences } from './checkers/divergences.ts';
-import { EpochChanges } from './checkers/epochs.ts';
-import { Configurations } from './checkers/configurations.ts';
-import type { AgreedEntry, Checker, Run } from './checkers/checker.ts';
-import { FeatureLevels } from './checkers/feature-levels.ts';
-import { Histories } from './checkers/histories.ts';
-import { KeyValues } from './checkers/key-values.ts';
-import { LockKinds } from './checkers/lock-kinds.ts';
-import { LockUses } from './checkers/lock-uses.ts';
-import { Locks } from './checkers/locks.ts';
-import { Queues } from './checkers/queues.ts';
-import { Reads } from './checkers/reads.ts';
-import { Requests } from './checkers/requests.ts';
-import { Rights } from './checkers/rights.ts';
-import { Seats } from './checkers/seats.ts';
-import { Stickiness } from './checkers/stickiness.ts';
-import { Tasks } from './checkers/tasks.ts';
-import { DiskTroubles } from './disk-troubles.ts';
-import { Drill } from './drill.ts';
+import { AgreementChecker } from './checkers/agreement.ts';
+import { MemoryCorruption } from './memory-corruption.ts';
+import { BallotChecker, ChosenValueChecker } from './checkers/ballots.ts';
+import { DivergenceChecker } from './checkers/divergences.ts';
+import { EpochChecker } from './checkers/epochs.ts';
+import { ConfigurationChecker } from './checkers/configurations.ts';
+import type { AgreedEntry, Checker, NodeRun } from './checkers/checker.ts';
+import { FeatureLevelChecker } from './checkers/feature-levels.ts';
+import { HistoryChecker } from './checkers/histories.ts';
+import { KeyValueChecker } from './checkers/key-values.ts';
+import { LockModeChecker } from './checkers/lock-modes.ts';
+import { LockUseChecker } from './checkers/lock-uses.ts';
+import { LockChecker } from './checkers/locks.ts';
+import { QueueChecker } from './checkers/queues.ts';
+import { ReadChecker } from './checkers/reads.ts';
+import { RequestChecker } from './checkers/requests.ts';
+import { PermissionChecker } from './checkers/permissions.ts';
+import { VoterRuleChecker } from './checkers/voter-rules.ts';
+import { StickinessChecker } from './checkers/coordinator-stickiness.ts';
+import { TaskChecker } from './checkers/tasks.ts';
+import { SimDiskFaults } from './disk-faults.ts';
+import { ForcedRecovery } from './forced-recovery.ts';
 import { EventQueue } from './event-queue.ts';
-import { chance, exponential, Forks } from './forks.ts';
-import { householdOptions, households, type Life } from './household.ts';
-import { liveThrough, type HouseholdReport } from './living.ts';
-import { MachineTroubles } from './machine-troubles.ts';
-import { NetworkTroubles } from './network-troubles.ts';
-import { SimNetwork } from './network.ts';
-import { drawAlteration, drawDrill, drawOptions, type SimOptions } from './options.ts';
-import { showEffect, showEvent, showInput } from './show.ts';
+import { chance, exponential, RandomStreams } from './random-streams.ts';
+import { householdOptions, households, type HouseholdRunOptions } from './household-profiles.ts';
+import { runHouseholdTimeline, type HouseholdReport } from './household-timeline.ts';
+import { SimMachineFaults } from './machine-faults.ts';
+import { SimNetworkFaults } from './network-faults.ts';
+import { SimNetwork } from './sim-network.ts';
+import { drawCorruptionOptions, drawRecoveryOptions, drawOptions, type SimOptions } from './options.ts';
+import { formatNodeEffect, formatNodeEvent, formatNodeInput } from './format-transcript.ts';
 import { SimNode } from './sim-node.ts';
 import { Transcript } from './transcript.ts';
-import { Upheaval } from './upheaval.ts';
-import { Versions } from './versions.ts';
+import { MembershipFaults } from './membership-faults.ts';
+import { MixedVersions } from './mixed-versions.ts';
 
 export interface Violation {
   readonly claim: string;
@@ -51,163 +51,166 @@ export interface Violation {
   readonly atMs: number;
 }
 
-export interface Outcome {
+export interface SimulationOutcome {
   readonly seed: number;
   readonly violation: Violation | null;
-  /** What a household lived through; null for a storm. */
+  /** The availability report of a household run, or null for a random-fault run. */
   readonly household: HouseholdReport | null;
   readonly simulatedMs: number;
   readonly slots: number;
   readonly lines: number;
   readonly hash: string;
   readonly tail: readonly string[];
-  /** What clients did and were told. */
+  /** The clients' operations and their results. */
   readonly history: readonly Operation[];
-  /** Windows of it that were searched for a legal order, and those of them that were too tangled. */
+  /** How many windows of the history were checked for linearizability, and how many of those were undecided. */
   readonly searched: { readonly windows: number; readonly undecided: number };
-  /** Entries until altered memory was found; null when it was not, absent when none was altered. */
+  /** The number of entries until the memory corruption was detected. Null if undetected, undefined if there was none. */
   readonly foundAfter: number | null | undefined;
-  /** Its voters were chosen when the disks of most of them had just gone: progress was not asked of it. */
+  /** The voters were chosen just after most of them lost their disks, so progress was not required. */
   readonly bereft: boolean;
 }
 
-/** A named household of `household.ts` and how long to live in it. */
-export interface Household extends Life {
+/** The name of a household in `household-profiles.ts`, and how long to simulate it. */
+export interface HouseholdRun extends HouseholdRunOptions {
   readonly name: string;
 }
 
-function habitsOf({ name }: Household): NonNullable<(typeof households)[string]> {
+function profilesOf({ name }: HouseholdRun): NonNullable<(typeof households)[string]> {
   const habits = households[name];
   if (habits === undefined)
     throw new Error(`there is no household "${name}"; there are: ${Object.keys(households).join(', ')}`);
   return habits;
 }
 
-/** No fraction of the time between renewals of sessions: else one may be under way at every look. */
-const lookMs = 1_130;
-/** After the storm, work that is left over must move at least this often; far above what a calm network needs. */
+/** Deliberately not a divisor of the session renewal interval, or a renewal could be in flight at every poll. */
+const pollMs = 1_130;
+/**
+ * After the fault phase, remaining work must make progress at least this often. This is far above what a healthy
+ * network needs.
+ */
 const stuckMs = 120_000;
-/** Every request asked this long after the storm is answered before its time is up. */
-const calmMs = 60_000;
-/** However much is left over, it ends within this. */
+/** From this long after the fault phase, no request may time out. */
+const recoveryMs = 60_000;
+/** Time limit for all remaining work after the fault phase. */
 const progressMs = 7_200_000;
-/** Without renewals for this long, replicas settle; well below a session's time to live. */
+/** Replicas converge after this long without renewals. It is well below the session TTL. */
 const settleMs = 6_000;
 
-/** A storm; one in which a new quorum is forced; one in which the memory of a machine is altered. */
+/** `storm` has random faults only, `drill` also forces a new quorum, and `alteration` corrupts one machine's memory. */
 type WorldKind = 'storm' | 'drill' | 'alteration';
 
-function optionsOf(forks: Forks, kind: WorldKind): SimOptions {
+function optionsOf(forks: RandomStreams, kind: WorldKind): SimOptions {
   switch (kind) {
     case 'storm':
       return drawOptions(forks);
     case 'drill':
-      return drawDrill(forks);
+      return drawRecoveryOptions(forks);
     case 'alteration':
-      return drawAlteration(forks);
+      return drawCorruptionOptions(forks);
   }
 }
 
-/** One seed's world: machines, network, people, faults, and the checkers that watch. */
+/** The simulated world of one seed: machines, network, clients, faults and invariant checkers. */
 export class World {
   readonly queue = new EventQueue();
-  readonly forks: Forks;
+  readonly forks: RandomStreams;
   readonly options: SimOptions;
   readonly network: SimNetwork;
   readonly nodes: readonly SimNode[];
-  readonly locks: Locks;
-  readonly lockUses: LockUses;
-  readonly keyValues: KeyValues;
-  readonly versions: Versions;
-  readonly levels: FeatureLevels;
+  readonly locks: LockChecker;
+  readonly lockUses: LockUseChecker;
+  readonly keyValues: KeyValueChecker;
+  readonly versions: MixedVersions;
+  readonly levels: FeatureLevelChecker;
   readonly #seed: number;
-  readonly #household: Household | null;
+  readonly #household: HouseholdRun | null;
   readonly #transcript: Transcript;
-  /** Every step has a line; months of a household have them only in a replay that is printed. */
+  /** Whether every step is logged. Household runs cover months, so they log steps only when the transcript is printed. */
   readonly #stepsShown: boolean;
-  readonly #agreement: Agreement;
-  readonly #tasks: Tasks;
-  readonly #requests: Requests;
-  readonly #histories: Histories;
+  readonly #agreement: AgreementChecker;
+  readonly #tasks: TaskChecker;
+  readonly #requests: RequestChecker;
+  readonly #histories: HistoryChecker;
   readonly #members = new Set<NodeId>();
-  readonly #configurations: Configurations;
-  readonly #upheaval: Upheaval;
-  readonly #networkTroubles: NetworkTroubles;
-  readonly #drill: Drill | null;
-  readonly #alteration: Alteration | null;
-  readonly #divergences: Divergences;
-  readonly #reads: Reads;
-  readonly disks: DiskTroubles;
+  readonly #configurations: ConfigurationChecker;
+  readonly #membershipFaults: MembershipFaults;
+  readonly #networkFaults: SimNetworkFaults;
+  readonly #drill: ForcedRecovery | null;
+  readonly #corruption: MemoryCorruption | null;
+  readonly #divergences: DivergenceChecker;
+  readonly #reads: ReadChecker;
+  readonly disks: SimDiskFaults;
   readonly #checkers: readonly Checker[];
   #violation: Violation | null = null;
-  #storm = true;
+  #isFaultPhase = true;
   #calendarMs = 0;
-  #stormEndedAt = 0;
-  /** Left down when the storm ends: a minority of the voters. */
+  #faultsEndedAt = 0;
+  /** Machines that stay down after the fault phase: a minority of the voters. */
   readonly #abandoned = new Set<NodeId>();
 
-  constructor(seed: number, print: boolean, household: Household | null = null, kind: WorldKind = 'storm') {
+  constructor(seed: number, print: boolean, household: HouseholdRun | null = null, kind: WorldKind = 'storm') {
     const drill = kind === 'drill';
     this.#seed = seed;
     this.#household = household;
-    this.forks = new Forks(seed);
+    this.forks = new RandomStreams(seed);
     const drawn = optionsOf(this.forks, kind);
-    this.options = household === null ? drawn : householdOptions(drawn, habitsOf(household).length);
+    this.options = household === null ? drawn : householdOptions(drawn, profilesOf(household).length);
     this.#transcript = new Transcript(print);
     this.#stepsShown = print || household === null;
-    const broken = (claim: string, detail: string): void => this.broken(claim, detail);
-    // A recovery takes back what was agreed: whoever judges one log from its beginning is not asked in a drill.
-    // One whose memory was altered answers as nobody should, until it is found.
-    const settled = kind === 'storm' ? broken : (): void => undefined;
-    this.#agreement = new Agreement(settled, (entry) => this.#agreed(entry));
-    this.locks = new Locks(settled, this.options.machine.drift);
-    this.lockUses = new LockUses(settled, this.options.machine.drift);
-    this.keyValues = new KeyValues(settled);
-    this.#tasks = new Tasks(settled);
-    this.#requests = new Requests(settled);
-    this.#histories = new Histories(settled);
-    const configurations = new Configurations(
-      broken,
+    const reportViolation = (claim: string, detail: string): void => this.reportViolation(claim, detail);
+    // A forced recovery discards agreed entries, and a machine with corrupted memory gives wrong replies until it is
+    // detected. Checkers that assume one final log therefore report only in plain fault runs.
+    const reportIfLogIsFinal = kind === 'storm' ? reportViolation : (): void => undefined;
+    this.#agreement = new AgreementChecker(reportIfLogIsFinal, (entry) => this.#agreed(entry));
+    this.locks = new LockChecker(reportIfLogIsFinal, this.options.machine.drift);
+    this.lockUses = new LockUseChecker(reportIfLogIsFinal, this.options.machine.drift);
+    this.keyValues = new KeyValueChecker(reportIfLogIsFinal);
+    this.#tasks = new TaskChecker(reportIfLogIsFinal);
+    this.#requests = new RequestChecker(reportIfLogIsFinal);
+    this.#histories = new HistoryChecker(reportIfLogIsFinal);
+    const configurations = new ConfigurationChecker(
+      reportViolation,
       () => this.queue.now,
       () => this.members,
     );
     this.#configurations = configurations;
-    this.#upheaval = new Upheaval(this, configurations, this.#members);
-    this.#reads = new Reads(settled);
-    const versions = new Versions(this);
+    this.#membershipFaults = new MembershipFaults(this, configurations, this.#members);
+    this.#reads = new ReadChecker(reportIfLogIsFinal);
+    const versions = new MixedVersions(this);
     this.versions = versions;
-    this.levels = new FeatureLevels(broken, versions.foundedLevel, {
-      settledMembers: () => this.#upheaval.settledMembers,
+    this.levels = new FeatureLevelChecker(reportViolation, versions.foundedLevel, {
+      settledMembers: () => this.#membershipFaults.settledMembers,
       supportedBy: (node) => versions.supportedBy(node),
       wasDowngraded: (node) => versions.wasDowngraded(node),
     });
-    this.disks = new DiskTroubles(this, this.#upheaval);
-    const epochs = new EpochChanges(broken);
-    this.#drill = drill ? new Drill(this, epochs) : null;
-    const divergences = new Divergences(broken);
+    this.disks = new SimDiskFaults(this, this.#membershipFaults);
+    const epochs = new EpochChecker(reportViolation);
+    this.#drill = drill ? new ForcedRecovery(this, epochs) : null;
+    const divergences = new DivergenceChecker(reportViolation);
     this.#divergences = divergences;
-    this.#alteration = kind === 'alteration' ? new Alteration(this, divergences) : null;
+    this.#corruption = kind === 'alteration' ? new MemoryCorruption(this, divergences) : null;
     this.#checkers = drill
-      ? [new Ballots(broken), divergences, epochs]
+      ? [new BallotChecker(reportViolation), divergences, epochs]
       : [
           divergences,
           configurations,
           this.#agreement,
-          new Ballots(broken),
-          new Choice(broken),
-          new Seats(broken),
-          new Stickiness(broken, () => this.queue.now),
+          new BallotChecker(reportViolation),
+          new ChosenValueChecker(reportViolation),
+          new VoterRuleChecker(reportViolation),
+          new StickinessChecker(reportViolation, () => this.queue.now),
           this.locks,
           this.lockUses,
           this.keyValues,
-          new Queues(settled),
-          new LockKinds(settled, this.options.machine.drift),
+          new QueueChecker(reportIfLogIsFinal),
+          new LockModeChecker(reportIfLogIsFinal, this.options.machine.drift),
           this.#tasks,
           this.#requests,
           this.#histories,
           this.levels,
-          new Rights(settled, versions.foundedLevel, (node) =>
-            this.#upheaval.settledMembers.includes(node) ? this.memberRole(node).role : null,
+          new PermissionChecker(reportIfLogIsFinal, versions.foundedLevel, (node) =>
+            this.#membershipFaults.settledMembers.includes(node) ? this.memberRole(node).role : null,
           ),
         ];
     this.network = new SimNetwork(this.queue, this.forks.named('network'), this.options.network, (from, to, frame) => {
@@ -215,20 +218,20 @@ export class World {
     });
     this.nodes = Array.from({ length: this.options.nodes }, (_, index) => new SimNode(this, index));
     for (const node of this.nodes) this.#members.add(node.id);
-    this.#networkTroubles = new NetworkTroubles(this);
+    this.#networkFaults = new SimNetworkFaults(this);
   }
 
-  /** Both acts. */
-  run(): Outcome {
-    this.#begin();
+  /** Runs the fault phase, then the fault-free phase. */
+  run(): SimulationOutcome {
+    this.#start();
     const { options } = this;
-    const lived = this.#household;
-    const household = lived === null ? null : liveThrough(this, habitsOf(lived), lived);
-    if (lived === null) this.runUntil(options.stormMs);
-    this.#stormEndedAt = this.queue.now;
+    const householdRun = this.#household;
+    const household = householdRun === null ? null : runHouseholdTimeline(this, profilesOf(householdRun), householdRun);
+    if (householdRun === null) this.runUntil(options.faultPhaseMs);
+    this.#faultsEndedAt = this.queue.now;
     this.#heal();
     this.#finish();
-    const searched = this.#violation === null ? this.#histories.judge() : { windows: 0, undecided: 0 };
+    const searched = this.#violation === null ? this.#histories.check() : { windows: 0, undecided: 0 };
     return {
       seed: this.#seed,
       violation: this.#violation,
@@ -241,11 +244,11 @@ export class World {
       history: this.#histories.operations,
       searched,
       foundAfter: this.#divergences.foundAfter,
-      bereft: this.#configurations.isBereft,
+      bereft: this.#configurations.hasLostQuorumUnavoidably,
     };
   }
 
-  /** Who belongs to the swarm, as its admins see it. */
+  /** The swarm's members, as its admins see them. */
   get members(): readonly NodeId[] {
     return [...this.#members];
   }
@@ -255,86 +258,90 @@ export class World {
     return { id, role: observer !== null && this.nodes[observer]?.id === id ? 'observer' : 'admin' };
   }
 
-  /** The storm is over: people begin nothing new. */
+  /** Whether the fault phase is over, after which clients start no new work. */
   get quiet(): boolean {
-    return !this.#storm;
+    return !this.#isFaultPhase;
   }
 
-  broken(claim: string, detail: string): void {
-    if (claim === 'progress' && this.#configurations.isBereft) return;
+  reportViolation(claim: string, detail: string): void {
+    if (claim === 'progress' && this.#configurations.hasLostQuorumUnavoidably) return;
     this.#violation ??= { claim, detail, atMs: this.queue.now };
-    this.line(`VIOLATION ${claim}: ${detail}`);
+    this.log(`VIOLATION ${claim}: ${detail}`);
   }
 
-  /** What everybody's calendar is ahead of the time that was simulated. */
+  /** How far every machine's calendar is ahead of the simulated time. */
   get calendarMs(): number {
     return this.#calendarMs;
   }
 
-  turnCalendars(byMs: number): void {
+  advanceCalendars(byMs: number): void {
     this.#calendarMs += byMs;
   }
 
-  line(text: string): void {
+  log(text: string): void {
     this.#transcript.line(this.queue.now, text);
   }
 
-  booted(run: Run): void {
+  booted(run: NodeRun): void {
     for (const checker of this.#checkers) checker.onBoot?.(run);
   }
 
-  stepped(run: Run, input: NodeInput, effects: readonly NodeEffect[]): void {
-    if (this.#stepsShown) this.line(`${run.node} ${showInput(input)} -> ${effects.map(showEffect).join(' ')}`);
+  stepped(run: NodeRun, input: NodeInput, effects: readonly NodeEffect[]): void {
+    if (this.#stepsShown)
+      this.log(`${run.node} ${formatNodeInput(input)} -> ${effects.map(formatNodeEffect).join(' ')}`);
     if (input.type === 'received' && input.from === run.node) this.#sent(run, input.message);
     for (const checker of this.#checkers) checker.onStep?.(run, input, effects);
-    this.#networkTroubles.pursuit.stepped(effects);
+    this.#networkFaults.pursuit.onStep(effects);
     for (const effect of effects) {
       if (effect.type !== 'emit' || effect.event.type !== 'applied') continue;
       for (const checker of this.#checkers) checker.onApplied?.(run, effect.event);
     }
   }
 
-  noteEvent(run: Run, event: NodeEvent): void {
-    this.line(`${run.node} ${showEvent(event)}`);
+  logEvent(run: NodeRun, event: NodeEvent): void {
+    this.log(`${run.node} ${formatNodeEvent(event)}`);
   }
 
-  asked(client: string, sequence: number): void {
-    this.#histories.asked(client, sequence, this.queue.now);
+  onRequest(client: string, sequence: number): void {
+    this.#histories.onRequest(client, sequence, this.queue.now);
   }
 
-  /** A linearizable read of one key ended. */
+  /** Records a completed linearizable read of one key. */
   readKey(client: string, key: string, value: string | null, index: number, start: number): void {
     this.#histories.read(client, key, value, index, start, this.queue.now);
   }
 
   acknowledged(client: string, sequence: number, command: Command, result: Result<CommandResult>): void {
-    // It may share its entry with others, and has no name there.
+    // A renewal may share a log entry with others, where it has no request id.
     if (command.type === 'session-renewed' && result.ok) this.locks.renewed(command.session, command.renewal);
     else this.#requests.acknowledged(client, sequence, result);
     if (!result.ok && result.failure.code === 'unsupported-version') this.levels.refused(client, sequence);
-    this.#histories.answered(client, sequence, result, this.queue.now);
+    this.#histories.onResponse(client, sequence, result, this.queue.now);
     this.keyValues.acknowledged(client, sequence, result);
     const late =
       !result.ok && (result.failure.code === 'no-coordinator' || result.failure.message.startsWith('No answer'));
-    if (late && this.#drill === null && !this.#storm && this.queue.now > this.#stormEndedAt + calmMs) {
-      this.broken('progress', `request ${sequence} of ${client}: ${result.failure.message}`);
+    if (late && this.#drill === null && !this.#isFaultPhase && this.queue.now > this.#faultsEndedAt + recoveryMs) {
+      this.reportViolation('progress', `request ${sequence} of ${client}: ${result.failure.message}`);
     }
   }
 
-  /** A linearizable read begins at a machine. Answers what to call with its result and the slot of the state read then. */
-  readBegan(node: NodeId): (result: Result<Slot>, stateSlot: Slot) => void {
+  /**
+   * Called when a linearizable read starts on a machine. Returns the callback for its result and the slot of the state
+   * that was read.
+   */
+  onReadStart(node: NodeId): (result: Result<Slot>, stateSlot: Slot) => void {
     const floor = this.#agreement.log.length;
-    const ended = this.#reads.began(node, floor);
+    const ended = this.#reads.onReadStart(node, floor);
     return (result, stateSlot) => {
       ended(result, stateSlot);
-      if (!result.ok && !this.#storm && this.queue.now > this.#stormEndedAt + calmMs)
-        this.broken('progress', `a read of ${node}: ${result.failure.message}`);
+      if (!result.ok && !this.#isFaultPhase && this.queue.now > this.#faultsEndedAt + recoveryMs)
+        this.reportViolation('progress', `a read of ${node}: ${result.failure.message}`);
     };
   }
 
-  /** The state directory of a machine that is down begins anew. */
+  /** Gives a stopped machine a new, empty state directory. */
   renew(node: SimNode): void {
-    this.#upheaval.renew(node, 'wiped');
+    this.#membershipFaults.renew(node, 'wiped');
   }
 
   restartLater(node: SimNode): void {
@@ -351,7 +358,7 @@ export class World {
     for (const checker of this.#checkers) checker.onAgreed?.(entry, this.queue.now);
   }
 
-  #sent(run: Run, message: NodeMessage): void {
+  #sent(run: NodeRun, message: NodeMessage): void {
     for (const checker of this.#checkers) checker.onSent?.(run, message);
   }
 
@@ -359,33 +366,33 @@ export class World {
     const run = this.nodes.find((node) => node.id === from)?.run;
     const frame = decodeFrame(bytes);
     if (!frame.ok)
-      return this.broken('wire', `${from} sends ${to} a frame that nobody can read: ${frame.failure.message}`);
+      return this.reportViolation('wire', `${from} sends ${to} a frame that nobody can read: ${frame.failure.message}`);
     if (run === null || run === undefined) return;
     for (const message of frame.value.messages) this.#sent(run, message);
   }
 
-  #begin(): void {
+  #start(): void {
     this.versions.schedule();
     const [founder, ...others] = this.nodes;
-    founder?.found();
+    founder?.foundSwarm();
     founder?.start();
     const joining = this.forks.named('joining');
     for (const node of others) this.queue.after(joining.next() * 10_000, () => node.start());
-    new MachineTroubles(this).schedule();
-    this.#networkTroubles.schedule();
+    new SimMachineFaults(this).schedule();
+    this.#networkFaults.schedule();
     this.disks.schedule();
-    this.#upheaval.schedule();
+    this.#membershipFaults.schedule();
     this.#drill?.schedule();
-    this.#alteration?.schedule();
+    this.#corruption?.schedule();
   }
 
-  /** Something that happens again and again at random moments while the storm lasts; never with a mean of 0. */
-  often(name: string, meanMs: number, act: (random: ReturnType<Forks['named']>) => void): void {
+  /** Runs `act` at random intervals during the fault phase. A mean of 0 disables it. */
+  repeatFault(name: string, meanMs: number, act: (random: ReturnType<RandomStreams['named']>) => void): void {
     if (meanMs === 0) return;
     const random = this.forks.named(`fault/${name}`);
     const next = (): void => {
       this.queue.after(exponential(random, meanMs), () => {
-        if (!this.#storm) return;
+        if (!this.#isFaultPhase) return;
         act(random);
         next();
       });
@@ -393,19 +400,19 @@ export class World {
     next();
   }
 
-  /** The second act begins: everything works again, except for a minority of the voters in some seeds. */
+  /** Starts the fault-free phase: everything works again, except that in some seeds a minority of the voters stays down. */
   #heal(): void {
     if (this.#violation !== null) return;
-    this.#storm = false;
-    this.line('the storm is over');
+    this.#isFaultPhase = false;
+    this.log('the storm is over');
     if (this.#drill === null) this.#abandonMinority();
     for (const node of this.nodes) {
       node.clock.wakeNow();
       if (this.#abandoned.has(node.id)) node.stop(true);
     }
-    this.network.calm();
+    this.network.stopFaults();
     this.disks.heal();
-    this.#upheaval.heal();
+    this.#membershipFaults.heal();
     this.versions.heal();
     this.#drill?.heal();
     for (const node of this.nodes) if (!this.#abandoned.has(node.id)) node.start();
@@ -416,15 +423,16 @@ export class World {
     if (!chance(random, 0.3)) return;
     const configs = this.nodes.flatMap((node) => node.machine?.config ?? []);
     const newest = configs.sort((left, right) => right.id - left.id)[0];
-    // A configuration that nobody here has heard of may need any machine: then none is left behind.
+    // A configuration that no running node knows of could need any machine, so in that case none stays down.
     if (
       newest === undefined ||
       this.nodes.some((node) => !node.up) ||
       configs.some((config) => config.id !== newest.id)
     )
       return;
-    // A seat whose state directory was lost is as good as left behind already.
-    for (const voter of newest.voters.slice(0, Math.max(0, this.#upheaval.spare))) this.#abandoned.add(voter.node);
+    // A voter whose state directory was lost already counts as down.
+    for (const voter of newest.voters.slice(0, Math.max(0, this.#membershipFaults.spare)))
+      this.#abandoned.add(voter.node);
   }
 
   #finish(): void {
@@ -433,19 +441,22 @@ export class World {
     let changes = changesNow();
     let changedAt = this.queue.now;
     for (let unfinished = this.#unfinished(); unfinished !== null; unfinished = this.#unfinished()) {
-      this.runUntil(this.queue.now + lookMs);
+      this.runUntil(this.queue.now + pollMs);
       if (this.#violation !== null) return;
       if (changesNow() !== changes) {
         changes = changesNow();
         changedAt = this.queue.now;
       } else if (this.queue.now - changedAt > stuckMs || this.queue.now > deadline) {
-        return this.broken('progress', `nothing ended for ${stuckMs / 1_000} s after the storm, and ${unfinished}`);
+        return this.reportViolation(
+          'progress',
+          `nothing ended for ${stuckMs / 1_000} s after the storm, and ${unfinished}`,
+        );
       }
     }
     for (const node of this.nodes) node.client?.stopRenewing();
     this.runUntil(this.queue.now + settleMs);
-    // Somebody may just have let a lock go: its entry is then on its way.
-    for (let looks = 0; looks < 20 && !this.#levelled; looks++) this.runUntil(this.queue.now + 250);
+    // A lock may just have been released, with its entry still in flight.
+    for (let polls = 0; polls < 20 && !this.#areReplicasCaughtUp; polls++) this.runUntil(this.queue.now + 250);
     this.#compareReplicas();
   }
 
@@ -461,7 +472,7 @@ export class World {
     return this.#abandoned.has(node);
   }
 
-  /** What still waits, in words; null when nothing does. */
+  /** Describes some work that is still unfinished, or returns null if there is none. */
   #unfinished(): string | null {
     const live = this.nodes.filter((node) => node.up);
     const down = this.nodes.find((node) => !node.up && !this.#abandoned.has(node.id));
@@ -478,10 +489,11 @@ export class World {
       const known = state.tasks.job(job);
       if (known === null) return `job ${job} is unknown to ${first?.id ?? ''}`;
       if (known.endedAt !== null) continue;
-      // Machines without the program leave it to the others, which may be gone for good; and so it is with jobs that come after it.
+      // Machines that lack the executable leave the job to others, which may be down permanently. The same goes for
+      // jobs that depend on it.
       const mayRun = ({ id }: SimNode): boolean => !known.lacking.has(id) && this.memberRole(id).role !== 'observer';
       const isLeft = this.#abandoned.size > 0 && !live.some(mayRun);
-      const isBehind = known.spec.after?.some((text) => left.has(afterOf(text)?.job ?? job)) === true;
+      const isBehind = known.spec.after?.some((text) => left.has(decodeJobDependency(text)?.job ?? job)) === true;
       if (!isLeft && !isBehind) return `job ${job} is ${known.state}: ${JSON.stringify(known.counts)}`;
       left.add(job);
     }
@@ -491,7 +503,7 @@ export class World {
     return null;
   }
 
-  get #levelled(): boolean {
+  get #areReplicasCaughtUp(): boolean {
     const slots = this.nodes.flatMap((node) => node.machine?.committed ?? []);
     return slots.every((slot) => slot === slots[0]);
   }
@@ -503,12 +515,12 @@ export class World {
     const expected = takeSnapshot(first.machine.state);
     for (const other of others) {
       if (other.machine.committed !== first.machine.committed) {
-        this.broken(
+        this.reportViolation(
           'convergence',
           `${first.id} is at slot ${first.machine.committed}, ${other.id} at ${other.machine.committed}`,
         );
       } else if (takeSnapshot(other.machine.state) !== expected) {
-        this.broken(
+        this.reportViolation(
           'convergence',
           `${first.id} and ${other.id} hold different states at slot ${first.machine.committed}`,
         );
@@ -517,12 +529,13 @@ export class World {
   }
 }
 
-export const simulate = (seed: number, print = false, household: Household | null = null): Outcome =>
+export const simulate = (seed: number, print = false, household: HouseholdRun | null = null): SimulationOutcome =>
   new World(seed, print, household).run();
 
-/** In the middle of the storm machines are given up and a new quorum is forced; see `drill.ts`. */
-export const simulateDrill = (seed: number, print = false): Outcome => new World(seed, print, null, 'drill').run();
+/** A run in which machines are given up during the faults and a new quorum is forced; see `forced-recovery.ts`. */
+export const simulateDrill = (seed: number, print = false): SimulationOutcome =>
+  new World(seed, print, null, 'drill').run();
 
-/** The memory of one machine is altered, and it must be found and replaced; see `alteration.ts`. */
-export const simulateAlteration = (seed: number, print = false): Outcome =>
+/** A run in which one machine's memory is corrupted, which must be detected and repaired; see `memory-corruption.ts`. */
+export const simulateAlteration = (seed: number, print = false): SimulationOutcome =>
   new World(seed, print, null, 'alteration').run();

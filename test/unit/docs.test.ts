@@ -4,13 +4,13 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { addCommands } from '../../src-main/hosts/cli/commands.ts';
+import { addCommands } from '../../src-main/hosts/cli/command-registry.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const pages = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' }).trim().split('\n');
 const textOf = (page: string): Promise<string> => readFile(join(root, page), 'utf8');
 
-/** The anchors of headings, as the pages of a repository have them. */
+/** Returns the heading anchors of a Markdown page, as repository hosts generate them. */
 const anchorsOf = (text: string): readonly string[] =>
   [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
     heading
@@ -19,7 +19,7 @@ const anchorsOf = (text: string): readonly string[] =>
       .replaceAll(' ', '-'),
   );
 
-async function isThere(page: string, link: string): Promise<boolean> {
+async function linkResolves(page: string, link: string): Promise<boolean> {
   const [path = '', anchor = ''] = link.split('#');
   const target = path === '' ? page : join(dirname(page), path);
   if (anchor !== '') return anchorsOf(await textOf(target)).includes(anchor);
@@ -29,7 +29,7 @@ async function isThere(page: string, link: string): Promise<boolean> {
   );
 }
 
-/** Command lines of `skein` in blocks of shell and between backticks, up to whatever a shell makes of their end. */
+/** Extracts `skein` command lines from shell blocks and inline code, up to the first shell operator or comment. */
 function commandsIn(text: string): readonly string[] {
   const blocks = [...text.matchAll(/```sh\n(.*?)```/gs)].map(([, block = '']) => block);
   const inline = [...text.replaceAll(/```.*?```/gs, '').matchAll(/`(skein [^`]+)`/g)].map(([, line = '']) => line);
@@ -39,48 +39,48 @@ function commandsIn(text: string): readonly string[] {
   });
 }
 
-const wordsOf = (line: string): string[] =>
+const splitArgv = (line: string): string[] =>
   [...line.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)].map(([word]) => word.replaceAll(/['"]/g, ''));
 
-function strictly(parent: Command): void {
+function makeStrict(parent: Command): void {
   for (const child of parent.commands) {
     child.copyInheritedSettings(parent).helpCommand(false).allowExcessArguments(false);
-    strictly(child);
+    makeStrict(child);
   }
 }
 
-/** What is wrong with a command line; empty when its command takes it. */
-async function complaintOf(line: string): Promise<string> {
-  const words = wordsOf(line).slice(1);
+/** Returns the usage error of a command line, or an empty string if it is valid. */
+async function findUsageError(line: string): Promise<string> {
+  const words = splitArgv(line).slice(1);
   const end = words.indexOf('--');
   const program = new Command('skein').option('--json').option('--home <dir>').exitOverride();
   program.configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
   await addCommands(program, () => async () => undefined, undefined);
-  strictly(program);
+  makeStrict(program);
   const asked = end < 0 ? words : words.slice(0, end);
   const complaint = await program.parseAsync(asked, { from: 'user' }).then(
     () => '',
     (error: unknown) => (error instanceof Error ? error.message : String(error)),
   );
-  // A sentence may speak of a command without all that belongs to it. A group without a verb shows its help.
+  // Prose may mention a command without its required arguments. A command group without a subcommand shows its help.
   const isMention = asked.every((word) => /^[a-z-]+$/.test(word));
   return (isMention && /missing|required/.test(complaint)) || complaint === '(outputHelp)' ? '' : complaint;
 }
 
-it('every link between the documents leads somewhere', async () => {
+it('every link between the documents resolves', async () => {
   const broken: string[] = [];
   for (const page of pages) {
     for (const [, link = ''] of (await textOf(page)).matchAll(/\]\(([^)\s]+)\)/g))
-      if (!/^[a-z]+:/.test(link) && !(await isThere(page, link))) broken.push(`${page}: ${link}`);
+      if (!/^[a-z]+:/.test(link) && !(await linkResolves(page, link))) broken.push(`${page}: ${link}`);
   }
   expect(broken).toEqual([]);
 });
 
-it('every command in the documents is one that skein takes', async () => {
+it('every command in the documents is a valid skein command', async () => {
   const wrong: string[] = [];
   for (const page of pages.filter((each) => each !== 'CHANGELOG.md')) {
     for (const line of commandsIn(await textOf(page))) {
-      const complaint = await complaintOf(line);
+      const complaint = await findUsageError(line);
       if (complaint !== '') wrong.push(`${page}: ${line}: ${complaint}`);
     }
   }

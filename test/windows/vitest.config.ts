@@ -2,7 +2,7 @@ import { defineConfig } from 'vitest/config';
 
 /** The integration tests that need no POSIX shell, signals or modes. */
 const portable = [
-  ...['api/home', 'api/web-server', 'client', 'disk-content-store', 'disk-journal', 'hash-table', 'libp2p-addresses'],
+  ...['api/home', 'api/web-server', 'client', 'disk-content-store', 'disk-journal', 'dht', 'libp2p-addresses'],
   ...[
     'libp2p-home',
     'libp2p-network',
@@ -10,13 +10,13 @@ const portable = [
     'libp2p-pairing',
     'libp2p-relay',
     'mail',
-    'member-lines',
+    'bulk-connections',
     'queues',
   ],
-  ...['sending', 'services', 'topics', 'waking'],
+  ...['sending', 'services', 'topics', 'wake-on-lan'],
 ];
 
-/** The few tests in those files that do. */
+/** The few tests in the portable files that do need POSIX. */
 const posixOnly = [
   'runs over files and brings them back',
   'runs over lines and says which of them failed',
@@ -26,7 +26,7 @@ const posixOnly = [
   'a call that nobody waits for any more ends its program',
 ];
 
-/** What vitest runs on Windows' Node. */
+/** The tests that vitest runs on Node.js for Windows. */
 export default defineConfig({
   test: {
     include: ['test/windows/native/*.test.ts', ...portable.map((name) => `test/integration/${name}.test.ts`)],

@@ -27,7 +27,7 @@ export const wineEnvironment = {
   NODE_OPTIONS: `--import file:///Z:${new URL('no-birth-time.ts', import.meta.url).pathname}`,
 };
 
-export interface Ran {
+export interface CommandOutput {
   readonly code: number | null;
   readonly stdout: Buffer;
   /** Standard output, then standard error, with line feeds only. */
@@ -41,7 +41,7 @@ export interface RunOptions {
 }
 
 /** Runs a Linux program. Its output goes to files, because Node under Wine cannot use the pipes of Linux. */
-export async function runLinux([file = '', ...args]: readonly string[], options: RunOptions): Promise<Ran> {
+export async function runLinux([file = '', ...args]: readonly string[], options: RunOptions): Promise<CommandOutput> {
   const folder = await mkdtemp(join(tmpdir(), 'skein-output-'));
   try {
     await using out = await open(join(folder, 'out'), 'a');
@@ -56,5 +56,5 @@ export async function runLinux([file = '', ...args]: readonly string[], options:
   }
 }
 
-export const runWindows = (argv: readonly string[], options: RunOptions): Promise<Ran> =>
+export const runWindows = (argv: readonly string[], options: RunOptions): Promise<CommandOutput> =>
   runLinux(['wine', ...argv], { ...options, env: { ...wineEnvironment, ...options.env } });

@@ -1,4 +1,4 @@
-/** Rows of the comparison; `again` is measured with the rows that it repeats. */
+/** Rows of the file benchmark. `again` is measured together with the rows that it repeats. */
 export const fileRowNames = [
   'big-input',
   'big-result',
@@ -11,21 +11,21 @@ export const fileRowNames = [
 ] as const;
 export type FileRow = (typeof fileRowNames)[number];
 
-/** How much is moved: a large file, and how many files of 4 KiB. */
-export interface Sizes {
+/** Size of the large file, and the number of 4 KiB files. */
+export interface TransferSizes {
   readonly bigBytes: number;
   readonly smallFiles: number;
 }
 
-export interface FilesOptions extends Sizes {
+export interface FilesOptions extends TransferSizes {
   readonly rows: readonly FileRow[];
   readonly rivals: boolean;
-  /** Turns of each; a row that takes longer than `limitMs` gets fewer. */
+  /** Rounds per system. A row that takes longer than `limitMs` gets fewer. */
   readonly rounds: number;
-  /** How long one transfer may take. */
+  /** Time limit for one transfer. */
   readonly limitMs: number;
-  /** Where the processor profiles of the node processes go; null for none. */
+  /** Folder for CPU profiles of the node processes, or null for no profiling. */
   readonly profiles: string | null;
-  /** What the link of each machine lets through; null for loopback. */
+  /** Bandwidth of each machine's link in Mbit/s, or null to use loopback. */
   readonly linkMegabits: number | null;
 }

@@ -8,14 +8,14 @@ export const smallFileBytes = 4_096;
 const filesPerFolder = 500;
 const fill = promisify<Buffer, Buffer>(randomFill);
 
-/** A file that nobody has seen, cannot be compressed and is on the disk. */
-export async function randomFile(path: string, bytes: number): Promise<void> {
+/** Writes a file of fresh, incompressible random bytes and syncs it to disk. */
+export async function writeRandomFile(path: string, bytes: number): Promise<void> {
   const file = await open(path, 'wx');
   try {
     let next = fill(Buffer.allocUnsafe(Math.min(blockBytes, bytes)));
     for (let at = 0; at < bytes; at += blockBytes) {
       const block = await next;
-      // The next block is drawn on another core while this one is written.
+      // Generate the next block on another core while this one is written.
       next = fill(Buffer.allocUnsafe(Math.min(blockBytes, Math.max(0, bytes - at - blockBytes))));
       await file.writeFile(block);
     }
@@ -25,8 +25,8 @@ export async function randomFile(path: string, bytes: number): Promise<void> {
   }
 }
 
-/** A folder of so many small files, all different, in folders of a few hundred. */
-export async function randomFolder(path: string, count: number): Promise<void> {
+/** Creates `count` distinct small files, in sub-folders of a few hundred each. */
+export async function writeRandomFolder(path: string, count: number): Promise<void> {
   const bytes = await fill(Buffer.allocUnsafe(count * smallFileBytes));
   for (let from = 0; from < count; from += filesPerFolder) {
     const folder = join(path, `part-${from / filesPerFolder}`);

@@ -1,37 +1,37 @@
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { findProgram } from '../../programs.ts';
+import { findSystemTool } from '../../system-tools.ts';
 import { until } from '../../swarm/node-process.ts';
 import { freePorts, ServerProcess } from '../rivals/server-process.ts';
-import { timeShell } from './command.ts';
-import type { Place } from './links.ts';
+import { timeShell } from './time-shell.ts';
+import type { BenchHost } from './throttled-links.ts';
 
-/** A server for this user alone, with keys and configuration of its own. */
+/** A private SSH server for the current user, with its own keys and configuration. */
 export interface Sshd {
-  /** To be given to ssh, scp and rsync with `-F`; there the server is called `rival`. */
+  /** Configuration file to pass to ssh, scp and rsync with `-F`. It names the server `rival`. */
   readonly clientConfig: string;
-  /** Where clients run. */
+  /** Command prefix that enters the clients' network namespace. */
   readonly inside: readonly string[];
-  /** What a connection and a command that does nothing take: part of whatever goes over ssh. */
+  /** Time to connect and run a no-op, which every transfer over ssh includes. */
   readonly connectSeconds: number;
   stop(): Promise<void>;
 }
 
 const readyWithinMs = 15_000;
-const loopback: Place = { address: '127.0.0.1', inside: [] };
+const loopback: BenchHost = { address: '127.0.0.1', inside: [] };
 
 /**
- * Starts a server at one place for clients at another, by default on a free port of loopback. It reads and changes
- * nothing of the machine's own configuration of ssh.
+ * Starts sshd on the second host for clients on the first, by default on a free loopback port. Neither reads nor
+ * changes the machine's own SSH configuration.
  */
 export async function startSshd(
   folder: string,
-  [client = loopback, { address, inside } = loopback]: readonly Place[],
+  [client = loopback, { address, inside } = loopback]: readonly BenchHost[],
 ): Promise<Sshd> {
   const at = (name: string): string => join(folder, name);
   await mkdir(at('home'), { recursive: true });
-  // For root, sshd wants an empty folder that the service of the system makes when it starts.
+  // When run as root, sshd needs this empty folder, which the system service normally creates.
   if (userInfo().uid === 0) await mkdir('/run/sshd', { recursive: true, mode: 0o755 });
   for (const name of ['host-key', 'user-key'])
     await timeShell('ssh-keygen -q -t ed25519 -N "" -f "$1"', [at(name)], readyWithinMs);
@@ -49,12 +49,12 @@ export async function startSshd(
       'AuthenticationMethods publickey',
       'PermitRootLogin prohibit-password',
       'UsePAM no',
-      // The folder for temporary files belongs to everyone, which is what this would complain about.
+      // Strict modes would reject the world-writable temporary folder.
       'StrictModes no',
       'PermitUserRC no',
-      // What scp speaks.
+      // scp uses the SFTP protocol.
       'Subsystem sftp internal-sftp',
-      // An empty home: what a shell reads when it starts may take longer than the transfer.
+      // Use an empty home folder, because shell start-up files may take longer than the transfer.
       `SetEnv HOME=${at('home')}`,
       '',
     ].join('\n'),
@@ -79,8 +79,8 @@ export async function startSshd(
       '',
     ].join('\n'),
   );
-  // sshd starts itself again for each connection and wants its whole path for that.
-  const [command = '', ...args] = [...inside, findProgram('sshd') ?? 'sshd', '-D', '-e', '-f', at('server.conf')];
+  // sshd re-executes itself for each connection and therefore needs an absolute path.
+  const [command = '', ...args] = [...inside, findSystemTool('sshd') ?? 'sshd', '-D', '-e', '-f', at('server.conf')];
   const server = new ServerProcess(command, args, at('log'));
   server.start();
   const connect = (): Promise<number> =>

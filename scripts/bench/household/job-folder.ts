@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { taskNames } from './attempts.ts';
-import type { Result } from './judge.ts';
+import type { DeliveredResult } from './check-observations.ts';
 import type { ScheduledJob } from './schedule.ts';
 
 const inputBytes = 1_024 * 1_024;
@@ -12,7 +12,7 @@ export class JobFolder {
   readonly job: ScheduledJob;
   readonly #folder: string;
   /** By file name and attempt, so that a result that replaces another counts as a second one. */
-  readonly #results = new Map<string, Result>();
+  readonly #results = new Map<string, DeliveredResult>();
   readonly #changedAt = new Map<string, number>();
 
   constructor(job: ScheduledJob, parent: string) {
@@ -45,7 +45,7 @@ export class JobFolder {
   }
 
   /** Reads new or changed result files, and returns all results seen so far. */
-  pollResults(): Result[] {
+  pollResults(): DeliveredResult[] {
     for (const name of readdirSync(join(this.#folder, 'results'))) {
       const path = join(this.#folder, 'results', name);
       const changedAt = statSync(path, { throwIfNoEntry: false })?.ctimeMs;

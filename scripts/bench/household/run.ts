@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Lan } from '../../lan/lan.ts';
 import { whyNoLan } from '../../lan/network.ts';
-import { machine } from '../machine.ts';
-import { judge } from './judge.ts';
-import { play } from './play.ts';
-import { drawSchedule, machineNames, slice, slotsPerMachine } from './schedule.ts';
+import { hostInfo } from '../host-info.ts';
+import { checkObservations } from './check-observations.ts';
+import { playSchedule } from './play-schedule.ts';
+import { drawSchedule, machineNames, quickSchedule, slotsPerMachine } from './schedule.ts';
 
 export interface HouseholdOptions {
   readonly seed: number;
@@ -20,8 +20,8 @@ export interface HouseholdOptions {
 const report = (line: string): void => void process.stderr.write(`${line}\n`);
 
 export async function runHousehold({ seed, minutes, quick, keep, checkout }: HouseholdOptions): Promise<number> {
-  const obstacle = whyNoLan();
-  if (obstacle !== null) throw new Error(`the household needs network namespaces: ${obstacle}`);
+  const unavailableReason = whyNoLan();
+  if (unavailableReason !== null) throw new Error(`the household needs network namespaces: ${unavailableReason}`);
   if (keep !== undefined) mkdirSync(keep, { recursive: true });
   await using lan = await Lan.create({ keep: keep === undefined ? undefined : mkdtempSync(join(keep, 'run-')) });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
@@ -33,13 +33,13 @@ export async function runHousehold({ seed, minutes, quick, keep, checkout }: Hou
   // The first command in a checkout builds the CLI, which must not count as idle time.
   await lan.machines[0]?.cli(['status']);
 
-  const observations = await play(lan, quick ? slice : drawSchedule(seed, minutes), report);
+  const observations = await playSchedule(lan, quick ? quickSchedule : drawSchedule(seed, minutes), report);
   writeFileSync(join(lan.folder, 'observations.json'), JSON.stringify(observations, null, 1));
-  const { figures, violations, unusedAttempts } = judge(observations);
+  const { figures, violations, unusedAttempts } = checkObservations(observations);
   for (const attempt of unusedAttempts) report(`unused: ${attempt}`);
   for (const violation of violations) report(`VIOLATION: ${violation}`);
   const passed = violations.length === 0;
   const run = quick ? { quick } : { seed, minutes };
-  process.stdout.write(`${JSON.stringify({ machine: machine(), ...run, ...figures, passed }, null, 2)}\n`);
+  process.stdout.write(`${JSON.stringify({ machine: hostInfo(), ...run, ...figures, passed }, null, 2)}\n`);
   return passed ? 0 : 1;
 }

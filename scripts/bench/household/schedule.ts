@@ -1,4 +1,7 @@
-/** What happens in the household and when. All times are seconds since the start of the run. */
+/**
+ * The timetable of faults and job submissions for the household benchmark. All times are seconds since the start of the
+ * run.
+ */
 import { seededRandom } from '../../../src-main/core/machine/random.ts';
 
 export const alwaysOn = 'desk';
@@ -100,7 +103,7 @@ export function drawSchedule(seed: number, minutes: number): Schedule {
 }
 
 /** For the test suite: every kind of fault, every submitter and every way of assigning in little more than a minute. */
-export const slice: Schedule = {
+export const quickSchedule: Schedule = {
   seconds: 70,
   faults: [
     { kind: 'wifi-drop', machine: 'boris', from: 6, to: 26 },

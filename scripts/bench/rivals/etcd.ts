@@ -2,9 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { keyCount, valueBytes, type Contender, type Contestant, type FailoverSubject } from '../contestant.ts';
+import {
+  keyCount,
+  valueBytes,
+  type LockContender,
+  type SystemUnderTest,
+  type FailoverSubject,
+} from '../system-under-test.ts';
 import { until } from '../../swarm/node-process.ts';
-import { clientName, loadClient } from './clients.ts';
+import { clientName, loadClient } from './client-libraries.ts';
 import { freePorts, ServerProcess } from './server-process.ts';
 
 interface Etcd3Client {
@@ -36,8 +42,8 @@ export function etcdVersion(): string | null {
   return answer.status === 0 ? (/etcd Version: (\S+)/.exec(answer.stdout)?.[1] ?? 'of unknown version') : null;
 }
 
-/** Three etcd servers with default timers. Its client is npm etcd3 over gRPC, connected to the leader. */
-export async function startEtcd(parent: string, version: string): Promise<Contestant> {
+/** Starts three etcd servers with default timers. The client is npm etcd3 over gRPC, connected to the leader. */
+export async function startEtcd(parent: string, version: string): Promise<SystemUnderTest> {
   const folder = join(parent, 'etcd');
   await mkdir(folder, { recursive: true });
   const ports = await freePorts(2 * members);
@@ -116,7 +122,7 @@ async function leaderOf(hosts: readonly string[]): Promise<number | null> {
 function failoverOf(servers: readonly ServerProcess[], hosts: readonly string[]): FailoverSubject {
   return {
     leader: () => until('an etcd leader', 30_000, () => leaderOf(hosts)),
-    hit: async (server, blow) => servers[server]?.signal(blow),
+    sendSignal: async (server, signal) => servers[server]?.signal(signal),
     async probe(server, timeoutMs) {
       const answer = await fetch(`http://${hosts[server] ?? ''}/v3/kv/put`, {
         method: 'POST',
@@ -126,15 +132,18 @@ function failoverOf(servers: readonly ServerProcess[], hosts: readonly string[])
       const text = await answer.text();
       if (!answer.ok || text.includes('error')) throw new Error(text.slice(0, 80));
     },
-    async restore(server, blow) {
-      if (blow === 'SIGSTOP') await servers[server]?.signal('SIGCONT');
+    async restore(server, signal) {
+      if (signal === 'SIGSTOP') await servers[server]?.signal('SIGCONT');
       else servers[server]?.start();
       await until('the etcd member to be back', 30_000, () => healthy(hosts[server] ?? ''));
     },
   };
 }
 
-/** The v3lock service, which npm etcd3 does not offer: two small messages over the gRPC library that it brings. */
+/**
+ * Clients for the v3lock service, which npm etcd3 lacks. Its two messages are encoded by hand and sent with etcd3's
+ * gRPC library.
+ */
 class LockClients {
   readonly #clients: readonly Etcd3Client[];
   readonly #callers: readonly UnaryCaller[];
@@ -147,16 +156,16 @@ class LockClients {
     );
   }
 
-  async open(lock: string, count: number): Promise<readonly Contender[]> {
+  async open(lock: string, count: number): Promise<readonly LockContender[]> {
     return Promise.all(
-      Array.from({ length: count }, async (_, at): Promise<Contender> => {
+      Array.from({ length: count }, async (_, at): Promise<LockContender> => {
         const caller = this.#callers[at % connections] as UnaryCaller;
         const lease = await (this.#clients[at % connections] as Etcd3Client).lease(60).grant();
         const request = Buffer.from(
           new BinaryWriter().uint32(10).string(lock).uint32(16).int64(BigInt(lease).toString()).finish(),
         );
         return {
-          acquire: async () => keyIn(await call(caller, '/v3lockpb.Lock/Lock', request)),
+          acquire: async () => decodeLockKey(await call(caller, '/v3lockpb.Lock/Lock', request)),
           release: async (key) => {
             const unlock = new BinaryWriter()
               .uint32(10)
@@ -184,8 +193,8 @@ function call(caller: UnaryCaller, path: string, request: Buffer): Promise<Buffe
   });
 }
 
-/** Field 2 of LockResponse: the key that stands for the holder. */
-function keyIn(answer: Uint8Array): Uint8Array {
+/** Decodes field 2 of LockResponse: the key that identifies the lock holder. */
+function decodeLockKey(answer: Uint8Array): Uint8Array {
   const reader = new BinaryReader(answer);
   while (reader.pos < reader.len) {
     const [field, type] = reader.tag();

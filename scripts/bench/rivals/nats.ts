@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { keyCount, valueBytes, type Contestant, type FailoverSubject } from '../contestant.ts';
+import { keyCount, valueBytes, type SystemUnderTest, type FailoverSubject } from '../system-under-test.ts';
 import { until } from '../../swarm/node-process.ts';
-import { clientName, loadClient } from './clients.ts';
+import { clientName, loadClient } from './client-libraries.ts';
 import { freePorts, ServerProcess } from './server-process.ts';
 
 interface Connection {
@@ -32,7 +32,7 @@ export function natsVersion(): string | null {
   return answer.status === 0 ? (/v([\d.]+)/.exec(answer.stdout)?.[1] ?? 'of unknown version') : null;
 }
 
-/** From 2.10 on it can sync before it acknowledges, as every other system here does. */
+/** From version 2.10, NATS can fsync before it acknowledges, as all other compared systems do. */
 export function canSync(version: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   return major > 2 || (major === 2 && minor >= 10);
@@ -40,9 +40,9 @@ export function canSync(version: string): boolean {
 
 export interface NatsCluster {
   readonly processes: readonly ServerProcess[];
-  /** Of each server, for its clients. */
+  /** The client port of each server. */
   readonly ports: readonly number[];
-  /** Whether it syncs before it acknowledges. */
+  /** Whether the servers fsync before they acknowledge. */
   readonly syncs: boolean;
 }
 
@@ -81,8 +81,8 @@ export async function startNatsCluster(parent: string, version: string): Promise
   return { processes, ports: ports.slice(0, servers), syncs };
 }
 
-/** A cluster with one JetStream stream of three replicas on files. */
-export async function startNats(parent: string, version: string): Promise<Contestant> {
+/** Starts a NATS cluster with one file-backed JetStream stream of three replicas. */
+export async function startNats(parent: string, version: string): Promise<SystemUnderTest> {
   const { processes, ports, syncs } = await startNatsCluster(parent, version);
   const library: Library = {
     ...loadClient<Pick<Library, 'connect'>>('@nats-io/transport-node'),
@@ -131,7 +131,7 @@ export async function startNats(parent: string, version: string): Promise<Contes
   };
 }
 
-/** The stream's leader, once both followers have everything. */
+/** Returns the stream's leader if both followers are up to date, otherwise null. */
 async function leaderOf(library: Library, connections: readonly Connection[]): Promise<number | null> {
   for (const connection of connections) {
     const info = await library
@@ -153,12 +153,12 @@ function failoverOf(
 ): FailoverSubject {
   return {
     leader,
-    hit: async (server, blow) => processes[server]?.signal(blow),
+    sendSignal: async (server, signal) => processes[server]?.signal(signal),
     async probe(server, timeoutMs) {
       await streams[server]?.publish('w.1', value, { timeout: timeoutMs, retries: 0 });
     },
-    async restore(server, blow) {
-      if (blow === 'SIGSTOP') await processes[server]?.signal('SIGCONT');
+    async restore(server, signal) {
+      if (signal === 'SIGSTOP') await processes[server]?.signal('SIGCONT');
       else processes[server]?.start();
       await leader();
     },

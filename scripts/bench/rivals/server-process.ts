@@ -7,12 +7,12 @@ const stopWithinMs = 5_000;
 
 const live = new Set<ChildProcess>();
 
-/** Ends at once whatever still runs: for a program that is on its way out. */
+/** Kills all running servers immediately. For use in an exit handler. */
 export function killLiveServers(): void {
   for (const child of live) child.kill('SIGKILL');
 }
 
-/** A server of a rival in a process of its own; it can be hit and started again. Its output goes to a file. */
+/** A competitor's server process, which can be signalled and restarted. Its output goes to a log file. */
 export class ServerProcess {
   readonly #command: string;
   readonly #args: readonly string[];
@@ -33,7 +33,7 @@ export class ServerProcess {
   start(): void {
     const log = openSync(this.#logFile, 'a');
     const child = spawn(this.#command, this.#args, { stdio: ['ignore', log, log] });
-    // A program that cannot be started shows as a server that never answers; its name is in that message.
+    // A spawn failure surfaces as a timeout waiting for the server, and that error names the server.
     child.on('error', () => undefined);
     closeSync(log);
     this.#child = child;
@@ -41,7 +41,7 @@ export class ServerProcess {
     child.once('exit', () => live.delete(child));
   }
 
-  /** Sends a signal; after SIGKILL or SIGTERM it resolves once the process is gone. */
+  /** Sends a signal. For SIGKILL it waits for the exit; for SIGTERM it waits at most `stopWithinMs`. */
   async signal(signal: NodeJS.Signals): Promise<void> {
     const child = this.#child;
     if (child === null || this.pid === null) return;
@@ -58,7 +58,7 @@ export class ServerProcess {
   }
 }
 
-/** Ports of loopback that nobody listens on now. */
+/** Returns loopback ports that are currently free. */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(

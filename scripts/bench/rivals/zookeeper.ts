@@ -3,9 +3,15 @@ import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { keyCount, valueBytes, type Contender, type Contestant, type FailoverSubject } from '../contestant.ts';
+import {
+  keyCount,
+  valueBytes,
+  type LockContender,
+  type SystemUnderTest,
+  type FailoverSubject,
+} from '../system-under-test.ts';
 import { until } from '../../swarm/node-process.ts';
-import { clientName, loadClient } from './clients.ts';
+import { clientName, loadClient } from './client-libraries.ts';
 import { freePorts, ServerProcess } from './server-process.ts';
 
 type Done<Value> = (error: Error | null, value: Value) => void;
@@ -31,7 +37,7 @@ const jars = '/usr/share/java';
 const jarNeeded =
   /^(zookeeper|zookeeper-jute|slf4j-api|slf4j-nop|netty-(common|buffer|codec|handler|resolver|transport|transport-native-epoll|transport-native-unix-common)|commons-cli|jline|metrics-core|snappy-java)\.jar$/;
 
-/** The version Debian's package installs, or null without it or without a Java runtime. */
+/** Returns the version installed by Debian's package, or null if the package or a Java runtime is missing. */
 export function zooKeeperVersion(): string | null {
   if (!existsSync(join(jars, 'zookeeper.jar'))) return null;
   if (spawnSync('java', ['-version']).status !== 0) return null;
@@ -43,7 +49,7 @@ export function zooKeeperVersion(): string | null {
 const value = Buffer.alloc(valueBytes, 'v');
 
 /** Three ZooKeeper servers, which sync every write to disk. */
-export async function startZooKeeper(parent: string, version: string): Promise<Contestant> {
+export async function startZooKeeper(parent: string, version: string): Promise<SystemUnderTest> {
   const ports = await freePorts(3 * servers);
   const processes: ServerProcess[] = [];
   const hosts: string[] = [];
@@ -58,7 +64,9 @@ export async function startZooKeeper(parent: string, version: string): Promise<C
   for (const server of processes) server.start();
   const ports0 = ports.slice(0, servers);
   await Promise.all(
-    ports0.map((port) => until('ZooKeeper', 60_000, async () => /Mode: (leader|follower)/.exec(await ask(port)))),
+    ports0.map((port) =>
+      until('ZooKeeper', 60_000, async () => /Mode: (leader|follower)/.exec(await queryStatus(port))),
+    ),
   );
   const leader = await until('a ZooKeeper leader', 30_000, () => leaderOf(ports0));
   const library = loadClient<Library>('node-zookeeper-client');
@@ -75,8 +83,9 @@ export async function startZooKeeper(parent: string, version: string): Promise<C
   const extra: Client[] = [];
   const first = clients[0] as Client;
   const { OPEN_ACL_UNSAFE: everyone } = library.ACL;
-  const { PERSISTENT: kept } = library.CreateMode;
-  const make = (path: string): Promise<string> => promised((done) => first.create(path, value, everyone, kept, done));
+  const { PERSISTENT: persistent } = library.CreateMode;
+  const make = (path: string): Promise<string> =>
+    promised((done) => first.create(path, value, everyone, persistent, done));
   await Promise.all(Array.from({ length: keyCount }, (_, at) => make(`/k${at}`)));
   let sequence = 0;
   return {
@@ -131,8 +140,8 @@ function serverOf(folder: string): ServerProcess {
   );
 }
 
-/** The answer to the four-letter word `srvr`; empty when nobody answers. */
-function ask(port: number): Promise<string> {
+/** Returns the reply to ZooKeeper's `srvr` command, or an empty string if the server does not respond. */
+function queryStatus(port: number): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.end('srvr'));
     let text = '';
@@ -144,7 +153,7 @@ function ask(port: number): Promise<string> {
 }
 
 async function leaderOf(ports: readonly number[]): Promise<number | null> {
-  const answers = await Promise.all(ports.map(ask));
+  const answers = await Promise.all(ports.map(queryStatus));
   const at = answers.findIndex((answer) => answer.includes('Mode: leader'));
   return at < 0 ? null : at;
 }
@@ -158,9 +167,9 @@ function promised<Value>(begin: (done: Done<Value>) => void): Promise<Value> {
   });
 }
 
-/** ZooKeeper's lock recipe: the lowest sequential node holds, everybody else watches the one before its own. */
-function contenderOf({ ACL, CreateMode }: Library, client: Client, lock: string): Contender {
-  const before = (path: string): Promise<void> =>
+/** ZooKeeper's lock recipe: the lowest sequential node holds the lock, and each other contender watches its predecessor. */
+function contenderOf({ ACL, CreateMode }: Library, client: Client, lock: string): LockContender {
+  const untilDeleted = (path: string): Promise<void> =>
     new Promise((resolve, reject) => {
       client.exists(
         path,
@@ -181,7 +190,7 @@ function contenderOf({ ACL, CreateMode }: Library, client: Client, lock: string)
         const children = [...(await promised<readonly string[]>((done) => client.getChildren(lock, done)))].sort();
         const at = children.indexOf(name);
         if (at === 0) return own;
-        await before(`${lock}/${children[at - 1] ?? ''}`);
+        await untilDeleted(`${lock}/${children[at - 1] ?? ''}`);
       }
     },
     async release(own) {
@@ -197,7 +206,7 @@ function failoverOf(
 ): FailoverSubject {
   return {
     leader: () => until('a ZooKeeper leader', 60_000, () => leaderOf(ports)),
-    hit: async (server, blow) => processes[server]?.signal(blow),
+    sendSignal: async (server, signal) => processes[server]?.signal(signal),
     probe: (server, timeoutMs) =>
       new Promise((resolve, reject) => {
         const timer = setTimeout(() => reject(new Error('no answer')), timeoutMs);
@@ -207,11 +216,11 @@ function failoverOf(
           else reject(error);
         });
       }),
-    async restore(server, blow) {
-      if (blow === 'SIGSTOP') await processes[server]?.signal('SIGCONT');
+    async restore(server, signal) {
+      if (signal === 'SIGSTOP') await processes[server]?.signal('SIGCONT');
       else processes[server]?.start();
       await until('the ZooKeeper server to follow', 60_000, async () =>
-        /Mode: (leader|follower)/.exec(await ask(ports[server] ?? 0)),
+        /Mode: (leader|follower)/.exec(await queryStatus(ports[server] ?? 0)),
       );
     },
   };

@@ -1,20 +1,23 @@
-/** What a swarm costs its machines, and does for them, by their number: each is a node process of this computer. */
-import { attempt, type Failed } from '../attempt.ts';
-import { machine } from '../machine.ts';
-import { note, round } from '../measure.ts';
-import { renderFigures } from './figures.ts';
-import { measureSize, type SizeFigures } from './size.ts';
+/** Scaling benchmark: measures cost and throughput by swarm size. Each machine is a node process on this computer. */
+import { runRecordingFailure, type FailedStep } from '../record-failure.ts';
+import { hostInfo } from '../host-info.ts';
+import { logProgress, round } from '../measure.ts';
+import { renderSizeTable } from './size-table.ts';
+import { measureSize, type SizeFigures } from './measure-size.ts';
 
 export interface SizesOptions {
   /** How many machines each swarm has. */
   readonly sizes: readonly number[];
   readonly tasks: number;
   readonly failovers: number;
-  /** How long a swarm has had nothing to do before that is measured. */
+  /** How long a swarm is left idle before the idle measurement starts. */
   readonly idleAfterMs: number;
-  /** And for how long. The engine collects all garbage every five minutes or so: a shorter time may miss that, or overrate it. */
+  /**
+   * Length of the idle measurement. V8 runs a full garbage collection about every five minutes, which a shorter period
+   * may miss or overweight.
+   */
   readonly idleMs: number;
-  /** Where the processor profiles of the node processes go; null for none. */
+  /** Folder for CPU profiles of the node processes, or null for no profiling. */
   readonly profiles: string | null;
 }
 
@@ -22,16 +25,20 @@ export interface SizesOptions {
 export async function runSizes(options: SizesOptions): Promise<number> {
   const from = performance.now();
   const swarms: SizeFigures[] = [];
-  const failed: Failed[] = [];
+  const failed: FailedStep[] = [];
   for (const size of options.sizes)
-    await attempt({ failed }, `a swarm of ${size}`, async () => void swarms.push(await measureSize(size, options)));
-  note(`\n${renderFigures(swarms)}\n`);
+    await runRecordingFailure(
+      { failed },
+      `a swarm of ${size}`,
+      async () => void swarms.push(await measureSize(size, options)),
+    );
+  logProgress(`\n${renderSizeTable(swarms)}\n`);
   const document = {
     v: 1,
     kind: 'SwarmBench',
     at: new Date().toISOString(),
     seconds: round((performance.now() - from) / 1_000, 0),
-    machine: machine(),
+    machine: hostInfo(),
     caveats: [
       'all machines are processes of this one and share its processors: what takes long with many may take no time with machines of their own',
       'processor time is what counts: it is the same on a busy computer, but for caches that others have emptied',

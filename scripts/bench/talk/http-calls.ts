@@ -3,18 +3,20 @@ import { readFile } from 'node:fs/promises';
 import { Agent, createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { callPath } from '../../../shared/contract/service-calls.ts';
+import { serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import type { NodeProcess } from '../../swarm/node-process.ts';
-import { answer, question, type Caller } from './caller.ts';
+import { responsePayload, requestPayload, type MessagingClient } from './messaging-client.ts';
 
-/** A program offers itself at one machine; another one asks the node of its own machine. Both speak plain HTTP. */
-export async function startHttpCalls(asking: NodeProcess, answering: NodeProcess): Promise<Caller> {
-  const program = createServer((incoming, response) => void incoming.resume().on('end', () => response.end(answer)));
-  program.listen(0, '127.0.0.1');
-  await once(program, 'listening');
-  const { port } = program.address() as AddressInfo;
-  const leaving = new AbortController();
-  const offer = await answering.api.services.offer({ name: 'echo', target: { port } }, { signal: leaving.signal });
+/** Registers an HTTP server as a service on one machine and calls it over plain HTTP through the node of another. */
+export async function startHttpCalls(asking: NodeProcess, answering: NodeProcess): Promise<MessagingClient> {
+  const server = createServer(
+    (incoming, response) => void incoming.resume().on('end', () => response.end(responsePayload)),
+  );
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const abort = new AbortController();
+  const offer = await answering.api.services.offer({ name: 'echo', target: { port } }, { signal: abort.signal });
   for await (const { isOffered } of { [Symbol.asyncIterator]: () => ({ next: () => offer.next() }) })
     if (isOffered) break;
 
@@ -23,23 +25,23 @@ export async function startHttpCalls(asking: NodeProcess, answering: NodeProcess
   const agent = new Agent({ keepAlive: true });
   const options = {
     ...{ agent, method: 'POST' },
-    headers: { authorization: `Bearer ${token}`, 'content-length': question.length },
+    headers: { authorization: `Bearer ${token}`, 'content-length': requestPayload.length },
   };
   return {
-    ask: () =>
+    roundTrip: () =>
       new Promise<void>((resolve, reject) => {
-        const outgoing = request(new URL(`${callPath}echo`, web), options, (response) => {
+        const outgoing = request(new URL(`${serviceCallPath}echo`, web), options, (response) => {
           if (response.statusCode !== 200) reject(new Error(`the call was answered with ${response.statusCode}`));
           response.resume().on('end', resolve).on('error', reject);
         });
-        outgoing.on('error', reject).end(question);
+        outgoing.on('error', reject).end(requestPayload);
       }),
     stop: async () => {
-      leaving.abort();
+      abort.abort();
       await offer.return?.().catch(() => undefined);
       agent.destroy();
-      program.close();
-      program.closeAllConnections();
+      server.close();
+      server.closeAllConnections();
     },
   };
 }

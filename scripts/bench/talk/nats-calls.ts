@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { until } from '../../swarm/node-process.ts';
-import { loadClient } from '../rivals/clients.ts';
+import { loadClient } from '../rivals/client-libraries.ts';
 import { freePorts, ServerProcess } from '../rivals/server-process.ts';
-import { answer, question, type Caller } from './caller.ts';
+import { responsePayload, requestPayload, type MessagingClient } from './messaging-client.ts';
 
 interface Message {
   respond(data: Uint8Array): boolean;
@@ -17,8 +17,8 @@ interface Library {
   connect(options: { servers: string }): Promise<Connection>;
 }
 
-/** A server for each of two machines; whoever asks and whoever answers each speak with their own. */
-export async function startNatsCalls(folder: string): Promise<Caller> {
+/** Starts two clustered NATS servers, one per machine. The requester and the responder each connect to their own. */
+export async function startNatsCalls(folder: string): Promise<MessagingClient> {
   const [clientsOne = 0, clientsTwo = 0, routesOne = 0, routesTwo = 0] = await freePorts(4);
   const server = (name: string, clients: number, routes: number, other: number): ServerProcess =>
     new ServerProcess(
@@ -35,12 +35,12 @@ export async function startNatsCalls(folder: string): Promise<Caller> {
   const connect = (port: number): Promise<Connection> =>
     until('NATS to answer', 15_000, () => library.connect({ servers: `127.0.0.1:${port}` }));
   const [asking, answering] = [await connect(clientsOne), await connect(clientsTwo)];
-  answering.subscribe('echo', { callback: (_error, message) => void message.respond(answer) });
+  answering.subscribe('echo', { callback: (_error, message) => void message.respond(responsePayload) });
   await answering.flush();
-  const ask = (): Promise<unknown> => asking.request('echo', question, { timeout: 5_000 });
+  const ask = (): Promise<unknown> => asking.request('echo', requestPayload, { timeout: 5_000 });
   await until('the servers to know each other', 15_000, ask);
   return {
-    ask,
+    roundTrip: ask,
     stop: async () => {
       await Promise.allSettled([asking.close(), answering.close()]);
       await Promise.all(servers.map((each) => each.stop()));

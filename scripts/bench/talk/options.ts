@@ -1,4 +1,4 @@
-/** Rows of the comparison: programs that ask each other, and bytes through a port that leads elsewhere. */
+/** Rows of the messaging benchmark: service calls, topics, queues and port forwarding. */
 export const talkRowNames = ['call', 'calls', 'http', 'post', 'posts', 'queue', 'waiting', 'forward'] as const;
 export type TalkRow = (typeof talkRowNames)[number];
 
@@ -7,8 +7,8 @@ export interface TalkOptions {
   readonly rivals: boolean;
   readonly rounds: number;
   readonly sliceMs: number;
-  /** Through a forwarded port. */
+  /** Bytes to send through a forwarded port. */
   readonly bytes: number;
-  /** For processor profiles of the node processes. */
+  /** Folder for CPU profiles of the node processes, or null for no profiling. */
   readonly profiles: string | null;
 }

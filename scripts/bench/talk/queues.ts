@@ -1,33 +1,34 @@
 import { until, type NodeProcess } from '../../swarm/node-process.ts';
-import { loadClient } from '../rivals/clients.ts';
+import { loadClient } from '../rivals/client-libraries.ts';
 import { startNatsCluster } from '../rivals/nats.ts';
-import { Awaited, type Caller } from './caller.ts';
+import { DeliveryTracker, type MessagingClient } from './messaging-client.ts';
 
-/** Programs that take messages, spread over the machines. */
-const takers = 16;
+/** Number of consumers, spread over the machines. */
+const consumerCount = 16;
 const queue = 'bench';
 
-/** A message is put, taken and confirmed, each of which the log of three machines has on their disks. */
-export async function startSkeinQueue(nodes: readonly NodeProcess[]): Promise<Caller> {
-  const awaited = new Awaited();
-  const leaving = new AbortController();
+/** Each message is enqueued, taken and acknowledged, and each step is written to the log on three machines' disks. */
+export async function startSkeinQueue(nodes: readonly NodeProcess[]): Promise<MessagingClient> {
+  const awaited = new DeliveryTracker();
+  const abort = new AbortController();
   const take = async ({ api }: NodeProcess): Promise<void> => {
-    const messages = await api.queues.take({ queue }, { signal: leaving.signal });
+    const messages = await api.queues.take({ queue }, { signal: abort.signal });
     for await (const { id, token, body } of messages) {
       await api.queues.settle({ queue, id, token, outcome: { type: 'done' } });
-      awaited.note(body);
+      awaited.recordDelivery(body);
     }
   };
   const [first] = nodes;
   if (first === undefined) throw new Error('a machine was asked for');
-  const ask = (): Promise<void> => awaited.tell(1, (body) => first.api.queues.put({ queue, messages: [{ body }] }));
+  const ask = (): Promise<void> =>
+    awaited.sendAndWait(1, (body) => first.api.queues.put({ queue, messages: [{ body }] }));
   const whole = ask();
-  const taking = Array.from({ length: takers }, (_, at) => take(nodes[at % nodes.length] ?? first));
+  const taking = Array.from({ length: consumerCount }, (_, at) => take(nodes[at % nodes.length] ?? first));
   await whole;
   return {
-    ask,
+    roundTrip: ask,
     stop: async () => {
-      leaving.abort();
+      abort.abort();
       await Promise.allSettled(taking);
     },
   };
@@ -54,8 +55,8 @@ interface Library {
   }>;
 }
 
-/** JetStream with a stream of three replicas; a confirmation is acknowledged as well. */
-export async function startNatsQueue(folder: string, version: string): Promise<Caller> {
+/** Uses a JetStream stream of three replicas. The server confirms each acknowledgement too. */
+export async function startNatsQueue(folder: string, version: string): Promise<MessagingClient> {
   const { processes, ports } = await startNatsCluster(folder, version);
   const library: Library = {
     ...loadClient<Pick<Library, 'connect'>>('@nats-io/transport-node'),
@@ -74,18 +75,18 @@ export async function startNatsQueue(folder: string, version: string): Promise<C
     await manager.consumers.add(queue, { durable_name: 'takers', ack_policy: 'explicit', max_ack_pending: 1_000 });
     return true;
   });
-  const awaited = new Awaited();
+  const awaited = new DeliveryTracker();
   const take = async (connection: Connection): Promise<void> => {
     const consumer = await library.jetstream(connection).consumers.get(queue, 'takers');
     for await (const message of await consumer.consume({ max_messages: 1 })) {
       await message.ackAck();
-      awaited.note(message.string());
+      awaited.recordDelivery(message.string());
     }
   };
-  const taking = Array.from({ length: takers }, (_, at) => take(connections[at % connections.length] ?? first));
+  const taking = Array.from({ length: consumerCount }, (_, at) => take(connections[at % connections.length] ?? first));
   const stream = library.jetstream(first);
   return {
-    ask: () => awaited.tell(1, (text) => stream.publish(queue, text)),
+    roundTrip: () => awaited.sendAndWait(1, (text) => stream.publish(queue, text)),
     stop: async () => {
       await Promise.allSettled(connections.map((connection) => connection.close()));
       await Promise.allSettled(taking);

@@ -1,29 +1,29 @@
 import type { NodeProcess } from '../../swarm/node-process.ts';
-import { loadClient } from '../rivals/clients.ts';
+import { loadClient } from '../rivals/client-libraries.ts';
 import { startNatsCluster } from '../rivals/nats.ts';
-import { Awaited, type Caller } from './caller.ts';
+import { DeliveryTracker, type MessagingClient } from './messaging-client.ts';
 
 const topic = 'bench';
 
-/** One program tells something, and one at each machine hears it. */
-export async function startSkeinTopic(nodes: readonly NodeProcess[]): Promise<Caller> {
-  const awaited = new Awaited();
-  const leaving = new AbortController();
+/** One client publishes to a topic that has one subscriber on each machine. */
+export async function startSkeinTopic(nodes: readonly NodeProcess[]): Promise<MessagingClient> {
+  const awaited = new DeliveryTracker();
+  const abort = new AbortController();
   const listening: Promise<void>[] = [];
   for (const { api } of nodes) {
-    const news = await api.topics.subscribe({ topic }, { signal: leaving.signal });
+    const news = await api.topics.subscribe({ topic }, { signal: abort.signal });
     await news.next();
     const listen = async (): Promise<void> => {
-      for await (const each of news) if (each.type === 'post') awaited.note(each.body);
+      for await (const each of news) if (each.type === 'post') awaited.recordDelivery(each.body);
     };
     listening.push(listen());
   }
   const [first] = nodes;
   if (first === undefined) throw new Error('a machine was asked for');
   return {
-    ask: () => awaited.tell(nodes.length, (body) => first.api.topics.publish({ topic, body })),
+    roundTrip: () => awaited.sendAndWait(nodes.length, (body) => first.api.topics.publish({ topic, body })),
     stop: async () => {
-      leaving.abort();
+      abort.abort();
       await Promise.allSettled(listening);
     },
   };
@@ -39,19 +39,19 @@ interface Connection {
   close(): Promise<void>;
 }
 
-export async function startNatsTopic(folder: string, version: string): Promise<Caller> {
+export async function startNatsTopic(folder: string, version: string): Promise<MessagingClient> {
   const { processes, ports } = await startNatsCluster(folder, version);
   const library = loadClient<{ connect(options: object): Promise<Connection> }>('@nats-io/transport-node');
   const connections = await Promise.all(ports.map((port) => library.connect({ servers: [`127.0.0.1:${port}`] })));
-  const awaited = new Awaited();
+  const awaited = new DeliveryTracker();
   for (const connection of connections) {
-    connection.subscribe(topic, { callback: (_error, message) => awaited.note(message.string()) });
+    connection.subscribe(topic, { callback: (_error, message) => awaited.recordDelivery(message.string()) });
     await connection.flush();
   }
   const ask = (): Promise<void> =>
-    awaited.tell(connections.length, async (text) => connections[0]?.publish(topic, text));
+    awaited.sendAndWait(connections.length, async (text) => connections[0]?.publish(topic, text));
   return {
-    ask,
+    roundTrip: ask,
     stop: async () => {
       await Promise.allSettled(connections.map((connection) => connection.close()));
       await Promise.all(processes.map((server) => server.stop()));

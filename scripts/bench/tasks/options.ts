@@ -1,4 +1,4 @@
-/** Rows of the comparison: whole commands, and jobs of many short tasks. */
+/** Rows of the task benchmark: CLI commands from start to exit, and jobs of many short tasks. */
 export const taskRowNames = [
   'version',
   'status',
@@ -14,10 +14,10 @@ export type TaskRow = (typeof taskRowNames)[number];
 export interface TasksOptions {
   readonly rows: readonly TaskRow[];
   readonly rivals: boolean;
-  /** Turns of each job; commands have more, as they are short. */
+  /** Rounds per job. CLI commands are short and get more. */
   readonly rounds: number;
   /** How long one job may take. */
   readonly limitMs: number;
-  /** Of a core, for each machine; null for whatever it can get. */
+  /** CPU limit of each machine in percent of a core, or null for no limit. */
   readonly sharePercent: number | null;
 }

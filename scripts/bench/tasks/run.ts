@@ -1,61 +1,65 @@
 /**
- * How long whole commands take, and jobs of many short tasks, beside what people use for the same: ssh, which goes through a
- * server of the bench's own, GNU Parallel and xargs.
+ * Task benchmark: times CLI commands and jobs of many short tasks, compared with ssh (through a private sshd), GNU
+ * Parallel and xargs.
  */
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findProgram } from '../../programs.ts';
+import { findSystemTool } from '../../system-tools.ts';
 import { LocalSwarm } from '../../swarm/local-swarm.ts';
 import { NodeProcess } from '../../swarm/node-process.ts';
-import { attempt } from '../attempt.ts';
-import type { Missing } from '../contestant.ts';
-import { calm } from '../files/calm.ts';
-import { timeShell } from '../files/command.ts';
-import { randomFolder } from '../files/random-files.ts';
+import { runRecordingFailure } from '../record-failure.ts';
+import type { MissingTool } from '../system-under-test.ts';
+import { waitForIdleHost } from '../files/wait-for-idle.ts';
+import { timeShell } from '../files/time-shell.ts';
+import { writeRandomFolder } from '../files/random-files.ts';
 import { startSshd, type Sshd } from '../files/sshd.ts';
-import { inOwnFolder } from '../leaves-nothing.ts';
-import { machine } from '../machine.ts';
-import { note, quantile, round } from '../measure.ts';
-import { builtNode } from '../skein.ts';
-import { renderTable } from '../table.ts';
+import { withTempFolder } from '../cleanup.ts';
+import { hostInfo } from '../host-info.ts';
+import { logProgress, quantile, round } from '../measure.ts';
+import { builtNode } from '../skein-under-test.ts';
+import { renderTable } from '../report-table.ts';
 import type { TaskRow, TasksOptions } from './options.ts';
-import { alone, fileCount, own, rivalNames, rows, slots, type RivalName } from './rows.ts';
-import { Shares } from './shares.ts';
-import { verdicts, type TaskResults } from './verdicts.ts';
+import { singleMachineName, fileCount, own, rivalNames, taskScenarios, slots, type RivalName } from './scenarios.ts';
+import { CpuQuotas } from './cpu-quotas.ts';
+import { taskReportRows, type TaskResults } from './targets.ts';
 
 const program = fileURLToPath(new URL('../../skein.cjs', import.meta.url));
-const commandTurns = 20;
-/** What each needs, with where Debian has it. */
+const commandRounds = 20;
+/** The executables that each competitor needs, with their Debian packages. */
 const needs: Readonly<Record<RivalName, Readonly<Record<string, string>>>> = {
-  [alone]: {},
+  [singleMachineName]: {},
   ssh: { sshd: 'openssh-server', ssh: 'openssh-client' },
   'GNU Parallel': { parallel: 'parallel', rsync: 'rsync' },
   xargs: { xargs: 'findutils' },
 };
 
-/** Runs the rows asked for, prints the table to standard error and one JSON document to standard output. */
+/** Runs the requested rows. Prints the table to standard error and one JSON document to standard output. */
 export async function runTasks(options: TasksOptions): Promise<number> {
   const from = performance.now();
   const results: TaskResults = { seconds: {}, busyPercent: [], failed: [] };
   const missing = options.rivals ? missingPrograms() : [];
   const servers: Sshd[] = [];
-  await inOwnFolder('tasks', servers, async (folder, leave) => {
+  await withTempFolder('tasks', servers, async (folder, cleanup) => {
     if (options.rivals && missing.every(({ name }) => !(name in needs.ssh)))
-      await attempt(results, 'the server for ssh', async () => void servers.push(await startSshd(folder, [])));
+      await runRecordingFailure(
+        results,
+        'the server for ssh',
+        async () => void servers.push(await startSshd(folder, [])),
+      );
     await builtNode();
-    const shares = options.sharePercent === null ? null : new Shares(options.sharePercent);
-    for (const [isSingle, names] of Map.groupBy(options.rows, (row) => rows[row].isSingle === true)) {
-      leave.swarmTakesOver();
-      const swarm = await foundSwarm(
+    const shares = options.sharePercent === null ? null : new CpuQuotas(options.sharePercent);
+    for (const [isSingle, names] of Map.groupBy(options.rows, (row) => taskScenarios[row].isSingle === true)) {
+      cleanup.swarmTakesOver();
+      const swarm = await createSwarm(
         isSingle ? ['one'] : ['one', 'two', 'three'],
         (name) => shares?.inside(name) ?? [],
       );
       const bench = { options, folder, swarm, sshd: servers[0], missing, results };
       try {
-        for (const row of names) await attempt(results, row, () => measure(row, bench));
+        for (const row of names) await runRecordingFailure(results, row, () => measure(row, bench));
       } finally {
-        leave.swarmIsGone();
+        cleanup.swarmIsGone();
         await swarm.dispose();
         shares?.remove();
       }
@@ -65,7 +69,7 @@ export async function runTasks(options: TasksOptions): Promise<number> {
   return results.failed.length === 0 ? 0 : 1;
 }
 
-async function foundSwarm(
+async function createSwarm(
   machines: readonly string[],
   insideOf: (name: string) => readonly string[],
 ): Promise<LocalSwarm> {
@@ -81,34 +85,35 @@ interface Bench {
   readonly folder: string;
   readonly swarm: LocalSwarm;
   readonly sshd: Sshd | undefined;
-  readonly missing: readonly Missing[];
+  readonly missing: readonly MissingTool[];
   readonly results: TaskResults;
 }
 
-/** Everybody in turn, round by round, so that a disturbance meets all alike. */
+/** Alternates between the systems in each round, so that background noise affects all alike. */
 async function measure(name: TaskRow, bench: Bench): Promise<void> {
   const { options, folder, results, swarm } = bench;
-  const row = rows[name];
-  const turns = row.isCommand ? commandTurns : options.rounds;
-  note(`bench: ${name}, ${turns} turns`);
+  const row = taskScenarios[name];
+  const rounds = row.isCommand ? commandRounds : options.rounds;
+  logProgress(`bench: ${name}, ${rounds} turns`);
   const home = ['env', `SKEIN_HOME=${swarm.nodes[0]?.home ?? ''}`];
   const skein = (line: string) => (at: string) => timeShell(`cd "$2" && ${line}`, [program, at], options.limitMs, home);
   const contestants = [
     { who: own, turn: skein(row.skein) },
-    ...(row.alone === undefined ? [] : [{ who: alone, turn: skein(row.alone) }]),
-    ...rivalsOf(name, bench),
+    ...(row.singleMachineName === undefined ? [] : [{ who: singleMachineName, turn: skein(row.singleMachineName) }]),
+    ...availableCompetitors(name, bench),
   ];
   const seconds: Record<string, number[]> = (results.seconds[name] = {});
-  results.busyPercent.push(await calm());
-  // Engines compile as they run: the first turn is not counted where it is short, or would do that for the next contestant.
-  for (let turn = row.isCommand || row.alone !== undefined ? 0 : 1; turn <= turns; turn++) {
+  results.busyPercent.push(await waitForIdleHost());
+  // Round 0 is an uncounted JIT warm-up. It runs where rounds are short, or where one Skein variant would otherwise
+  // warm up the next.
+  for (let turn = row.isCommand || row.singleMachineName !== undefined ? 0 : 1; turn <= rounds; turn++) {
     for (const { who, turn: take } of contestants) {
       const at = join(folder, 'work');
       await mkdir(at);
       try {
-        if (name === 'small-files') await randomFolder(join(at, 'files'), fileCount);
-        // What the last one has left to do would be work of this one.
-        if (!row.isCommand) await calm();
+        if (name === 'small-files') await writeRandomFolder(join(at, 'files'), fileCount);
+        // Wait, so that work left over from the previous system is not charged to this one.
+        if (!row.isCommand) await waitForIdleHost();
         const took = await take(at);
         if (name === 'small-files') await checkFiles(join(at, 'files'), who);
         if (turn > 0) (seconds[who] ??= []).push(took);
@@ -119,13 +124,13 @@ async function measure(name: TaskRow, bench: Bench): Promise<void> {
   }
 }
 
-/** Those that can do this row here. */
-function rivalsOf(name: TaskRow, { options, missing, sshd }: Bench) {
-  const lines = options.rivals ? rows[name].rivals : {};
+/** Returns the competitors that have a command for this row and are installed. */
+function availableCompetitors(name: TaskRow, { options, missing, sshd }: Bench) {
+  const lines = options.rivals ? taskScenarios[name].rivals : {};
   return rivalNames.flatMap((who) => {
     const line = lines[who];
-    const isThere = missing.every((program) => !(program.name in needs[who]));
-    if (line === undefined || !isThere || (line.includes('rival') && sshd === undefined)) return [];
+    const isInstalled = missing.every((program) => !(program.name in needs[who]));
+    if (line === undefined || !isInstalled || (line.includes('rival') && sshd === undefined)) return [];
     const turn = async (at: string): Promise<number> => {
       const there = join(at, 'there');
       await mkdir(there);
@@ -140,25 +145,26 @@ async function checkFiles(folder: string, who: string): Promise<void> {
   if (packed !== fileCount) throw new Error(`${who} brought ${packed} of ${fileCount} files back`);
 }
 
-function missingPrograms(): readonly Missing[] {
+function missingPrograms(): readonly MissingTool[] {
   return Object.entries(Object.assign({}, ...Object.values(needs)) as Record<string, string>).flatMap(([name, from]) =>
-    findProgram(name) === null ? [{ name, missing: `apt-get install ${from}` }] : [],
+    findSystemTool(name) === null ? [{ name, missing: `apt-get install ${from}` }] : [],
   );
 }
 
-function report(options: TasksOptions, results: TaskResults, missing: readonly Missing[], elapsedMs: number): void {
-  const table = verdicts(results);
-  if (table.length > 0) note(`\n${renderTable([own, ...rivalNames], table)}\n`);
+function report(options: TasksOptions, results: TaskResults, missing: readonly MissingTool[], elapsedMs: number): void {
+  const table = taskReportRows(results);
+  if (table.length > 0) logProgress(`\n${renderTable([own, ...rivalNames], table)}\n`);
   const busy = quantile(results.busyPercent, 0.5);
-  if (busy > 25) note(`other programs kept ${busy} % of the processors busy: ratios say something, times do not`);
-  for (const { name, missing: how } of missing) note(`not installed: ${name} (${how})`);
-  for (const { what, why } of results.failed) note(`FAILED: ${what}: ${why}`);
+  if (busy > 25)
+    logProgress(`other programs kept ${busy} % of the processors busy: ratios say something, times do not`);
+  for (const { name, missing: how } of missing) logProgress(`not installed: ${name} (${how})`);
+  for (const { what, why } of results.failed) logProgress(`FAILED: ${what}: ${why}`);
   const document = {
     v: 1,
     kind: 'TasksBench',
     at: new Date().toISOString(),
     elapsedSeconds: round(elapsedMs / 1_000, 0),
-    machine: machine(),
+    machine: hostInfo(),
     caveats: [
       'all machines are processes of this one: they share its processors, disk and memory, and so do both ends of the rivals',
       'times are of whole processes, from their start to their end; the command line runs on the Node that PATH names',

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { contentHash, fencingToken, jobId, nodeId, sessionId, slot, wallTime } from '../../../shared/domain/ids.ts';
-import { valueOf } from '../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { openJournal } from '../../../src-main/adapters/disk/segment-journal.ts';
 import { LogCopy } from '../../../src-main/core/job-log/log-copy.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
@@ -8,7 +8,7 @@ import { firstLocalJob } from '../../../src-main/core/machine/limits.ts';
 import type { MutableJob } from '../../../src-main/core/tasks/mutable-job.ts';
 import { TaskTable } from '../../../src-main/core/tasks/task-table.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import { LogDisk } from '../../../src-main/services/jobs/log/log-disk.ts';
+import { JobLogStorage } from '../../../src-main/services/jobs/log/job-log-storage.ts';
 
 const perTable = 500;
 const tasksPerJob = 3;
@@ -16,8 +16,8 @@ const apartMs = 60_000;
 const rules = { looksElsewhere: true, learns: false, byIndex: true, isResilient: true };
 
 /**
- * Writes jobs that are over into the job log of a machine that does not run now. One machine keeps the last thousand of its own, and a
- * window shows those of all machines: here they stand in one log, so that no more than one process is needed.
+ * Writes finished jobs into the job log of a stopped machine. A machine normally retains its last 1,000 jobs and the UI
+ * shows those of all machines; here all go into one log so that one process is enough.
  */
 export async function writeManyJobs(home: string, owner: string, count: number): Promise<void> {
   const jobs: MutableJob[] = [];
@@ -26,15 +26,15 @@ export async function writeManyJobs(home: string, owner: string, count: number):
     jobs.push(...endedJobs(owner, jobs.length, size, Date.now() - (count - jobs.length) * apartMs));
   }
   const state = createState();
-  state.levels.begin(supportedLevel);
+  state.levels.initialize(supportedLevel);
   const tasks = TaskTable.restore({ nextJob: firstLocalJob + count, jobs });
   const copy = new LogCopy(nodeId(owner), { ...state, tasks }, slot(1));
-  const disk = new LogDisk({ open: () => openJournal(join(home, 'shared-books', owner)) });
+  const disk = new JobLogStorage({ open: () => openJournal(join(home, 'shared-books', owner)) });
   await disk.append(copy, { type: 'snapshot', snapshot: copy.snapshot() }, true);
   await disk.close();
 }
 
-/** One in twenty has a task that failed. */
+/** One job in twenty has a failed task. */
 function endedJobs(owner: string, from: number, count: number, begin: number): readonly MutableJob[] {
   const node = nodeId(owner);
   const session = sessionId(`${owner}#bench`);
@@ -43,11 +43,11 @@ function endedJobs(owner: string, from: number, count: number, begin: number): r
     const now = wallTime(begin + (at - from) * apartMs);
     const job = jobId(firstLocalJob + at);
     const argv = ['ffmpeg', '-i', '{file}', '-vf', 'scale=1280:-2', `proxies/reel-${at}/{stem}.mp4`];
-    const given = { env: {}, outputs: [`proxies/reel-${at}/{stem}.mp4`], lock: null, retries: 0, timeoutMs: null };
-    const spec = { ...given, name: `Reel ${at}, proxies`, argv, on: null, slots: 1 } as const;
+    const options = { env: {}, outputs: [`proxies/reel-${at}/{stem}.mp4`], lock: null, retries: 0, timeoutMs: null };
+    const spec = { ...options, name: `Reel ${at}, proxies`, argv, on: null, slots: 1 } as const;
     const manifest = contentHash(at.toString(16).padStart(64, '0'));
     const policy = { policy: 'least-loaded', assign: 'balanced' } as const;
-    valueOf(
+    unwrapResult(
       table.submit(
         {
           type: 'job-submitted',

@@ -1,15 +1,15 @@
-/** Rows of the measurement: the list of jobs, one job with many tasks, and what a task writes. */
+/** Rows of the UI benchmark: the job list, one job with many tasks, and a task's live output. */
 export const windowRowNames = ['jobs', 'job', 'output'] as const;
 export type WindowRow = (typeof windowRowNames)[number];
 
 export interface WindowOptions {
   readonly rows: readonly WindowRow[];
-  /** In the list, and tasks of the one job. */
+  /** Number of jobs in the list; `tasks` is the size of the one large job. */
   readonly jobs: number;
   readonly tasks: number;
   readonly linesPerSecond: number;
-  /** How long the frames of each row are looked at. */
+  /** How long frame times are recorded for each row. */
   readonly seconds: number;
-  /** For processor profiles of the page and of the node process; null for none. */
+  /** Folder for CPU profiles of the page and the node process, or null for no profiling. */
   readonly profiles: string | null;
 }

@@ -2,35 +2,41 @@ import { type Failure } from '../../../shared/domain/failure.ts';
 
 const fullCodes: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
 
-/** The system's short word for an error (`ENOSPC`), or an empty text. */
+/** The error's system code, such as `ENOSPC`, or an empty string. */
 export function errorCode(error: unknown): string {
   if (error instanceof Error && 'code' in error && typeof error.code === 'string') return error.code;
   return '';
 }
 
-/** Whether the system refused for want of space, or of a quota of it. */
-export const isFull = (error: unknown): boolean => fullCodes.has(errorCode(error));
+/** Whether the error means that the disk is full or a quota is exceeded. */
+export const isDiskFull = (error: unknown): boolean => fullCodes.has(errorCode(error));
 
-/** Says what the disk refused, about which file: `disk-full`, `not-found`, or else `disk-failed`. */
-export function diskFailure(error: unknown, doing: string, path: string): Failure {
+/**
+ * Converts a system error into a Failure that names the action and the file: `disk-full`, `not-found`, or else
+ * `disk-failed`.
+ */
+export function diskFailure(error: unknown, action: string, path: string): Failure {
   const code = errorCode(error);
   const reason = error instanceof Error ? error.message : String(error);
   if (fullCodes.has(code)) {
     return {
       code: 'disk-full',
-      message: `no space left while ${doing} ${path} (${code})`,
+      message: `no space left while ${action} ${path} (${code})`,
       hint: 'free some space on this disk, then start again',
     };
   }
-  if (code === 'ENOENT') return { code: 'not-found', message: `${path} does not exist (while ${doing})` };
+  if (code === 'ENOENT') return { code: 'not-found', message: `${path} does not exist (while ${action})` };
   return {
     code: 'disk-failed',
-    message: `the disk failed while ${doing} ${path}: ${reason}`,
+    message: `the disk failed while ${action} ${path}: ${reason}`,
     hint: 'check the disk and the permissions of this folder',
   };
 }
 
-/** A file of a person that this user may not read is no trouble of the disk; null for any other error. */
+/**
+ * Returns `not-authorised` for a permission error on one of the user's `files`, since that is no disk fault; null for
+ * any other error.
+ */
 export function unreadableFailure(error: unknown, files: readonly { readonly absolute: string }[]): Failure | null {
   if (errorCode(error) !== 'EACCES' && errorCode(error) !== 'EPERM') return null;
   const refused = files.find(({ absolute }) => error instanceof Error && 'path' in error && error.path === absolute);

@@ -6,78 +6,86 @@ import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import type {
-  ContentHold,
+  BlobPin,
   ContentStore,
   FileToStore,
-  IncomingContent,
-  KeptContents,
-  Marks,
-  PiecedContent,
+  IncomingBlob,
+  RetainedBlobs,
+  FileFingerprints,
+  PiecedBlob,
   PlacedPart,
   PlacingOptions,
   StagingOptions,
-  StoredContent,
+  StoredBlob,
   StoredFile,
 } from '../../ports/content-store.ts';
 import type { FlushFileSystem } from '../../ports/file-system-flush.ts';
-import { Arrivals, isWanted } from './contents/arrivals.ts';
-import { chunksOf, copyChecked, copyOut, flush, isNamedAfter, storingFailure } from './contents/copying.ts';
-import { askedTogether } from './contents/asked-together.ts';
-import { Departures } from './contents/departures.ts';
-import { entriesOf, expendable, hashPattern, type Entry, type MayGo } from './contents/entries.ts';
-import { fileDate } from './contents/file-dates.ts';
-import { Holds } from './contents/holds.ts';
-import { FlushAtOnce } from './contents/flush-at-once.ts';
-import { KnownFiles } from './contents/known-files.ts';
-import { openPieced } from './contents/pieces.ts';
-import { stageFiles } from './contents/staging.ts';
-import { ThreadLooks } from './contents/looks.ts';
-import { TreeHands } from './contents/tree-hands.ts';
-import { unpackEntries } from './contents/unpacking.ts';
+import { PartialDownloads, isResumable } from './blobs/partial-downloads.ts';
+import {
+  readFileChunks,
+  writeAndHash,
+  copyBlobOut,
+  syncFileData,
+  fileMatchesHash,
+  blobStoreFailure,
+} from './blobs/verified-copy.ts';
+import { batchPerTick } from './blobs/batch-per-tick.ts';
+import { HardLinkExports } from './blobs/hard-link-exports.ts';
+import { listBlobs, listEvictable, hashPattern, type BlobEntry, type EvictionFilter } from './blobs/blob-listing.ts';
+import { toFileTime } from './blobs/file-time.ts';
+import { BlobHolds } from './blobs/blob-holds.ts';
+import { BulkFlush } from './blobs/bulk-flush.ts';
+import { FileHashCache } from './blobs/file-hash-cache.ts';
+import { openPieced } from './blobs/piece-hashing.ts';
+import { stageFiles } from './blobs/staging.ts';
+import { ThreadedStat } from './blobs/threaded-stat.ts';
+import { FileWorkerPool } from './blobs/file-worker-pool.ts';
+import { unpackEntries } from './blobs/unpacking.ts';
 import { diskFailure, unreadableFailure } from './disk-failure.ts';
 import { syncFolder } from './journal-file-system.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
-import { patientRename } from '../../patient-rename.ts';
-import { systemPath } from '../../system-path.ts';
+import { renameWithRetry } from '../../os/rename-with-retry.ts';
+import { toFsPath } from '../../os/fs-path.ts';
 
 const temporaryFolder = 'incoming';
-/** Beside a large content: the hashes of its pieces. */
+/** Suffix of the file next to a large blob that holds the digests of its pieces. */
 const digestsEnding = '.pieces';
-/** To copy less takes no longer than to find out who else needs it. */
-const leavingBytesMin = 64 * 1_024 * 1_024;
+/** Smaller blobs are copied out, which is as fast as finding out whether they are still needed. */
+const hardLinkBytesMin = 64 * 1_024 * 1_024;
 
-/** Fewer are flushed one after the other as quickly. */
-const flushedAtOnceMin = 50;
+/** With fewer files, flushing them one by one is just as fast. */
+const bulkFlushFilesMin = 50;
 
-/** As many as the system looks at for Node at a time. */
-const askedAtOnce = 4;
+/** Matches the size of Node's thread pool for file operations. */
+const lookupConcurrency = 4;
 
-/** To hash so much takes less than a millisecond. */
-const hashedAtOnceMax = 1_024 * 1_024;
+/** Hashing this many bytes takes less than a millisecond. */
+const inlineHashBytesMax = 1_024 * 1_024;
 
-/** Told how many bytes are about to be written, and how many of them are contents. */
-type RoomFor = (bytes: number, contentBytes: number) => Promise<void>;
+/** Called before a write with the total bytes about to be written, and how many of those are blobs. */
+type EnsureSpace = (bytes: number, contentBytes: number) => Promise<void>;
 
 /**
- * Opens the store in `dir`, creating it, and removes what unfinished writes left. `roomFor` is asked before
- * anything is written. `owner` tells it from those of other machines that share a folder. Fails with `disk-full` or `disk-failed`.
+ * Opens or creates the store in `dir` and removes what unfinished writes left behind. `roomFor` is awaited before each
+ * write. `owner` keeps this store's temporary files apart from those of other machines in a shared folder. Fails with
+ * `disk-full` or `disk-failed`.
  */
 export async function openContentStore(
   dir: string,
-  roomFor: RoomFor = () => Promise.resolve(),
+  roomFor: EnsureSpace = () => Promise.resolve(),
   flushAll: FlushFileSystem | null = null,
   owner: string = dir,
 ): Promise<Result<ContentStore>> {
   try {
     const incoming = join(dir, temporaryFolder);
     await mkdir(incoming, { recursive: true, mode: 0o700 });
-    const departures = new Departures({ waiting: incoming, digestsEnding, of: (hash) => placeIn(dir, hash) });
-    await departures.takeBack();
-    // Emptied, not made anew: on a full disk there may be no room for a folder.
+    const departures = new HardLinkExports({ waiting: incoming, digestsEnding, of: (hash) => blobPath(dir, hash) });
+    await departures.rollBackPending();
+    // Empty the folder rather than recreate it: a full disk may have no space for a new one.
     for (const name of await readdir(incoming))
-      if (!(await isWanted(join(incoming, name)))) await remove(join(incoming, name));
+      if (!(await isResumable(join(incoming, name)))) await remove(join(incoming, name));
     let bytes = 0;
-    for await (const entry of entriesOf(dir)) bytes += entry.bytes;
+    for await (const entry of listBlobs(dir)) bytes += entry.bytes;
     return ok(new FileContentStore(dir, bytes, { owner, roomFor, departures, flushAll }));
   } catch (error) {
     return { ok: false, failure: diskFailure(error, 'opening the content store in', dir) };
@@ -86,87 +94,87 @@ export async function openContentStore(
 
 const remove = (path: string): Promise<void> => rm(path, { recursive: true, force: true });
 
-const placeIn = (dir: string, hash: string): string => join(dir, hash.slice(0, 2), hash);
+const blobPath = (dir: string, hash: string): string => join(dir, hash.slice(0, 2), hash);
 
 interface StoreParts {
   readonly owner: string;
-  readonly roomFor: RoomFor;
-  readonly departures: Departures;
+  readonly roomFor: EnsureSpace;
+  readonly departures: HardLinkExports;
   readonly flushAll: FlushFileSystem | null;
 }
 
-/** Contents lie at `<first two digits>/<hash>`. The modification time of a file says when it was last used. */
+/** Stores each blob at `<first two hex digits>/<hash>`. A file's modification time records when the blob was last used. */
 class FileContentStore implements ContentStore {
   readonly #dir: string;
   readonly #owner: string;
   #bytes: number;
-  readonly #holds = new Holds();
-  /** The same content arriving twice at a time is counted once. */
-  readonly #keeping = new Map<ContentHash, Promise<void>>();
-  readonly #roomFor: RoomFor;
+  readonly #holds = new BlobHolds();
+  /** Serialises commits per hash, so that a blob that arrives twice at once is counted once. */
+  readonly #commits = new Map<ContentHash, Promise<void>>();
+  readonly #ensureSpace: EnsureSpace;
   /** Bytes that are being written or are about to be. */
-  #coming = 0;
-  readonly #hands = new TreeHands();
-  readonly looks = new ThreadLooks(this.#hands);
-  readonly passOn: ContentStore['passOn'] = askedTogether((passings) =>
-    this.#hands.do({ type: 'pass-on', passings }).catch(() => passings.map(() => 'nothing')),
+  #incomingBytes = 0;
+  readonly #pool = new FileWorkerPool();
+  readonly looks = new ThreadedStat(this.#pool);
+  readonly reuseTaskFolder: ContentStore['reuseTaskFolder'] = batchPerTick((passings) =>
+    this.#pool.run({ type: 'pass-on', passings }).catch(() => passings.map(() => 'nothing')),
   );
-  readonly #flush: FlushAtOnce;
-  /** Large contents whose bytes were checked as they came, since this machine started. */
-  readonly #checked = new Set<ContentHash>();
-  readonly #known = new KnownFiles((hashes) => this.missing(hashes));
-  readonly #arrivals: Arrivals;
-  readonly #departures: Departures;
+  readonly #flush: BulkFlush;
+  /** Large blobs that were verified on arrival since the node started. */
+  readonly #verified = new Set<ContentHash>();
+  readonly #hashCache = new FileHashCache((hashes) => this.missing(hashes));
+  readonly #downloads: PartialDownloads;
+  readonly #exports: HardLinkExports;
 
   constructor(dir: string, bytes: number, { owner, roomFor, departures, flushAll }: StoreParts) {
     this.#owner = owner;
-    this.#flush = new FlushAtOnce(flushAll);
+    this.#flush = new BulkFlush(flushAll);
     this.#dir = dir;
     this.#bytes = bytes;
-    this.#roomFor = roomFor;
-    this.#departures = departures;
-    this.#arrivals = new Arrivals(join(dir, temporaryFolder), {
-      hands: this.#hands,
-      roomFor: (coming) => this.#roomFor(this.#coming + coming, this.#coming + coming),
-      keep: (path, content, digests) => this.#keep(path, content, digests),
+    this.#ensureSpace = roomFor;
+    this.#exports = departures;
+    this.#downloads = new PartialDownloads(join(dir, temporaryFolder), {
+      hands: this.#pool,
+      roomFor: (coming) => this.#ensureSpace(this.#incomingBytes + coming, this.#incomingBytes + coming),
+      keep: (path, content, digests) => this.#commit(path, content, digests),
     });
   }
 
-  roomFor(bytes: number): Promise<void> {
-    return this.#roomFor(this.#coming + bytes, this.#coming);
+  ensureSpaceFor(bytes: number): Promise<void> {
+    return this.#ensureSpace(this.#incomingBytes + bytes, this.#incomingBytes);
   }
 
   get bytes(): number {
     return this.#bytes;
   }
 
-  hold(): ContentHold {
+  hold(): BlobPin {
     return this.#holds.hold();
   }
 
-  async putFile(path: string, hold?: ContentHold): Promise<Result<StoredContent>> {
-    // What cannot be looked at cannot be read either, and reading tells why.
+  async putFile(path: string, hold?: BlobPin): Promise<Result<StoredBlob>> {
+    // If `stat` fails, the read fails too and reports the reason.
     const found = await stat(path).catch(() => null);
-    return this.#store(chunksOf(path), null, path, found?.size ?? 0, hold);
+    return this.#store(readFileChunks(path), null, path, found?.size ?? 0, hold);
   }
 
-  async putBytes(bytes: Uint8Array, hold?: ContentHold, expected?: ContentHash): Promise<Result<StoredContent>> {
+  async putBytes(bytes: Uint8Array, hold?: BlobPin, expected?: ContentHash): Promise<Result<StoredBlob>> {
     const wanted = expected === undefined ? null : { hash: expected, bytes: bytes.length };
-    if (bytes.length > hashedAtOnceMax) return this.#store([bytes], wanted, 'given bytes', bytes.length, hold);
+    if (bytes.length > inlineHashBytesMax) return this.#store([bytes], wanted, 'given bytes', bytes.length, hold);
     const content = { hash: contentHash(createHash('sha256').update(bytes).digest('hex')), bytes: bytes.length };
     if (wanted !== null && wanted.hash !== content.hash) return unexpected(`content ${wanted.hash}`, content);
     const temporary = this.#temporary();
     hold?.keep([content.hash]);
     try {
-      await this.#expecting(bytes.length, () => this.#keep(temporary, content, null, bytes));
+      await this.#withSpace(bytes.length, () => this.#commit(temporary, content, null, bytes));
       return ok(content);
     } catch (error) {
       await rm(temporary, { force: true });
-      return { ok: false, failure: storingFailure(error, false, 'given bytes') };
+      return { ok: false, failure: blobStoreFailure(error, false, 'given bytes') };
     }
   }
 
-  putStream(expected: StoredContent, chunks: AsyncIterable<Uint8Array>): Promise<Result<StoredContent>> {
+  putStream(expected: StoredBlob, chunks: AsyncIterable<Uint8Array>): Promise<Result<StoredBlob>> {
     return this.#store(chunks, expected, `content ${expected.hash}`, expected.bytes);
   }
 
@@ -174,15 +182,15 @@ class FileContentStore implements ContentStore {
     const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
     try {
       return ok(
-        await this.#expecting(bytes, () =>
+        await this.#withSpace(bytes, () =>
           stageFiles(
             files,
             {
-              hands: this.#hands,
+              hands: this.#pool,
               looks: this.looks,
-              known: this.#known,
+              known: this.#hashCache,
               temporary: () => this.#temporary(),
-              keep: (path, content, digests) => this.#keep(path, content, digests),
+              keep: (path, content, digests) => this.#commit(path, content, digests),
             },
             options,
           ),
@@ -191,16 +199,16 @@ class FileContentStore implements ContentStore {
     } catch (error) {
       if (options.signal?.aborted === true) return fail('cancelled', 'Reading the files was given up.');
       const unreadable = unreadableFailure(error, files);
-      return { ok: false, failure: unreadable ?? storingFailure(error, false, pathIn(error) ?? 'files') };
+      return { ok: false, failure: unreadable ?? blobStoreFailure(error, false, errorPath(error) ?? 'files') };
     }
   }
 
-  async pieced(hash: ContentHash): Promise<PiecedContent | null> {
-    return (await this.#arrivals.partOf(hash)) ?? openPieced(await this.pathOf(hash), digestsEnding);
+  async pieced(hash: ContentHash): Promise<PiecedBlob | null> {
+    return (await this.#downloads.find(hash)) ?? openPieced(await this.pathOf(hash), digestsEnding);
   }
 
-  receive(content: StoredContent, digests: Uint8Array): Promise<Result<IncomingContent>> {
-    return this.#arrivals.receive(content, digests);
+  receive(content: StoredBlob, digests: Uint8Array): Promise<Result<IncomingBlob>> {
+    return this.#downloads.receive(content, digests);
   }
 
   async has(hash: ContentHash): Promise<boolean> {
@@ -213,37 +221,37 @@ class FileContentStore implements ContentStore {
     const lane = async (): Promise<void> => {
       for (const hash of asked) if (await this.has(hash)) missing.delete(hash);
     };
-    await Promise.all(Array.from({ length: askedAtOnce }, lane));
+    await Promise.all(Array.from({ length: lookupConcurrency }, lane));
     return missing;
   }
 
-  async lacking(contents: Iterable<StoredContent>): Promise<number> {
+  async missingBytes(contents: Iterable<StoredBlob>): Promise<number> {
     const all = [...contents];
     const missing = await this.missing(all.map(({ hash }) => hash));
     let lacking = 0;
     for (const { hash, bytes } of all)
-      if (missing.has(hash)) lacking += Math.max(0, bytes - (await this.#arrivals.roomOf(hash)));
+      if (missing.has(hash)) lacking += Math.max(0, bytes - (await this.#downloads.diskUsage(hash)));
     return lacking;
   }
 
   async pathOf(hash: ContentHash): Promise<string | null> {
     if (!hashPattern.test(hash)) return null;
-    const path = this.#placeOf(hash);
+    const path = this.#blobPath(hash);
     try {
       const now = new Date();
       await utimes(path, now, now);
       return path;
     } catch {
-      // Absent, or unreadable, which is as good as absent to whoever wants to read it.
+      // An unreadable blob is treated as absent.
       return null;
     }
   }
 
   async read(hash: ContentHash, bytesMax: number): Promise<Result<Uint8Array>> {
     if (!hashPattern.test(hash)) return absent(hash);
-    const path = this.#placeOf(hash);
+    const path = this.#blobPath(hash);
     try {
-      const read = await this.#hands.do({ type: 'read', path, bytesMax });
+      const read = await this.#pool.run({ type: 'read', path, bytesMax });
       if (typeof read === 'number')
         return fail('limit-reached', `content ${hash} has ${String(read)} bytes, more than ${String(bytesMax)}`);
       return read === null ? absent(hash) : ok(Buffer.from(read.buffer, read.byteOffset, read.byteLength));
@@ -255,122 +263,125 @@ class FileContentStore implements ContentStore {
   async place(file: StoredFile, path: string, { mode, modifiedMs, kept }: PlacingOptions): Promise<Result<null>> {
     const { hash, at, bytes } = file;
     if (bytes <= pieceBytes) return this.placeTogether(hash, [{ at, bytes, to: path, mode, modifiedMs }]);
-    const stored = (await this.pathOf(hash)) ?? this.#departures.pathOf(hash);
+    const stored = (await this.pathOf(hash)) ?? this.#exports.pathOf(hash);
     if (stored === null) return absent(hash);
     const temporary = this.#temporaryBeside(path);
     try {
-      await mkdir(systemPath(dirname(path)), { recursive: true });
-      // A crash may have left one that shares its bytes with the store.
-      await rm(systemPath(temporary), { force: true });
+      await mkdir(toFsPath(dirname(path)), { recursive: true });
+      // A crash may have left a temporary file that is hard-linked to the store.
+      await rm(toFsPath(temporary), { force: true });
       if (
-        !(await this.#letGo(file, temporary, kept)) &&
-        !(await copyOut(stored, file.hash, systemPath(temporary), {
-          hands: this.#hands,
+        !(await this.#exportByLink(file, temporary, kept)) &&
+        !(await copyBlobOut(stored, file.hash, toFsPath(temporary), {
+          hands: this.#pool,
           digestsEnding,
-          isChecked: this.#checked.has(file.hash),
+          isChecked: this.#verified.has(file.hash),
         }))
       ) {
-        await rm(systemPath(temporary), { force: true });
+        await rm(toFsPath(temporary), { force: true });
         return damaged(file.hash);
       }
-      if (modifiedMs !== null) await utimes(systemPath(temporary), fileDate(modifiedMs), fileDate(modifiedMs));
-      await chmod(systemPath(temporary), mode);
-      await patientRename(systemPath(temporary), systemPath(path));
+      if (modifiedMs !== null) await utimes(toFsPath(temporary), toFileTime(modifiedMs), toFileTime(modifiedMs));
+      await chmod(toFsPath(temporary), mode);
+      await renameWithRetry(toFsPath(temporary), toFsPath(path));
       await syncFolder(dirname(path));
       return ok(null);
     } catch (error) {
-      await rm(systemPath(temporary), { force: true });
+      await rm(toFsPath(temporary), { force: true });
       return { ok: false, failure: diskFailure(error, 'placing', path) };
     }
   }
 
   async placeTogether(hash: ContentHash, files: readonly PlacedPart[]): Promise<Result<null>> {
-    const source = (await this.pathOf(hash)) ?? this.#departures.pathOf(hash);
+    const source = (await this.pathOf(hash)) ?? this.#exports.pathOf(hash);
     if (source === null) return absent(hash);
     const placed = files.map((file) => ({ ...file, temporary: this.#temporaryBeside(file.to) }));
     const folder = dirname(files[0]?.to ?? this.#dir);
-    const atOnce = files.length >= flushedAtOnceMin && this.#flush.isWorthTrying(folder);
+    const isBulkFlush = files.length >= bulkFlushFilesMin && this.#flush.isWorthTrying(folder);
     try {
       const order = { source, hash, files: placed };
-      if (!(await this.#hands.do({ type: 'take-out', ...order, flush: !atOnce }))) return damaged(hash);
-      if (atOnce) await this.#hands.do({ type: 'name', files: placed, flush: !(await this.#flush.flushed(folder)) });
+      if (!(await this.#pool.run({ type: 'take-out', ...order, flush: !isBulkFlush }))) return damaged(hash);
+      if (isBulkFlush)
+        await this.#pool.run({ type: 'name', files: placed, flush: !(await this.#flush.tryFlush(folder)) });
       return ok(null);
     } catch (error) {
-      for (const { temporary } of placed) await rm(systemPath(temporary), { force: true });
-      return { ok: false, failure: diskFailure(error, 'placing', pathIn(error) ?? files[0]?.to ?? hash) };
+      for (const { temporary } of placed) await rm(toFsPath(temporary), { force: true });
+      return { ok: false, failure: diskFailure(error, 'placing', errorPath(error) ?? files[0]?.to ?? hash) };
     }
   }
 
-  /** Answers false when the file must be copied. */
-  async #letGo({ hash, bytes }: StoredFile, to: string, kept: PlacingOptions['kept']): Promise<boolean> {
-    // What was not checked since this machine started is read anyway.
-    if (kept === undefined || bytes < leavingBytesMin || !this.#checked.has(hash)) return false;
-    return this.#holds.during(async () => {
+  /** Moves a blob that is no longer needed to `to` by hard link. Returns false if the blob must be copied instead. */
+  async #exportByLink({ hash, bytes }: StoredFile, to: string, kept: PlacingOptions['kept']): Promise<boolean> {
+    // A blob not verified since the node started has to be read anyway, so it is copied.
+    if (kept === undefined || bytes < hardLinkBytesMin || !this.#verified.has(hash)) return false;
+    return this.#holds.deferReleases(async () => {
       const { needed, useful } = await kept();
       if (needed.has(hash) || useful.has(hash)) return false;
-      const gone = await this.#departures.begin(hash, to, () => !this.#holds.has(hash));
+      const gone = await this.#exports.begin(hash, to, () => !this.#holds.has(hash));
       if (!gone) return false;
       this.#bytes -= bytes;
-      this.#checked.delete(hash);
+      this.#verified.delete(hash);
       return true;
     });
   }
 
   placed(hashes: Iterable<ContentHash>): void {
-    for (const hash of hashes) this.#departures.end(hash);
+    for (const hash of hashes) this.#exports.commit(hash);
   }
 
-  async unpack(entries: readonly StagedEntry[], folder: string, isMarked = false): Promise<Result<Marks>> {
+  async unpack(entries: readonly StagedEntry[], folder: string, isMarked = false): Promise<Result<FileFingerprints>> {
     try {
-      await this.roomFor(entries.reduce((sum, entry) => sum + (entry.type === 'file' ? entry.bytes : 0), 0));
-      const sources = { hands: this.#hands, pathOf: (hash: ContentHash) => this.pathOf(hash) };
+      await this.ensureSpaceFor(entries.reduce((sum, entry) => sum + (entry.type === 'file' ? entry.bytes : 0), 0));
+      const sources = { hands: this.#pool, pathOf: (hash: ContentHash) => this.pathOf(hash) };
       return ok(await unpackEntries(entries, { folder, isMarked }, sources));
     } catch (error) {
-      return { ok: false, failure: storingFailure(error, false, pathIn(error) ?? folder) };
+      return { ok: false, failure: blobStoreFailure(error, false, errorPath(error) ?? folder) };
     }
   }
 
-  async strip(folder: string, marks: Marks): Promise<Result<Marks>> {
+  async strip(folder: string, marks: FileFingerprints): Promise<Result<FileFingerprints>> {
     try {
-      return ok(await this.#hands.do({ type: 'strip', folder, marks }));
+      return ok(await this.#pool.run({ type: 'strip', folder, marks }));
     } catch (error) {
-      return { ok: false, failure: diskFailure(error, 'clearing', pathIn(error) ?? folder) };
+      return { ok: false, failure: diskFailure(error, 'clearing', errorPath(error) ?? folder) };
     }
   }
 
   async *contents(): ReturnType<ContentStore['contents']> {
-    for await (const { hash, bytes } of entriesOf(this.#dir)) yield { hash, bytes, held: this.#holds.has(hash) };
+    for await (const { hash, bytes } of listBlobs(this.#dir)) yield { hash, bytes, held: this.#holds.has(hash) };
   }
 
   isOriginal(path: string, hash: ContentHash): Promise<boolean> {
-    return isNamedAfter(path, hash, this.#hands).catch(() => false);
+    return fileMatchesHash(path, hash, this.#pool).catch(() => false);
   }
 
   async age(hashes: Iterable<ContentHash>, byMs: number): Promise<void> {
     const used = new Date(Date.now() - byMs);
-    for (const hash of new Set(hashes)) await utimes(this.#placeOf(hash), used, used).catch(() => undefined);
+    for (const hash of new Set(hashes)) await utimes(this.#blobPath(hash), used, used).catch(() => undefined);
   }
 
-  async prune(bytes: number, kept: () => Promise<KeptContents>, mayGo?: MayGo): Promise<number> {
-    return this.#holds.during(async () => this.#sweep(bytes, await expendable(this.#dir, await kept(), mayGo), mayGo));
+  async prune(bytes: number, kept: () => Promise<RetainedBlobs>, canEvict?: EvictionFilter): Promise<number> {
+    return this.#holds.deferReleases(async () =>
+      this.#sweep(bytes, await listEvictable(this.#dir, await kept(), canEvict), canEvict),
+    );
   }
 
-  async #sweep(bytes: number, entries: readonly Entry[], mayGo: MayGo | undefined): Promise<number> {
-    // Those that nobody waits for any longer go when the store is opened.
-    let freed = mayGo === undefined ? await this.#arrivals.drop(bytes) : 0;
+  async #sweep(bytes: number, entries: readonly BlobEntry[], canEvict: EvictionFilter | undefined): Promise<number> {
+    // A filtered prune leaves partial downloads alone; abandoned ones are removed when the store is opened.
+    let freed = canEvict === undefined ? await this.#downloads.removeInactive(bytes) : 0;
     for (const entry of entries) {
       if (freed >= bytes) break;
       if (this.#holds.has(entry.hash)) continue;
-      // In one turn with the question who holds it: whoever looks for it later finds that it has gone.
+      // Rename in the same tick as the check for holds, so that any later holder finds the blob missing.
       const gone = join(this.#dir, temporaryFolder, randomBytes(12).toString('hex'));
       try {
         renameSync(entry.path, gone);
       } catch {
-        // Gone already, or open somewhere, which some systems do not let go of.
+        // The file is already gone, or is open elsewhere, which prevents a rename on some systems.
         continue;
       }
       this.#bytes -= entry.bytes;
-      this.#checked.delete(entry.hash);
+      this.#verified.delete(entry.hash);
       await rm(gone, { force: true });
       await rm(`${entry.path}${digestsEnding}`, { force: true });
       freed += entry.room;
@@ -378,32 +389,32 @@ class FileContentStore implements ContentStore {
     return freed;
   }
 
-  #placeOf(hash: string): string {
-    return placeIn(this.#dir, hash);
+  #blobPath(hash: string): string {
+    return blobPath(this.#dir, hash);
   }
 
   async #store(
     chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-    expected: StoredContent | null,
+    expected: StoredBlob | null,
     what: string,
     size: number,
-    hold?: ContentHold,
-  ): Promise<Result<StoredContent>> {
+    hold?: BlobPin,
+  ): Promise<Result<StoredBlob>> {
     const temporary = this.#temporary();
     try {
-      return await this.#expecting(size, async () => {
-        const copied = await copyChecked(chunks, temporary, expected?.bytes);
+      return await this.#withSpace(size, async () => {
+        const copied = await writeAndHash(chunks, temporary, expected?.bytes);
         if (expected !== null && (copied.hash !== expected.hash || copied.bytes !== expected.bytes)) {
           await rm(temporary, { force: true });
           return unexpected(what, copied);
         }
         hold?.keep([copied.hash]);
-        await this.#keep(temporary, copied, null);
+        await this.#commit(temporary, copied, null);
         return ok(copied);
       });
     } catch (error) {
       await rm(temporary, { force: true });
-      return { ok: false, failure: storingFailure(error, expected !== null, what) };
+      return { ok: false, failure: blobStoreFailure(error, expected !== null, what) };
     }
   }
 
@@ -412,39 +423,42 @@ class FileContentStore implements ContentStore {
   }
 
   /**
-   * In the folder of the file that it will become. The same each time: what a crash leaves there is gone once the file is placed
-   * again.
+   * A temporary path in the target's folder. It is deterministic, so placing the file again removes what a crash left
+   * behind.
    */
   #temporaryBeside(path: string): string {
     const mark = createHash('sha256').update(`${this.#owner}\0${path}`).digest('hex').slice(0, 12);
     return join(dirname(path), `.${basename(path).slice(0, 40)}.${mark}.tmp`);
   }
 
-  /** Does something that writes so many bytes, once there is room for them and all others that are on their way. */
-  async #expecting<Value>(bytes: number, work: () => Promise<Value>): Promise<Value> {
-    this.#coming += bytes;
+  /** Runs `work`, which writes `bytes` bytes, once there is space for them and for all other pending writes. */
+  async #withSpace<Value>(bytes: number, work: () => Promise<Value>): Promise<Value> {
+    this.#incomingBytes += bytes;
     try {
-      await this.#roomFor(this.#coming, this.#coming);
+      await this.#ensureSpace(this.#incomingBytes, this.#incomingBytes);
       return await work();
     } finally {
-      this.#coming -= bytes;
+      this.#incomingBytes -= bytes;
     }
   }
 
-  /** Makes a whole file, or `bytes`, part of the store. On disk when it resolves. */
-  async #keep(
+  /**
+   * Moves the complete file `from`, or the bytes in `content`, into the store. The blob is on disk when the promise
+   * resolves.
+   */
+  async #commit(
     from: string,
-    { hash, bytes }: StoredContent,
+    { hash, bytes }: StoredBlob,
     digests: Uint8Array | null,
     content: Uint8Array | null = null,
   ): Promise<void> {
-    // A large one takes its time: nobody else should wait for it.
+    // Syncing a large blob is slow, so it is done here, where it does not block the shared worker.
     if (bytes > pieceBytes) {
-      // Moved files have the mode that their program gave them.
+      // A moved file still has the mode that the task gave it.
       await chmod(from, 0o600);
-      await flush(from);
+      await syncFileData(from);
     }
-    const to = this.#placeOf(hash);
+    const to = this.#blobPath(hash);
     const order = {
       type: 'keep',
       from,
@@ -452,25 +466,25 @@ class FileContentStore implements ContentStore {
       to,
       digests: digests === null ? null : { path: `${to}${digestsEnding}`, bytes: digests },
     } as const;
-    const kept = (this.#keeping.get(hash) ?? Promise.resolve()).then(async () => {
-      this.#bytes += bytes - (await this.#hands.do(order));
-      if (bytes > pieceBytes) this.#checked.add(hash);
+    const kept = (this.#commits.get(hash) ?? Promise.resolve()).then(async () => {
+      this.#bytes += bytes - (await this.#pool.run(order));
+      if (bytes > pieceBytes) this.#verified.add(hash);
     });
     const settled = kept.catch(() => undefined);
-    this.#keeping.set(hash, settled);
+    this.#commits.set(hash, settled);
     await kept.finally(() => {
-      if (this.#keeping.get(hash) === settled) this.#keeping.delete(hash);
+      if (this.#commits.get(hash) === settled) this.#commits.delete(hash);
     });
   }
 }
 
 const absent = (hash: ContentHash): Result<never> => fail('not-found', `content ${hash} is not stored here`);
 
-const unexpected = (what: string, { bytes }: StoredContent): Result<never> =>
+const unexpected = (what: string, { bytes }: StoredBlob): Result<never> =>
   fail('corrupt', `${what}: ${String(bytes)} bytes arrived that do not match it`, 'fetch it from another member');
 
 const damaged = (hash: ContentHash): Result<never> =>
   fail('corrupt', `the stored content ${hash} no longer matches its hash`, 'fetch it again from a member that has it');
 
-const pathIn = (error: unknown): string | null =>
+const errorPath = (error: unknown): string | null =>
   error instanceof Error && 'path' in error && typeof error.path === 'string' && error.path !== '' ? error.path : null;

@@ -1,10 +1,10 @@
 import { writeSync } from 'node:fs';
 import { open, mkdir, readdir, readFile, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { patientRename } from '../../patient-rename.ts';
-import { systemPath } from '../../system-path.ts';
+import { renameWithRetry } from '../../os/rename-with-retry.ts';
+import { toFsPath } from '../../os/fs-path.ts';
 
-/** An open journal file. Offsets and lengths are bytes; a write is whole or rejects. */
+/** An open journal file. Offsets and lengths are in bytes; a write either completes or rejects. */
 export interface JournalFile {
   write(bytes: Uint8Array, offset: number): Promise<void>;
   /** Resolves when all written bytes, and the file's length, are on disk. */
@@ -13,12 +13,15 @@ export interface JournalFile {
   close(): Promise<void>;
 }
 
-/** What the journal asks of a disk: small, so that a test can record or break each call. Rejects with system errors. */
+/**
+ * The file operations that the journal uses, few enough for a test to record or fail each call. They reject with system
+ * errors.
+ */
 export interface JournalFileSystem {
   makeFolder(path: string): Promise<void>;
   list(folder: string): Promise<readonly string[]>;
   read(path: string): Promise<Uint8Array>;
-  /** Opens to write: `create` starts an empty file, otherwise it must exist. */
+  /** Opens a file for writing. With `create` the file starts empty; otherwise it must exist. */
   open(path: string, create: boolean): Promise<JournalFile>;
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
@@ -26,10 +29,10 @@ export interface JournalFileSystem {
   syncFolder(path: string): Promise<void>;
 }
 
-/** Flushes a folder's names. Windows has no such call: its file systems journal names themselves. */
+/** Syncs a folder's entries. Windows has no such call; its file systems journal names themselves. */
 export async function syncFolder(path: string): Promise<void> {
   if (process.platform === 'win32') return;
-  const folder = await open(systemPath(path), 'r');
+  const folder = await open(toFsPath(path), 'r');
   try {
     await folder.sync();
   } finally {
@@ -38,10 +41,10 @@ export async function syncFolder(path: string): Promise<void> {
 }
 
 /**
- * A small write only copies into the system's memory, in microseconds; handing it to a thread and back costs a
- * multiple of that on every commit. What takes time is the sync, which stays on its thread.
+ * Writes up to this size are synchronous. They only copy into the page cache, in microseconds, and a round trip to the
+ * thread pool would cost several times that on every commit. The slow part, the sync, stays asynchronous.
  */
-const writtenAtOnceBytesMax = 64 * 1_024;
+const blockingWriteBytesMax = 64 * 1_024;
 
 async function openFile(path: string, create: boolean): Promise<JournalFile> {
   const handle = await open(path, create ? 'w' : 'r+', 0o600);
@@ -51,7 +54,7 @@ async function openFile(path: string, create: boolean): Promise<JournalFile> {
       while (done < bytes.byteLength) {
         const left = bytes.byteLength - done;
         const bytesWritten =
-          left <= writtenAtOnceBytesMax
+          left <= blockingWriteBytesMax
             ? writeSync(handle.fd, bytes, done, left, offset + done)
             : (await handle.write(bytes, done, left, offset + done)).bytesWritten;
         if (bytesWritten === 0) throw new Error(`the system wrote nothing to ${path}`);
@@ -64,7 +67,6 @@ async function openFile(path: string, create: boolean): Promise<JournalFile> {
   };
 }
 
-/** The machine's own file system. */
 export const realFileSystem: JournalFileSystem = {
   makeFolder: async (path) => {
     await mkdir(path, { recursive: true, mode: 0o700 });
@@ -73,7 +75,7 @@ export const realFileSystem: JournalFileSystem = {
   list: (folder) => readdir(folder),
   read: (path) => readFile(path),
   open: openFile,
-  rename: patientRename,
+  rename: renameWithRetry,
   remove: unlink,
   syncFolder,
 };

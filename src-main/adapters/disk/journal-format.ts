@@ -1,20 +1,20 @@
 /**
- * Bytes of a journal segment: a header, then frames. A frame is its payload's length, a CRC-32, a type and the payload.
- * The CRC also covers the segment's random nonce and the frame's own offset, so that neither an old block that
- * comes back nor a payload that imitates a frame can pass for one.
+ * The format of a journal segment: a header, then frames. A frame consists of the payload length, a CRC-32, a type and
+ * the payload. The CRC also covers the segment's random nonce and the frame's offset, so that neither a stale disk
+ * block nor a payload that imitates a frame is accepted as one.
  */
 import { crc32 } from 'node:zlib';
 
 export const frameTypes = { record: 1, marker: 2, seal: 3 } as const;
 export type FrameType = (typeof frameTypes)[keyof typeof frameTypes];
 
-/** Bytes of one record at most: a snapshot chunk or a batch of entries stays far below. */
+/** The largest record. A snapshot chunk or a batch of entries stays far below this size. */
 export const recordBytesMax = 8 * 1_024 * 1_024;
 export const headerBytes = 28;
 export const frameHeaderBytes = 9;
 
 const segmentMagic = Buffer.from('SKEINJ1\n', 'latin1');
-/** Text inside each marker, by which a search finds markers behind damage. */
+/** The payload of every marker, which lets a search find markers after a damaged region. */
 const markerMagic = Buffer.from('SYNCMARK', 'latin1');
 export const markerBytes = frameHeaderBytes + markerMagic.byteLength;
 
@@ -34,7 +34,7 @@ export function encodeHeader(header: SegmentHeader): Buffer {
   return bytes;
 }
 
-/** Null when the bytes are not a whole header. */
+/** Returns null if the bytes do not start with a valid header. */
 export function decodeHeader(bytes: Buffer): SegmentHeader | null {
   if (bytes.byteLength < headerBytes || !bytes.subarray(0, 8).equals(segmentMagic)) return null;
   if (bytes.readUInt32LE(24) !== crc32(bytes.subarray(0, 24))) return null;
@@ -42,17 +42,17 @@ export function decodeHeader(bytes: Buffer): SegmentHeader | null {
 }
 
 /** Reused for each frame, because a journal of many small records would otherwise spend its time allocating. */
-const place = Buffer.alloc(8 + 6 + 4 + 1);
+const crcPrefix = Buffer.alloc(8 + 6 + 4 + 1);
 
 function frameCrc(nonce: Uint8Array, offset: number, type: FrameType, payload: Uint8Array): number {
-  place.set(nonce, 0);
-  place.writeUIntLE(offset, 8, 6);
-  place.writeUInt32LE(payload.byteLength, 14);
-  place.writeUInt8(type, 18);
-  return crc32(payload, crc32(place));
+  crcPrefix.set(nonce, 0);
+  crcPrefix.writeUIntLE(offset, 8, 6);
+  crcPrefix.writeUInt32LE(payload.byteLength, 14);
+  crcPrefix.writeUInt8(type, 18);
+  return crc32(payload, crc32(crcPrefix));
 }
 
-/** Writes one frame into `target` at `at`; `offset` is where that byte will be in the file. Returns the frame's bytes. */
+/** Writes one frame into `target` at `at`; `offset` is the frame's position in the file. Returns the frame's length. */
 export function writeFrame(
   target: Buffer,
   at: number,
@@ -70,14 +70,17 @@ export function writeFrame(
   return frameHeaderBytes + frame.payload.byteLength;
 }
 
-/** A frame that says: everything before me was on disk before I was written. A seal also ends its segment. */
+/**
+ * Encodes a marker: a frame that proves that all earlier bytes were on disk before it was written. A seal is a marker
+ * that also ends its segment.
+ */
 export function encodeMarker(nonce: Uint8Array, offset: number, type: FrameType = frameTypes.marker): Buffer {
   const bytes = Buffer.alloc(markerBytes);
   writeFrame(bytes, 0, { nonce, offset, type, payload: markerMagic });
   return bytes;
 }
 
-/** Frames of `records` in one buffer, the first of them to be written at `offset`. */
+/** Encodes `records` as frames in one buffer, to be written at `offset`. */
 export function encodeRecords(nonce: Uint8Array, offset: number, records: readonly Uint8Array[]): Buffer {
   const size = records.reduce((sum, record) => sum + frameHeaderBytes + record.byteLength, 0);
   const bytes = Buffer.allocUnsafe(size);
@@ -110,18 +113,18 @@ function markerFollows(bytes: Buffer, nonce: Uint8Array, from: number): boolean 
 
 export interface ScannedSegment {
   readonly records: readonly Uint8Array[];
-  /** Bytes up to the end of the last whole frame before any damage. */
+  /** The offset of the end of the last valid frame before any damage. */
   readonly wholeBytes: number;
-  /** Bytes up to the last one that is not zero: behind it is only room. */
+  /** The offset after the last non-zero byte; the rest is preallocated space. */
   readonly usedBytes: number;
-  /** Where the last marker begins: all before it had been synced when it was written, itself perhaps not. */
+  /** The offset of the last marker. Everything before it has been synced, but perhaps not the marker itself. */
   readonly syncedBytes: number;
   readonly sealed: boolean;
-  /** Damage at `wholeBytes` with a valid marker somewhere behind it: those bytes had been on disk. */
+  /** A valid marker follows the damage at `wholeBytes`, so the damaged bytes had already been synced. */
   readonly damagedBeforeMarker: boolean;
 }
 
-/** Reads frames from the header to the first one that is not whole. */
+/** Reads the frames after the header, up to the first invalid one. */
 export function scanSegment(bytes: Buffer, nonce: Uint8Array): ScannedSegment {
   const records: Uint8Array[] = [];
   let at = headerBytes;

@@ -19,9 +19,9 @@ import {
 export interface OpenSegment {
   readonly file: JournalFile;
   readonly header: SegmentHeader;
-  /** Where its next frame goes, in bytes. */
+  /** The byte offset of the next frame. */
   position: number;
-  /** The file's length: what lies between is zeros, room that the file system need not find at the next sync. */
+  /** The file's length. The bytes after `position` are preallocated zeros, so the next sync need not allocate space. */
   length: number;
 }
 
@@ -30,7 +30,7 @@ export interface RecoveredJournal {
   readonly records: readonly Uint8Array[];
   readonly tornBytes: number;
   readonly bytes: number;
-  /** No segment was there before. */
+  /** True if the folder held no segment before. */
   readonly created: boolean;
 }
 
@@ -42,15 +42,15 @@ interface NamedSegment {
 
 const namePattern = /^journal-(\d{8})-(\d{8})\.seg$/;
 const unfinishedSuffix = '.new';
-/** Encoded and written at a time: other work goes on in between. */
-const pieceBytes = 512 * 1_024;
+/** Bytes encoded and written at a time, so that other work can run in between. */
+const batchBytes = 512 * 1_024;
 
 export function segmentName(generation: number, index: number): string {
   const digits = (value: number): string => String(value).padStart(8, '0');
   return `journal-${digits(generation)}-${digits(index)}.seg`;
 }
 
-/** Names of the folder that belong to generations before `generation`, or to writes that never finished. */
+/** The file names that belong to generations before `generation`, or to unfinished writes. */
 export function obsoleteNames(names: readonly string[], generation: number): readonly string[] {
   return names.filter((name) => {
     const match = namePattern.exec(name);
@@ -59,8 +59,8 @@ export function obsoleteNames(names: readonly string[], generation: number): rea
 }
 
 /**
- * Creates a segment that begins with `head`. It gets its real name only once it is whole on disk, so a
- * segment that can be seen has a whole header and head: damage in them is never the trace of a crash.
+ * Creates a segment that starts with the records in `head`. It gets its final name only once it is complete on disk, so
+ * damage to a visible segment's header or head is never the result of a crash.
  */
 export async function createSegment(
   files: JournalFileSystem,
@@ -74,8 +74,8 @@ export async function createSegment(
   try {
     await file.write(encodeHeader(header), 0);
     let position = headerBytes;
-    for (const piece of inPieces(head)) {
-      const bytes = encodeRecords(header.nonce, position, piece);
+    for (const batch of inBatches(head)) {
+      const bytes = encodeRecords(header.nonce, position, batch);
       await file.write(bytes, position);
       position += bytes.byteLength;
     }
@@ -85,7 +85,7 @@ export async function createSegment(
     await files.syncFolder(dir);
     return openAt(file, header, position + markerBytes);
   } catch (error) {
-    // What cannot be finished must not hold the room that others need; the failure that counts is the first one.
+    // Free the space of the unfinished file. Clean-up errors are ignored in favour of the original error.
     await file.close().catch(() => undefined);
     await files.remove(path + unfinishedSuffix).catch(() => undefined);
     throw error;
@@ -99,18 +99,18 @@ const openAt = (file: JournalFile, header: SegmentHeader, end: number): OpenSegm
   length: end,
 });
 
-function* inPieces(records: Iterable<Uint8Array>): Generator<readonly Uint8Array[]> {
-  let piece: Uint8Array[] = [];
+function* inBatches(records: Iterable<Uint8Array>): Generator<readonly Uint8Array[]> {
+  let batch: Uint8Array[] = [];
   let bytes = 0;
   for (const record of records) {
-    piece.push(record);
+    batch.push(record);
     bytes += record.byteLength;
-    if (bytes < pieceBytes) continue;
-    yield piece;
-    piece = [];
+    if (bytes < batchBytes) continue;
+    yield batch;
+    batch = [];
     bytes = 0;
   }
-  if (piece.length > 0) yield piece;
+  if (batch.length > 0) yield batch;
 }
 
 function currentSegments(names: readonly string[]): readonly NamedSegment[] {
@@ -146,7 +146,7 @@ async function readSegment(
   try {
     read = await files.read(path);
   } catch (error) {
-    // A place that the disk cannot give back is as good as damaged.
+    // An unreadable sector counts as corruption.
     if (errorCode(error) !== 'EIO') throw error;
     return corrupt(path, 0, 'the disk cannot read it (EIO)');
   }
@@ -169,11 +169,11 @@ async function readSegment(
 }
 
 /**
- * Reads the newest generation of the journal in `dir`, drops a torn tail, and opens its end to write.
- * What it returns is on disk: whole records that a crash left unsynced are synced before anybody may act on them.
- * Fails with `corrupt`; rejects with system errors.
+ * Reads the newest generation of the journal in `dir`, drops a torn tail, and opens the last segment for appending. All
+ * returned records are durable: complete records that a crash left unsynced are synced first. Fails with `corrupt`;
+ * rejects with system errors.
  */
-export async function recover(files: JournalFileSystem, dir: string): Promise<Result<RecoveredJournal>> {
+export async function recoverJournal(files: JournalFileSystem, dir: string): Promise<Result<RecoveredJournal>> {
   await files.makeFolder(dir);
   const names = await files.list(dir);
   const segments = currentSegments(names);
@@ -194,7 +194,7 @@ export async function recover(files: JournalFileSystem, dir: string): Promise<Re
   for (const name of obsoleteNames(names, generation)) await files.remove(join(dir, name));
   if (end === null || end.read.scanned.sealed) {
     const index = end === null ? 0 : end.segment.index + 1;
-    if (end !== null) await (await settle(files, join(dir, end.segment.name), end.read)).close();
+    if (end !== null) await (await rewriteUnsyncedTail(files, join(dir, end.segment.name), end.read)).close();
     const segment = await createSegment(files, dir, { generation, index }, []);
     return ok({ segment, records, tornBytes: 0, bytes: bytes + segment.position, created: end === null });
   }
@@ -204,11 +204,11 @@ export async function recover(files: JournalFileSystem, dir: string): Promise<Re
 }
 
 /**
- * Whole records behind the last marker, and that marker, may be in the system's cache only, and marked clean there by
- * a sync that failed before this process began: syncing them again would report a success that never was (Rebello et
- * al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020, section 3). Writing them again makes it real.
+ * Rewrites and syncs the last marker and the complete records after it. They may exist only in the page cache, marked
+ * clean by a sync that failed before this process started, in which case another sync would falsely report success
+ * (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020, section 3).
  */
-async function settle(files: JournalFileSystem, path: string, read: ReadSegment): Promise<JournalFile> {
+async function rewriteUnsyncedTail(files: JournalFileSystem, path: string, read: ReadSegment): Promise<JournalFile> {
   const file = await files.open(path, false);
   try {
     const { wholeBytes, syncedBytes } = read.scanned;
@@ -223,7 +223,7 @@ async function settle(files: JournalFileSystem, path: string, read: ReadSegment)
 }
 
 async function reopen(files: JournalFileSystem, path: string, read: ReadSegment): Promise<OpenSegment> {
-  const file = await settle(files, path, read);
+  const file = await rewriteUnsyncedTail(files, path, read);
   const position = read.scanned.wholeBytes;
   try {
     await file.write(encodeMarker(read.header.nonce, position), position);

@@ -6,11 +6,11 @@ import { diskFailure } from './disk-failure.ts';
 
 export interface OutputPiece {
   readonly bytes: Uint8Array;
-  /** Where they begin: behind what was asked for when that is not kept. */
+  /** The offset of `bytes`. It is later than the requested offset if the output there was not retained. */
   readonly offset: number;
-  /** Where the next read continues, in bytes from the beginning. */
+  /** The byte offset at which the next read continues. */
   readonly nextOffset: number;
-  /** Bytes that were written at the time of reading, kept or not. */
+  /** The total bytes written at the time of the read, including those not retained. */
   readonly totalBytes: number;
 }
 
@@ -19,31 +19,32 @@ interface Part {
   readonly start: number;
 }
 
-/** Files that grow are looked at this often while somebody waits. */
-const lookMs = 50;
+/** How often a growing file is polled while a reader waits. */
+const pollMs = 50;
 const waitMsMax = 60_000;
 
 /**
- * Reads output that may still grow, from `offset`, at most `bytesMax` bytes. With nothing to read there it waits up to
- * `waitMs` for more, or until `enough` aborts. An empty piece means that none came. Fails with `not-found` or `disk-failed`.
+ * Reads at most `bytesMax` bytes from `offset` of output that may still grow. If there are none yet, waits up to
+ * `waitMs` or until `stopWaiting` aborts; an empty piece means that nothing arrived. Fails with `not-found` or
+ * `disk-failed`.
  *
- * The output is in the file `path` and, when there was much, in further files beside it that are named by the byte they
- * begin with: `stdout.25165824`. Those of the middle may be missing.
+ * The output is in the file `path`. Long output continues in sibling files named by their starting offset, such as
+ * `stdout.25165824`. Parts in the middle may be missing.
  */
 export async function readOutput(
   path: string,
   offset: number,
   bytesMax: number,
   waitMs = 0,
-  enough?: AbortSignal,
+  stopWaiting?: AbortSignal,
 ): Promise<Result<OutputPiece>> {
   try {
     const until = performance.now() + Math.min(waitMs, waitMsMax);
-    let found = await look(path);
-    while ((found?.totalBytes ?? 0) <= offset && performance.now() < until && enough?.aborted !== true) {
-      // Whoever says that it is enough does so after the last byte: one more look finds it.
-      await pause(lookMs, null, enough === undefined ? {} : { signal: enough }).catch(() => null);
-      found = await look(path);
+    let found = await listParts(path);
+    while ((found?.totalBytes ?? 0) <= offset && performance.now() < until && stopWaiting?.aborted !== true) {
+      // The signal aborts only after the last byte is written, so one more poll finds that byte.
+      await pause(pollMs, null, stopWaiting === undefined ? {} : { signal: stopWaiting }).catch(() => null);
+      found = await listParts(path);
     }
     if (found === null) return fail('not-found', `${path} does not exist.`);
     const { parts, totalBytes } = found;
@@ -75,18 +76,20 @@ export async function readTail(path: string, bytesMax: number): Promise<Result<O
   return ok({ bytes: Buffer.concat(found), offset, nextOffset: totalBytes, totalBytes });
 }
 
-/** The parts in order of what they hold, and how much was written; null while there is nothing yet. */
-async function look(path: string): Promise<{ readonly parts: readonly Part[]; readonly totalBytes: number } | null> {
-  const begin = `${basename(path)}.`;
+/** Returns the output's files in order and the total bytes written; null if there is no output yet. */
+async function listParts(
+  path: string,
+): Promise<{ readonly parts: readonly Part[]; readonly totalBytes: number } | null> {
+  const prefix = `${basename(path)}.`;
   const folder = dirname(path);
   try {
     const starts = (await readdir(folder))
-      .filter((name) => name.startsWith(begin))
-      .map((name) => Number(name.slice(begin.length)))
+      .filter((name) => name.startsWith(prefix))
+      .map((name) => Number(name.slice(prefix.length)))
       .filter((start) => Number.isSafeInteger(start))
       .sort((one, other) => one - other);
     const first = { path, start: 0 };
-    const parts = [first, ...starts.map((start) => ({ path: join(folder, `${begin}${start}`), start }))];
+    const parts = [first, ...starts.map((start) => ({ path: join(folder, `${prefix}${start}`), start }))];
     const last = parts.at(-1) ?? first;
     return { parts, totalBytes: last.start + (await stat(last.path)).size };
   } catch (error) {
@@ -95,7 +98,7 @@ async function look(path: string): Promise<{ readonly parts: readonly Part[]; re
   }
 }
 
-/** Nothing where the part has been dropped in the meantime. */
+/** Returns no bytes if the part has been deleted in the meantime. */
 async function readPart({ path, start }: Part, from: number, bytesMax: number): Promise<Uint8Array> {
   if (bytesMax <= 0) return new Uint8Array(0);
   const file = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {

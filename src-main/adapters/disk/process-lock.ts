@@ -4,23 +4,23 @@ import { DatabaseSync } from 'node:sqlite';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 
 export interface ProcessLock {
-  /** Idempotent. The system also releases the lock when the process ends, however it ends. */
+  /** Idempotent. The operating system also releases the lock when the process exits or crashes. */
   release(): void;
 }
 
-function holderOf(path: string): string {
+function describeHolder(path: string): string {
   try {
     return `process ${readFileSync(path, 'utf8').trim()}`;
   } catch {
-    // The holder may not have written its name yet; that it holds the lock is certain all the same.
+    // The holder may not have written its pid yet, but it certainly holds the lock.
     return 'another process';
   }
 }
 
 /**
- * Holds `path` for this process alone. It is SQLite's file lock that excludes, because that is the one lock the
- * runtime offers on every system that dies with its owner: no stale file to judge after a crash.
- * Fails with `already-exists` (who holds it) or `disk-failed`.
+ * Takes an exclusive lock on `path`. Uses SQLite's file lock, the only lock in Node that is released on every platform
+ * when its owner dies, so a crash leaves no stale lock. Fails with `already-exists` (naming the holder) or
+ * `disk-failed`.
  */
 export function lockFile(path: string): Result<ProcessLock> {
   const holderPath = `${path}.holder`;
@@ -45,7 +45,7 @@ export function lockFile(path: string): Result<ProcessLock> {
     }
     return fail(
       'already-exists',
-      `${dirname(path)} is in use by ${holderOf(holderPath)}`,
+      `${dirname(path)} is in use by ${describeHolder(holderPath)}`,
       'stop that process, or choose another state folder',
     );
   }

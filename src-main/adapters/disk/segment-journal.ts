@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Journal, OpenedJournal } from '../../ports/journal.ts';
-import { diskFailure, isFull } from './disk-failure.ts';
+import { diskFailure, isDiskFull } from './disk-failure.ts';
 import { realFileSystem, type JournalFileSystem } from './journal-file-system.ts';
 import {
   encodeMarker,
@@ -12,27 +12,36 @@ import {
   markerBytes,
   recordBytesMax,
 } from './journal-format.ts';
-import { createSegment, obsoleteNames, recover, type OpenSegment, type RecoveredJournal } from './journal-recovery.ts';
+import {
+  createSegment,
+  obsoleteNames,
+  recoverJournal,
+  type OpenSegment,
+  type RecoveredJournal,
+} from './journal-recovery.ts';
 import { lockFile, type ProcessLock } from './process-lock.ts';
 
 export interface JournalOptions {
-  /** Held while the journal is open, so that no two processes write one journal; null when the caller holds one. */
+  /** The lock file that keeps two processes from writing one journal; null if the caller already holds a lock. */
   readonly lockPath?: string | null;
-  /** A segment that has grown past this many bytes is sealed and another one begun. */
+  /** A segment that grows past this size is sealed and a new one is started. */
   readonly segmentBytesMax?: number;
   readonly files?: JournalFileSystem;
   /**
-   * Asked when a write finds no space: frees some and answers true, or answers false. The write is then made once more
-   * from its beginning. A sync is never made again after it failed, whatever the reason.
+   * Called when a write fails for lack of space. Returns true if it freed some, in which case the write is retried once
+   * from its start. A failed sync is never retried, whatever the reason.
    */
   readonly makeRoom?: () => Promise<boolean>;
-  /** Calls back once, later; answers its cancellation. */
+  /** Schedules a one-shot timer and returns a function that cancels it. */
   readonly setTimer?: SetTimer;
 }
 
 type SetTimer = Clock['setTimer'];
 
-/** Keeps no process alive: what waits for it is written when the journal closes, and missed by nobody after a crash. */
+/**
+ * Does not keep the process alive: deferred records are written when the journal closes, and may safely be lost in a
+ * crash.
+ */
 const systemTimer: SetTimer = (afterMs, fire) => {
   const timer = setTimeout(fire, afterMs).unref();
   return () => clearTimeout(timer);
@@ -56,21 +65,24 @@ type Work =
 type Append = Extract<Work, { type: 'append' }>;
 
 const segmentBytesDefault = 64 * 1_024 * 1_024;
-/** One write to the system: large enough to share a sync among many, small enough to keep latency even. */
+/** The largest single write: big enough for many appends to share a sync, small enough to keep latency even. */
 const batchBytesMax = 8 * 1_024 * 1_024;
 /**
- * A file grows by zeros, this many bytes at a time: a sync then has only the records to bring to the disk, where it would
- * otherwise wait for the file system to note the new length, too.
+ * A segment is extended with zeros in steps of this size. A sync then writes only the records, and need not wait for
+ * the file system to record a new file length.
  */
-const roomBytes = 256 * 1_024;
-/** How long records that nobody waits for, and the marker behind a sync, may wait to share the next write. */
+const preallocationBytes = 256 * 1_024;
+/** How long appends that need no sync, and the marker after a sync, may wait to share the next write. */
 const groupWriteMs = 20;
-/** Accepted and not yet written. Callers wait for `done`, so reaching this means that the disk has stopped answering. */
+/**
+ * The limit on bytes accepted but not yet written. Callers wait for `done`, so reaching it means that the disk has
+ * stalled.
+ */
 const waitingBytesMax = 256 * 1_024 * 1_024;
 
 /**
- * Opens, or creates, the journal in `dir` and reads all of it.
- * Fails with `already-exists` (another process holds it), `corrupt` (file and offset are named), `disk-full` or `disk-failed`.
+ * Opens or creates the journal in `dir` and reads all its records. Fails with `already-exists` (another process holds
+ * it), `corrupt` (naming the file and offset), `disk-full` or `disk-failed`.
  */
 export async function openJournal(dir: string, options: JournalOptions = {}): Promise<Result<OpenedJournal>> {
   const files = options.files ?? realFileSystem;
@@ -78,7 +90,7 @@ export async function openJournal(dir: string, options: JournalOptions = {}): Pr
   const lock: Result<ProcessLock | null> = lockPath === null ? ok(null) : lockFile(lockPath);
   if (!lock.ok) return lock;
   try {
-    const recovered = await recover(files, dir);
+    const recovered = await recoverJournal(files, dir);
     if (!recovered.ok) {
       lock.value?.release();
       return recovered;
@@ -87,8 +99,8 @@ export async function openJournal(dir: string, options: JournalOptions = {}): Pr
     const segmentBytesMax = options.segmentBytesMax ?? segmentBytesDefault;
     const makeRoom = options.makeRoom ?? (() => Promise.resolve(false));
     const { setTimer = systemTimer } = options;
-    const home = { files, dir, lock: lock.value, segmentBytesMax, makeRoom, setTimer };
-    const journal = new SegmentJournal(home, recovered.value);
+    const environment = { files, dir, lock: lock.value, segmentBytesMax, makeRoom, setTimer };
+    const journal = new SegmentJournal(environment, recovered.value);
     return ok({ journal, records, tornBytes, created });
   } catch (error) {
     lock.value?.release();
@@ -96,7 +108,7 @@ export async function openJournal(dir: string, options: JournalOptions = {}): Pr
   }
 }
 
-interface Home {
+interface JournalEnvironment {
   readonly files: JournalFileSystem;
   readonly dir: string;
   readonly lock: ProcessLock | null;
@@ -105,26 +117,26 @@ interface Home {
   readonly setTimer: SetTimer;
 }
 
-/** Group commit: whatever is appended while the disk is busy shares the next write and the next sync. */
+/** A journal with group commit: all records appended while the disk is busy share the next write and sync. */
 class SegmentJournal implements Journal {
-  readonly #home: Home;
+  readonly #environment: JournalEnvironment;
   #segment: OpenSegment;
   /** Bytes of sealed segments of this generation. */
   #sealedBytes: number;
   readonly #waiting: Work[] = [];
   #waitingBytes = 0;
   #running: Promise<void> | null = null;
-  /** The segment ends with a sync that no marker follows yet. */
+  /** True if the marker for the last sync has not been written yet. */
   #owesMarker = false;
-  /** The disk had no room to spare for this segment: another try with every write would cost more than it gives. */
-  #cramped = false;
-  /** Cancels the wait for others. */
+  /** The disk had no space to preallocate this segment. Retrying on every write would cost more than it saves. */
+  #preallocationFailed = false;
+  /** Cancels the timer of the deferred group write. */
   #cancelGroupWrite: (() => void) | null = null;
   #failure: Failure | null = null;
   #closing: Promise<void> | null = null;
 
-  constructor(home: Home, recovered: RecoveredJournal) {
-    this.#home = home;
+  constructor(environment: JournalEnvironment, recovered: RecoveredJournal) {
+    this.#environment = environment;
     this.#segment = recovered.segment;
     this.#sealedBytes = recovered.bytes - recovered.segment.position;
   }
@@ -149,9 +161,9 @@ class SegmentJournal implements Journal {
   #accept(work: Work): void {
     const refusal = this.#refusal(work);
     if (refusal !== null) {
-      // Being closed is no failure of the work accepted before: that is still carried out.
+      // A refusal because the journal is closed must not fail the work accepted earlier.
       if (refusal.code !== 'not-running') this.#failure ??= refusal;
-      // Work that was accepted calls back first: answers keep the order of the calls.
+      // Work accepted earlier completes first, so that callbacks run in the order of the calls.
       if (this.#waiting.length > 0) this.#running ??= this.#run();
       const before = this.#running ?? Promise.resolve();
       void before.finally(() => setImmediate(() => work.done(refusal)));
@@ -159,13 +171,16 @@ class SegmentJournal implements Journal {
     }
     this.#waiting.push(work);
     this.#waitingBytes += work.bytes;
-    if (work.type === 'append' && !work.sync) this.#awaitOthers();
+    if (work.type === 'append' && !work.sync) this.#scheduleGroupWrite();
     else this.#running ??= this.#run();
   }
 
-  /** A write of its own for a few bytes costs a commit more than the bytes do: they go with the next one, or soon. */
-  #awaitOthers(): void {
-    this.#cancelGroupWrite ??= this.#home.setTimer(groupWriteMs, () => {
+  /**
+   * Defers a small write so that it can share the next one, because a separate write would slow down commits more than
+   * the bytes do.
+   */
+  #scheduleGroupWrite(): void {
+    this.#cancelGroupWrite ??= this.#environment.setTimer(groupWriteMs, () => {
       this.#cancelGroupWrite = null;
       this.#running ??= this.#run();
     });
@@ -173,13 +188,15 @@ class SegmentJournal implements Journal {
 
   #refusal(work: Work): Failure | null {
     if (this.#failure !== null) return this.#failure;
-    if (this.#closing !== null) return fail('not-running', `the journal in ${this.#home.dir} is closed`).failure;
+    if (this.#closing !== null) return fail('not-running', `the journal in ${this.#environment.dir} is closed`).failure;
     if (work.type === 'append' && work.records.some((record) => record.byteLength > recordBytesMax)) {
       return fail('limit-reached', `a journal record is longer than ${String(recordBytesMax)} bytes`).failure;
     }
     if (work.type === 'append' && this.#waitingBytes + work.bytes > waitingBytesMax) {
-      return fail('limit-reached', `more than ${String(waitingBytesMax)} bytes wait for the disk of ${this.#home.dir}`)
-        .failure;
+      return fail(
+        'limit-reached',
+        `more than ${String(waitingBytesMax)} bytes wait for the disk of ${this.#environment.dir}`,
+      ).failure;
     }
     return null;
   }
@@ -187,15 +204,15 @@ class SegmentJournal implements Journal {
   async #run(): Promise<void> {
     do {
       const batch = this.#takeBatch();
-      // Waits in any case: nobody may be called back from within their own call.
-      const failure = await (this.#failure ?? this.#carryOut(batch));
+      // Always await, so that no callback runs synchronously inside its own call.
+      const failure = await (this.#failure ?? this.#execute(batch));
       if (failure !== null) this.#failure ??= failure;
-      for (const work of batch) answer(work.done, failure);
+      for (const work of batch) invokeCallback(work.done, failure);
     } while (this.#waiting.length > 0);
     this.#running = null;
   }
 
-  /** A run of appends that fit in one write, or a single replacement. */
+  /** Takes consecutive appends that fit in one write, or a single head replacement. */
   #takeBatch(): readonly Work[] {
     let count = 0;
     let bytes = 0;
@@ -210,15 +227,15 @@ class SegmentJournal implements Journal {
     return this.#waiting.splice(0, count);
   }
 
-  async #carryOut(batch: readonly Work[]): Promise<Failure | null> {
+  async #execute(batch: readonly Work[]): Promise<Failure | null> {
     const first = batch[0];
     try {
       if (first?.type === 'replace-head') await this.#replace(first.head);
       else await this.#write(batch.filter((work): work is Append => work.type === 'append'));
       return null;
     } catch (error) {
-      const failure = diskFailure(error, 'writing the journal in', this.#home.dir);
-      // A journal file that vanished under us is a broken disk, not something a caller may look for.
+      const failure = diskFailure(error, 'writing the journal in', this.#environment.dir);
+      // A journal file that has vanished is a disk failure, not an ordinary `not-found`.
       return failure.code === 'not-found' ? { ...failure, code: 'disk-failed' } : failure;
     }
   }
@@ -231,99 +248,110 @@ class SegmentJournal implements Journal {
     );
     if (appends.some((append) => append.sync)) {
       await segment.file.sync();
-      // The marker follows the sync: written with its batch it could reach the disk before the batch does,
-      // and a plain power cut would look like damage.
+      // The marker is written after the sync. Written with its batch, it could reach the disk first, and an ordinary
+      // power cut would look like corruption.
       this.#owesMarker = true;
-      this.#awaitOthers();
+      this.#scheduleGroupWrite();
     }
-    if (segment.position >= this.#home.segmentBytesMax) await this.#nextSegment();
+    if (segment.position >= this.#environment.segmentBytesMax) await this.#nextSegment();
   }
 
-  /** The marker that the last sync is owed, then these records, as one write. */
+  /** Writes the pending marker of the last sync, if any, and these records in one write. */
   async #writeFrames(segment: OpenSegment, records: readonly Uint8Array[]): Promise<void> {
     const { header, position } = segment;
     const marker = this.#owesMarker ? encodeMarker(header.nonce, position) : null;
     const frames = encodeRecords(header.nonce, position + (marker?.byteLength ?? 0), records);
     const bytes = marker === null ? frames : Buffer.concat([marker, frames]);
     if (bytes.byteLength === 0) return;
-    if (position + bytes.byteLength <= segment.length || !(await this.#writeWithRoom(segment, bytes)))
-      await this.#inRoom(() => segment.file.write(bytes, position));
+    if (position + bytes.byteLength <= segment.length || !(await this.#writePreallocating(segment, bytes)))
+      await this.#retryIfDiskFull(() => segment.file.write(bytes, position));
     this.#owesMarker = false;
     segment.position += bytes.byteLength;
     segment.length = Math.max(segment.length, segment.position);
   }
 
-  /** Lets the file grow with these bytes. Answers false when the disk has no room to spare; they are then still to be written. */
-  async #writeWithRoom(segment: OpenSegment, bytes: Uint8Array): Promise<boolean> {
+  /**
+   * Writes the bytes and preallocates space after them. Returns false, with the bytes still to be written, if nothing
+   * can be preallocated.
+   */
+  async #writePreallocating(segment: OpenSegment, bytes: Uint8Array): Promise<boolean> {
     const end = segment.position + bytes.byteLength;
-    const length = Math.min(Math.ceil(end / roomBytes) * roomBytes, this.#home.segmentBytesMax);
-    if (this.#cramped || length <= end) return false;
+    const length = Math.min(
+      Math.ceil(end / preallocationBytes) * preallocationBytes,
+      this.#environment.segmentBytesMax,
+    );
+    if (this.#preallocationFailed || length <= end) return false;
     const grown = Buffer.alloc(length - segment.position);
     grown.set(bytes);
     try {
       await segment.file.write(grown, segment.position);
     } catch (error) {
-      if (!isFull(error)) throw error;
-      // What little there was may be all that others need.
+      if (!isDiskFull(error)) throw error;
+      // Give back the partly preallocated space, which other writers may need.
       await segment.file.truncate(segment.length);
-      this.#cramped = true;
+      this.#preallocationFailed = true;
       return false;
     }
     segment.length = length;
     return true;
   }
 
-  /** Only for work that begins from nothing when made again: a write at its place, or a whole new file. */
-  async #inRoom<Value>(work: () => Promise<Value>): Promise<Value> {
+  /**
+   * Retries once after freeing space. Only for work that is safe to repeat: a write at a fixed offset, or the creation
+   * of a new file.
+   */
+  async #retryIfDiskFull<Value>(work: () => Promise<Value>): Promise<Value> {
     try {
       return await work();
     } catch (error) {
-      if (!isFull(error) || !(await this.#home.makeRoom())) throw error;
+      if (!isDiskFull(error) || !(await this.#environment.makeRoom())) throw error;
       return work();
     }
   }
 
   async #nextSegment(): Promise<void> {
-    const { files, dir } = this.#home;
+    const { files, dir } = this.#environment;
     const full = this.#segment;
     const { nonce, generation, index } = full.header;
     await full.file.sync();
-    await this.#inRoom(() => full.file.write(encodeMarker(nonce, full.position, frameTypes.seal), full.position));
+    await this.#retryIfDiskFull(() =>
+      full.file.write(encodeMarker(nonce, full.position, frameTypes.seal), full.position),
+    );
     full.position += markerBytes;
-    // A seal is a marker, too.
+    // The seal also serves as the marker.
     this.#owesMarker = false;
     if (full.length > full.position) await full.file.truncate(full.position);
     await full.file.sync();
-    this.#segment = await this.#inRoom(() => createSegment(files, dir, { generation, index: index + 1 }, []));
-    this.#cramped = false;
+    this.#segment = await this.#retryIfDiskFull(() => createSegment(files, dir, { generation, index: index + 1 }, []));
+    this.#preallocationFailed = false;
     this.#sealedBytes += full.position;
     await full.file.close();
   }
 
   async #replace(head: Iterable<Uint8Array>): Promise<void> {
-    const { files, dir } = this.#home;
+    const { files, dir } = this.#environment;
     const old = this.#segment;
     const generation = old.header.generation + 1;
-    this.#segment = await this.#inRoom(() => createSegment(files, dir, { generation, index: 0 }, head));
-    this.#cramped = false;
+    this.#segment = await this.#retryIfDiskFull(() => createSegment(files, dir, { generation, index: 0 }, head));
+    this.#preallocationFailed = false;
     this.#owesMarker = false;
     this.#sealedBytes = 0;
     await old.file.close();
-    // From here on only the new generation counts: the next opening removes what a crash leaves of the old one.
+    // The new generation is now authoritative. If a crash interrupts this clean-up, the next open finishes it.
     for (const name of obsoleteNames(await files.list(dir), generation)) await files.remove(join(dir, name));
   }
 
   async #close(): Promise<void> {
     await this.#running;
-    // What waited for others, and the marker of the last sync.
+    // Write the deferred appends and the marker of the last sync.
     await (this.#running = this.#run());
     this.#cancelGroupWrite?.();
     try {
       if (this.#failure === null) await this.#segment.file.sync();
     } catch (error) {
-      this.#failure = diskFailure(error, 'closing the journal in', this.#home.dir);
+      this.#failure = diskFailure(error, 'closing the journal in', this.#environment.dir);
     } finally {
-      await this.#segment.file.close().finally(() => this.#home.lock?.release());
+      await this.#segment.file.close().finally(() => this.#environment.lock?.release());
     }
   }
 }
@@ -332,8 +360,11 @@ function framedBytes(records: readonly Uint8Array[]): number {
   return records.reduce((sum, record) => sum + frameHeaderBytes + record.byteLength, 0);
 }
 
-/** A callback that throws is a defect of its owner: it stays loud and does not stop the callbacks after it. */
-function answer(done: Done, failure: Failure | null): void {
+/**
+ * An exception from a callback is a bug in the caller. It is rethrown asynchronously, so that the remaining callbacks
+ * still run.
+ */
+function invokeCallback(done: Done, failure: Failure | null): void {
   try {
     if (failure === null) done();
     else done(failure);

@@ -8,18 +8,18 @@ import { diskFailure } from './disk-failure.ts';
 /** Enough for hours of a busy log, a snapshot and a clean-up (docs/invariants.md S4). */
 export const reserveBytesDefault = 64 * 1_024 * 1_024;
 
-/** A small disk gives at most this share of itself. */
+/** The largest fraction of the disk that the reserve may take. */
 const shareOfDisk = 1 / 20;
 const fileName = 'reserve';
 const pieceBytes = 1_024 * 1_024;
 
-/** Opens the reserve of a folder; what an earlier process set aside is kept. Fails with `disk-failed`. */
+/** Opens a folder's reserve of disk space, reusing the file from an earlier run. Fails with `disk-failed`. */
 export async function openSpaceReserve(
   folder: string,
   wantedBytes = reserveBytesDefault,
 ): Promise<Result<SpaceReserve>> {
   const path = join(folder, fileName);
-  const found = await spaceOf(folder);
+  const found = await readDiskSpace(folder);
   if (!found.ok) return found;
   const bytes = Math.min(wantedBytes, Math.floor(found.value.totalBytes * shareOfDisk));
   const present = await stat(path).then(
@@ -29,7 +29,7 @@ export async function openSpaceReserve(
   return ok(new FileReserve(folder, path, bytes, bytes > 0 && present >= bytes));
 }
 
-async function spaceOf(folder: string): Promise<Result<DiskSpace>> {
+async function readDiskSpace(folder: string): Promise<Result<DiskSpace>> {
   try {
     const { bavail, bsize, blocks } = await statfs(folder);
     return ok({ freeBytes: bavail * bsize, totalBytes: blocks * bsize });
@@ -56,18 +56,18 @@ class FileReserve implements SpaceReserve {
   }
 
   space(): Promise<Result<DiskSpace>> {
-    return spaceOf(this.folder);
+    return readDiskSpace(this.folder);
   }
 
   async release(): Promise<boolean> {
     const had = this.#held;
     this.#held = false;
     try {
-      // Also what an unfinished build left: it holds room all the same.
+      // Delete the file even if it is incomplete, since it still takes up space.
       await rm(this.#path, { force: true });
       return had;
     } catch {
-      // A disk that cannot even delete gives no room.
+      // If the file cannot be deleted, no space was freed.
       return false;
     }
   }
@@ -84,7 +84,7 @@ class FileReserve implements SpaceReserve {
     }
   }
 
-  /** Real bytes, and not all alike: a sparse or compressed file would set nothing aside. */
+  /** Writes random bytes, because a sparse or compressed file would reserve nothing. */
   async #write(): Promise<void> {
     const file = await open(this.#path, 'w', 0o600);
     try {

@@ -4,30 +4,36 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
-import { isObject, parseJson } from '../../swarm/records.ts';
+import { isObject, parseJson } from '../../swarm/signed-records.ts';
 import { isNodeId } from '../../swarm/signature.ts';
 import { addressCharsMax, addressesPerPeerMax } from './limits.ts';
 
 const bookBytesMax = 2 * 1_024 * 1_024;
 const peersMax = 1_000;
 const pinnedPerPeerMax = 4;
-/** Of a list that another member passes on; the rest is history and would evict better addresses. */
+/**
+ * How many addresses to take from a list that another member passes on. The rest are old and would evict better
+ * addresses.
+ */
 const secondHandMax = 8;
 
 export interface PeerAddress {
   readonly id: NodeId;
-  /** Without the id at its end. */
+  /** A multiaddr without the trailing peer id. */
   readonly address: string;
 }
 
-/** Where members were last seen: hints for the dialler. What worked last comes first, and every list is bounded. */
+/**
+ * The members' last known addresses, as hints for the dialler. The last address that worked comes first, and every list
+ * is bounded.
+ */
 export class AddressBook {
   readonly #addresses = new Map<NodeId, readonly string[]>();
-  /** Entered by the user: never evicted by what the network reports. */
+  /** Addresses entered by the user, which discovered addresses never evict. */
   readonly #pinned = new Map<NodeId, readonly string[]>();
-  /** Port of the last run, so that addresses others remember stay true. */
+  /** The listening port of the last run, reused so that the addresses other members remember stay valid. */
   listenPort: number | null = null;
-  /** Counts the changes of addresses. */
+  /** Incremented whenever an address list changes. */
   changes = 0;
   #onNew: (id: NodeId) => void = () => undefined;
 
@@ -39,12 +45,15 @@ export class AddressBook {
     return [...this.#addresses.values()].flat();
   }
 
-  /** Called for every address that was not known before. */
+  /** Sets the handler that is called when a peer gains a new address. */
   onNew(handler: (id: NodeId) => void): void {
     this.#onNew = handler;
   }
 
-  /** Puts current addresses behind the one that worked last, evicting the oldest. Ignores what cannot be dialled. */
+  /**
+   * Inserts current addresses after the last one that worked, evicting the oldest. Ignores addresses that cannot be
+   * dialled.
+   */
   add(id: NodeId, texts: readonly string[]): void {
     const known = this.#addresses.get(id) ?? [];
     const addresses = texts.flatMap((text) => (known.includes(text) ? text : (dialableAddress(text) ?? [])));
@@ -52,14 +61,14 @@ export class AddressBook {
     if (addresses.some((address) => !known.includes(address))) this.#onNew(id);
   }
 
-  /** Adds what a third member knows, without reordering what is known here. */
+  /** Adds the unknown addresses reported by a third member, without reordering the known ones. */
   addSecondHand(id: NodeId, texts: readonly string[]): void {
     const known = this.of(id);
     const unknown = texts.slice(0, secondHandMax).filter((text) => !known.includes(text));
     this.add(id, unknown);
   }
 
-  /** A dial to this address has succeeded. */
+  /** Moves an address to the front after a successful dial. */
   confirm(id: NodeId, text: string): void {
     this.#prepend(this.#addresses, id, text, addressesPerPeerMax);
   }
@@ -68,7 +77,7 @@ export class AddressBook {
     this.#prepend(this.#pinned, id, text, pinnedPerPeerMax);
   }
 
-  /** Plain data for disk and for other members. */
+  /** The addresses as plain data, to be stored or sent to other members. */
   toJson(isWanted: (id: NodeId) => boolean): Readonly<Record<string, readonly string[]>> {
     return Object.fromEntries([...this.#addresses].filter(([id]) => isWanted(id)));
   }
@@ -90,8 +99,8 @@ export class AddressBook {
   }
 }
 
-/** Reads the format of `toJson` from untrusted data, skipping what does not fit. */
-export function addressListsIn(value: unknown): readonly (readonly [NodeId, readonly string[]])[] {
+/** Parses the format of `toJson` from untrusted data, skipping invalid entries. */
+export function parseAddressLists(value: unknown): readonly (readonly [NodeId, readonly string[]])[] {
   const entries = isObject(value) ? Object.entries(value).slice(0, peersMax) : [];
   return entries.flatMap(([id, list]) =>
     isNodeId(id) && Array.isArray(list)
@@ -102,14 +111,15 @@ export function addressListsIn(value: unknown): readonly (readonly [NodeId, read
 
 const pathOf = (home: string): string => join(home, 'addresses.json');
 
-/** The remembered addresses; a damaged file is only hints lost, so it counts as empty. */
+/** Loads the address book. It holds only hints, so a damaged file is treated as empty. */
 export async function openAddressBook(home: string): Promise<AddressBook> {
   const book = new AddressBook();
   const read = await readSmallFile(pathOf(home), bookBytesMax);
   const document = read.ok && read.value !== null ? parseJson(read.value.toString('utf8')) : null;
   if (!isObject(document)) return book;
-  for (const [id, list] of addressListsIn(document['peers'])) book.add(id, list);
-  for (const [id, list] of addressListsIn(document['pinned'])) for (const text of list.toReversed()) book.pin(id, text);
+  for (const [id, list] of parseAddressLists(document['peers'])) book.add(id, list);
+  for (const [id, list] of parseAddressLists(document['pinned']))
+    for (const text of list.toReversed()) book.pin(id, text);
   const port = document['listenPort'];
   if (typeof port === 'number' && Number.isInteger(port) && port > 0 && port < 65_536) book.listenPort = port;
   return book;
@@ -125,7 +135,7 @@ export function saveAddressBook(home: string, book: AddressBook): Promise<Result
   return writeFileAtomically(pathOf(home), `${JSON.stringify(document, null, 1)}\n`);
 }
 
-/** Adds addresses to the file of a machine whose network is not running, as after pairing. */
+/** Adds addresses to the stored address book while the network is not running, such as after pairing. */
 export async function rememberAddresses(home: string, addresses: readonly string[]): Promise<Result<null>> {
   const book = await openAddressBook(home);
   for (const text of addresses) {
@@ -145,17 +155,20 @@ export function parsePeerAddress(text: string): PeerAddress | null {
 
 const addressPrefix = 'dnsaddr=';
 
-/** Addresses, ids at the end, as the libp2p mDNS specification writes them. */
-export const addressTexts = (addresses: readonly string[]): readonly string[] =>
+/** Formats addresses that end in a peer id as TXT records, following the libp2p mDNS specification. */
+export const formatDnsaddrRecords = (addresses: readonly string[]): readonly string[] =>
   addresses.map((address) => `${addressPrefix}${address}`);
 
-/** Those among what a machine has told. */
-export const addressesIn = (texts: readonly string[]): readonly PeerAddress[] =>
+/** Extracts the peer addresses from a machine's TXT records. */
+export const parseDnsaddrRecords = (texts: readonly string[]): readonly PeerAddress[] =>
   texts.flatMap((text) =>
     text.startsWith(addressPrefix) ? (parsePeerAddress(text.slice(addressPrefix.length)) ?? []) : [],
   );
 
-/** Without the peer id, and without a zone, which only has a meaning on one machine. */
+/**
+ * Normalises a TCP multiaddr by removing the peer id and the IPv6 zone, which is only meaningful on one machine.
+ * Returns null if it cannot be dialled.
+ */
 function dialableAddress(text: string): string | null {
   if (text.length > addressCharsMax) return null;
   const plain = /^(?:\/ip6zone\/[^/]+)?(\/(?:ip[46]|dns[46]?)\/[^/%]+\/tcp\/\d+)(?:\/p2p\/[^/]+)?$/.exec(text)?.[1];

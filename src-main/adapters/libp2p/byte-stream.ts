@@ -2,10 +2,13 @@ import type { Stream, StreamMessageEvent } from '@libp2p/interface';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { ByteStream } from '../../ports/streams.ts';
-import { drained } from './drained.ts';
+import { waitForDrain } from './wait-for-drain.ts';
 import { chunkBytesMax, readBufferBytesLow, readBufferBytesMax, writeStallMs } from './limits.ts';
 
-/** A byte stream over one libp2p stream. Reads pause the peer through the stream's window; writes wait for drain. */
+/**
+ * A byte stream over one libp2p stream. A slow reader pauses the peer through the stream's window; writes wait for
+ * drain.
+ */
 export class Libp2pByteStream implements ByteStream {
   readonly peer: NodeId;
   readonly chunks: AsyncIterable<Uint8Array>;
@@ -24,7 +27,7 @@ export class Libp2pByteStream implements ByteStream {
     stream.addEventListener('message', (event: StreamMessageEvent) => {
       this.#buffer(event.data.subarray());
     });
-    // Only this event says that the peer finished: a killed peer's stream closes without it and without an error.
+    // Only this event signals a clean end: a killed peer's stream closes without it and without an error.
     stream.addEventListener('remoteCloseWrite', () => {
       this.#ended = true;
       this.#wake();
@@ -34,7 +37,7 @@ export class Libp2pByteStream implements ByteStream {
       this.#wake();
     });
     if (stream.remoteWriteStatus === 'closed' && stream.status === 'open') this.#ended = true;
-    // What happened before anybody listened is told by no event.
+    // No event reports a reset that happened before the listeners were attached.
     if (stream.status === 'reset' || stream.status === 'aborted') this.#broken = 'the other side ended it at once';
   }
 
@@ -45,7 +48,7 @@ export class Libp2pByteStream implements ByteStream {
   async write(bytes: Uint8Array): Promise<void> {
     for (let at = 0; at < bytes.length; at += chunkBytesMax) {
       try {
-        if (this.#stream.writableNeedsDrain) await drained(this.#stream, writeStallMs);
+        if (this.#stream.writableNeedsDrain) await waitForDrain(this.#stream, writeStallMs);
         this.#stream.send(bytes.subarray(at, at + chunkBytesMax));
       } catch (cause) {
         throw this.#failure(cause);
@@ -53,7 +56,7 @@ export class Libp2pByteStream implements ByteStream {
     }
     if (!this.#stream.writableNeedsDrain) return;
     try {
-      await drained(this.#stream, writeStallMs);
+      await waitForDrain(this.#stream, writeStallMs);
     } catch (cause) {
       throw this.#failure(cause);
     }
@@ -63,7 +66,7 @@ export class Libp2pByteStream implements ByteStream {
     if (this.#writeClosed) return;
     this.#writeClosed = true;
     try {
-      await drained(this.#stream, writeStallMs);
+      await waitForDrain(this.#stream, writeStallMs);
       await this.#stream.close({ signal: AbortSignal.timeout(writeStallMs) });
     } catch (cause) {
       throw this.#failure(cause);
@@ -84,8 +87,8 @@ export class Libp2pByteStream implements ByteStream {
   }
 
   /**
-   * Not within the event that brought the bytes: the library's `resume` may be what empties its buffer there, and opens
-   * the peer's window after that whatever was asked meanwhile.
+   * Must not be called from the message event: that event may come from libp2p's `resume`, which empties its buffer and
+   * then opens the peer's window even if the stream was paused meanwhile.
    */
   #pause(): void {
     if (this.#bufferedBytes > readBufferBytesMax && this.#stream.readStatus === 'readable') this.#stream.pause();
@@ -100,7 +103,7 @@ export class Libp2pByteStream implements ByteStream {
         for (let at = 0; at < chunk.length; at += chunkBytesMax) yield chunk.subarray(at, at + chunkBytesMax);
         continue;
       }
-      // Bytes may still sit in the paused library buffer although the end was already announced.
+      // A paused stream may still have bytes in libp2p's buffer after its end was signalled.
       if (this.#stream.readStatus === 'paused') {
         this.#stream.resume();
         continue;

@@ -7,23 +7,26 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
-import { bestOf } from './connections.ts';
+import { bestConnection } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
-import { exchangesPerPeerMax, headerTimeoutMs, openTimeoutMs, serviceNameBytesMax } from './limits.ts';
+import { byteStreamsPerPeerMax, headerTimeoutMs, openTimeoutMs, serviceNameBytesMax } from './limits.ts';
 
-export const protocol = '/skein/bytes/1';
+export const byteStreamProtocol = '/skein/bytes/1';
 type ServiceHandler = (stream: ByteStream) => Promise<void>;
 
-/** Streams that are still negotiating their protocol count, too. */
-export const carriesExchanges = ({ streams }: Connection): boolean =>
-  streams.some((stream) => stream.protocol === protocol || !stream.protocol);
+/** Whether a connection carries byte streams. Streams that are still negotiating their protocol count too. */
+export const hasOpenByteStreams = ({ streams }: Connection): boolean =>
+  streams.some((stream) => stream.protocol === byteStreamProtocol || !stream.protocol);
 
-/** Exchanges over one protocol; a stream begins with one length byte and the name of the service it is for. */
+/**
+ * Byte streams for named services, over one libp2p protocol. Each stream starts with a length byte and the service's
+ * name.
+ */
 export class Libp2pByteStreams implements ByteStreams {
   readonly #logger: Logger;
   readonly #handlers = new Map<string, ServiceHandler>();
-  /** How many exchanges with each machine are open, or being opened. */
-  readonly #underWay = new Map<NodeId, number>();
+  /** The number of streams with each peer that are open or being opened. */
+  readonly #openCounts = new Map<NodeId, number>();
   #node: SkeinNode | null = null;
 
   constructor(logger: Logger) {
@@ -36,7 +39,7 @@ export class Libp2pByteStreams implements ByteStreams {
   }
 
   isInExchange(peer: NodeId): boolean {
-    return this.#underWay.has(peer);
+    return this.#openCounts.has(peer);
   }
 
   async open(
@@ -49,11 +52,14 @@ export class Libp2pByteStreams implements ByteStreams {
     const signal = options.signal === undefined ? timeout : AbortSignal.any([timeout, options.signal]);
     this.#count(to, 1);
     try {
-      const connection = bestOf(this.#node?.getConnections(peerIdFromString(to)));
+      const connection = bestConnection(this.#node?.getConnections(peerIdFromString(to)));
       if (connection === undefined) throw new Error('there is no connection');
-      const stream = await connection.newStream(protocol, { signal, maxOutboundStreams: exchangesPerPeerMax });
-      const bytes = this.#exchange(to, stream);
-      if (options.signal !== undefined) endWith(options.signal, stream, bytes);
+      const stream = await connection.newStream(byteStreamProtocol, {
+        signal,
+        maxOutboundStreams: byteStreamsPerPeerMax,
+      });
+      const bytes = this.#wrapAndCount(to, stream);
+      if (options.signal !== undefined) abortOnSignal(options.signal, stream, bytes);
       const name = Buffer.from(service);
       await bytes.write(Buffer.concat([Uint8Array.of(name.length), name]));
       return bytes;
@@ -67,14 +73,14 @@ export class Libp2pByteStreams implements ByteStreams {
   async attach(node: SkeinNode): Promise<void> {
     this.#node = node;
     await node.handle(
-      protocol,
+      byteStreamProtocol,
       (stream, connection) => {
         void this.#serve(stream, connection).catch((cause: unknown) => {
           this.#logger.debug('an exchange ended early', { cause: String(cause) });
           stream.abort(new Error('the exchange failed'));
         });
       },
-      { maxInboundStreams: exchangesPerPeerMax, maxOutboundStreams: exchangesPerPeerMax },
+      { maxInboundStreams: byteStreamsPerPeerMax, maxOutboundStreams: byteStreamsPerPeerMax },
     );
   }
 
@@ -82,7 +88,7 @@ export class Libp2pByteStreams implements ByteStreams {
     this.#node = null;
   }
 
-  #exchange(peer: NodeId, stream: Stream): Libp2pByteStream {
+  #wrapAndCount(peer: NodeId, stream: Stream): Libp2pByteStream {
     if (stream.status === 'open') {
       this.#count(peer, 1);
       stream.addEventListener('close', () => this.#count(peer, -1), { once: true });
@@ -91,13 +97,13 @@ export class Libp2pByteStreams implements ByteStreams {
   }
 
   #count(peer: NodeId, change: 1 | -1): void {
-    const count = (this.#underWay.get(peer) ?? 0) + change;
-    if (count > 0) this.#underWay.set(peer, count);
-    else this.#underWay.delete(peer);
+    const count = (this.#openCounts.get(peer) ?? 0) + change;
+    if (count > 0) this.#openCounts.set(peer, count);
+    else this.#openCounts.delete(peer);
   }
 
   async #serve(stream: Stream, connection: Connection): Promise<void> {
-    const bytes = this.#exchange(nodeId(connection.remotePeer.toString()), stream);
+    const bytes = this.#wrapAndCount(nodeId(connection.remotePeer.toString()), stream);
     const timer = setTimeout(() => {
       bytes.abort('no service was named in time');
     }, headerTimeoutMs);
@@ -114,8 +120,11 @@ export class Libp2pByteStreams implements ByteStreams {
   }
 }
 
-/** The library heeds a signal only while it opens the stream. The signal may live far longer, and must not keep what is over. */
-function endWith(signal: AbortSignal, stream: Stream, bytes: Libp2pByteStream): void {
+/**
+ * Aborts the stream when the signal fires; libp2p honours a signal only while opening. The listener is removed on
+ * close, because the signal may live far longer than the stream.
+ */
+function abortOnSignal(signal: AbortSignal, stream: Stream, bytes: Libp2pByteStream): void {
   if (stream.status !== 'open') return;
   const end = (): void => {
     if (!bytes.closed) bytes.abort('cancelled');
@@ -124,7 +133,7 @@ function endWith(signal: AbortSignal, stream: Stream, bytes: Libp2pByteStream): 
   stream.addEventListener('close', () => signal.removeEventListener('abort', end), { once: true });
 }
 
-/** Reads the name and gives back the stream without it. */
+/** Reads the service name and returns the rest of the stream. */
 async function readHeader(stream: Libp2pByteStream): Promise<{ service: string; rest: ByteStream } | null> {
   const iterator = stream.chunks[Symbol.asyncIterator]();
   let bytes = Buffer.alloc(0);

@@ -10,11 +10,11 @@ import type { Connection, Stream, Transport } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
-import { bestOf, internalsOf, overriding, peerOf } from './connections.ts';
+import { bestConnection, internalsOf, withOverrides, peerOf } from './connections.ts';
 import { dialTimeoutMs } from './limits.ts';
-import { saveWindowUpdates } from './window-updates.ts';
+import { batchWindowUpdates } from './window-updates.ts';
 
-/** Per connection: one to each other member, with room for duplicates. libp2p's default is 32. */
+/** Circuits per connection: one to each other member, with headroom for duplicates. libp2p's default is 32. */
 const circuitsMax = 256;
 
 type Components = CircuitRelayServerComponents & CircuitRelayTransportComponents;
@@ -25,11 +25,14 @@ export interface RelayService {
   dialThrough(relay: NodeId, target: NodeId): Promise<Connection>;
 }
 
-/** The library takes a peer's oldest connection, which may be dead or itself relayed, and dials if there is none. */
+/**
+ * Restricts a connection manager to existing direct connections. By default libp2p uses a peer's oldest connection,
+ * which may be dead or itself relayed, and dials if there is none.
+ */
 const directOnly = (manager: ConnectionManager): ConnectionManager =>
-  overriding(manager, {
+  withOverrides(manager, {
     getConnections: (peer) => {
-      const best = bestOf(manager.getConnections(peer));
+      const best = bestConnection(manager.getConnections(peer));
       return best?.direct === true ? [best] : [];
     },
     openConnection: () => Promise.reject(new Error('the relay is not connected')),
@@ -37,10 +40,10 @@ const directOnly = (manager: ConnectionManager): ConnectionManager =>
 
 export const relayTransport = (components: CircuitRelayTransportComponents): Transport =>
   circuitRelayTransport({ maxInboundStopStreams: circuitsMax, maxOutboundStopStreams: circuitsMax })(
-    overriding(components, {
+    withOverrides(components, {
       connectionManager: directOnly(components.connectionManager),
-      // Otherwise each incoming circuit makes the library request a reservation.
-      transportManager: overriding(components.transportManager, { listen: () => Promise.resolve() }),
+      // Without this override, libp2p requests a reservation for each incoming circuit.
+      transportManager: withOverrides(components.transportManager, { listen: () => Promise.resolve() }),
     }),
   );
 
@@ -50,19 +53,19 @@ export function relayService(components: Components): RelayService {
     maxInboundHopStreams: circuitsMax,
     maxOutboundHopStreams: circuitsMax,
     maxOutboundStopStreams: circuitsMax,
-  })(overriding(components, { connectionManager: directOnly(components.connectionManager) }));
+  })(withOverrides(components, { connectionManager: directOnly(components.connectionManager) }));
   boundBuffers(server as unknown as ServerInternals);
-  const nothing = (): void => undefined;
+  const noop = (): void => undefined;
   components.events.addEventListener('connection:open', ({ detail: connection }) => {
     const { remotePeer, remoteAddr } = connection;
     const { stream } = internalsOf(connection).maConn;
-    if (stream !== undefined) saveWindowUpdates(stream);
-    const signal = Object.assign(new AbortController().signal, { reset: nothing, clear: nothing });
+    if (stream !== undefined) batchWindowUpdates(stream);
+    const signal = Object.assign(new AbortController().signal, { reset: noop, clear: noop });
     server.reservations.set(remotePeer, { addr: remoteAddr, expiry: new Date('9999'), signal });
   });
   components.events.addEventListener('peer:disconnect', ({ detail }) => server.reservations.delete(detail));
   return Object.assign(server, {
-    // Bypasses the dial queue, in which a direct dial of the same peer would wait behind this one.
+    // Bypasses the dial queue, where a direct dial of the same peer would have to wait for this one.
     dialThrough: (relay: NodeId, target: NodeId) =>
       components.transportManager.dial(multiaddr(`/p2p/${relay}/p2p-circuit/p2p/${target}`), {
         signal: AbortSignal.timeout(dialTimeoutMs),
@@ -70,21 +73,22 @@ export function relayService(components: Components): RelayService {
   });
 }
 
-/** Where the server obtains the two streams of a circuit. */
+/** The private methods through which the relay server obtains a circuit's two streams. */
 interface ServerInternals {
   handleConnect(hop: { connection: Connection; stream: { unwrap(): unknown } }, options: unknown): Promise<void>;
   stopHop(stop: { connection: Connection }, options: unknown): Promise<unknown>;
 }
 
 /**
- * The library joins the streams with `pipe(src, dst, src)`. That reads without backpressure, and wraps `src` twice, so
- * everything it sends also piles up in a queue that nobody reads. `pipe` takes ready-made duplexes as they are.
+ * Adds backpressure to relayed circuits. libp2p joins the streams with `pipe(src, dst, src)`, which reads without
+ * backpressure and wraps `src` twice, so all its data also piles up in a queue that is never read. `pipe` uses
+ * ready-made duplexes unchanged.
  */
 function boundBuffers(server: ServerInternals): void {
   const [handleConnect, stopHop] = [server.handleConnect.bind(server), server.stopHop.bind(server)];
   server.handleConnect = (hop, options) => {
     const unwrap = (): unknown => duplexOf(hop.connection, hop.stream.unwrap() as Stream);
-    return handleConnect({ ...hop, stream: overriding(hop.stream, { unwrap }) }, options);
+    return handleConnect({ ...hop, stream: withOverrides(hop.stream, { unwrap }) }, options);
   };
   server.stopHop = async (stop, options) => {
     const stream = await stopHop(stop, options);
@@ -93,7 +97,7 @@ function boundBuffers(server: ServerInternals): void {
 }
 
 function duplexOf(connection: Connection, stream: Stream) {
-  saveWindowUpdates(stream);
+  batchWindowUpdates(stream);
   const bytes = new Libp2pByteStream(peerOf(connection), stream);
   return {
     source: bytes.chunks,

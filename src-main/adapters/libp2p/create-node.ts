@@ -13,15 +13,15 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
 import { relayService, relayTransport, type RelayService } from './circuit-relay.ts';
-import { bestOf, overriding } from './connections.ts';
-import { addressOf } from './endpoint.ts';
+import { bestConnection, withOverrides } from './connections.ts';
+import { formatMultiaddr } from './endpoint.ts';
 import type { Identity } from './identity.ts';
-import { leanNoise } from './lean-noise.ts';
-import { boundNotes } from './library-notes.ts';
+import { optimisedNoise } from './optimised-noise.ts';
+import { limitDatastore } from './datastore-limits.ts';
 import type { ListenAt } from './listening.ts';
 import { announcedHosts } from './local-addresses.ts';
-import { NetworkCable } from './network-cable.ts';
-import { RecordStore } from './record-store.ts';
+import { SimulatedCable } from './simulated-cable.ts';
+import { DhtRecordStore } from './dht-record-store.ts';
 import { withRemovalNotices } from './removal-notice.ts';
 import { sharedTcp } from './shared-port.ts';
 import {
@@ -29,7 +29,7 @@ import {
   dialsAtOnceMax,
   dialTimeoutMs,
   gossipFrameBytesMax,
-  providedMs,
+  providerValidityMs,
   streamWindowBytesMax,
 } from './limits.ts';
 
@@ -39,27 +39,27 @@ export type SkeinNode = Libp2p<SkeinServices>;
 export interface NodeOptions {
   readonly identity: Identity;
   readonly swarm: SwarmId;
-  /** Whether a machine may connect or be dialled. Asked before any protocol runs. */
+  /** Whether a machine may connect or be dialled. Checked before any protocol runs. */
   readonly admit: (peer: PeerId) => boolean;
   /** What to send a removed machine before refusing it; null for other machines. */
   readonly removalProof?: (id: NodeId) => string | null;
-  /** Of whom the hash table may take notes; absent where that is everybody. */
+  /** Which peers the DHT may keep records about; all peers if omitted. */
   readonly isMember?: (id: NodeId) => boolean;
-  /** Gets connections to the same port that are not for the library. */
+  /** Receives the TLS connections that arrive on libp2p's port. */
   readonly onTls?: (socket: Socket) => void;
-  readonly cable?: NetworkCable | undefined;
+  readonly cable?: SimulatedCable | undefined;
   readonly listen: ListenAt;
   readonly topics: readonly string[];
-  readonly records?: RecordStore;
+  readonly records?: DhtRecordStore;
   readonly validators: Record<string, ValidateFn>;
   readonly selectors: Record<string, SelectFn>;
 }
 
 /**
- * Members are connected to each other, so a publisher reaches all of them itself. Passed on as the library does it, each
- * would get a message six times more and send it on as often.
+ * Turns off gossipsub's mesh forwarding. Members are fully connected, so a publisher reaches all of them directly; with
+ * forwarding, each member would receive and send every message six more times.
  */
-const toEachPeerItself = {
+const floodOnlyGossip = {
   floodPublish: true,
   D: 0,
   Dlo: 0,
@@ -68,24 +68,24 @@ const toEachPeerItself = {
   Dout: 0,
   Dlazy: 0,
   gossipFactor: 0,
-  // What is left to look after is old messages to be forgotten.
+  // Without a mesh, the heartbeat only has to expire old messages.
   heartbeatInterval: 30_000,
   mcacheLength: 1,
   mcacheGossip: 1,
 };
 
-/** Members for whom the limits are sized, with room for a doubled connection each. */
+/** Sized for the largest supported swarm, with headroom for a duplicate connection to each member. */
 const connectionsMax = 1_024;
 
-/** The main node: members only. Not started; `start` may reject when the port is taken. */
+/** Creates the main libp2p node, which admits only members. It is not started; `start` may reject if the port is taken. */
 export function createNode(options: NodeOptions): Promise<SkeinNode> {
   const deny = (peer: PeerId): boolean => !options.admit(peer);
-  const shared = sharedParts(options);
+  const shared = baseLibp2pConfig(options);
   return createLibp2p<SkeinServices>({
     start: false,
     privateKey: options.identity.privateKey,
     nodeInfo: { userAgent: 'skein' },
-    logger: silentLogger,
+    logger: silentLibp2pLogger,
     ...shared,
     transports: [...shared.transports, relayTransport],
     connectionManager: {
@@ -93,14 +93,14 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
       maxParallelDials: dialsAtOnceMax,
       dialTimeout: dialTimeoutMs,
       addressDialTimeout: addressDialTimeoutMs,
-      // Many members come back at once after a power cut, often from one address; strangers end at the gater.
+      // Many members reconnect at once after a power cut, often from one address. The gater rejects non-members.
       inboundConnectionThreshold: 200,
       maxIncomingPendingConnections: 64,
       inboundUpgradeTimeout: 5_000,
       reconnectRetries: 0,
     },
-    connectionEncrypters: [withRemovalNotices(leanNoise(), (id) => options.removalProof?.(id) ?? null)],
-    // See liveness.ts, which does its work.
+    connectionEncrypters: [withRemovalNotices(optimisedNoise(), (id) => options.removalProof?.(id) ?? null)],
+    // Replaced by `abortDeadConnections`.
     connectionMonitor: { enabled: false },
     connectionGater: {
       denyDialPeer: deny,
@@ -129,7 +129,7 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
         maxInboundDataLength: gossipFrameBytesMax,
         maxInboundStreams: 4,
         maxOutboundStreams: 4,
-        ...toEachPeerItself,
+        ...floodOnlyGossip,
         decodeRpcLimits: {
           maxSubscriptions: 128,
           maxMessages: 256,
@@ -139,25 +139,26 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
           maxControlMessages: 256,
           maxPeerInfos: 0,
         },
-        // Machines of one home share one address, and the default would grey-list the eleventh.
+        // Machines on one home network share an address, and the default would grey-list the eleventh.
         scoreParams: { IPColocationFactorWeight: 0, decayInterval: 30_000 },
       }),
       dht: (components: KadDHTComponents) => {
-        boundNotes(components.datastore, (id) => id === options.identity.id || options.isMember?.(id) !== false);
+        limitDatastore(components.datastore, (id) => id === options.identity.id || options.isMember?.(id) !== false);
         const table = kadDHT({
           protocol: `/skein/${options.swarm.slice(0, 16)}/kad/1.0.0`,
           clientMode: false,
           peerInfoMapper: passthroughMapper,
           allowQueryWithZeroPeers: true,
-          // A member enters the table when it connects. To look for more asks twenty of them.
+          // Members enter the routing table when they connect, so the self-query, which contacts twenty peers, can be
+          // rare.
           querySelfInterval: 3_600_000,
-          reprovide: { validity: providedMs },
+          reprovide: { validity: providerValidityMs },
           networkDialTimeout: { minTimeout: 400, maxTimeout: 1_000 },
           validators: options.validators,
           selectors: options.selectors,
         })(
-          overriding(withoutDialling(components), {
-            datastore: (options.records ?? new RecordStore()).over(components.datastore),
+          withOverrides(withoutDialling(components), {
+            datastore: (options.records ?? new DhtRecordStore()).wrapDatastore(components.datastore),
           }),
         );
         return withoutTagging(table);
@@ -166,20 +167,23 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
   });
 }
 
-/** The DHT would dial absent members at stale addresses, and the dialler's own dial would queue behind that. */
+/**
+ * Restricts the DHT to existing connections. It would otherwise dial absent members at stale addresses and delay the
+ * dialler's own attempts.
+ */
 function withoutDialling(components: KadDHTComponents): KadDHTComponents {
   const manager = components.connectionManager;
   const openStream: typeof manager.openStream = async (peer, protocol, options) => {
-    const connection = bestOf(manager.getConnections(peer as PeerId));
+    const connection = bestConnection(manager.getConnections(peer as PeerId));
     if (connection === undefined) throw new Error('the peer is not connected');
     return connection.newStream(protocol, options);
   };
-  return overriding(components, { connectionManager: overriding(manager, { openStream }) });
+  return withOverrides(components, { connectionManager: withOverrides(manager, { openStream }) });
 }
 
 /**
- * Every five seconds the library works out which connections to spare when there are too many, and has no option against it.
- * Those of members are never too many.
+ * Disables kad-dht's peer tagger, which has no option for that. Every five seconds it picks the connections to spare
+ * from pruning, but connections to members never need pruning.
  */
 function withoutTagging(table: KadDHT & { routingTable?: { closestPeerTagger?: { start: () => unknown } } }): KadDHT {
   const tagger = table.routingTable?.closestPeerTagger;
@@ -187,43 +191,44 @@ function withoutTagging(table: KadDHT & { routingTable?: { closestPeerTagger?: {
   return table;
 }
 
-/** What the main node and the short-lived pairing node have in common. */
-export function sharedParts({
+/** The configuration shared by the main node and the short-lived pairing node. */
+export function baseLibp2pConfig({
   onTls = (socket) => void socket.destroy(),
-  cable = new NetworkCable(),
+  cable = new SimulatedCable(),
   listen,
 }: Pick<NodeOptions, 'onTls' | 'cable'> & { readonly listen?: ListenAt | undefined } = {}) {
   let port = 0;
   const listenHost = listen?.host;
   return {
     addresses: {
-      listen: listen === undefined ? [] : [addressOf({ host: listenHost ?? '0.0.0.0', port: listen.port })],
+      listen: listen === undefined ? [] : [formatMultiaddr({ host: listenHost ?? '0.0.0.0', port: listen.port })],
       // Replaces libp2p's list, which omits link-local addresses, and public ones until AutoNAT has confirmed them.
       announceFilter: () =>
-        port === 0 ? [] : announcedHosts(listenHost).map((host) => multiaddr(addressOf({ host, port }))),
+        port === 0 ? [] : announcedHosts(listenHost).map((host) => multiaddr(formatMultiaddr({ host, port }))),
     },
     transports: [sharedTcp({ listenHost, onListening: (bound) => (port = bound), onTls, cable })],
-    // Its default takes the system's cipher for bulk under Node; Electron's crypto has none, and there it takes wasm.
-    connectionEncrypters: [leanNoise()],
+    // By default Noise uses the native cipher for large messages. Electron's crypto lacks it, so WebAssembly is used
+    // there.
+    connectionEncrypters: [optimisedNoise()],
     streamMuxers: [
       yamux({
         enableKeepAlive: false,
-        // Windows begin at their largest: growing needs round trips that a busy machine makes long.
+        // Windows start at their maximum size, because growing takes round trips, which are slow on a busy machine.
         streamOptions: { initialStreamWindowSize: streamWindowBytesMax, maxStreamWindowSize: streamWindowBytesMax },
       }),
     ],
   };
 }
 
-/** The library's chatter says nothing a person could act on; what matters is logged by our own adapters. */
-export const silentLogger: ComponentLogger = {
+/** Discards libp2p's log output, which is not actionable. Our adapters log the events that matter. */
+export const silentLibp2pLogger: ComponentLogger = {
   forComponent: () => {
     const none = (): void => undefined;
     return Object.assign(none, {
       error: none,
       trace: none,
       enabled: false,
-      newScope: () => silentLogger.forComponent(''),
+      newScope: () => silentLibp2pLogger.forComponent(''),
     });
   },
 };

@@ -1,4 +1,4 @@
-/** Cuts a stream of bytes into frames of a 32-bit big-endian length and that many bytes. */
+/** Splits a byte stream into frames, each prefixed with its length as a 32-bit big-endian integer. */
 export class Deframer {
   readonly #bytesMax: number;
   readonly #onFrame: (frame: Uint8Array) => void;
@@ -11,11 +11,11 @@ export class Deframer {
     this.#onFrame = onFrame;
   }
 
-  /** Answers false once the other side broke the format; nothing after that can be trusted. */
+  /** Returns false if the peer violated the format, after which the stream cannot be trusted. */
   push(chunk: Uint8Array): boolean {
     this.#chunks.push(chunk);
     this.#bytes += chunk.length;
-    // Joining only when a whole frame is there keeps the cost of a large one linear.
+    // Concatenate only once a whole frame has arrived, which keeps the cost of a large frame linear.
     if (this.#bytes < this.#needed) return true;
     const bytes = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks, this.#bytes);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -37,7 +37,7 @@ export class Deframer {
   }
 }
 
-/** The length that goes before a frame. */
+/** Encodes a frame's length prefix. */
 export function frameHeader(length: number): Uint8Array {
   const header = Buffer.allocUnsafe(4);
   header.writeUInt32BE(length, 0);

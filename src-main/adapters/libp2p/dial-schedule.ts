@@ -1,14 +1,14 @@
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 
 /** The side with the larger id waits this long for the other to dial, so that a pair makes one connection. */
-const courtesyMs = 400;
+const tieBreakDelayMs = 400;
 const intervalMs = { first: 200, recent: 1_500, longGone: 5_000, perMissingPeer: 400, max: 10_000 };
-/** Attempts for which a peer counts as recently lost: about five minutes. */
+/** The number of attempts during which a peer counts as recently lost: about five minutes' worth. */
 const recentAttempts = 200;
 
 export interface DialScheduleOptions {
   readonly self: NodeId;
-  /** Before the first attempt. */
+  /** The delay before the first attempt. */
   readonly delayMs: number;
   readonly isNeeded: (peer: NodeId) => boolean;
   /** Whether this machine has no connection at all. */
@@ -18,15 +18,15 @@ export interface DialScheduleOptions {
 
 interface Target {
   attempts: number;
-  /** Monotonic times. */
+  /** `attemptedAt` and `dueAt` are on the monotonic clock. */
   attemptedAt: number;
   dueAt: number;
   timer?: NodeJS.Timeout;
 }
 
 /**
- * When to dial which peer. It never gives up, unlike libp2p's own reconnection. An attempt does not wait for the previous
- * one, which may be stuck on an address that drops packets.
+ * Schedules dial attempts per peer, with backoff. Unlike libp2p's reconnection, it never gives up. An attempt does not
+ * wait for the previous one, which may be stuck on an address that drops packets.
  */
 export class DialSchedule {
   readonly #options: DialScheduleOptions;
@@ -36,14 +36,17 @@ export class DialSchedule {
     this.#options = options;
   }
 
-  /** Starts dialling a peer, or resets its backoff. `atOnce`: the peer has no reason to dial at the same moment. */
-  restart(peer: NodeId, atOnce = false): void {
+  /**
+   * Starts dialling a peer, or resets its backoff. Pass `skipTieBreak` if the peer has no reason to dial at the same
+   * moment.
+   */
+  restart(peer: NodeId, skipTieBreak = false): void {
     const { self, delayMs, isNeeded } = this.#options;
     if (!isNeeded(peer)) return this.#forget(peer);
     const target = this.#targets.get(peer) ?? { attempts: 0, attemptedAt: -Infinity, dueAt: Infinity };
     this.#targets.set(peer, target);
     target.attempts = 0;
-    const wantedAt = performance.now() + delayMs + (atOnce || compareText(self, peer) < 0 ? 0 : courtesyMs);
+    const wantedAt = performance.now() + delayMs + (skipTieBreak || compareText(self, peer) < 0 ? 0 : tieBreakDelayMs);
     this.#arm(peer, target, Math.min(target.dueAt, Math.max(wantedAt, target.attemptedAt + intervalMs.first)));
   }
 
@@ -65,7 +68,7 @@ export class DialSchedule {
   #attempt(peer: NodeId, target: Target): void {
     const { isNeeded, isIsolated, attempt } = this.#options;
     if (!isNeeded(peer)) return this.#forget(peer);
-    // After a long outage it is enough that the machine which was cut off keeps trying often.
+    // After a long outage, only the isolated machine needs to keep retrying often.
     const baseMs = target.attempts < recentAttempts || isIsolated() ? intervalMs.recent : intervalMs.longGone;
     const capMs = Math.min(intervalMs.max, Math.max(baseMs, this.#targets.size * intervalMs.perMissingPeer));
     const waitMs = Math.min(capMs, intervalMs.first * this.#targets.size * 3 ** target.attempts);

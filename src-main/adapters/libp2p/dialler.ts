@@ -3,15 +3,15 @@ import { peerIdFromString } from '@libp2p/peer-id';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { AddressBook } from './address-book.ts';
-import { bestOf, peerOf } from './connections.ts';
+import { bestConnection, peerOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
 import { DialSchedule } from './dial-schedule.ts';
 import { dialTimeoutMs } from './limits.ts';
-import type { NetworkCable } from './network-cable.ts';
+import type { SimulatedCable } from './simulated-cable.ts';
 import { dialInParallel } from './parallel-dial.ts';
 import { RelayDialler } from './relay-dialler.ts';
 
-/** The head start of a direct connection, from either side, over a relayed one. */
+/** How long direct dials, from either side, get before a relayed connection is tried. */
 const relayDelayMs = 700;
 
 export interface DiallerOptions {
@@ -21,7 +21,7 @@ export interface DiallerOptions {
   /** The other members. */
   readonly members: () => readonly NodeId[];
   readonly isMember: (id: NodeId) => boolean;
-  readonly cable: Pick<NetworkCable, 'isOut'>;
+  readonly cable: Pick<SimulatedCable, 'isOut'>;
   readonly logger: Logger;
 }
 
@@ -54,7 +54,7 @@ export class Dialler {
     });
     node.addEventListener('connection:open', ({ detail: connection }) => {
       this.retry(peerOf(connection));
-      // The new neighbour may be able to relay to those that are missing.
+      // The newly connected member may be able to relay to unreachable ones.
       if (connection.direct) for (const id of this.#known) this.#relayed.restart(id);
     });
     node.addEventListener('connection:close', ({ detail }) => this.retry(peerOf(detail)));
@@ -73,26 +73,27 @@ export class Dialler {
     this.#known = new Set(members);
   }
 
-  /** There is news about this member, so its backoff starts over. */
+  /** Resets a member's backoff, because something about it has changed. */
   retry(id: NodeId): void {
     this.#direct.restart(id);
     this.#relayed.restart(id);
   }
 
-  /** This machine's own network is back, or has changed. */
+  /** Redials all members after this machine's network has come back or changed. */
   retryAll(): void {
     for (const id of this.#known) this.#direct.restart(id, true);
   }
 
   async dialDirectly(id: NodeId, timeoutMs: number): Promise<void> {
     const { node, book } = this.#options;
-    // All members use the same port, so a peer's loopback, container or former address often leads to someone else.
+    // All members use the same port, so a peer's loopback, container or former address often reaches a different
+    // machine.
     const others = node.getConnections().filter(({ direct, direction }) => direct && direction === 'outbound');
     const taken = [...node.getMultiaddrs(), ...others.map(({ remoteAddr }) => remoteAddr)].map(
       (address) => address.toString().split('/p2p/')[0],
     );
     const addresses = book.of(id).filter((address) => !taken.includes(address));
-    // Not AbortSignal.any: the long-lived signal would keep a reference for every attempt.
+    // Avoids AbortSignal.any, with which the long-lived signal would retain a reference for every attempt.
     const attempt = new AbortController();
     const giveUp = (): void => attempt.abort();
     const timer = setTimeout(giveUp, timeoutMs);
@@ -118,7 +119,7 @@ export class Dialler {
         !this.#stopped.signal.aborted &&
         id !== self &&
         isMember(id) &&
-        isNeeded(bestOf(node.getConnections(peerIdFromString(id)))),
+        isNeeded(bestConnection(node.getConnections(peerIdFromString(id)))),
       isIsolated: () => node.getConnections().length === 0,
       attempt: (id) => {
         if (cable.isOut) return;

@@ -1,4 +1,4 @@
-/** Conversions between multiaddrs, socket endpoints and the `HOST[:PORT]` that people type. */
+/** Conversions between multiaddrs, socket endpoints and `HOST[:PORT]` user input. */
 import { isIP } from 'node:net';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 
@@ -14,14 +14,14 @@ export const isLinkLocal6 = (host: string): boolean => /^fe[89ab][0-9a-f]:/i.tes
 
 export const isLoopback = (host: string): boolean => host.startsWith('127.') || host === '::1';
 
-export function addressOf({ host, port }: Endpoint): string {
+export function formatMultiaddr({ host, port }: Endpoint): string {
   const [name = '', zone] = host.split('%');
   const protocol = isIP(name) === 0 ? 'dns' : `ip${isIP(name)}`;
   return `${zone === undefined ? '' : `/ip6zone/${zone}`}/${protocol}/${name}/tcp/${port}`;
 }
 
-/** Null for a multiaddr that does not start with a host and a TCP port. */
-export function endpointOf(address: string): Endpoint | null {
+/** Returns null for a multiaddr that does not start with a host and a TCP port. */
+export function parseMultiaddr(address: string): Endpoint | null {
   const [, zone, host, port] = /^(?:\/ip6zone\/([^/]+))?\/(?:ip[46]|dns[46]?)\/([^/]+)\/tcp\/(\d+)/.exec(address) ?? [];
   return host === undefined ? null : { host: zone === undefined ? host : `${host}%${zone}`, port: Number(port) };
 }
@@ -33,8 +33,8 @@ export function endpointOf(address: string): Endpoint | null {
 export function parseHostAndPort(input: string): Result<{ readonly host: string; readonly port: number | null }> {
   const text = input.trim();
   const [, name = text, digits] = /^\[(.+)\](?::(\d+))?$/.exec(text) ?? /^([^:]+):(\d+)$/.exec(text) ?? [];
-  const { host, port } = endpointOf(text) ?? { host: name, port: digits === undefined ? null : Number(digits) };
-  // The resolver would read an incomplete address such as 192.168.1 as another one.
+  const { host, port } = parseMultiaddr(text) ?? { host: name, port: digits === undefined ? null : Number(digits) };
+  // Reject all-numeric names: the resolver would read an incomplete address such as 192.168.1 as a different one.
   const isName = /^(?![\d.]+$)\w[\w.-]{0,149}$/.test(host);
   if ((isName || isIP(host) !== 0) && (port === null || (port > 0 && port < 65_536)))
     return ok({ host: withoutZone(host), port });

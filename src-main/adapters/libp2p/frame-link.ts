@@ -3,19 +3,22 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { frameBytesMax } from '../../core/machine/limits.ts';
 import { Deframer, frameHeader } from './deframer.ts';
 import { frameBatchBytes, frameQueueBytesMax } from './limits.ts';
-import { saveWindowUpdates } from './window-updates.ts';
+import { batchWindowUpdates } from './window-updates.ts';
 
 export interface FrameLinkEvents {
   readonly onFrame: (frame: Uint8Array) => void;
-  /** Once, however the stream ends. */
+  /** Called once, however the stream ends. */
   readonly onClosed: () => void;
 }
 
-/** One stream of frames with one peer: joins what one tick sends, waits when the peer is slow, drops when it stays slow. */
+/**
+ * A stream of frames with one peer. Batches the frames sent in one tick, queues them while the peer is slow, and drops
+ * them when the queue is full.
+ */
 export class FrameLink {
   readonly peer: NodeId;
   readonly connection: Connection;
-  /** When something was last sent, on the clock that nobody sets. */
+  /** The monotonic time of the last send. */
   sentAt = Number.NEGATIVE_INFINITY;
   readonly #stream: Stream;
   readonly #events: FrameLinkEvents;
@@ -29,7 +32,7 @@ export class FrameLink {
     this.connection = connection;
     this.#stream = stream;
     this.#events = events;
-    saveWindowUpdates(stream);
+    batchWindowUpdates(stream);
     const deframer = new Deframer(frameBytesMax, events.onFrame);
     stream.addEventListener('message', (event: StreamMessageEvent) => {
       if (this.#closed) return;
@@ -38,7 +41,8 @@ export class FrameLink {
     stream.addEventListener('drain', () => {
       this.#schedule();
     });
-    // A killed peer's stream closes without any error; half of this stream is of no use to anybody either.
+    // A killed peer's stream closes without an error. A half-closed stream is useless too, so both events close the
+    // link.
     stream.addEventListener('close', () => {
       this.close('closed');
     });
@@ -47,7 +51,7 @@ export class FrameLink {
     });
   }
 
-  /** False when the frame was dropped because the peer is too slow. */
+  /** Returns false if the frame was dropped because the link is closed or the peer is too slow. */
   send(frame: Uint8Array): boolean {
     if (this.#closed || this.#queuedBytes + frame.length + 4 > frameQueueBytesMax) return false;
     this.#queue.push(frameHeader(frame.length), frame);

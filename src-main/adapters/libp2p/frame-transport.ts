@@ -4,29 +4,32 @@ import { compareText, nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { FrameTransport } from '../../ports/transport.ts';
-import { bestOf, peerOf, relayOf } from './connections.ts';
+import { bestConnection, peerOf, relayOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
 import { FrameLink } from './frame-link.ts';
 import { frameBytesMax } from '../../core/machine/limits.ts';
 import { openTimeoutMs } from './limits.ts';
-import { SignsOfLife } from './signs-of-life.ts';
+import { HeartbeatPolicy } from './heartbeat-policy.ts';
 
 const protocol = '/skein/frames/1';
 const reopenDelayMs = 100;
 
-/** A frame without messages: of its format, nothing but the version. Earlier programs read it and find nothing in it. */
-const signOfLife = Uint8Array.of(8, 1);
-const isSignOfLife = (frame: Uint8Array): boolean => frame.length === 2 && frame[0] === 8 && frame[1] === 1;
+/** A frame that holds only the format version and no messages. Earlier versions decode it as an empty frame. */
+const heartbeatFrame = Uint8Array.of(8, 1);
+const isHeartbeat = (frame: Uint8Array): boolean => frame.length === 2 && frame[0] === 8 && frame[1] === 1;
 
-/** Frames over one long-lived stream per pair; the peer with the smaller id opens it, so that there is just one. */
+/**
+ * Sends frames over one long-lived stream per pair of peers. The peer with the smaller id opens it, so that there is
+ * only one.
+ */
 export class Libp2pFrames implements FrameTransport {
   readonly self: NodeId;
-  readonly signs: SignsOfLife;
+  readonly heartbeats: HeartbeatPolicy;
   readonly #logger: Logger;
   readonly #links = new Map<NodeId, FrameLink>();
   readonly #opening = new Set<NodeId>();
   readonly #timers = new Set<NodeJS.Timeout>();
-  #nextSigns: NodeJS.Timeout | null = null;
+  #heartbeatTimer: NodeJS.Timeout | null = null;
   readonly #watchers: ((peer: NodeId, connected: boolean) => void)[] = [];
   #node: SkeinNode | null = null;
   #frameHandler: (from: NodeId, frame: Uint8Array) => void = () => undefined;
@@ -35,13 +38,18 @@ export class Libp2pFrames implements FrameTransport {
 
   constructor(self: NodeId, logger: Logger, isInExchange: (peer: NodeId) => boolean) {
     this.self = self;
-    this.signs = new SignsOfLife({ self, isInExchange, others: () => this.#links.size, now: () => performance.now() });
+    this.heartbeats = new HeartbeatPolicy({
+      self,
+      isInExchange,
+      others: () => this.#links.size,
+      now: () => performance.now(),
+    });
     this.#logger = logger;
   }
 
   send(to: NodeId, frame: Uint8Array): void {
-    const taken = frame.length > 0 && frame.length <= frameBytesMax && this.#links.get(to)?.send(frame) === true;
-    if (!taken) {
+    const isQueued = frame.length > 0 && frame.length <= frameBytesMax && this.#links.get(to)?.send(frame) === true;
+    if (!isQueued) {
       this.counters.framesDropped += 1;
       return;
     }
@@ -62,7 +70,7 @@ export class Libp2pFrames implements FrameTransport {
     return this.#links.get(peer)?.connection;
   }
 
-  /** Whether another connection to the same peer carries the frames. */
+  /** Whether this connection is redundant because another one to the same peer carries the frames. */
   isSpare(connection: Connection): boolean {
     return (this.connectionTo(peerOf(connection)) ?? connection) !== connection;
   }
@@ -75,7 +83,7 @@ export class Libp2pFrames implements FrameTransport {
     this.#peerHandler = handler;
   }
 
-  /** For the adapter's own parts; the port's single handler stays with the runtime. */
+  /** Adds a listener for use inside this adapter. The port's single `onPeer` handler belongs to the runtime. */
   watchPeers(watcher: (peer: NodeId, connected: boolean) => void): void {
     this.#watchers.push(watcher);
   }
@@ -92,33 +100,34 @@ export class Libp2pFrames implements FrameTransport {
     node.addEventListener('connection:open', (event) => {
       this.#open(nodeId(event.detail.remotePeer.toString()));
     });
-    // Attached once for each port that is tried.
-    if (this.#nextSigns !== null) clearTimeout(this.#nextSigns);
-    this.#giveSigns();
+    // `attach` runs once for each port that is tried.
+    if (this.#heartbeatTimer !== null) clearTimeout(this.#heartbeatTimer);
+    this.#sendHeartbeats();
   }
 
   detach(): void {
     this.#node = null;
-    if (this.#nextSigns !== null) clearTimeout(this.#nextSigns);
+    if (this.#heartbeatTimer !== null) clearTimeout(this.#heartbeatTimer);
     for (const timer of this.#timers) clearTimeout(timer);
     this.#timers.clear();
     for (const link of [...this.#links.values()]) link.close('stopping');
   }
 
   /**
-   * Tells those that were told nothing else. All machines do so at the same moments, as far as their clocks agree, so that
-   * one that has nothing else to do is woken once for all of them.
+   * Sends a heartbeat to the peers that were sent nothing else. Heartbeats are aligned to the wall clock on all
+   * machines, so that an idle machine wakes once for all of them.
    */
-  #giveSigns(): void {
-    const { everyMs } = this.signs;
-    for (const link of this.#links.values()) if (this.signs.isOwed(link.peer, link.sentAt)) link.send(signOfLife);
+  #sendHeartbeats(): void {
+    const { everyMs } = this.heartbeats;
+    for (const link of this.#links.values())
+      if (this.heartbeats.isDue(link.peer, link.sentAt)) link.send(heartbeatFrame);
     const waitMs = everyMs - (Date.now() % everyMs);
-    this.#nextSigns = setTimeout(() => this.#giveSigns(), waitMs < everyMs / 4 ? waitMs + everyMs : waitMs);
+    this.#heartbeatTimer = setTimeout(() => this.#sendHeartbeats(), waitMs < everyMs / 4 ? waitMs + everyMs : waitMs);
   }
 
   #accept(stream: Stream, connection: Connection): void {
     const peer = nodeId(connection.remotePeer.toString());
-    // Only the peer with the smaller id opens; anything else would make two streams and lose the order.
+    // Only the peer with the smaller id may open the stream; two streams would break the order of frames.
     if (this.#node === null || compareText(peer, this.self) > 0) {
       stream.abort(new Error('this side opens the frame stream'));
       return;
@@ -128,7 +137,7 @@ export class Libp2pFrames implements FrameTransport {
 
   #open(peer: NodeId): void {
     if (compareText(this.self, peer) > 0 || this.#opening.has(peer)) return;
-    const connection = this.#needingStream(peer);
+    const connection = this.#connectionNeedingStream(peer);
     if (connection === undefined) return;
     this.#opening.add(peer);
     void this.#openStream(peer, connection)
@@ -141,9 +150,9 @@ export class Libp2pFrames implements FrameTransport {
       });
   }
 
-  /** The peer's best connection, if frames have no stream yet or can move there from a relay. */
-  #needingStream(peer: NodeId): Connection | undefined {
-    const best = bestOf(this.#node?.getConnections(peerIdFromString(peer)));
+  /** The peer's best connection, if there is no frame stream yet or the stream can move there from a relay. */
+  #connectionNeedingStream(peer: NodeId): Connection | undefined {
+    const best = bestConnection(this.#node?.getConnections(peerIdFromString(peer)));
     const current = this.connectionTo(peer);
     return current === undefined || (!current.direct && best?.direct === true) ? best : undefined;
   }
@@ -157,9 +166,9 @@ export class Libp2pFrames implements FrameTransport {
     else this.#install(peer, connection, stream);
   }
 
-  /** Tries again only while there is a connection; the dialler makes a new one otherwise. */
+  /** Retries only while a connection exists; otherwise the dialler makes a new one. */
   #openLater(peer: NodeId): void {
-    if (this.#needingStream(peer) === undefined) return;
+    if (this.#connectionNeedingStream(peer) === undefined) return;
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
       this.#open(peer);
@@ -175,7 +184,7 @@ export class Libp2pFrames implements FrameTransport {
     else previous?.close('replaced by a newer stream');
     const link: FrameLink = new FrameLink(peer, connection, stream, {
       onFrame: (frame) => {
-        if (isSignOfLife(frame)) return;
+        if (isHeartbeat(frame)) return;
         this.counters.framesReceived += 1;
         this.counters.bytesReceived += frame.length;
         this.#frameHandler(peer, frame);

@@ -1,7 +1,7 @@
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
-import { bestOf } from './connections.ts';
+import { bestConnection } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
-import { saveWindowUpdates } from './window-updates.ts';
+import { batchWindowUpdates } from './window-updates.ts';
 
 /** Private methods of gossipsub. */
 interface Internals {
@@ -36,8 +36,8 @@ export function keepGossipStreamsOpen(node: SkeinNode): void {
     });
   };
   const reopen = (peer: PeerId): void => {
-    const connection = bestOf(node.getConnections(peer));
-    // Identifying a connection offers it to gossipsub again.
+    const connection = bestConnection(node.getConnections(peer));
+    // Running identify on a connection registers it with gossipsub again.
     if (connection !== undefined) node.services.identify.identify(connection).catch(() => reopenLater(peer));
   };
   node.addEventListener('connection:close', ({ detail }) => reopen(detail.remotePeer));
@@ -57,7 +57,7 @@ export function keepGossipStreamsOpen(node: SkeinNode): void {
     // After a frame with a bad length nothing reads the stream any more, but it is still open.
     if (error.name.startsWith('Invalid')) for (const stream of streamsWith(peer, 'inbound')) stream.abort(error);
     later(() => {
-      // Older versions reopen their stream only in answer to a new one of ours.
+      // Older versions reopen their stream only after we open a new one.
       if (streamsWith(peer, 'inbound').length === 0)
         for (const stream of streamsWith(peer, 'outbound')) stream.abort(error);
     });
@@ -66,6 +66,6 @@ export function keepGossipStreamsOpen(node: SkeinNode): void {
   // Subscriptions are the first thing that a peer sends on a new stream.
   node.services.pubsub.addEventListener('subscription-change', ({ detail: { peerId } }) => {
     for (const stream of [...streamsWith(peerId, 'inbound'), ...streamsWith(peerId, 'outbound')])
-      saveWindowUpdates(stream);
+      batchWindowUpdates(stream);
   });
 }

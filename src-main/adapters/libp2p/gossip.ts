@@ -30,7 +30,7 @@ export class Libp2pGossip implements Broadcast {
     this.#allowed = new Set(options.topics);
   }
 
-  /** Topics as they are on the wire; asked for once, when the node is made. */
+  /** The topic names with the swarm's prefix. Read once, when the libp2p node is created. */
   topics(): readonly string[] {
     return [...this.#allowed].map((topic) => this.#prefix + topic);
   }
@@ -44,7 +44,7 @@ export class Libp2pGossip implements Broadcast {
     });
   }
 
-  /** Before `start` for topics that were not listed in the options. */
+  /** A topic that was not listed in the options must be subscribed to before `start`. */
   subscribe(topic: string, handler: GossipHandler): void {
     this.#allowed.add(topic);
     this.#handlers.set(topic, [...(this.#handlers.get(topic) ?? []), handler]);

@@ -9,18 +9,18 @@ import { nodeId } from '../../../shared/domain/ids.ts';
 import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
 import { keyFile, type Signer } from '../../swarm/signature.ts';
 
-/** This machine: its key, and the id that follows from it. */
+/** This machine's private key and the node id derived from it. */
 export interface Identity extends Signer {
   readonly privateKey: Ed25519PrivateKey;
 }
 
 const keyFileBytesMax = 1_024;
-/** The fixed beginning of an Ed25519 private key in PKCS #8 (RFC 8410 §7). */
+/** The fixed prefix of an Ed25519 private key in PKCS #8 (RFC 8410 §7). */
 const pkcs8Prefix = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /**
- * The machine's identity, made on first use. Fails with `corrupt` when the file is damaged: making a new key silently
- * would turn the machine into a stranger.
+ * Loads the machine's identity, creating it on first use. Fails with `corrupt` if the file is damaged, because silently
+ * generating a new key would cost the machine its membership.
  */
 export async function openIdentity(home: string): Promise<Result<Identity>> {
   const path = join(home, keyFile);
@@ -32,7 +32,7 @@ export async function openIdentity(home: string): Promise<Result<Identity>> {
   return written.ok ? ok(identityOf(privateKey)) : written;
 }
 
-/** An identity that lives only in memory. */
+/** Creates an identity that is not stored on disk. */
 export const createIdentity = async (): Promise<Identity> => identityOf(await generateKeyPair('Ed25519'));
 
 function parseKey(path: string, bytes: Uint8Array): Result<Identity> {

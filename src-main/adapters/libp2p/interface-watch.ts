@@ -9,19 +9,19 @@ export interface InterfacePoll {
   readonly lost: readonly string[];
 }
 
-/** Node has no event for interface changes. This interval is part of the time to reconnect. */
+/** Node has no event for interface changes, so they are polled. This interval adds to the time to reconnect. */
 const pollMs = 1_000;
 
 const watchers = new Set<(poll: InterfacePoll) => void>();
 let timer: NodeJS.Timeout | undefined;
 let previous: readonly string[] = [];
 
-const addressesIn = (interfaces: Interfaces): readonly string[] =>
+const listAddresses = (interfaces: Interfaces): readonly string[] =>
   Object.values(interfaces).flatMap((list = []) => list.map(({ address }) => address));
 
 function poll(): void {
   const interfaces = networkInterfaces();
-  const current = addressesIn(interfaces);
+  const current = listAddresses(interfaces);
   const gained = current.filter((address) => !previous.includes(address));
   const lost = previous.filter((address) => !current.includes(address));
   previous = current;
@@ -31,7 +31,7 @@ function poll(): void {
 /** Calls `watcher` every second; all watchers share one timer. Returns a function that unsubscribes. */
 export function watchInterfaces(watcher: (poll: InterfacePoll) => void): () => void {
   if (watchers.size === 0) {
-    previous = addressesIn(networkInterfaces());
+    previous = listAddresses(networkInterfaces());
     timer = setInterval(poll, pollMs).unref();
   }
   watchers.add(watcher);

@@ -6,30 +6,30 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime } from '../../../shared/domain/ids.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
-import { invitationAddressesMax } from '../../swarm/address-bytes.ts';
+import { invitationAddressesMax } from '../../swarm/address-codec.ts';
 import { formatInvitation } from '../../swarm/invitation.ts';
 import type { Invitation } from '../../swarm/invitation.ts';
 import { OpenInvitation } from '../../swarm/open-invitation.ts';
-import { endpointOf, isLinkLocal6 } from './endpoint.ts';
-import { letIn } from './letting-in.ts';
-import type { Doorkeeper } from './letting-in.ts';
+import { parseMultiaddr, isLinkLocal6 } from './endpoint.ts';
+import { admitJoiner } from './pairing-admission.ts';
+import type { AdmissionContext } from './pairing-admission.ts';
 import { outwardAddresses, startOnFirstFree, withFallback } from './listening.ts';
 import { usableLinks } from './local-addresses.ts';
 import { PairingChannel } from './pairing-channel.ts';
-import type { NetworkCable } from './network-cable.ts';
+import type { SimulatedCable } from './simulated-cable.ts';
 import { createPairingNode, pairingProtocol } from './pairing-node.ts';
 
-export interface InviterOptions extends Doorkeeper {
+export interface InviterOptions extends AdmissionContext {
   /** Default: all addresses. */
   readonly listenHost?: string;
-  readonly cable?: NetworkCable;
+  readonly cable?: SimulatedCable;
 }
 
-export interface InvitationWish {
+export interface InvitationSettings {
   readonly role: Role;
   readonly ttlMs: number;
   readonly autoApprove?: boolean;
-  /** How many may come with it; one unless told otherwise. */
+  /** How many machines may join with the invitation. Default: one. */
   readonly machines?: number;
 }
 
@@ -38,27 +38,27 @@ export interface IssuedInvitation {
   readonly link: string;
   readonly invitation: Invitation;
   readonly machines: number;
-  /** Machines that somebody has decided about. */
+  /** How many machines have been admitted or denied. */
   readonly used: number;
 }
 
 export interface Inviter {
   /** Opens one invitation. Fails with `not-authorised`, `limit-reached` or `internal`. */
-  open(wish: InvitationWish): Promise<Result<IssuedInvitation>>;
-  /** Those whose time is not over, used ones too; the oldest first. */
+  open(settings: InvitationSettings): Promise<Result<IssuedInvitation>>;
+  /** The unexpired invitations, including used ones, oldest first. */
   list(): readonly IssuedInvitation[];
-  /** Nobody gets in with it any more, nor who waits for an answer. False when there is no such invitation. */
+  /** Revokes an invitation, also for joiners that are awaiting approval. Returns false if there is no such invitation. */
   withdraw(id: string): boolean;
   close(): Promise<void>;
 }
 
 const invitationsOpenMax = 8;
-/** With those that are over and still say so. */
-const invitationsKeptMax = 16;
-/** Conversations at once beyond the machines that an invitation is for. */
-const conversationsSpare = 3;
-/** How long an invitation whose time is over still answers that it is, rather than not at all. */
-const farewellMs = 60_000;
+/** Includes finished invitations that still listen in order to refuse joiners. */
+const invitationsRetainedMax = 16;
+/** Concurrent pairings allowed beyond the number of machines that an invitation is for. */
+const extraPairingsMax = 3;
+/** How long an expired or withdrawn invitation keeps listening, so that joiners get a reason rather than no answer. */
+const lingerMs = 60_000;
 
 export const createInviter = (options: InviterOptions): Inviter => new Libp2pInviter(options);
 
@@ -70,7 +70,7 @@ class Libp2pInviter implements Inviter {
     this.#options = options;
   }
 
-  async open(wish: InvitationWish): Promise<Result<IssuedInvitation>> {
+  async open(settings: InvitationSettings): Promise<Result<IssuedInvitation>> {
     const { identity, membership } = this.#options;
     if (membership.member(identity.id)?.role !== 'admin') {
       return fail(
@@ -87,16 +87,16 @@ class Libp2pInviter implements Inviter {
         'Take one back, or wait until one is used or expires.',
       );
     }
-    // Frees a port that firewall rules cover; an invitation that is over only listens to say so.
+    // Free a port that firewall rules cover, by closing a finished invitation that only listens to refuse joiners.
     const ports = withFallback(this.#options.listenHost, defaultPorts.invitation).filter((port) => port !== 0);
     const onFixedPort = [...this.#sessions].filter(({ port }) => ports.includes(port));
     const evicted =
       onFixedPort.length === ports.length ? onFixedPort.find(({ isOver, isBusy }) => isOver && !isBusy) : undefined;
-    const closing = (evicted ?? (this.#sessions.size >= invitationsKeptMax ? over[0] : undefined))?.close();
+    const closing = (evicted ?? (this.#sessions.size >= invitationsRetainedMax ? over[0] : undefined))?.close();
     const session = new InvitationSession(this.#options, () => this.#sessions.delete(session));
     this.#sessions.add(session);
     await closing;
-    const opened = await session.open(wish);
+    const opened = await session.open(settings);
     if (!opened.ok) this.#sessions.delete(session);
     return opened;
   }
@@ -125,7 +125,7 @@ class InvitationSession {
   #node: Libp2p | null = null;
   #invitation: OpenInvitation | null = null;
   #autoApprove = false;
-  #conversations = 0;
+  #activePairings = 0;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: InviterOptions, onClosed: () => void) {
@@ -138,14 +138,14 @@ class InvitationSession {
   }
 
   get isBusy(): boolean {
-    return this.#conversations > 0;
+    return this.#activePairings > 0;
   }
 
   get port(): number {
-    return endpointOf(this.#invitation?.invitation.addresses[0] ?? '')?.port ?? 0;
+    return parseMultiaddr(this.#invitation?.invitation.addresses[0] ?? '')?.port ?? 0;
   }
 
-  /** Null when nothing came of it in time, or it was taken back. */
+  /** Null if the invitation has expired or was withdrawn. */
   get issued(): IssuedInvitation | null {
     const open = this.#invitation;
     if (open === null || this.#now() >= open.invitation.expiresAt) return null;
@@ -154,17 +154,17 @@ class InvitationSession {
     return { id: this.#id, link: formatInvitation(invitation), invitation, machines, used };
   }
 
-  async open(wish: InvitationWish): Promise<Result<IssuedInvitation>> {
+  async open(settings: InvitationSettings): Promise<Result<IssuedInvitation>> {
     const { identity, membership, listenHost, cable } = this.#options;
-    const { machines = 1 } = wish;
-    this.#autoApprove = wish.autoApprove ?? false;
+    const { machines = 1 } = settings;
+    this.#autoApprove = settings.autoApprove ?? false;
     const ports = withFallback(listenHost, defaultPorts.invitation);
     const started = await startOnFirstFree(listenHost, ports, async (listen) => {
       const node = await createPairingNode(identity, { listen, machines, cable });
       this.#node = node;
       await node.handle(
         pairingProtocol,
-        (stream, connection) => this.#greet(nodeId(connection.remotePeer.toString()), stream),
+        (stream, connection) => this.#handleJoiner(nodeId(connection.remotePeer.toString()), stream),
         { maxInboundStreams: 2 },
       );
       return node;
@@ -176,18 +176,18 @@ class InvitationSession {
       inviter: identity.id,
       addresses,
       secret: randomBytes(16).toString('hex'),
-      role: wish.role,
-      expiresAt: wallTime(this.#now() + wish.ttlMs),
+      role: settings.role,
+      expiresAt: wallTime(this.#now() + settings.ttlMs),
     };
     this.#invitation = new OpenInvitation(invitation, machines);
-    this.#closeLater(wish.ttlMs + farewellMs);
+    this.#closeLater(settings.ttlMs + lingerMs);
     return ok({ id: this.#id, link: formatInvitation(invitation), invitation, machines, used: 0 });
   }
 
   withdraw(): void {
     this.#invitation?.withdraw();
     this.#ended.abort();
-    this.#closeLater(farewellMs);
+    this.#closeLater(lingerMs);
   }
 
   async close(): Promise<void> {
@@ -205,15 +205,15 @@ class InvitationSession {
     this.#timer.unref();
   }
 
-  async #greet(joiner: NodeId, stream: Stream): Promise<void> {
+  async #handleJoiner(joiner: NodeId, stream: Stream): Promise<void> {
     const channel = new PairingChannel(joiner, stream);
-    if (this.#invitation === null || this.#conversations >= this.#invitation.machines + conversationsSpare) {
+    if (this.#invitation === null || this.#activePairings >= this.#invitation.machines + extraPairingsMax) {
       channel.close('busy');
       return;
     }
-    this.#conversations += 1;
+    this.#activePairings += 1;
     try {
-      const outcome = await letIn(channel, this.#options, {
+      const outcome = await admitJoiner(channel, this.#options, {
         invitation: this.#invitation,
         autoApprove: this.#autoApprove,
         bothAgree: false,
@@ -225,7 +225,7 @@ class InvitationSession {
       this.#options.logger.debug('pairing ended early', { joiner, cause: String(cause) });
       channel.close('pairing ended');
     } finally {
-      this.#conversations -= 1;
+      this.#activePairings -= 1;
     }
   }
 
@@ -237,8 +237,8 @@ class InvitationSession {
 /** Each IPv6 address adds 28 characters to a link, so a link-local one is left out if its interface has a better one. */
 function invitationAddresses(node: Libp2p): readonly string[] {
   const best = usableLinks().map(({ address }) => address);
-  const isWorthIt = (host = ''): boolean => !isLinkLocal6(host) || best.includes(host);
+  const isUseful = (host = ''): boolean => !isLinkLocal6(host) || best.includes(host);
   return outwardAddresses(node)
-    .filter((address, index) => index === 0 || isWorthIt(endpointOf(address)?.host))
+    .filter((address, index) => index === 0 || isUseful(parseMultiaddr(address)?.host))
     .slice(0, invitationAddressesMax);
 }

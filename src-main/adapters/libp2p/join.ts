@@ -6,20 +6,20 @@ import { swarmId } from '../../../shared/domain/ids.ts';
 import type { SwarmId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { parseInvitation } from '../../swarm/invitation.ts';
-import type { InvitationLink } from '../../swarm/link-text.ts';
+import type { InvitationLink } from '../../swarm/invitation-link-codec.ts';
 import { decodeMembership } from '../../swarm/membership-set.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import {
   commitmentTo,
   comparisonWords,
   freshNonce,
-  olderSideCaution,
+  legacyPeerCaution,
   pairingHelloBytesMax,
   pairingMessageBytesMax,
-  proofOf,
+  computePairingProof,
   proofsMatch,
-} from '../../swarm/pairing.ts';
-import type { Comparison, PairingMessage, Transcript } from '../../swarm/pairing.ts';
+} from '../../swarm/pairing-protocol.ts';
+import type { WordComparison, PairingMessage, Transcript } from '../../swarm/pairing-protocol.ts';
 import type { Identity } from './identity.ts';
 import { addressDialTimeoutMs } from './limits.ts';
 import { localNetworkHint } from './local-network-hint.ts';
@@ -29,20 +29,23 @@ import { acceptsTcp, dialErrors, dialInParallel } from './parallel-dial.ts';
 
 export interface JoinOptions {
   readonly identity: Identity;
-  /** What people will call this machine. */
+  /** This machine's display name. */
   readonly name: string;
-  /** For the inviter's screen, such as `linux x64`. */
+  /** The platform to show on the inviter's screen, such as `linux x64`. */
   readonly os: string;
-  /** What to compare, as soon as it is known; the inviter may still be thinking. */
-  readonly onWords?: (shown: Comparison) => void;
-  /** Where no secret vouches for the inviter: whether the person here says, too, that the words are the same. */
-  readonly agree?: (shown: Comparison, left: AbortSignal) => Promise<boolean>;
+  /** Called with the verification words as soon as they are known, possibly before the inviter has decided. */
+  readonly onWords?: (comparison: WordComparison) => void;
+  /**
+   * Asks the local user to confirm that the verification words match. Used when no shared secret authenticates the
+   * inviter.
+   */
+  readonly agree?: (comparison: WordComparison, disconnected: AbortSignal) => Promise<boolean>;
   readonly signal?: AbortSignal;
   readonly now?: () => WallTime;
 }
 
-/** What the joiner takes away: a verified set, and addresses to begin with. Nothing is written to disk here. */
-export interface Joined {
+/** The outcome of joining: a verified membership set and initial addresses. The caller must store them. */
+export interface JoinedSwarm {
   readonly membership: MembershipSet;
   readonly addresses: readonly string[];
   readonly role: Role;
@@ -51,15 +54,15 @@ export interface Joined {
 
 const answerTimeoutMs = 15_000;
 const triesMax = 5;
-const tryAgainMs = 500;
-/** The longest an invitation can live, so the longest a person can take. */
+const retryMs = 500;
+/** How long to wait for the inviter's decision: the maximum lifetime of an invitation. */
 const decisionTimeoutMs = 86_400_000;
 
 /**
- * Asks to be let in with a link. Fails with `invitation-malformed`, `-expired`, `-used`, `-wrong-secret`, `-foreign`,
- * `-denied`, `peer-unreachable`, `timed-out` or `cancelled`. Never throws.
+ * Joins a swarm with an invitation link. Fails with `invitation-malformed`, `-expired`, `-used`, `-wrong-secret`,
+ * `-foreign`, `-denied`, `peer-unreachable`, `timed-out` or `cancelled`. Never throws.
  */
-export async function joinWithLink(link: string, options: JoinOptions): Promise<Result<Joined>> {
+export async function joinWithLink(link: string, options: JoinOptions): Promise<Result<JoinedSwarm>> {
   const parsed = parseInvitation(link);
   if (!parsed.ok) return parsed;
   const invitation = parsed.value;
@@ -74,9 +77,9 @@ export async function joinWithLink(link: string, options: JoinOptions): Promise<
   try {
     await node.start();
     const channel = await dial(node, invitation, options);
-    const joined = channel.ok ? await askIn(channel.value, invitation, options) : channel;
-    // An expired link leads nowhere, or to a newer invitation on the same port. The clock is consulted only now, because
-    // the inviter's is the one that counts.
+    const joined = channel.ok ? await requestAdmission(channel.value, invitation, options) : channel;
+    // An expired link reaches nothing, or a newer invitation on the same port. The local clock is checked only after a
+    // failure, because the inviter's clock is authoritative.
     const mayBeStale =
       !joined.ok && joined.failure.code === (channel.ok ? 'invitation-wrong-secret' : 'peer-unreachable');
     return mayBeStale && (options.now?.() ?? Date.now()) >= invitation.expiresAt
@@ -91,8 +94,15 @@ export async function joinWithLink(link: string, options: JoinOptions): Promise<
   }
 }
 
-/** An inviter that listens but does not finish the handshake is busy, as with a whole room that joins: it is tried again. */
-async function reach(node: Libp2p, invitation: InvitationLink, cancelled: AbortSignal | undefined): Promise<Stream> {
+/**
+ * Retries if the inviter accepts TCP but does not finish the handshake, which means that it is busy, as when many
+ * machines join at once.
+ */
+async function openPairingStream(
+  node: Libp2p,
+  invitation: InvitationLink,
+  cancelled: AbortSignal | undefined,
+): Promise<Stream> {
   const { inviter, addresses, swarm } = invitation;
   const protocols = [pairingProtocol, ...(swarm === undefined ? [] : [olderPairingProtocol])];
   const within = (ms: number): AbortSignal =>
@@ -105,7 +115,7 @@ async function reach(node: Libp2p, invitation: InvitationLink, cancelled: AbortS
     } catch (cause) {
       if (tries === triesMax || isOtherPeer(cause)) throw cause;
       if (!(await acceptsTcp(addresses, within(addressDialTimeoutMs)))) throw cause;
-      await sleep(tryAgainMs, undefined, { signal: cancelled });
+      await sleep(retryMs, undefined, { signal: cancelled });
     }
   }
 }
@@ -113,7 +123,7 @@ async function reach(node: Libp2p, invitation: InvitationLink, cancelled: AbortS
 async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptions): Promise<Result<PairingChannel>> {
   const { inviter, addresses } = invitation;
   try {
-    const channel = new PairingChannel(inviter, await reach(node, invitation, options.signal));
+    const channel = new PairingChannel(inviter, await openPairingStream(node, invitation, options.signal));
     options.signal?.addEventListener(
       'abort',
       () => {
@@ -139,41 +149,41 @@ async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptio
   }
 }
 
-/** The joining side of one conversation, from its `hello` on. */
-export async function askIn(
+/** Runs the joiner's side of the pairing protocol, starting with `hello`. */
+export async function requestAdmission(
   channel: PairingChannel,
   invitation: Pick<InvitationLink, 'swarm' | 'inviter' | 'secret'>,
   options: JoinOptions,
-): Promise<Result<Joined>> {
+): Promise<Result<JoinedSwarm>> {
   const { inviter, secret } = invitation;
   const { commits } = channel;
   const { name, os, identity } = options;
   const joinerNonce = freshNonce();
   await channel.send({ type: 'hello', swarm: invitation.swarm, name, os, ...(commits ? {} : { nonce: joinerNonce }) });
   const first = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs });
-  const inviterNonce = inviterPartIn(first, commits);
-  const swarm = invitation.swarm ?? swarmIn(first);
+  const inviterNonce = readInviterNonce(first, commits);
+  const swarm = invitation.swarm ?? readSwarmId(first);
   if (inviterNonce === null || swarm === null) return refusalOf(first);
   const transcript: Transcript = { swarm, inviter, joiner: identity.id, inviterNonce, joinerNonce };
-  const proof = proofOf(secret, 'joiner', transcript);
+  const proof = computePairingProof(secret, 'joiner', transcript);
   await channel.send({ type: 'proof', proof, ...(commits ? { nonce: joinerNonce } : {}) });
-  const compared = await compare(channel, secret, transcript);
+  const compared = await deriveComparison(channel, secret, transcript);
   if (!compared.ok) return compared;
   options.onWords?.(compared.value);
   const answered = channel.receive({ bytesMax: pairingMessageBytesMax, timeoutMs: decisionTimeoutMs });
   if (options.agree !== undefined) {
-    const left = new AbortController();
-    void answered.catch(() => undefined).finally(() => left.abort());
-    const agrees = await options.agree(compared.value, left.signal);
+    const disconnected = new AbortController();
+    void answered.catch(() => undefined).finally(() => disconnected.abort());
+    const agrees = await options.agree(compared.value, disconnected.signal);
     if (agrees) await channel.send({ type: 'agreed' });
-    else if (!left.signal.aborted) {
+    else if (!disconnected.signal.aborted) {
       channel.close('the person said no');
       return fail('cancelled', 'This machine did not join: somebody here said no.');
     }
   }
   const answer = await answered;
   if (answer.type !== 'admitted') return refusalOf(answer);
-  if (!proofsMatch(answer.proof, proofOf(secret, 'inviter', transcript)))
+  if (!proofsMatch(answer.proof, computePairingProof(secret, 'inviter', transcript)))
     return foreign('The inviting machine does not know the secret of the invitation.');
   const decoded = decodeMembership(answer.membership);
   if (!decoded.ok) return decoded;
@@ -184,18 +194,25 @@ export async function askIn(
   return ok({ membership, addresses: answer.addresses, role: member.role, words: compared.value.words });
 }
 
-function inviterPartIn(message: PairingMessage, commits: boolean): string | null {
+function readInviterNonce(message: PairingMessage, commits: boolean): string | null {
   if (commits) return message.type === 'commitment' ? message.commitment : null;
   return message.type === 'challenge' ? message.nonce : null;
 }
 
-/** Told before the joiner has shown anything, so that nobody can choose it by what the words will be. */
-const swarmIn = (message: PairingMessage): SwarmId | null =>
+/**
+ * The inviter names the swarm before the joiner reveals its nonce, so it cannot pick an id that yields particular
+ * verification words.
+ */
+const readSwarmId = (message: PairingMessage): SwarmId | null =>
   message.type === 'commitment' && message.swarm !== undefined ? swarmId(message.swarm) : null;
 
-/** What the person is to compare, once the inviter has shown that it kept to its part. */
-async function compare(channel: PairingChannel, secret: string, transcript: Transcript): Promise<Result<Comparison>> {
-  if (!channel.commits) return ok({ words: comparisonWords(secret, transcript), caution: olderSideCaution });
+/** Computes the verification words, after checking the inviter's revealed nonce against its commitment. */
+async function deriveComparison(
+  channel: PairingChannel,
+  secret: string,
+  transcript: Transcript,
+): Promise<Result<WordComparison>> {
+  if (!channel.commits) return ok({ words: comparisonWords(secret, transcript), caution: legacyPeerCaution });
   const reveal = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs });
   if (reveal.type !== 'reveal') return refusalOf(reveal);
   if (commitmentTo(reveal.nonce) !== transcript.inviterNonce)
@@ -211,7 +228,7 @@ const refusalOf = (message: PairingMessage): Result<never> =>
 const foreign = (message: string): Result<never> =>
   fail('invitation-foreign', message, 'Do not join; ask for a new invitation.');
 
-/** The handshake says whose key answered; the library wraps that once per address. */
+/** Whether the handshake found a different peer id than expected. libp2p wraps that error once per address. */
 const isOtherPeer = (cause: unknown): boolean =>
   dialErrors(cause).some(
     ({ name, message }) => name === 'UnexpectedPeerError' || /unexpected peer|does not match/i.test(message),

@@ -9,27 +9,33 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { SkeinNode } from './create-node.ts';
-import type { ClosestPeer, HashTable } from './facade.ts';
+import type { ClosestPeer, SwarmDht } from './network-types.ts';
 import type { Identity } from './identity.ts';
-import { LookupSteps } from './lookup-steps.ts';
+import { DhtLookupTrace } from './dht-lookup-trace.ts';
 import { hashTableRecordBytesMax, hashTableTimeoutMs } from './limits.ts';
-import { RecordStore } from './record-store.ts';
-import { keyBytes, parseRecord, recordNamespace, signRecord, type TableRecord } from './table-records.ts';
+import { DhtRecordStore } from './dht-record-store.ts';
+import {
+  dhtRecordKey,
+  parseDhtRecord,
+  dhtRecordNamespace,
+  signDhtRecord,
+  type SignedDhtRecord,
+} from './dht-record-format.ts';
 
-/** The library has it, and leaves it out of its types. */
+/** kad-dht has this property but omits it from its types. */
 interface WithRoutingTable {
   readonly routingTable: { closestPeers(kademliaId: Uint8Array): readonly PeerId[] };
 }
 
 /** A peer that has just connected is not in the routing table yet, and kad-dht gives a busy one only a second to answer. */
 const putAttemptsMax = 3;
-const putAgainMs = 300;
+const putRetryMs = 300;
 const closestMax = 20;
-/** Of the tables of multiformats: bytes as they are, and SHA-256. */
+/** The multicodec codes for raw bytes and SHA-256. */
 const rawCodec = 0x55;
 const sha256Code = 0x12;
 
-export interface HashTableOptions {
+export interface DhtOptions {
   readonly isMember: (id: NodeId) => boolean;
   /** Whether a machine's role lets it publish. */
   readonly mayPublish: (id: NodeId) => boolean;
@@ -37,16 +43,16 @@ export interface HashTableOptions {
   readonly isAlone: () => boolean;
 }
 
-/** Kademlia among the members. */
-export class Libp2pHashTable implements HashTable {
-  readonly records = new RecordStore();
+/** The swarm's Kademlia DHT, restricted to members. */
+export class Libp2pDht implements SwarmDht {
+  readonly records = new DhtRecordStore();
   readonly #identity: Identity;
   readonly #isMember: (id: NodeId) => boolean;
   readonly #mayPublish: (id: NodeId) => boolean;
   readonly #isAlone: () => boolean;
   #node: SkeinNode | null = null;
 
-  constructor(identity: Identity, { isMember, mayPublish, isAlone }: HashTableOptions) {
+  constructor(identity: Identity, { isMember, mayPublish, isAlone }: DhtOptions) {
     this.#identity = identity;
     this.#isMember = isMember;
     this.#mayPublish = mayPublish;
@@ -54,18 +60,18 @@ export class Libp2pHashTable implements HashTable {
   }
 
   readonly validators = {
-    [recordNamespace]: (key: Uint8Array, value: Uint8Array): void => {
-      const record = parseRecord(key, value);
+    [dhtRecordNamespace]: (key: Uint8Array, value: Uint8Array): void => {
+      const record = parseDhtRecord(key, value);
       if (record === null || !this.#mayPublish(record.owner)) throw new Error('not a record signed by its owner');
     },
-    // The library would keep them for anybody; ids of machines hold their keys.
+    // kad-dht would store public keys for any peer. They are not needed, because node ids contain their keys.
     pk: (): void => {
       throw new Error('no public keys are kept');
     },
   };
 
   readonly selectors = {
-    [recordNamespace]: newestOf,
+    [dhtRecordNamespace]: selectNewest,
   };
 
   attach(node: SkeinNode): void {
@@ -77,14 +83,14 @@ export class Libp2pHashTable implements HashTable {
   }
 
   keyOf(owner: NodeId, name: string): Uint8Array {
-    return keyBytes(owner, name);
+    return dhtRecordKey(owner, name);
   }
 
   contentKeyOf(content: ContentHash): Uint8Array {
     return contentKey(content).multihash.bytes;
   }
 
-  known(): readonly ClosestPeer[] {
+  routingTablePeers(): readonly ClosestPeer[] {
     const own = kademliaIdOf(this.#identity.id);
     const dht = this.#node?.services.dht as unknown as WithRoutingTable | undefined;
     const peers = dht?.routingTable.closestPeers(own) ?? [];
@@ -94,20 +100,20 @@ export class Libp2pHashTable implements HashTable {
     );
   }
 
-  async closestPeers(key: Uint8Array): ReturnType<HashTable['closestPeers']> {
+  async closestPeers(key: Uint8Array): ReturnType<SwarmDht['closestPeers']> {
     const target = sha256(key);
-    const steps = new LookupSteps();
+    const steps = new DhtLookupTrace();
     const found = new Set<NodeId>([this.#identity.id]);
     if (this.#node !== null) {
       for (const peer of this.#node.getPeers()) found.add(nodeId(peer.toString()));
       try {
         const signal = AbortSignal.timeout(hashTableTimeoutMs);
         for await (const event of this.#node.services.dht.getClosestPeers(key, { signal })) {
-          steps.note(event);
+          steps.record(event);
           if (event.name === 'FINAL_PEER') found.add(nodeId(event.peer.id.toString()));
         }
       } catch (cause) {
-        // A query that runs out of time still leaves what it found, and the connected members are a good answer.
+        // After a timeout, the peers found so far and the connected members are still a good answer.
         if (found.size === 0) throw cause;
       }
     }
@@ -126,7 +132,7 @@ export class Libp2pHashTable implements HashTable {
   async put(name: string, value: Uint8Array | null, sequence: number): Promise<Result<null>> {
     const node = this.#node;
     if (node === null) return fail('not-running', 'The network is not running.');
-    const bytes = signRecord(this.#identity, { name, sequence, value });
+    const bytes = signDhtRecord(this.#identity, { name, sequence, value });
     if (bytes.length > hashTableRecordBytesMax)
       return fail('limit-reached', `A signed record has at most ${String(hashTableRecordBytesMax)} bytes.`);
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
@@ -134,12 +140,12 @@ export class Libp2pHashTable implements HashTable {
     try {
       for (let attempt = 1; attempt <= putAttemptsMax; attempt++) {
         // kad-dht reports a peer's refusal as an event, and ends normally even if all of them refused.
-        for await (const event of node.services.dht.put(keyBytes(this.#identity.id, name), bytes, { signal }))
+        for await (const event of node.services.dht.put(dhtRecordKey(this.#identity.id, name), bytes, { signal }))
           isStored ||= event.name === 'PEER_RESPONSE' && event.record !== undefined && bytes.equals(event.record.value);
         if (isStored || this.#isAlone()) return ok(null);
         if (node.getPeers().length === 0)
           return fail('peer-unreachable', `No other machine has stored “${name}”: none is connected.`);
-        if (attempt < putAttemptsMax) await pause(putAgainMs, null, { signal });
+        if (attempt < putAttemptsMax) await pause(putRetryMs, null, { signal });
       }
     } catch (cause) {
       if (isStored) return ok(null);
@@ -150,14 +156,14 @@ export class Libp2pHashTable implements HashTable {
 
   async get(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>> {
     if (this.#node === null) return fail('not-running', 'The network is not running.');
-    const key = keyBytes(owner, name);
-    let newest: TableRecord | null = this.#mayPublish(owner) ? (this.records.get(owner, name) ?? null) : null;
+    const key = dhtRecordKey(owner, name);
+    let newest: SignedDhtRecord | null = this.#mayPublish(owner) ? (this.records.get(owner, name) ?? null) : null;
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
     try {
-      // Not the final VALUE event: kad-dht throws before it if one peer refuses to be updated.
+      // Read the responses, not the final VALUE event: kad-dht throws before that event if one peer refuses an update.
       for await (const event of this.#node.services.dht.get(key, { signal })) {
         if (event.name !== 'PEER_RESPONSE' || event.record === undefined) continue;
-        const record = parseRecord(key, event.record.value);
+        const record = parseDhtRecord(key, event.record.value);
         if (record !== null && record.sequence >= (newest?.sequence ?? 0)) newest = record;
       }
     } catch (cause) {
@@ -180,7 +186,7 @@ export class Libp2pHashTable implements HashTable {
     } catch (cause) {
       return fail('timed-out', `Nobody was told of content ${content}: ${reasonOf(cause)}.`);
     } finally {
-      // The library would renew it for ever, also for a content that has gone.
+      // kad-dht would otherwise reprovide the blob forever, even after it is evicted.
       await dht.cancelReprovide(key);
     }
   }
@@ -192,25 +198,25 @@ export class Libp2pHashTable implements HashTable {
       for await (const event of this.#node?.services.dht.findProviders(contentKey(content), { signal }) ?? [])
         if (event.name === 'PROVIDER') for (const { id } of event.providers) found.add(nodeId(id.toString()));
     } catch {
-      // Whoever was found before the time was up may do.
+      // On a timeout, use the providers found so far.
     }
     found.delete(this.#identity.id);
     return [...found].filter(this.#isMember);
   }
 }
 
-function newestOf(key: Uint8Array, values: readonly Uint8Array[]): number {
-  const sequences = values.map((value) => parseRecord(key, value)?.sequence ?? -1);
+function selectNewest(key: Uint8Array, values: readonly Uint8Array[]): number {
+  const sequences = values.map((value) => parseDhtRecord(key, value)?.sequence ?? -1);
   return Math.max(0, sequences.indexOf(Math.max(...sequences)));
 }
 
-/** The table takes the name of any content for a SHA-256: nobody checks it there. */
+/** Labels every blob hash as SHA-256, whatever its algorithm; the DHT does not verify it. */
 const contentKey = (content: ContentHash): CID =>
   CID.createV1(rawCodec, createDigest(sha256Code, Buffer.from(content, 'hex')));
 
 const sha256 = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest();
 
-/** Where a peer stands in the key space: the hash of its id's multihash (libp2p Kademlia specification, "Distance"). */
+/** A peer's position in the key space: the hash of its id's multihash (libp2p Kademlia specification, "Distance"). */
 const kademliaIdOf = (id: NodeId): Buffer => sha256(peerIdFromString(id).toMultihash().bytes);
 
 const xor = (left: Buffer, right: Buffer): Buffer => Buffer.from(left.map((byte, index) => byte ^ (right[index] ?? 0)));

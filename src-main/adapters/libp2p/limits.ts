@@ -1,60 +1,63 @@
-/** Bounds and times of the network, each with its reason. */
+/** Limits and timeouts of the network. */
 import { frameBytesMax } from '../../core/machine/limits.ts';
 
-/** Frames waiting for one slow peer. Past it frames are dropped, which every protocol above survives. */
+/** The send queue's limit for one slow peer. Further frames are dropped, which all higher protocols tolerate. */
 export const frameQueueBytesMax = frameBytesMax + 8 * 1_024 * 1_024;
 /** Small frames are joined up to about this size before they are sent. */
 export const frameBatchBytes = 256 * 1_024;
 
 /** Larger chunks gain nothing over TCP and make streams wait for each other. */
 export const chunkBytesMax = 64 * 1_024;
-/** A stream stops reading above the first and goes on below the second. */
+/** A stream pauses above `readBufferBytesMax` and resumes below `readBufferBytesLow`. */
 export const readBufferBytesMax = 512 * 1_024;
 export const readBufferBytesLow = 128 * 1_024;
-/** Above this window, bytes already on their way overrun the 4 MiB buffer of a paused stream, which is then reset. */
+/** With a larger window, bytes in flight overrun the 4 MiB buffer of a paused stream, which is then reset. */
 export const streamWindowBytesMax = 1_024 * 1_024;
-/** Exchanges open at once per connection; the library's 32 would reset a busy submitter's streams silently. */
-export const exchangesPerPeerMax = 256;
+/** Concurrent byte streams per connection. libp2p's default of 32 would silently reset a busy submitter's streams. */
+export const byteStreamsPerPeerMax = 256;
 export const serviceNameBytesMax = 64;
 export const openTimeoutMs = 10_000;
-/** A writer that makes no progress for this long faces a dead or stuck reader. */
+/** If a write makes no progress for this long, the reader is assumed dead or stuck. */
 export const writeStallMs = 60_000;
 export const headerTimeoutMs = 10_000;
 
-/** Machines that have connected and said nothing yet, or get no answer; one more is refused. */
+/** The limit on accepted sockets that have sent nothing yet or are being ignored. Further ones are refused. */
 export const silentSocketsMax = 256;
-/** A cable that is pulled to try it out is in again after this time at the latest. */
-export const outMsMax = 5 * 60_000;
+/** The longest time that a drill may disconnect the simulated network cable. */
+export const cablePullMsMax = 5 * 60_000;
 
 export const dialTimeoutMs = 5_000;
-/** A dead address in the same network otherwise costs 3 s, one after another. */
+/** Without this timeout, each dead address in the local network costs 3 s, one after another. */
 export const addressDialTimeoutMs = 2_000;
 export const dialsAtOnceMax = 8;
 export const addressesPerPeerMax = 16;
 export const addressCharsMax = 200;
 
-/** One membership exchange: the set itself and a bounded list of addresses. */
+/** The size limit of one membership exchange: the set and a bounded list of addresses. */
 export const syncBytesMax = 6 * 1_024 * 1_024;
 export const syncTimeoutMs = 15_000;
 
 /**
- * The payload of a gossip message. Released versions stop reading a peer's gossip after a frame above 64 KiB. Sender, topic and
- * signature take about 250 bytes of a frame, and each graft or prune that gossipsub piggybacks about 60. With our settings it never
- * sends IHAVE lists, so nobody asks it for the batches of messages that answer IWANT.
+ * The largest gossip payload. Released versions stop reading a peer's gossip after a frame above 64 KiB. Sender, topic
+ * and signature take about 250 bytes of a frame, and each piggybacked graft or prune about 60. With our settings
+ * gossipsub never sends IHAVE lists, so it never has to answer IWANT with a batch of messages.
  */
 export const gossipBytesMax = 63 * 1_024;
-/** The frames that are accepted. Released versions may send more than they accept themselves. */
+/** The largest gossip frame accepted. Released versions may send larger frames than they accept. */
 export const gossipFrameBytesMax = 1_024 * 1_024;
-/** A signed record, with its value in base64. Released versions refuse larger ones. */
+/** The largest signed record, with its value in base64. Released versions refuse larger ones. */
 export const hashTableRecordBytesMax = 8 * 1_024;
 /** How long a record is kept without renewal. kad-dht applies the same age when it answers other machines. */
 export const hashTableRecordMs = 48 * 3_600_000;
-/** Of one machine. Each member keeps those of many, in memory. */
+/** Records per owner. Each member stores the records of many owners in memory. */
 export const hashTableRecordsMax = 16;
 export const hashTableTombstonesMax = 64;
-/** Contents that one machine has told of, and how long the others know it: unused ones leave their stores after a day, too. */
-export const providedContentsMax = 64;
-export const providedMs = 24 * 3_600_000;
+/**
+ * Provider records kept per machine. They expire after `providerValidityMs`, a day, which is also when unused blobs are
+ * evicted.
+ */
+export const providedBlobsMax = 64;
+export const providerValidityMs = 24 * 3_600_000;
 export const hashTableTimeoutMs = 5_000;
 export const pingTimeoutMs = 5_000;
 /**
@@ -62,5 +65,5 @@ export const pingTimeoutMs = 5_000;
  * the timeout of a relayed connection is only a safety net.
  */
 export const livenessTimeoutMs = { few: 1_500, many: 5_000, relayed: 10_000 };
-/** How long a second connection to a peer may be silent. libp2p closes one after two minutes. */
+/** How long a redundant connection to a peer may be silent. libp2p closes a connection after two silent minutes. */
 export const spareSilenceMs = { few: 30_000, many: 90_000 };

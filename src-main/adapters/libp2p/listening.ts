@@ -1,6 +1,6 @@
-/** Choosing a port, and the addresses at which a started node is reachable. */
+/** Chooses a listening port, and lists the addresses at which a started node is reachable. */
 import type { Libp2p } from '@libp2p/interface';
-import { isOnlyThisMachine } from '../../../shared/domain/address.ts';
+import { isLoopbackOnly } from '../../../shared/domain/address.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { isLoopback } from './endpoint.ts';
 
@@ -11,7 +11,10 @@ export interface ListenAt {
   readonly port: number;
 }
 
-/** `ports`, then any free port. No firewall filters loopback, so a node confined to it leaves the fixed ports to others. */
+/**
+ * The ports to try: `ports`, then any free port. A node that listens only on loopback, which no firewall filters,
+ * leaves the fixed ports to other nodes.
+ */
 export const withFallback = (host: string | undefined, ports: readonly number[]): readonly number[] =>
   host !== undefined && isLoopback(host) ? [0] : [...ports, 0];
 
@@ -34,14 +37,14 @@ export async function startOnFirstFree<Node extends Libp2p>(
   }
 }
 
-/** Without the peer id. Loopback is listed only if there is nothing else. */
+/** The node's multiaddrs without the peer id. Loopback is listed only if there is nothing else. */
 export function outwardAddresses(node: Libp2p): readonly string[] {
   const all = node.getMultiaddrs().map(String);
-  const outward = all.filter((address) => !isOnlyThisMachine([address]));
+  const outward = all.filter((address) => !isLoopbackOnly([address]));
   return outward.length > 0 ? outward : all;
 }
 
-/** The library lists every address with a stack trace: people need the system's own words, once. */
+/** Extracts the system's error from libp2p's message, which repeats it with a stack trace for every address. */
 function listenFailure(cause: unknown, host: string, port: number): ReturnType<typeof fail> {
   const text = cause instanceof Error ? cause.message : String(cause);
   const reason = /Error: ([^\n]+)/.exec(text)?.[1] ?? text;

@@ -6,7 +6,7 @@ import { watchInterfaces } from './interface-watch.ts';
 export interface LivenessPolicy {
   /** How long a connection may receive nothing before it is pinged. */
   readonly silenceMs: (connection: Connection) => number;
-  /** How long it then has to receive something. */
+  /** How long a pinged connection has to receive something before it is aborted. */
   readonly timeoutMs: (connection: Connection) => number;
 }
 
@@ -21,9 +21,9 @@ export async function ping(connection: Connection, signal: AbortSignal): Promise
 }
 
 interface Watched {
-  /** Monotonic time. */
+  /** The monotonic time at which bytes were last received. */
   receivedAt: number;
-  /** Set from a ping until anything is received. */
+  /** The timer that runs from a ping until any bytes are received. */
   deadline: NodeJS.Timeout | undefined;
 }
 
@@ -45,7 +45,7 @@ export function abortDeadConnections(
     connection.abort(reason);
   };
 
-  /** Whatever casts doubt on one connection does so on all with that peer. */
+  /** Pings all connections with a peer, because if one is suspect, all are. */
   const probePeerOf = ({ remotePeer }: Connection): void => {
     for (const connection of node.getConnections(remotePeer)) {
       const state = watched.get(connection);
@@ -84,7 +84,7 @@ export function abortDeadConnections(
       const now = performance.now();
       for (const [connection, { receivedAt }] of watched) {
         const lostItsAddress = lost.length > 0 && lost.includes(localHostOf(connection));
-        // An address that is merely gone may be back in a moment; one that was replaced will not.
+        // An address that has only disappeared may soon return; one that was replaced will not.
         if (lostItsAddress && gained.length > 0) abort(connection, new Error('the local address changed'));
         else if (lostItsAddress || now - receivedAt > policy.silenceMs(connection)) probePeerOf(connection);
       }

@@ -1,4 +1,4 @@
-/** Which of this machine's IP addresses other machines are given. */
+/** Selects which of this machine's IP addresses are announced to other machines. */
 import { networkInterfaces } from 'node:os';
 import { isVirtualInterface } from '../../../shared/domain/address.ts';
 import type { NetworkLink } from '../../ports/network-probe.ts';
@@ -25,7 +25,7 @@ const rank = ({ name, address, family }: LocalAddress): number =>
 const firstOfEach = (addresses: readonly LocalAddress[], key: (address: LocalAddress) => string): LocalAddress[] =>
   addresses.filter((one, index) => addresses.findIndex((other) => key(other) === key(one)) === index);
 
-/** Addresses that lead out of this machine, the most useful first. Public and VPN ranges count like private ones. */
+/** This machine's external addresses, most useful first. Public and VPN ranges rank the same as private ones. */
 function localAddresses(interfaces: Interfaces): readonly LocalAddress[] {
   const all = Object.entries(interfaces).flatMap(([name, list = []]) => {
     const zone = process.platform === 'win32' ? String(list.find(({ scopeid }) => scopeid)?.scopeid ?? 0) : name;
@@ -39,7 +39,7 @@ function localAddresses(interfaces: Interfaces): readonly LocalAddress[] {
   return distinct.sort((left, right) => rank(left) - rank(right));
 }
 
-/** Where a socket bound to `listenHost` (default: everything) is reachable; loopback comes last. */
+/** The hosts at which a socket bound to `listenHost` (default: all addresses) is reachable, with loopback last. */
 export function announcedHosts(listenHost: string | undefined, interfaces = networkInterfaces()): readonly string[] {
   const family = listenHost === '0.0.0.0' ? 'IPv4' : listenHost === '::' ? 'IPv6' : null;
   if (listenHost !== undefined && family === null) return [withoutZone(listenHost)];
@@ -47,14 +47,14 @@ export function announcedHosts(listenHost: string | undefined, interfaces = netw
   return [...reachable.slice(0, announcedMax).map(({ address }) => address), family === 'IPv6' ? '::1' : '127.0.0.1'];
 }
 
-/** Each interface that leads out of this machine, with its most useful address. */
+/** Each external interface with its most useful address. */
 export const usableLinks = (interfaces = networkInterfaces()): readonly LocalAddress[] =>
   firstOfEach(localAddresses(interfaces), ({ name }) => name).slice(0, interfacesMax);
 
-/** The same, once for each IP version that the interface has. */
+/** Like `usableLinks`, but with one address for each IP version of an interface. */
 export const linksByFamily = (interfaces = networkInterfaces()): readonly LocalAddress[] =>
   firstOfEach(localAddresses(interfaces), ({ name, family }) => `${name} ${family}`).slice(0, interfacesMax);
 
-/** The zones in which another machine's link-local address may be. */
+/** The zones in which to try another machine's link-local address. */
 export const linkLocalZones = (interfaces = networkInterfaces()): readonly string[] =>
   linksByFamily(interfaces).flatMap(({ family, zone }) => (family === 'IPv6' ? [zone] : []));

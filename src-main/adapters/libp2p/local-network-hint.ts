@@ -1,6 +1,6 @@
 /**
- * From macOS 15 on a person may keep a program from the local network. It then looks as if no machine were there: “no route to
- * host”.
+ * A hint for connection errors. Since macOS 15 the user can deny an app access to the local network, which only shows
+ * as “no route to host”.
  */
 export const localNetworkHint =
   process.platform === 'darwin'

@@ -2,31 +2,34 @@ import { defaultPorts } from '../../../shared/domain/address.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { AddressBook } from './address-book.ts';
-import { protocol as membersProtocol } from './byte-streams.ts';
+import { byteStreamProtocol as membersProtocol } from './byte-streams.ts';
 import { peerOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
-import { addressOf, endpointOf, parseHostAndPort } from './endpoint.ts';
-import { dialTimeoutMs, exchangesPerPeerMax } from './limits.ts';
+import { formatMultiaddr, parseMultiaddr, parseHostAndPort } from './endpoint.ts';
+import { dialTimeoutMs, byteStreamsPerPeerMax } from './limits.ts';
 import { localNetworkHint } from './local-network-hint.ts';
 import { dialErrors, dialInParallel } from './parallel-dial.ts';
 
 const portsMax = 64;
 
-/** Connects to whichever member is at a typed `HOST[:PORT]`, and pins that address in the book. */
+/**
+ * Connects to whichever member is at the `HOST[:PORT]` that the user entered, and pins that address in the address
+ * book.
+ */
 export async function connectManually(node: SkeinNode, book: AddressBook, text: string): Promise<Result<NodeId>> {
   const parsed = parseHostAndPort(text);
   if (!parsed.ok) return parsed;
   const { host, port } = parsed.value;
   // Home networks often resolve a machine's name only by mDNS.
   const hosts = /[.:]|^localhost$/.test(host) ? [host] : [host, `${host}.local`];
-  const knownPorts = book.all().flatMap((address) => endpointOf(address)?.port ?? []);
+  const knownPorts = book.all().flatMap((address) => parseMultiaddr(address)?.port ?? []);
   const ports = port === null ? [...new Set([...defaultPorts.member, ...knownPorts])].slice(0, portsMax) : [port];
   const signal = AbortSignal.timeout(dialTimeoutMs);
   const connectAt = async (address: string): Promise<NodeId> => {
     const connection = await dialInParallel(node, null, [address], { signal });
     try {
       // The handshake also succeeds with a member's pairing ports, and with a peer that is about to refuse this machine.
-      const stream = await connection.newStream(membersProtocol, { signal, maxOutboundStreams: exchangesPerPeerMax });
+      const stream = await connection.newStream(membersProtocol, { signal, maxOutboundStreams: byteStreamsPerPeerMax });
       stream.abort(new Error('only a check'));
     } catch (cause) {
       connection.abort(new Error('not a member port', { cause }));
@@ -36,14 +39,14 @@ export async function connectManually(node: SkeinNode, book: AddressBook, text: 
     return peerOf(connection);
   };
   try {
-    const addresses = hosts.flatMap((name) => ports.map((number) => addressOf({ host: name, port: number })));
+    const addresses = hosts.flatMap((name) => ports.map((number) => formatMultiaddr({ host: name, port: number })));
     return ok(await Promise.any(addresses.map(connectAt)));
   } catch (cause) {
-    return explain(dialErrors(cause), text.trim(), host);
+    return connectFailure(dialErrors(cause), text.trim(), host);
   }
 }
 
-function explain(errors: readonly Error[], text: string, host: string): Result<never> {
+function connectFailure(errors: readonly Error[], text: string, host: string): Result<never> {
   if (errors.some(({ name }) => name === 'ConnectionInterceptedError'))
     return fail('not-a-member', `The machine at ${text} is not a member of this swarm.`, 'Invite it: skein invite');
   if (errors.some(({ name }) => name === 'InvalidPeerIdError'))

@@ -11,7 +11,7 @@ export interface MdnsService {
   readonly legacyName?: string;
 }
 
-/** Machines that can join a swarm, or admit others to theirs. */
+/** The service of machines that can join a swarm, or admit others to theirs. */
 export const nearbyService: MdnsService = { type: '_skein-nearby._udp.local', name: '_skein-nearby._udp.local' };
 
 /** The members of one swarm. The subtype is a hash, so that a listener learns neither the swarm's id nor its name. */

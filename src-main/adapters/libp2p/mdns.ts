@@ -9,7 +9,10 @@ import { queryNames, type MdnsService } from './mdns-services.ts';
 
 /** Interface polls (seconds) between queries. */
 const pollsPerQuery = 10;
-/** Everybody answers a query and receives all answers, so the interval grows by this much for each known machine. */
+/**
+ * Every machine answers each query and receives all answers, so the interval grows by this many polls per known
+ * machine.
+ */
 const pollsPerKnown = 6;
 /** A link that has just come up loses packets, and IPv6 cannot send until its address is verified (RFC 4862, section 5.4). */
 const repeatAfterPolls = [1, 3];
@@ -26,9 +29,9 @@ export function openResponder({ family, address, zone }: LocalAddress): multicas
 interface Responder {
   readonly link: LocalAddress;
   readonly socket: multicastDns.MulticastDNS;
-  /** Polls since it was opened. */
+  /** Interface polls since the socket was opened. */
   age: number;
-  /** Polls since anybody's query; its answers serve all who receive them (RFC 6762, section 7.3). */
+  /** Polls since the last query by any machine, whose answers serve all listeners (RFC 6762, section 7.3). */
   sinceQuery: number;
   /** The legacy name is not a valid service name, so it is announced only on links where an older version needs it. */
   hasLegacyPeer: boolean;
@@ -43,27 +46,27 @@ interface DnsRecord {
 export interface MdnsOptions {
   /** Machines with the same service discover each other. */
   readonly service: MdnsService;
-  /** What this machine tells whoever asks, at most 255 bytes each; with none it only listens. */
+  /** This machine's TXT records, at most 255 bytes each. With none, it only listens. */
   readonly texts: () => readonly string[];
-  /** What one machine has told, perhaps this one. */
-  readonly onHeard: (texts: readonly string[]) => void;
-  /** How many machines need not be found any more. */
+  /** Called with the TXT records of one machine, possibly this one. */
+  readonly onTexts: (texts: readonly string[]) => void;
+  /** How many machines are already known; queries become rarer as this grows. */
   readonly known?: () => number;
-  /** While it is, nothing is said or heard. */
+  /** While this returns true, nothing is sent and responses are ignored. */
   readonly isCut?: () => boolean;
   readonly logger: Logger;
 }
 
 /**
- * Finds machines in the local network, in the format of the libp2p mDNS specification. The library's own discovery
- * speaks on the system's default interface only, so there is one responder per usable interface here.
- * What it hears is a hint that anyone can forge; the handshake decides who it is.
+ * Discovers machines in the local network, in the format of the libp2p mDNS specification. Runs one responder per
+ * usable interface, because libp2p's own discovery uses only the default interface. Responses can be forged, so they
+ * are only hints; the handshake establishes identity.
  */
 export class MdnsDiscovery {
   readonly #options: MdnsOptions;
   readonly #openResponder: typeof openResponder;
   readonly #service: MdnsService;
-  /** New on every start: it must not follow a machine from network to network. */
+  /** The instance name, new on every start so that it cannot track a machine across networks. */
   readonly #label = randomBytes(16).toString('hex');
   readonly #responders = new Map<string, Responder>();
   #stopWatching: (() => void) | null = null;
@@ -75,10 +78,10 @@ export class MdnsDiscovery {
   }
 
   start(): void {
-    this.#look(networkInterfaces());
+    this.#syncResponders(networkInterfaces());
     this.#stopWatching = watchInterfaces(({ interfaces, gained, lost }) => {
-      this.#askWhereDue();
-      if (gained.length + lost.length > 0) this.#look(interfaces);
+      this.#queryWhereDue();
+      if (gained.length + lost.length > 0) this.#syncResponders(interfaces);
     });
   }
 
@@ -96,13 +99,13 @@ export class MdnsDiscovery {
     );
   }
 
-  /** Says again what this machine tells, because it has changed. */
+  /** Announces this machine's TXT records again after they have changed. */
   announce(): void {
     for (const responder of this.#responders.values()) this.#answer(responder);
   }
 
-  /** Cables and radios come and go, and addresses change. */
-  #look(interfaces: Interfaces): void {
+  /** Opens and closes responders to match the current interfaces and addresses. */
+  #syncResponders(interfaces: Interfaces): void {
     const links = new Map(linksByFamily(interfaces).map((link) => [`${link.address}%${link.zone}`, link]));
     for (const [key, { socket }] of this.#responders) {
       if (links.has(key)) continue;
@@ -116,7 +119,7 @@ export class MdnsDiscovery {
     return this.#options.isCut?.() === true;
   }
 
-  #askWhereDue(): void {
+  #queryWhereDue(): void {
     const due = Math.max(pollsPerQuery, pollsPerKnown * (this.#options.known?.() ?? 0));
     const responders = [...this.#responders.values()];
     for (const responder of responders) {
@@ -127,11 +130,11 @@ export class MdnsDiscovery {
       // On a dual-stack interface IPv6 only answers: machines without IPv4 send queries of their own.
       if (family === 'IPv6' && responders.some(({ link }) => link.name === name && link.family === 'IPv4')) continue;
       const mayHaveBeenLost = family === 'IPv6' && repeatAfterPolls.includes(responder.age);
-      if (responder.sinceQuery >= due || mayHaveBeenLost) this.#ask(responder);
+      if (responder.sinceQuery >= due || mayHaveBeenLost) this.#query(responder);
     }
   }
 
-  #ask(responder: Responder): void {
+  #query(responder: Responder): void {
     responder.sinceQuery = 0;
     if (this.#isCut) return;
     responder.socket.query({ questions: queryNames(this.#service).map((name) => ({ name, type: 'PTR' })) });
@@ -140,19 +143,19 @@ export class MdnsDiscovery {
   #open(link: LocalAddress): Responder {
     const socket = this.#openResponder(link);
     const responder = { link, socket, age: 0, sinceQuery: 0, hasLegacyPeer: false };
-    const complain = (cause: Error): void => {
+    const logError = (cause: Error): void => {
       this.#options.logger.debug('local discovery is hindered', { interface: link.address, cause: cause.message });
     };
-    socket.on('warning', complain);
-    socket.on('error', complain);
+    socket.on('warning', logError);
+    socket.on('error', logError);
     socket.on('query', ({ questions }) => {
       this.#onQuery(responder, questions?.map(({ name }) => name) ?? []);
     });
     socket.on('response', ({ answers, additionals }) => {
       this.#onResponse(responder, [...(answers ?? []), ...(additionals ?? [])].slice(0, answersMax));
     });
-    this.#ask(responder);
-    // Others need not wait until they ask again: this machine may have moved here from another network.
+    this.#query(responder);
+    // Announce without waiting for a query, since this machine may have moved here from another network.
     this.#answer(responder);
     return responder;
   }
@@ -184,11 +187,11 @@ export class MdnsDiscovery {
     if (sender === null || this.#isCut) return;
     if (sender === 'legacy' && !responder.hasLegacyPeer) {
       responder.hasLegacyPeer = true;
-      // It ignored the earlier announcements, and our queries suppress its own.
+      // The legacy peer ignored the earlier announcements, and our queries suppress its own.
       this.#answer(responder);
     }
     const texts = records.flatMap(({ type, data }) => (type === 'TXT' ? [data].flat() : []));
-    this.#options.onHeard(texts.slice(0, answersMax).map((text) => String(text).slice(0, textBytesMax)));
+    this.#options.onTexts(texts.slice(0, answersMax).map((text) => String(text).slice(0, textBytesMax)));
   }
 
   /** Which version sent a packet with these names; null if the packet is not about this service. */

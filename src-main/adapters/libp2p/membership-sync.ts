@@ -3,14 +3,14 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { isObject, parseJson } from '../../swarm/records.ts';
-import { addressListsIn, type AddressBook } from './address-book.ts';
+import { isObject, parseJson } from '../../swarm/signed-records.ts';
+import { parseAddressLists, type AddressBook } from './address-book.ts';
 import type { Libp2pFrames } from './frame-transport.ts';
 import { syncBytesMax, syncTimeoutMs } from './limits.ts';
 
 const service = 'membership';
 const announceDelayMs = 20;
-/** Time for whoever signed something to tell everybody itself. */
+/** The delay before acting on differing digests, which lets the signer of a change announce it first. */
 const compareDelayMs = 1_000;
 
 export interface MembershipSyncParts {
@@ -23,8 +23,9 @@ export interface MembershipSyncParts {
 }
 
 /**
- * Both sides of a new connection show each other all they know, and whoever signs something tells everyone connected. Those
- * pass nothing on: each would tell all the others what they know. Whom it did not reach notices that its list differs.
+ * Synchronises membership and addresses. Peers exchange their full state when they connect, and the signer of a change
+ * sends it to all connected peers. Receivers do not forward it, since each would send it to all the others; a peer that
+ * missed it notices that its digest differs.
  */
 export class MembershipSync {
   readonly #parts: MembershipSyncParts;
@@ -34,12 +35,12 @@ export class MembershipSync {
   readonly #compared = new Map<NodeId, string>();
   #timer: NodeJS.Timeout | null = null;
   #comparing: NodeJS.Timeout | null = null;
-  #learning = false;
+  #isMerging = false;
   #unsubscribe: () => void = () => undefined;
 
   constructor(parts: MembershipSyncParts) {
     this.#parts = parts;
-    parts.streams.handle(service, (stream) => this.#answer(stream));
+    parts.streams.handle(service, (stream) => this.#respond(stream));
     parts.frames.watchPeers((peer, connected) => {
       // One side is enough, since an exchange goes both ways.
       if (connected && parts.frames.self < peer) this.#exchange(peer);
@@ -48,7 +49,7 @@ export class MembershipSync {
 
   start(): void {
     this.#unsubscribe = this.#parts.membership.onChange(() => {
-      if (!this.#learning) this.announce();
+      if (!this.#isMerging) this.announce();
     });
   }
 
@@ -68,8 +69,8 @@ export class MembershipSync {
   }
 
   /**
-   * A peer has said which list it has. Lists that an exchange did not make the same stay different, as with a program that keeps
-   * records which this one has no use for.
+   * Starts an exchange if the peer's membership digest differs from ours, but only once per pair of digests. Sets can
+   * stay different, such as when the peer's version keeps records that this one discards.
    */
   compare(peer: NodeId, digest: string): void {
     const { membership, frames } = this.#parts;
@@ -85,14 +86,14 @@ export class MembershipSync {
     }, compareDelayMs);
   }
 
-  /** At most one exchange per peer runs; any number of wishes in between become one more. */
+  /** Runs at most one exchange per peer. Requests that arrive meanwhile are coalesced into one more exchange. */
   #exchange(peer: NodeId): void {
     if (this.#running.has(peer)) {
       this.#again.add(peer);
       return;
     }
     this.#running.add(peer);
-    void this.#ask(peer)
+    void this.#initiate(peer)
       .catch((cause: unknown) => {
         this.#compared.delete(peer);
         this.#parts.logger.debug('membership exchange failed', { peer, cause: String(cause) });
@@ -103,19 +104,19 @@ export class MembershipSync {
       });
   }
 
-  async #ask(peer: NodeId): Promise<void> {
+  async #initiate(peer: NodeId): Promise<void> {
     const stream = await this.#parts.streams.open(peer, service, { signal: AbortSignal.timeout(syncTimeoutMs) });
     await stream.write(this.#document());
     await stream.closeWrite();
-    this.#take(peer, await readAll(stream));
+    this.#merge(peer, await readAll(stream));
   }
 
-  async #answer(stream: ByteStream): Promise<void> {
+  async #respond(stream: ByteStream): Promise<void> {
     const timer = setTimeout(() => {
       stream.abort('the exchange took too long');
     }, syncTimeoutMs);
     try {
-      this.#take(stream.peer, await readAll(stream));
+      this.#merge(stream.peer, await readAll(stream));
       await stream.write(this.#document());
       await stream.closeWrite();
     } finally {
@@ -129,18 +130,18 @@ export class MembershipSync {
     return Buffer.from(JSON.stringify({ version: 1, membership: membership.encode(), addresses }));
   }
 
-  #take(peer: NodeId, bytes: Uint8Array): void {
+  #merge(peer: NodeId, bytes: Uint8Array): void {
     const { membership, book, frames, logger } = this.#parts;
     const document = parseJson(Buffer.from(bytes).toString('utf8'));
     if (!isObject(document) || typeof document['membership'] !== 'string') {
       logger.warn('a peer sent no membership list', { peer });
       return;
     }
-    this.#learning = true;
+    this.#isMerging = true;
     const merged = membership.merge(document['membership']);
-    this.#learning = false;
+    this.#isMerging = false;
     if (!merged.ok) logger.warn('a membership list was refused', { peer, failure: merged.failure.message });
-    for (const [id, addresses] of addressListsIn(document['addresses'])) {
+    for (const [id, addresses] of parseAddressLists(document['addresses'])) {
       if (id === frames.self || !membership.isMember(id)) continue;
       if (id === peer) book.add(id, addresses);
       else if (!frames.isConnected(id)) book.addSecondHand(id, addresses);

@@ -5,47 +5,60 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { AddressBook, addressesIn, addressTexts, openAddressBook, saveAddressBook } from './address-book.ts';
-import { carriesExchanges, Libp2pByteStreams } from './byte-streams.ts';
-import { bestOf, peerOf, relayOf, remoteHostOf } from './connections.ts';
+import {
+  AddressBook,
+  parseDnsaddrRecords,
+  formatDnsaddrRecords,
+  openAddressBook,
+  saveAddressBook,
+} from './address-book.ts';
+import { hasOpenByteStreams, Libp2pByteStreams } from './byte-streams.ts';
+import { bestConnection, peerOf, relayOf, remoteHostOf } from './connections.ts';
 import { createNode } from './create-node.ts';
 import type { SkeinNode } from './create-node.ts';
 import { Dialler } from './dialler.ts';
-import { addressOf, endpointOf, withoutZone, type Endpoint } from './endpoint.ts';
-import type { NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } from './facade.ts';
+import { formatMultiaddr, parseMultiaddr, withoutZone, type Endpoint } from './endpoint.ts';
+import type { NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } from './network-types.ts';
 import { Libp2pFrames } from './frame-transport.ts';
 import { Libp2pGossip } from './gossip.ts';
 import { watchInterfaces } from './interface-watch.ts';
-import { Libp2pHashTable } from './kademlia.ts';
+import { Libp2pDht } from './kademlia.ts';
 import { livenessTimeoutMs, pingTimeoutMs, spareSilenceMs } from './limits.ts';
 import { outwardAddresses, startOnFirstFree, withFallback, type ListenAt } from './listening.ts';
 import { connectManually } from './manual-connect.ts';
-import { MemberLines } from './member-lines.ts';
+import { Libp2pBulkConnections } from './bulk-connections.ts';
 import { abortDeadConnections, ping, type LivenessPolicy } from './liveness.ts';
 import { memberService } from './mdns-services.ts';
 import { MdnsDiscovery } from './mdns.ts';
 import { MembershipSync } from './membership-sync.ts';
-import { NetworkCable } from './network-cable.ts';
+import { SimulatedCable } from './simulated-cable.ts';
 import { acceptsTcp } from './parallel-dial.ts';
 
-export type { ClosestPeer, HashTable, NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } from './facade.ts';
+export type {
+  ClosestPeer,
+  SwarmDht as HashTable,
+  NetworkCounters,
+  PeerLink,
+  SkeinNetwork,
+  SkeinNetworkOptions,
+} from './network-types.ts';
 
 const saveAddressesEveryMs = 5_000;
-/** A firewall drops what it does not let in, and says nothing. */
-const reachMs = 2_000;
+/** A firewall drops connections silently, so only a timeout detects it. */
+const reachabilityTimeoutMs = 2_000;
 
-/** The real network of one member; see `SkeinNetwork`. Builds only; `start` opens sockets. */
+/** Creates a member's network stack. No sockets are opened until `start`. */
 export const createSkeinNetwork = (options: SkeinNetworkOptions): SkeinNetwork => new Libp2pNetwork(options);
 
 class Libp2pNetwork implements SkeinNetwork {
   readonly transport: Libp2pFrames;
   readonly streams: Libp2pByteStreams;
-  readonly lines: MemberLines;
+  readonly lines: Libp2pBulkConnections;
   readonly broadcast: Libp2pGossip;
-  readonly dht: Libp2pHashTable;
+  readonly dht: Libp2pDht;
   readonly #options: SkeinNetworkOptions;
-  readonly #cable: NetworkCable;
-  #book = new AddressBook();
+  readonly #cable: SimulatedCable;
+  #addressBook = new AddressBook();
   #node: SkeinNode | null = null;
   #sync: MembershipSync | null = null;
   #dialler: Dialler | null = null;
@@ -57,22 +70,22 @@ class Libp2pNetwork implements SkeinNetwork {
 
   constructor(options: SkeinNetworkOptions) {
     this.#options = options;
-    this.#cable = options.cable ?? new NetworkCable();
+    this.#cable = options.cable ?? new SimulatedCable();
     const { identity, membership, logger } = options;
     const isMember = (id: NodeId): boolean => membership.isMember(id);
     this.transport = new Libp2pFrames(identity.id, logger, (peer) => this.streams.isInExchange(peer));
     this.streams = new Libp2pByteStreams(logger);
-    this.lines = new MemberLines({
+    this.lines = new Libp2pBulkConnections({
       streams: this.streams,
       logger,
       addressOf: (peer) => this.#addressOf(peer),
-      resumable: options.resumableLines ?? [],
+      resumable: options.resumableServices ?? [],
     });
     this.transport.watchPeers((peer, connected) => {
       if (!connected) this.lines.peerDisconnected(peer);
     });
     this.broadcast = new Libp2pGossip({ swarm: membership.swarm, topics: options.topics ?? [], isMember, logger });
-    this.dht = new Libp2pHashTable(identity, {
+    this.dht = new Libp2pDht(identity, {
       isMember,
       isAlone: () => membership.members().length <= 1,
       mayPublish: (id) => (membership.member(id)?.role ?? 'observer') !== 'observer',
@@ -81,7 +94,7 @@ class Libp2pNetwork implements SkeinNetwork {
 
   async start(): Promise<Result<null>> {
     if (this.#node !== null) return fail('already-exists', 'The network is already running.');
-    this.#book = await openAddressBook(this.#options.home);
+    this.#addressBook = await openAddressBook(this.#options.home);
     this.#savedChanges = -1;
     const started = await startOnFirstFree(this.#options.listenHost, this.#ports(), (listen) => this.#build(listen));
     if (!started.ok) {
@@ -92,13 +105,13 @@ class Libp2pNetwork implements SkeinNetwork {
     this.#node = node;
     this.dht.attach(node);
     this.broadcast.attach(node);
-    const port = endpointOf(this.addresses()[0] ?? '')?.port ?? null;
+    const port = parseMultiaddr(this.addresses()[0] ?? '')?.port ?? null;
     const [wanted = 0] = this.#ports();
     if (wanted !== 0 && port !== wanted)
       this.#options.logger.warn('the port is taken; using another', { wanted, port });
-    this.#book.listenPort = port;
+    this.#addressBook.listenPort = port;
     this.#startParts(node);
-    await this.#saveBook();
+    await this.#saveAddressBook();
     this.#options.logger.info('network started', { addresses: this.addresses() });
     return ok(null);
   }
@@ -106,7 +119,7 @@ class Libp2pNetwork implements SkeinNetwork {
   async stop(): Promise<void> {
     const node = this.#node;
     if (node === null) return;
-    // The end of a server waits for everybody on it, also for those that get no answer.
+    // Closing a server waits for all its sockets, including those ignored while the cable is out.
     this.#cable.plugIn();
     for (const stop of this.#stops.reverse()) await stop();
     this.#stops = [];
@@ -115,7 +128,7 @@ class Libp2pNetwork implements SkeinNetwork {
     this.broadcast.detach();
     this.dht.detach();
     this.lines.keepOnly(() => false);
-    await this.#saveBook();
+    await this.#saveAddressBook();
     this.#node = null;
     await node.stop();
   }
@@ -130,14 +143,14 @@ class Libp2pNetwork implements SkeinNetwork {
       id,
       connected: this.transport.isConnected(id),
       via: relayOf(this.transport.connectionTo(id)),
-      addresses: this.#book.of(id),
+      addresses: this.#addressBook.of(id),
     }));
   }
 
   async connect(address: string): Promise<Result<NodeId>> {
     if (this.#node === null) return fail('peer-unreachable', 'The network is not running.');
-    const connected = await connectManually(this.#node, this.#book, address);
-    await this.#saveBook();
+    const connected = await connectManually(this.#node, this.#addressBook, address);
+    await this.#saveAddressBook();
     return connected;
   }
 
@@ -146,7 +159,7 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   vouch(id: NodeId): void {
-    this.transport.signs.vouch(id);
+    this.transport.heartbeats.vouch(id);
   }
 
   async ping(id: NodeId): Promise<Result<number>> {
@@ -164,21 +177,27 @@ class Libp2pNetwork implements SkeinNetwork {
     }
   }
 
-  async reaches(id: NodeId): Promise<boolean | null> {
+  async isPortReachable(id: NodeId): Promise<boolean | null> {
     const isDirect = (): boolean => this.#connectionWith(id)?.direct === true;
-    if (!isDirect()) return (await this.#dialler?.dialDirectly(id, reachMs).then(isDirect, isDirect)) ?? null;
-    const there = this.#addressOf(id);
-    return there === null ? null : acceptsTcp([addressOf(there)], AbortSignal.timeout(reachMs));
+    if (!isDirect())
+      return (await this.#dialler?.dialDirectly(id, reachabilityTimeoutMs).then(isDirect, isDirect)) ?? null;
+    const endpoint = this.#addressOf(id);
+    return endpoint === null
+      ? null
+      : acceptsTcp([formatMultiaddr(endpoint)], AbortSignal.timeout(reachabilityTimeoutMs));
   }
 
   counters(): NetworkCounters {
     return { ...this.transport.counters, strangersRefused: this.#strangersRefused };
   }
 
-  /** An explicit port has no fallback. That of the last run comes first, because peers and firewall rules know it. */
+  /**
+   * The ports to try. An explicit port has no fallback; otherwise the last run's port comes first, because peers and
+   * firewall rules know it.
+   */
   #ports(): readonly number[] {
     const { port, listenHost } = this.#options;
-    const last = this.#book.listenPort;
+    const last = this.#addressBook.listenPort;
     if (port !== undefined) return [port];
     return [...new Set([...(last === null ? [] : [last]), ...withFallback(listenHost, defaultPorts.member)])];
   }
@@ -207,8 +226,8 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   #livenessPolicy(): LivenessPolicy {
-    const { signs } = this.transport;
-    const size = (): 'few' | 'many' => (signs.isAmongMany ? 'many' : 'few');
+    const { heartbeats: signs } = this.transport;
+    const size = (): 'few' | 'many' => (signs.isLargeSwarm ? 'many' : 'few');
     return {
       silenceMs: (connection) =>
         this.transport.isSpare(connection) ? spareSilenceMs[size()] : signs.allowedSilenceMs(peerOf(connection)),
@@ -221,7 +240,7 @@ class Libp2pNetwork implements SkeinNetwork {
     const dialler = (this.#dialler = new Dialler({
       node,
       self: identity.id,
-      book: this.#book,
+      book: this.#addressBook,
       members: () => this.#others(),
       isMember: (id) => membership.isMember(id),
       cable: this.#cable,
@@ -229,33 +248,34 @@ class Libp2pNetwork implements SkeinNetwork {
     }));
     const sync = (this.#sync = new MembershipSync({
       membership,
-      book: this.#book,
+      book: this.#addressBook,
       frames: this.transport,
       streams: this.streams,
       ownAddresses: () => this.addresses(),
       logger,
     }));
-    this.#book.onNew((id) => dialler.retry(id));
+    this.#addressBook.onNew((id) => dialler.retry(id));
     sync.start();
     const unsubscribe = membership.onChange(() => {
-      this.#closeStrangers(node);
+      this.#disconnectNonMembers(node);
       this.lines.keepOnly((id) => membership.isMember(id));
       dialler.membersChanged();
     });
-    const uncable = this.#cable.onChange(() => {
-      // Lines over TLS are not the library's: they end at both ends at once, and say nothing of this machine.
+    const unwatchCable = this.#cable.onChange(() => {
+      // TLS bulk connections bypass libp2p and the cable, so close them. Peers notice that at once, but do not infer
+      // from it that this machine is gone.
       if (this.#cable.isOut) this.lines.keepOnly(() => false);
       else dialler.retryAll();
     });
     node.addEventListener('connection:open', ({ detail }) => {
       if (detail.direct) this.lines.peerConnectedDirectly(peerOf(detail));
     });
-    const timer = setInterval(() => void this.#saveBook(), saveAddressesEveryMs);
+    const timer = setInterval(() => void this.#saveAddressBook(), saveAddressesEveryMs);
     const unwatch = watchInterfaces(({ gained }) => {
       this.#closeUnusedCircuits(node);
       if (gained.length === 0) return;
       dialler.retryAll();
-      if (this.addresses().some((address) => gained.includes(endpointOf(address)?.host ?? ''))) sync.announce();
+      if (this.addresses().some((address) => gained.includes(parseMultiaddr(address)?.host ?? ''))) sync.announce();
     });
     this.#stops = [
       unwatch,
@@ -266,7 +286,7 @@ class Libp2pNetwork implements SkeinNetwork {
         sync.stop();
       },
       unsubscribe,
-      uncable,
+      unwatchCable,
       () => {
         clearInterval(timer);
       },
@@ -278,11 +298,11 @@ class Libp2pNetwork implements SkeinNetwork {
     const { identity, membership, logger } = this.#options;
     const discovery = new MdnsDiscovery({
       service: memberService(membership.swarm),
-      texts: () => addressTexts(this.addresses()),
-      onHeard: (texts) => {
-        for (const [id, found] of Map.groupBy(addressesIn(texts), (one) => one.id)) {
+      texts: () => formatDnsaddrRecords(this.addresses()),
+      onTexts: (texts) => {
+        for (const [id, found] of Map.groupBy(parseDnsaddrRecords(texts), (one) => one.id)) {
           if (id === identity.id || !membership.isMember(id)) continue;
-          this.#book.add(
+          this.#addressBook.add(
             id,
             found.map(({ address }) => address),
           );
@@ -297,26 +317,29 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   #connectionWith(id: NodeId): Connection | undefined {
-    return bestOf(this.#node?.getConnections(peerIdFromString(id)));
+    return bestConnection(this.#node?.getConnections(peerIdFromString(id)));
   }
 
-  /** The host that a directly connected machine talks from, with the port it listens on there. */
+  /** The host from which a directly connected peer connects, with the port that it listens on there. */
   #addressOf(id: NodeId): Endpoint | null {
     const connection = this.#connectionWith(id);
     const host = connection === undefined ? null : remoteHostOf(connection);
     if (connection === undefined || host === null) return null;
-    if (connection.direction === 'outbound') return endpointOf(connection.remoteAddr.toString());
-    const known = this.#book.of(id).flatMap((address) => endpointOf(address) ?? []);
+    if (connection.direction === 'outbound') return parseMultiaddr(connection.remoteAddr.toString());
+    const known = this.#addressBook.of(id).flatMap((address) => parseMultiaddr(address) ?? []);
     const port = (known.find((one) => one.host === withoutZone(host)) ?? known[0])?.port;
     return port === undefined ? null : { host, port };
   }
 
-  /** Closes relayed connections that a direct one has replaced. They must be unused twice in a row: the peer may lag. */
+  /**
+   * Closes relayed connections that a direct one has replaced. They must be unused in two polls in a row, because the
+   * peer may switch later.
+   */
   #closeUnusedCircuits(node: SkeinNode): void {
     const unused = node
       .getConnections()
       .filter(
-        (one) => !one.direct && this.transport.connectionTo(peerOf(one))?.direct === true && !carriesExchanges(one),
+        (one) => !one.direct && this.transport.connectionTo(peerOf(one))?.direct === true && !hasOpenByteStreams(one),
       );
     for (const connection of unused)
       if (this.#unusedCircuits.includes(connection)) connection.abort(new Error('there is a direct connection'));
@@ -329,8 +352,8 @@ class Libp2pNetwork implements SkeinNetwork {
     return admitted;
   }
 
-  /** A revoked member leaves at once, not when its connection happens to break. */
-  #closeStrangers(node: SkeinNode): void {
+  /** Disconnects revoked members at once instead of waiting for their connections to break. */
+  #disconnectNonMembers(node: SkeinNode): void {
     for (const connection of node.getConnections()) {
       if (!this.#options.membership.isMember(nodeId(connection.remotePeer.toString())))
         connection.abort(new Error('no longer a member'));
@@ -344,10 +367,10 @@ class Libp2pNetwork implements SkeinNetwork {
       .filter((id) => id !== this.#options.identity.id);
   }
 
-  async #saveBook(): Promise<void> {
-    if (this.#book.changes === this.#savedChanges) return;
-    this.#savedChanges = this.#book.changes;
-    const saving = this.#saving.then(() => saveAddressBook(this.#options.home, this.#book));
+  async #saveAddressBook(): Promise<void> {
+    if (this.#addressBook.changes === this.#savedChanges) return;
+    this.#savedChanges = this.#addressBook.changes;
+    const saving = this.#saving.then(() => saveAddressBook(this.#options.home, this.#addressBook));
     this.#saving = saving;
     const saved = await saving;
     if (!saved.ok) this.#options.logger.warn('addresses could not be saved', { failure: saved.failure.message });

@@ -11,25 +11,25 @@ const nativeBytesMin = getCipherInfo('chacha20-poly1305') === undefined ? Infini
 const keys = new WeakMap<Uint8Array, KeyObject>();
 
 /**
- * The same key as Node holds it. Given as bytes, Node throws and catches two errors over what else it might be, with each message:
- * that takes as long as to encrypt some kilobytes.
+ * Returns the key as a cached KeyObject. Given raw bytes, Node throws and catches two errors per message while
+ * detecting the key's type, which takes as long as encrypting several kilobytes.
  */
-function held(key: Uint8Array): Uint8Array {
+function cachedKeyObject(key: Uint8Array): Uint8Array {
   const known = keys.get(key) ?? createSecretKey(key);
   keys.set(key, known);
-  // The library hands it on to Node, which takes either.
+  // libp2p passes the key on to node:crypto, which accepts either type.
   return known as unknown as Uint8Array;
 }
 
-/** What the library encrypts with, quicker for messages that are not small. */
+/** Noise's crypto implementation, faster than the default for all but small messages. */
 export const noiseCipher: ICryptoInterface = {
   ...defaultCrypto,
   chaCha20Poly1305Encrypt: (plaintext, nonce, ad, key) =>
     plaintext.byteLength < nativeBytesMin
       ? asCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, key)
-      : nodeCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, held(key)),
+      : nodeCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, cachedKeyObject(key)),
   chaCha20Poly1305Decrypt: (ciphertext, nonce, ad, key, into) =>
     ciphertext.byteLength < nativeBytesMin
       ? asCrypto.chaCha20Poly1305Decrypt(ciphertext, nonce, ad, key, into)
-      : nodeCrypto.chaCha20Poly1305Decrypt(ciphertext, nonce, ad, held(key), into),
+      : nodeCrypto.chaCha20Poly1305Decrypt(ciphertext, nonce, ad, cachedKeyObject(key), into),
 };

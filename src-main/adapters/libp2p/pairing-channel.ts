@@ -1,16 +1,16 @@
 import type { Stream } from '@libp2p/interface';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { decodePairing, encodePairing } from '../../swarm/pairing.ts';
-import type { PairingMessage } from '../../swarm/pairing.ts';
+import { decodePairing, encodePairing } from '../../swarm/pairing-protocol.ts';
+import type { PairingMessage } from '../../swarm/pairing-protocol.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
 import { frameHeader } from './deframer.ts';
 import { olderPairingProtocol } from './pairing-node.ts';
 
-/** Pairing messages over one stream, each after its length. Every wait and every length has a bound. */
+/** Length-prefixed pairing messages over one stream. Every wait and every length is bounded. */
 export class PairingChannel {
   readonly peer: NodeId;
-  /** False with an older program: the inviter then tells its nonce at once. */
+  /** Whether the inviter first commits to its nonce. False with the older protocol, in which it sends the nonce at once. */
   readonly commits: boolean;
   readonly #stream: Libp2pByteStream;
   readonly #chunks: AsyncIterator<Uint8Array>;
@@ -28,7 +28,10 @@ export class PairingChannel {
     await this.#stream.write(Buffer.concat([frameHeader(bytes.length), bytes]));
   }
 
-  /** The next message. Rejects with `malformed`, `timed-out` or `peer-unreachable`, and ends the stream then. */
+  /**
+   * Receives the next message. On failure, closes the stream and rejects with `malformed`, `timed-out` or
+   * `peer-unreachable`.
+   */
   async receive(options: { readonly bytesMax: number; readonly timeoutMs: number }): Promise<PairingMessage> {
     const timer = setTimeout(() => {
       this.close('the other side took too long');
@@ -44,12 +47,12 @@ export class PairingChannel {
     }
   }
 
-  /** Resolves once the other side has gone, whatever it sent before; for waiting on a person meanwhile. */
-  async gone(): Promise<void> {
+  /** Discards input and resolves when the peer closes the stream. Used while waiting for the user's decision. */
+  async waitForClose(): Promise<void> {
     try {
       for (let next = await this.#chunks.next(); next.done !== true; next = await this.#chunks.next()) void next.value;
     } catch (cause) {
-      // Broken and finished mean the same here.
+      // A broken stream counts as closed.
       if (!(cause instanceof FailureError)) throw cause;
     }
   }

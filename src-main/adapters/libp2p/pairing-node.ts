@@ -2,30 +2,30 @@ import type { Libp2p } from '@libp2p/interface';
 import { ping } from '@libp2p/ping';
 import type { Ping } from '@libp2p/ping';
 import { createLibp2p } from 'libp2p';
-import { sharedParts, silentLogger } from './create-node.ts';
+import { baseLibp2pConfig, silentLibp2pLogger } from './create-node.ts';
 import type { Identity } from './identity.ts';
 import type { ListenAt } from './listening.ts';
 import { abortDeadConnections } from './liveness.ts';
-import type { NetworkCable } from './network-cable.ts';
+import type { SimulatedCable } from './simulated-cable.ts';
 
 export const pairingProtocol = '/skein/pair/2';
-/** Without commitments: what older programs speak that made a link. */
+/** The protocol without nonce commitments, spoken by inviters of older versions. */
 export const olderPairingProtocol = '/skein/pair/1';
 
-/** Longer than between members: a person waits for it, and the inviter may be busy with a whole room. */
-export const handshakeMs = 10_000;
+/** Longer than the timeout between members: a user is waiting, and the inviter may be busy with many joiners. */
+export const pairingHandshakeMs = 10_000;
 const livenessMs = 5_000;
 
 interface PairingNodeOptions {
   readonly listen?: ListenAt;
   readonly machines?: number;
-  readonly cable?: NetworkCable | undefined;
+  readonly cable?: SimulatedCable | undefined;
 }
 
 /**
- * The short-lived node that talks with strangers. It speaks nothing but pairing, has no peers of its own, and uses
- * the machine's key, so that the encrypted channel itself proves to each side whom it talks with. While people compare words
- * it asks for signs of life: the transport cuts a connection that is silent for two minutes, and who has gone must not be waited for.
+ * Creates the short-lived libp2p node that accepts non-members and speaks only the pairing protocol. It uses the
+ * machine's key, so the encrypted channel authenticates both sides. It pings while the users compare words, because the
+ * transport closes a connection after two silent minutes and a vanished peer must be noticed.
  */
 export async function createPairingNode(
   identity: Identity,
@@ -34,15 +34,15 @@ export async function createPairingNode(
   const node = await createLibp2p({
     start: false,
     privateKey: identity.privateKey,
-    logger: silentLogger,
-    ...sharedParts({ listen, cable }),
+    logger: silentLibp2pLogger,
+    ...baseLibp2pConfig({ listen, cable }),
     connectionManager: {
-      // People in one room click at the same moment, and may share one address.
+      // Many users in one room may join at the same moment, and may share one address.
       maxConnections: 15 + machines,
       maxIncomingPendingConnections: 3 + machines,
       inboundConnectionThreshold: 4 + machines,
-      inboundUpgradeTimeout: handshakeMs,
-      addressDialTimeout: handshakeMs,
+      inboundUpgradeTimeout: pairingHandshakeMs,
+      addressDialTimeout: pairingHandshakeMs,
       reconnectRetries: 0,
     },
     connectionMonitor: { enabled: false },

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection, Libp2p } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { addressOf, endpointOf, isLinkLocal6, type Endpoint } from './endpoint.ts';
+import { formatMultiaddr, parseMultiaddr, isLinkLocal6, type Endpoint } from './endpoint.ts';
 import { linkLocalZones } from './local-addresses.ts';
 
 /** The head start of other addresses over link-local ones (the delay of RFC 8305, section 5). */
@@ -31,7 +31,7 @@ export function dialInParallel(
   return firstSuccess(addresses, signal, async (endpoint, searching) => {
     await probe(endpoint, searching);
     // libp2p merges concurrent dials of one peer id into one connection.
-    return node.dial(multiaddr(addressOf(endpoint) + (id === null ? '' : `/p2p/${id}`)), { signal });
+    return node.dial(multiaddr(formatMultiaddr(endpoint) + (id === null ? '' : `/p2p/${id}`)), { signal });
   });
 }
 
@@ -42,7 +42,7 @@ export const acceptsTcp = (addresses: readonly string[], signal: AbortSignal): P
     () => false,
   );
 
-/** Sends nothing, so the other side does not count it as a visit. */
+/** Sends no data, so the peer does not count the probe as a connection attempt. */
 async function probeTcp(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
   const socket = connect(endpoint).on('error', () => undefined);
@@ -74,7 +74,7 @@ async function firstSuccess<Value>(
     return atAny(linkLocalZones().map((zone) => `${host}%${zone}`));
   };
   try {
-    return await Promise.any(addresses.flatMap((address) => endpointOf(address) ?? []).map(at));
+    return await Promise.any(addresses.flatMap((address) => parseMultiaddr(address) ?? []).map(at));
   } finally {
     done.abort();
   }

@@ -2,13 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { bestOf, peerOf, relayOf } from './connections.ts';
+import { bestConnection, peerOf, relayOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
 
 const attemptsAtOnce = 2;
 /**
- * After an attempt comes a pause of its duration for every so many waiting targets. When a whole swarm connects through one
- * slow relay, that keeps handshakes from timing out and being retried without end.
+ * After each attempt, the dialler pauses for that attempt's duration once per this many waiting targets. When a whole
+ * swarm connects through one slow relay, this keeps handshakes from timing out and being retried endlessly.
  */
 const waitingPerPause = 4;
 const pauseMsMax = 20_000;
@@ -19,7 +19,7 @@ const settleMs = 600;
  * A relay that has no connection to the target is asked again after this time, multiplied by the number of relays. That
  * is only a safety net: once the target connects to the relay, the target dials us.
  */
-const askAgainMs = 60_000;
+const retryRefusedMs = 60_000;
 
 interface Relay {
   readonly openedAt: number;
@@ -44,7 +44,7 @@ export class RelayDialler {
     node.addEventListener('connection:close', ({ detail }) => this.#relays.delete(detail));
   }
 
-  /** Queues one attempt, and works off the queue unless enough attempts are running. */
+  /** Queues an attempt, and processes the queue unless enough attempts are already running. */
   async dial(target: NodeId): Promise<void> {
     if (this.#dialling.has(target)) return;
     this.#waiting.add(target);
@@ -64,7 +64,7 @@ export class RelayDialler {
     const node = this.#node;
     for (const [connection, { failures }] of this.#candidates(target).slice(0, relaysPerAttempt)) {
       const isInHandshake = node.getDialQueue().some(({ peerId }) => peerId?.toString() === target);
-      if (isInHandshake || bestOf(node.getConnections(peerIdFromString(target))) !== undefined) return;
+      if (isInHandshake || bestConnection(node.getConnections(peerIdFromString(target))) !== undefined) return;
       await node.services.relay.dialThrough(peerOf(connection), target).catch((cause: unknown) => {
         const refused = /NO_RESERVATION|UnsupportedProtocolError/.test(String(cause));
         failures.set(target, { at: performance.now(), refused });
@@ -72,7 +72,10 @@ export class RelayDialler {
     }
   }
 
-  /** The least recently failed first; among equals those that already relay for us, then the longest connected. */
+  /**
+   * The relays to try, least recently failed first. Among equals, those already in use come first, then the longest
+   * connected.
+   */
   #candidates(target: NodeId): readonly (readonly [Connection, Relay])[] {
     const now = performance.now();
     const inUse = new Set(this.#node.getConnections().map(relayOf));
@@ -81,7 +84,7 @@ export class RelayDialler {
     return [...this.#relays]
       .filter(([, { openedAt, failures }]) => {
         const failure = failures.get(target);
-        const hasRefused = failure?.refused === true && now - failure.at < askAgainMs * this.#relays.size;
+        const hasRefused = failure?.refused === true && now - failure.at < retryRefusedMs * this.#relays.size;
         return now - openedAt >= settleMs && !hasRefused;
       })
       .sort((left, right) => order(left) - order(right));

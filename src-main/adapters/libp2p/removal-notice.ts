@@ -2,12 +2,15 @@ import { once } from 'node:events';
 import type { ConnectionEncrypter, SecuredConnection } from '@libp2p/interface';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
-import type { leanNoise } from './lean-noise.ts';
+import type { optimisedNoise } from './optimised-noise.ts';
 
-type EncrypterFactory = ReturnType<typeof leanNoise>;
+type EncrypterFactory = ReturnType<typeof optimisedNoise>;
 
 const timeoutMs = 2_000;
-/** Opens the exchange of `MembershipSync`, which every release answers: multistream-select, then the service name. */
+/**
+ * The bytes that open a `MembershipSync` exchange, which every release supports: multistream-select, then the service
+ * name.
+ */
 const preamble = Buffer.concat(
   ['/multistream/1.0.0\n', '/skein/bytes/1\n', 'membership'].flatMap((text) => [
     Uint8Array.of(text.length),

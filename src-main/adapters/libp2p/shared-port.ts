@@ -1,13 +1,16 @@
 import { Server, type AddressInfo, type Socket } from 'node:net';
 import { tcp } from '@libp2p/tcp';
 import { plainHost } from './connections.ts';
-import { endpointOf } from './endpoint.ts';
+import { parseMultiaddr } from './endpoint.ts';
 import { silentSocketsMax } from './limits.ts';
-import type { NetworkCable } from './network-cable.ts';
+import type { SimulatedCable } from './simulated-cable.ts';
 
-/** The first byte of a TLS connection (RFC 8446, section 5.1); one of libp2p begins with the length of its first line. */
+/**
+ * The first byte of a TLS connection (RFC 8446, section 5.1). A libp2p connection starts with the length of its
+ * multistream header instead.
+ */
 const tlsHandshake = 22;
-/** A machine that connects and says nothing is let go. */
+/** A socket that sends nothing for this long is closed. */
 const firstByteMs = 5_000;
 
 type Transport = ReturnType<ReturnType<typeof tcp>>;
@@ -17,15 +20,15 @@ interface SharedTcpOptions {
   readonly listenHost: string | undefined;
   readonly onListening: (port: number) => void;
   readonly onTls: (socket: Socket) => void;
-  readonly cable: NetworkCable;
+  readonly cable: SimulatedCable;
 }
 
 /**
- * The library's transport, except that connections that begin with TLS go to `onTls`: a machine listens on one port only, so
- * that one rule in a firewall is enough. All of it runs over `cable`.
+ * libp2p's TCP transport, except that connections that start with a TLS handshake go to `onTls`. Sharing one port means
+ * that one firewall rule is enough. All connections pass through `cable`.
  */
 export function sharedTcp({ listenHost, onListening, onTls, cable }: SharedTcpOptions): ReturnType<typeof tcp> {
-  // The library passes its options on to `net`. A `host` there overrides the multiaddr, whose zone it would ignore.
+  // libp2p passes these options to `net`. A `host` here overrides the multiaddr, whose zone libp2p would ignore.
   const listenOpts = { noDelay: true, host: listenHost, ipv6Only: listenHost === '::' };
   const create = tcp({ dialOpts: { noDelay: true }, listenOpts });
   return (components): Transport => {
@@ -35,20 +38,20 @@ export function sharedTcp({ listenHost, onListening, onTls, cable }: SharedTcpOp
       if (cable.isOut) throw new Error('the network cable is out');
       return dial(address, {
         ...dialOptions,
-        ...endpointOf(address.toString()),
-        upgrader: cable.through(dialOptions.upgrader),
+        ...parseMultiaddr(address.toString()),
+        upgrader: cable.wrapUpgrader(dialOptions.upgrader),
       });
     };
     const listen = transport.createListener.bind(transport);
     transport.createListener = (listenerOptions) => {
-      const listener = listen({ ...listenerOptions, upgrader: cable.through(listenerOptions.upgrader) });
+      const listener = listen({ ...listenerOptions, upgrader: cable.wrapUpgrader(listenerOptions.upgrader) });
       const server = 'server' in listener ? listener.server : null;
       if (!(server instanceof Server)) return listener;
       server.prependListener('listening', () => onListening((server.address() as AddressInfo).port));
-      const silent = divide(server, onTls, cable);
+      const silent = routeByFirstByte(server, onTls, cable);
       const close = listener.close.bind(listener);
       listener.close = () => {
-        // The end of the server waits for everybody on it.
+        // Closing the server waits for all its sockets.
         for (const socket of silent) socket.destroy();
         return close();
       };
@@ -58,8 +61,11 @@ export function sharedTcp({ listenHost, onListening, onTls, cable }: SharedTcpOp
   };
 }
 
-/** Answers those that have said nothing yet. */
-function divide(server: Server, onTls: (socket: Socket) => void, cable: NetworkCable): ReadonlySet<Socket> {
+/**
+ * Routes each incoming socket to TLS or libp2p by its first byte. Returns the live set of sockets that have sent
+ * nothing yet.
+ */
+function routeByFirstByte(server: Server, onTls: (socket: Socket) => void, cable: SimulatedCable): ReadonlySet<Socket> {
   const others = server.listeners('connection') as ((socket: Socket) => void)[];
   const silent = new Set<Socket>();
   server.removeAllListeners('connection');
@@ -73,7 +79,7 @@ function divide(server: Server, onTls: (socket: Socket) => void, cable: NetworkC
     socket.once('close', () => silent.delete(socket));
     socket.once('data', (first: Buffer) => {
       silent.delete(socket);
-      // The library throws at what comes after the end.
+      // libp2p throws if it is given a socket after the server has closed.
       if (!server.listening) return drop();
       socket.pause();
       socket.removeListener('error', drop);
@@ -82,9 +88,9 @@ function divide(server: Server, onTls: (socket: Socket) => void, cable: NetworkC
       if (cable.isOut) return cable.ignore(socket);
       socket.unshift(first);
       if (first[0] === tlsHandshake) return onTls(socket);
-      // The library drops a connection whose address has a zone.
+      // libp2p drops a connection whose address has a zone.
       Object.defineProperty(socket, 'remoteAddress', { value: plainHost(socket.remoteAddress) });
-      for (const take of others) take.call(server, socket);
+      for (const listener of others) listener.call(server, socket);
       socket.resume();
     });
   });

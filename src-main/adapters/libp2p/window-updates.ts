@@ -1,6 +1,6 @@
 import type { Stream } from '@libp2p/interface';
 
-/** What the multiplexer's streams have beyond the interface. */
+/** The members of a Yamux stream that the `Stream` interface omits. */
 interface WindowedStream {
   readonly recvWindow: number;
   readonly recvWindowCapacity: number;
@@ -11,10 +11,10 @@ const isWindowed = (stream: object): stream is WindowedStream =>
   'recvWindow' in stream && 'recvWindowCapacity' in stream && 'sendWindowUpdate' in stream;
 
 /**
- * Lets a stream grant its peer more room only once half of its window is used, as other implementations of Yamux do. The
- * library answers every message with an update: one more packet, encrypted and decrypted, that wakes the sender.
+ * Makes a stream send a window update only once half of its window is used, as other Yamux implementations do. libp2p
+ * sends one for every message: an extra packet that is encrypted, decrypted and wakes the sender.
  */
-export function saveWindowUpdates(stream: Stream): void {
+export function batchWindowUpdates(stream: Stream): void {
   if (!isWindowed(stream) || Object.hasOwn(stream, 'sendWindowUpdate')) return;
   const update = stream.sendWindowUpdate.bind(stream);
   stream.sendWindowUpdate = () => {

@@ -3,25 +3,25 @@ import { lstat, mkdtemp, readdir, realpath, rm, writeFile } from 'node:fs/promis
 import { homedir, tmpdir } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import type { ProcessRequest } from '../../ports/process-runner.ts';
-import type { Sandbox, SandboxPlace } from '../../ports/sandbox.ts';
-import { HomeTools, isWithin, type Mount } from './home-tools.ts';
-import { commandForEnv } from './program-names.ts';
+import type { Sandbox, SandboxPaths } from '../../ports/sandbox.ts';
+import { SandboxToolMounts, isWithin, type Mount } from './sandbox-tool-mounts.ts';
+import { commandForEnv } from './command-escaping.ts';
 
-const trialMs = 10_000;
-/** What a system has for all its users. Their own files, other disks and the sockets of services are not among it. */
+const selfTestTimeoutMs = 10_000;
+/** The system folders visible in the sandbox. Users' files, other disks and service sockets are left out. */
 const systemFolders = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/libx32', '/opt', '/nix', '/gnu', '/snap'];
 const systemParts = ['/sys', '/var/cache/fontconfig', '/var/lib/ghostscript', '/var/lib/texmf'];
-/** Graphics cards, which the plain devices of a sandbox lack. */
-const cards = /^(dri|kfd|nvidia.*)$/;
+/** GPU device nodes, which bubblewrap's minimal `/dev` lacks. */
+const gpuDevices = /^(dri|kfd|nvidia.*)$/;
 
 /**
- * Asked to end, a program may tidy up. So whoever stands between it and us must not heed that question, though it goes to all of
- * them: the first shell ignores it for itself and bubblewrap, and `env` has the program hear it again.
+ * SIGTERM goes to the whole process tree, but the wrappers must outlive the task so that it can clean up. The outer
+ * shell ignores the signal for itself and bubblewrap, and `env` restores it for the task.
  */
-const untilItsEnd = ['/bin/sh', '-c', 'trap "" TERM; exec "$0" "$@"'];
-const hearing = ['/usr/bin/env', '--default-signal=TERM'];
+const ignoreSigterm = ['/bin/sh', '-c', 'trap "" TERM; exec "$0" "$@"'];
+const restoreSigterm = ['/usr/bin/env', '--default-signal=TERM'];
 
-/** Namespaces of Linux, without root, by bubblewrap. */
+/** A sandbox built on unprivileged Linux namespaces, using bubblewrap. */
 export const bubblewrap: Sandbox = {
   async flaw() {
     if (process.platform !== 'linux') return 'Skein has a sandbox on Linux only.';
@@ -31,31 +31,31 @@ export const bubblewrap: Sandbox = {
     try {
       const [canary, temporary] = [join(folder, 'canary'), await mkdtemp(join(folder, 'own-'))];
       await writeFile(canary, '');
-      const trial = `[ ! -e "$0" ] && [ ! -w /etc ] && : > here && ! grep -qv 'lo:\\||' /proc/net/dev`;
+      const selfTest = `[ ! -e "$0" ] && [ ! -w /etc ] && : > here && ! grep -qv 'lo:\\||' /proc/net/dev`;
       const request = {
-        argv: ['/bin/sh', '-c', trial, canary],
+        argv: ['/bin/sh', '-c', selfTest, canary],
         cwd: temporary,
         env: { PATH: process.env['PATH'] ?? '' },
       };
-      const { argv, ...outside } = await inside(request, { temporary, files: [], hidden: folder }, false);
-      return await complaintOf(argv, outside);
+      const { argv, ...outside } = await wrapCommand(request, { temporary, files: [], hidden: folder }, false);
+      return await runSelfTest(argv, outside);
     } finally {
       await rm(folder, { recursive: true, force: true });
     }
   },
-  confine: async (request, place, network) => ({ ...request, ...(await inside(request, place, network)) }),
+  confine: async (request, place, network) => ({ ...request, ...(await wrapCommand(request, place, network)) }),
 };
 
-type Inside = Pick<ProcessRequest, 'argv' | 'cwd' | 'env'>;
+type Command = Pick<ProcessRequest, 'argv' | 'cwd' | 'env'>;
 
-async function inside(
-  { argv, cwd, env }: Inside,
-  { temporary, files, hidden }: SandboxPlace,
+async function wrapCommand(
+  { argv, cwd, env }: Command,
+  { temporary, files, hidden }: SandboxPaths,
   network: boolean,
-): Promise<Inside> {
+): Promise<Command> {
   const tools = await homeTools();
   const ownPath = process.env['PATH'] ?? '';
-  const devices = (await readdir('/dev')).filter((name) => cards.test(name)).map((name) => `/dev/${name}`);
+  const devices = (await readdir('/dev')).filter((name) => gpuDevices.test(name)).map((name) => `/dev/${name}`);
   const names = network ? [await realpath('/etc/resolv.conf').catch(() => '/etc/resolv.conf')] : [];
   const options = [
     ...[
@@ -73,14 +73,14 @@ async function inside(
     ],
     ...(network ? ['--share-net'] : []),
     ...[...systemFolders, ...systemParts, ...names].flatMap((path) => ['--ro-bind-try', path, path]),
-    ...(await secretsOfRoot()).flatMap(({ path, isFolder }) =>
-      mounting(path, isFolder ? 'masked-folder' : 'masked-file'),
+    ...(await rootOnlyPaths()).flatMap(({ path, isFolder }) =>
+      mountArguments(path, isFolder ? 'masked-folder' : 'masked-file'),
     ),
     ...devices.flatMap((path) => ['--dev-bind-try', path, path]),
     ...['--bind', temporary, '/tmp'],
-    ...tools.mounts.flatMap(([path, mount]) => mounting(path, mount)),
+    ...tools.mounts.flatMap(([path, mount]) => mountArguments(path, mount)),
     ...tools.links.flatMap(([path, target]) => ['--symlink', target, path]),
-    ...[...new Set([await realpath(hidden), hidden])].flatMap((path) => mounting(path, 'masked-folder')),
+    ...[...new Set([await realpath(hidden), hidden])].flatMap((path) => mountArguments(path, 'masked-folder')),
     ...[cwd, ...files].flatMap((path) => ['--bind', path, path]),
     ...['--remount-ro', '/', '--chdir', cwd],
     ...Object.entries({ ...tools.env, ...env, HOME: '/tmp', TMPDIR: '/tmp' }).flatMap(([name, value]) => [
@@ -90,28 +90,29 @@ async function inside(
     ]),
   ];
   return {
-    argv: [...untilItsEnd, 'bwrap', ...options, '--', ...hearing, ...commandForEnv(argv)],
-    // What runs outside must not be found or led by what the job brings: its variables hold inside only.
+    argv: [...ignoreSigterm, 'bwrap', ...options, '--', ...restoreSigterm, ...commandForEnv(argv)],
+    // The job's variables apply only inside the sandbox, so that they cannot influence the commands that run outside
+    // it.
     cwd: '/',
     env: { PATH: ownPath },
   };
 }
 
-function mounting(path: string, mount: Mount): readonly string[] {
+function mountArguments(path: string, mount: Mount): readonly string[] {
   if (mount === 'shown') return ['--ro-bind-try', path, path];
   return mount === 'masked-folder' ? ['--tmpfs', path] : ['--ro-bind', '/dev/null', path];
 }
 
-const isOfSystem = (path: string): boolean => ['/etc', ...systemFolders].some((folder) => isWithin(path, folder));
+const isSystemPath = (path: string): boolean => ['/etc', ...systemFolders].some((folder) => isWithin(path, folder));
 
-let lastTools: Promise<HomeTools> | null = null;
+let lastTools: Promise<SandboxToolMounts> | null = null;
 
-/** Only the node's own PATH counts: with that of a job, its submitter could choose what the sandbox shows. */
-async function homeTools(): Promise<HomeTools> {
+/** Uses only the node's own PATH. With the job's PATH, the submitter could choose what the sandbox exposes. */
+async function homeTools(): Promise<SandboxToolMounts> {
   const last = lastTools;
   if (last !== null && (await (await last).isStale()) && lastTools === last) lastTools = null;
   const folders = (process.env['PATH'] ?? '').split(delimiter).filter((path) => isAbsolute(path));
-  return (lastTools ??= HomeTools.find({ home: homedir(), folders, isOfSystem }));
+  return (lastTools ??= SandboxToolMounts.find({ home: homedir(), folders, isOfSystem: isSystemPath }));
 }
 
 interface Secret {
@@ -119,17 +120,17 @@ interface Secret {
   readonly isFolder: boolean;
 }
 
-/** Looked for anew with each trial: it takes some milliseconds. */
+/** Cached between self-tests, because the scan takes a few milliseconds. */
 let secrets: Promise<readonly Secret[]> | null = null;
 
-/** What the system keeps from its users: the sandbox of one who is root has to do so itself. */
-const secretsOfRoot = (): Promise<readonly Secret[]> =>
+/** The paths that ordinary users cannot read. When the node runs as root, the sandbox must mask them itself. */
+const rootOnlyPaths = (): Promise<readonly Secret[]> =>
   (secrets ??=
     process.getuid?.() === 0
-      ? Promise.all(['/etc', '/opt'].map(secretsIn)).then((found) => found.flat())
+      ? Promise.all(['/etc', '/opt'].map(findUnreadablePaths)).then((found) => found.flat())
       : Promise.resolve([]));
 
-async function secretsIn(folder: string): Promise<readonly Secret[]> {
+async function findUnreadablePaths(folder: string): Promise<readonly Secret[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
   const found = entries.map(async (entry): Promise<readonly Secret[]> => {
     const path = join(folder, entry.name);
@@ -137,23 +138,24 @@ async function secretsIn(folder: string): Promise<readonly Secret[]> {
     if (!isFolder && !entry.isFile()) return [];
     const { mode } = await lstat(path);
     if ((mode & 0o004) === 0) return [{ path, isFolder }];
-    return isFolder ? secretsIn(path) : [];
+    return isFolder ? findUnreadablePaths(path) : [];
   });
   return (await Promise.all(found)).flat();
 }
 
-/** Why a trial program did not find everything as it should be; null when it did. */
-const complaintOf = (
+/** Runs the sandbox's self-test. Returns why it failed, or null if it passed. */
+const runSelfTest = (
   [program = '', ...args]: readonly string[],
   outside: Pick<ProcessRequest, 'cwd' | 'env'>,
 ): Promise<string | null> =>
   new Promise((resolve) => {
-    execFile(program, args, { ...outside, timeout: trialMs }, (error, _stdout, stderr) => {
-      const [said = ''] = stderr.split('\n');
+    execFile(program, args, { ...outside, timeout: selfTestTimeoutMs }, (error, _stdout, stderr) => {
+      const [firstLine = ''] = stderr.split('\n');
       if (error === null) resolve(null);
       else if (/bwrap: not found|bwrap: No such/.test(stderr))
         resolve('It needs bubblewrap, which is not installed here: sudo apt install bubblewrap');
-      else if (said.startsWith('bwrap: ')) resolve(`This system does not let bubblewrap work: ${said.slice(7)}`);
+      else if (firstLine.startsWith('bwrap: '))
+        resolve(`This system does not let bubblewrap work: ${firstLine.slice(7)}`);
       else resolve('A trial program could reach what it should not.');
     });
   });

@@ -1,65 +1,68 @@
-import { answerOf } from './answer-of.ts';
-import { hasLogind, hearLogind } from './logind-signals.ts';
+import { readCommandOutput } from './command-output.ts';
+import { hasLogind, subscribeToLogind } from './logind-signals.ts';
 
-/** Signals after which somebody may be there who was not. */
-const telling = /'IdleHint'|\.SessionNew /;
-/** An answer of logind counts for so long: with its signals, and without. */
-const followedMs = 60_000;
-const aloneMs = 1_000;
+/** The logind signals that may mean that a user has become active. */
+const activitySignals = /'IdleHint'|\.SessionNew /;
+/** How long logind's answer is cached while its signals are received, and while they are not. */
+const cacheMsWithSignals = 60_000;
+const cacheMsWithoutSignals = 1_000;
 
 /**
- * Whether somebody is at a desktop of this machine, as that tells logind: at once when somebody comes, and some minutes after they
- * have gone (org.freedesktop.login1(5), `IdleHint`).
+ * Detects an active desktop user through logind's `IdleHint` (org.freedesktop.login1(5)). Desktops report activity at
+ * once, and idleness after a few minutes.
  */
 export class DesktopSessions {
   readonly #path: string | undefined;
-  readonly #isThere: boolean;
-  #known: { readonly at: number; readonly isUsed: Promise<boolean> } | null = null;
-  #isFollowed = false;
+  readonly #hasLogind: boolean;
+  #cached: { readonly at: number; readonly isUsed: Promise<boolean> } | null = null;
+  #isSubscribed = false;
 
-  /** `path`: where programs are looked for; given by tests only. */
+  /** `path` overrides PATH, for tests. */
   constructor(path?: string) {
     this.#path = path;
-    this.#isThere = path !== undefined || hasLogind();
+    this.#hasLogind = path !== undefined || hasLogind();
   }
 
   async isUsed(): Promise<boolean> {
-    if (!this.#isThere) return false;
+    if (!this.#hasLogind) return false;
     const now = performance.now();
-    if (this.#known === null || now - this.#known.at >= (this.#isFollowed ? followedMs : aloneMs))
-      this.#known = { at: now, isUsed: this.#ask() };
-    return this.#known.isUsed;
+    if (
+      this.#cached === null ||
+      now - this.#cached.at >= (this.#isSubscribed ? cacheMsWithSignals : cacheMsWithoutSignals)
+    )
+      this.#cached = { at: now, isUsed: this.#query() };
+    return this.#cached.isUsed;
   }
 
-  follow(news: () => void): () => void {
-    if (!this.#isThere) return () => undefined;
-    this.#isFollowed = true;
-    const end = hearLogind({
+  follow(onChange: () => void): () => void {
+    if (!this.#hasLogind) return () => undefined;
+    this.#isSubscribed = true;
+    const unsubscribe = subscribeToLogind({
       path: this.#path,
-      heard: (line) => {
-        if (!telling.test(line)) return;
-        this.#known = null;
-        news();
+      onSignal: (line) => {
+        if (!activitySignals.test(line)) return;
+        this.#cached = null;
+        onChange();
       },
-      failed: () => (this.#isFollowed = false),
+      failed: () => (this.#isSubscribed = false),
     });
     return () => {
-      this.#isFollowed = false;
-      end();
+      this.#isSubscribed = false;
+      unsubscribe();
     };
   }
 
-  async #ask(): Promise<boolean> {
-    const list = (await answerOf(['loginctl', 'list-sessions', '--no-legend'], this.#path)) ?? '';
+  async #query(): Promise<boolean> {
+    const list = (await readCommandOutput(['loginctl', 'list-sessions', '--no-legend'], this.#path)) ?? '';
     const ids = list.split('\n').flatMap((line) => line.trim().split(/\s+/)[0] || []);
     if (ids.length === 0) return false;
     const wanted = ['Type', 'Class', 'State', 'IdleHint'].map((name) => `--property=${name}`);
-    const sessions = (await answerOf(['loginctl', 'show-session', ...wanted, ...ids], this.#path)) ?? '';
+    const sessions = (await readCommandOutput(['loginctl', 'show-session', ...wanted, ...ids], this.#path)) ?? '';
     return sessions.split('\n\n').some(isUsedSession);
   }
 }
 
-/** Only graphical ones say by themselves whether somebody is there. */
+/** Only graphical sessions report their own idle state. */
 function isUsedSession(text: string): boolean {
   const lines = new Set(text.split('\n').map((line) => line.trim()));
   const isGraphical = ['x11', 'wayland', 'mir'].some((type) => lines.has(`Type=${type}`));

@@ -1,15 +1,15 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { graphicsMax } from '../../../shared/domain/machine-facts.ts';
-import { answerOf } from './answer-of.ts';
+import { graphicsMax } from '../../../shared/domain/machine-attributes.ts';
+import { readCommandOutput } from './command-output.ts';
 
-/** Where the kernel of Linux lists them: for the tests. */
+/** The root under which `/proc` and `/sys` are read; tests override it. */
 const linuxRoot = '/';
 
-const makers: Readonly<Record<string, string>> = { '0x10de': 'NVIDIA', '0x1002': 'AMD', '0x8086': 'Intel' };
+const vendors: Readonly<Record<string, string>> = { '0x10de': 'NVIDIA', '0x1002': 'AMD', '0x8086': 'Intel' };
 
-/** Systems that have to be asked through a program of theirs, and where its answer has the names. */
-const questions: Partial<
+/** For platforms other than Linux: the command that lists the GPUs, and the pattern that extracts their names. */
+const queries: Partial<
   Record<NodeJS.Platform, { readonly argv: readonly [string, ...string[]]; readonly name: RegExp }>
 > = {
   darwin: { argv: ['system_profiler', 'SPDisplaysDataType'], name: /^\s*Chipset Model: (.+)$/gm },
@@ -19,34 +19,36 @@ const questions: Partial<
   },
 };
 
-/** Names of the graphics cards that can compute or draw in three dimensions; none where that cannot be told. */
+/** The names of the GPUs capable of compute or 3D rendering; empty if they cannot be determined. */
 export async function graphicsCards(system = process.platform, root = linuxRoot): Promise<readonly string[]> {
-  const question = questions[system];
+  const query = queries[system];
   const names =
-    question === undefined ? await linuxCards(root) : namesIn((await answerOf(question.argv)) ?? '', question.name);
+    query === undefined
+      ? await linuxCards(root)
+      : parseGpuNames((await readCommandOutput(query.argv)) ?? '', query.name);
   return names.slice(0, graphicsMax);
 }
 
-/** What stands in the answer of `system_profiler` or PowerShell. */
-export const namesIn = (answer: string, name: RegExp): readonly string[] =>
-  [...answer.matchAll(name)].flatMap(([, found = '']) => found.trim() || []);
+/** Extracts the GPU names from the output of `system_profiler` or PowerShell. */
+export const parseGpuNames = (output: string, name: RegExp): readonly string[] =>
+  [...output.matchAll(name)].flatMap(([, found = '']) => found.trim() || []);
 
-/** Read from the kernel: `lspci` is missing on many machines. The driver of NVIDIA alone knows the names of its cards. */
+/** Reads `/proc` and `/sys`, because many machines lack `lspci`. Only NVIDIA's driver reports model names. */
 async function linuxCards(root: string): Promise<readonly string[]> {
   const nvidia = join(root, 'proc/driver/nvidia/gpus');
-  const named = (await textsIn(nvidia, 'information')).map(
+  const named = (await readFromEachEntry(nvidia, 'information')).map(
     (text) => /^Model:\s*(.+)$/m.exec(text)?.[1]?.trim() ?? 'NVIDIA',
   );
   const drm = join(root, 'sys/class/drm');
-  // Cards without a render node only show text: those that servers have for their administrators.
-  const others = (await textsIn(drm, 'device/uevent', /^renderD/)).map((text) => {
-    const maker = makers[`0x${/^PCI_ID=([\dA-F]{4}):/m.exec(text)?.[1]?.toLowerCase() ?? ''}`];
-    return maker ?? /^DRIVER=(.+)$/m.exec(text)?.[1] ?? 'unknown';
+  // Skip cards without a render node, such as the management consoles of servers.
+  const others = (await readFromEachEntry(drm, 'device/uevent', /^renderD/)).map((text) => {
+    const vendor = vendors[`0x${/^PCI_ID=([\dA-F]{4}):/m.exec(text)?.[1]?.toLowerCase() ?? ''}`];
+    return vendor ?? /^DRIVER=(.+)$/m.exec(text)?.[1] ?? 'unknown';
   });
   return [...named, ...others.filter((name) => named.length === 0 || name !== 'NVIDIA')];
 }
 
-async function textsIn(folder: string, file: string, entry = /./): Promise<readonly string[]> {
+async function readFromEachEntry(folder: string, file: string, entry = /./): Promise<readonly string[]> {
   const entries = await readdir(folder).catch(() => []);
   const texts = entries
     .filter((name) => entry.test(name))

@@ -2,25 +2,33 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
-/** The monitor ends when our end of its input closes: with whoever listens, or with this process however it ends. */
+/** The monitor exits when our end of its stdin closes: on unsubscribing, or when this process exits for any reason. */
 const script =
   'command -v gdbus >/dev/null || exit 127; gdbus monitor --system --dest org.freedesktop.login1 "$@" & cat >/dev/null; kill $!';
 
 export interface LogindListener {
-  /** One line for each signal, as `gdbus monitor` prints them. */
-  readonly heard: (line: string) => void;
+  /** Called with one line per signal, as printed by `gdbus monitor`. */
+  readonly onSignal: (line: string) => void;
   readonly failed: (reason: unknown) => void;
-  /** The only object of logind whose signals are wanted; all when absent. */
+  /** Restricts the signals to this logind object path. Default: all objects. */
   readonly object?: string;
-  /** Where programs are looked for; given by tests only. */
+  /** Overrides PATH, for tests. */
   readonly path?: string | undefined;
 }
 
-/** Whether systemd runs this machine, as sd_booted(3) finds out. */
+/** Whether this machine was booted with systemd, using the same test as sd_booted(3). */
 export const hasLogind = (): boolean => existsSync('/run/systemd/system');
 
-/** Hears the signals of systemd-logind through a program of GLib: Node speaks no D-Bus. Answers how to end that. */
-export function hearLogind({ heard, failed, object, path = process.env['PATH'] }: LogindListener): () => void {
+/**
+ * Subscribes to systemd-logind's signals through GLib's `gdbus`, since Node has no D-Bus support. Returns a function
+ * that unsubscribes.
+ */
+export function subscribeToLogind({
+  onSignal,
+  failed,
+  object,
+  path = process.env['PATH'],
+}: LogindListener): () => void {
   const wanted = object === undefined ? [] : ['--object-path', object];
   const monitor = spawn('sh', ['-c', script, 'sh', ...wanted], {
     stdio: ['pipe', 'pipe', 'ignore'],
@@ -32,6 +40,6 @@ export function hearLogind({ heard, failed, object, path = process.env['PATH'] }
     if (code === 127) failed('gdbus is missing');
   });
   monitor.unref();
-  createInterface(monitor.stdout).on('line', heard);
+  createInterface(monitor.stdout).on('line', onSignal);
   return () => monitor.stdin.end();
 }

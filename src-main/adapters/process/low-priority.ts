@@ -1,33 +1,36 @@
 /**
- * Makes room for whatever else runs here: for the processor and, as Linux derives one from the other, for the disk. What the
- * program starts has the same priority.
+ * The CPU priority of tasks that yield to other work. Linux derives the I/O priority from it, and child processes
+ * inherit it.
  */
 import { writeFile } from 'node:fs';
 import { constants, setPriority } from 'node:os';
-import type { QuickStart } from './quick-start.ts';
-import type { StartedProgram } from './started-program.ts';
+import type { PosixSpawner } from './posix-spawn.ts';
+import type { SpawnedProcess } from './spawned-process.ts';
 
 const low = constants.priority.PRIORITY_BELOW_NORMAL;
-/** Linux lets a user change the priority of one session in so many milliseconds: proc(5), autogroup. */
-const againMs = 150;
-/** So programs that are over at once must not take that from those that stay. */
-const sessionAfterMs = 50;
+/** Linux rate-limits changes to a session's priority to one per user in this interval: proc(5), autogroup. */
+const retryMs = 150;
+/** The change is delayed so that short-lived processes do not use up the rate limit that long-running ones need. */
+const sessionDelayMs = 50;
 
-export function lowerPriority(program: StartedProgram, quick: QuickStart | null): void {
+export function lowerPriority(child: SpawnedProcess, spawner: PosixSpawner | null): void {
   try {
-    if (!program.isOver()) (quick ?? { setPriority }).setPriority(program.pid, low);
+    if (!child.hasExited()) (spawner ?? { setPriority }).setPriority(child.pid, low);
   } catch {
-    // It is over by now, or this process itself has a lower one.
+    // The process has exited, or this process already has a lower priority.
   }
 }
 
-/** Each program has a session of its own, and between sessions only their priorities count: sched(7), autogroups. */
-export function lowerSession(program: StartedProgram): void {
+/**
+ * Lowers the priority of the process's session. Each task has its own session, and between sessions only the session
+ * priorities count: sched(7), autogroups.
+ */
+export function lowerSession(child: SpawnedProcess): void {
   const lower = (triesLeft: number): void => {
-    if (program.isOver()) return;
-    writeFile(`/proc/${String(program.pid)}/autogroup`, String(low), (error) => {
-      if (error?.code === 'EAGAIN' && triesLeft > 1) setTimeout(lower, againMs, triesLeft - 1).unref();
+    if (child.hasExited()) return;
+    writeFile(`/proc/${String(child.pid)}/autogroup`, String(low), (error) => {
+      if (error?.code === 'EAGAIN' && triesLeft > 1) setTimeout(lower, retryMs, triesLeft - 1).unref();
     });
   };
-  if (process.platform === 'linux') setTimeout(lower, sessionAfterMs, 2).unref();
+  if (process.platform === 'linux') setTimeout(lower, sessionDelayMs, 2).unref();
 }

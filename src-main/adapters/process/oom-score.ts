@@ -1,19 +1,19 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { StartedProgram } from './started-program.ts';
+import type { SpawnedProcess } from './spawned-process.ts';
 
-/** Very short tasks are spared the system calls. */
-const afterMs = 50;
+/** The delay avoids the system calls for very short tasks. */
+const delayMs = 50;
 const processesMax = 256;
 
 /** Makes Linux kill this task rather than the node or the owner's programs when memory runs out: proc_pid_oom_score_adj(5). */
-export function preferAsOomVictim(program: StartedProgram): void {
-  if (process.platform === 'linux') setTimeout(raiseScores, afterMs, program).unref();
+export function preferAsOomVictim(child: SpawnedProcess): void {
+  if (process.platform === 'linux') setTimeout(raiseScores, delayMs, child).unref();
 }
 
 /** Later children inherit the score; those that exist already need it set. */
-function raiseScores(program: StartedProgram): void {
-  if (program.isOver()) return;
-  const pids = [String(program.pid)];
+function raiseScores(child: SpawnedProcess): void {
+  if (child.hasExited()) return;
+  const pids = [String(child.pid)];
   for (const pid of pids) {
     try {
       writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');

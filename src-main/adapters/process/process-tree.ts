@@ -1,20 +1,23 @@
 /**
- * Finding and ending every process that grew from one started program. On Linux a tree is: whoever carries the
- * tree's mark in its environment, is in its process group, or in its session; so one that starts a group or session of
- * its own is found by its mark, and one that wipes its environment by its group or session. On Windows it is a job object.
+ * Finds and kills all descendants of a started process. On Linux, a tree is every process that has the tree's mark in
+ * its environment or is in its process group or session. A process that starts its own group or session is found by the
+ * mark, and one that clears its environment by its group or session. On Windows, a tree is a job object.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import type { Tree } from '../../ports/process-runner.ts';
+import type { ProcessTreeRef } from '../../ports/process-runner.ts';
 import { killTree } from '../../windows/job-object.ts';
 import { creationTime } from '../../windows/processes.ts';
 
-/** Environment variable that names the trees a process belongs to, the outermost first, with commas. A name is `<owner>.<run>.<number>`. */
+/**
+ * The environment variable that lists the marks of the trees a process belongs to, comma-separated and outermost first.
+ * A mark is `<owner>.<run>.<number>`.
+ */
 export const treeVariable = 'SKEIN_TREE';
 
 export interface LiveProcess {
   readonly pid: number;
   readonly parent: number;
-  /** As `birthOf` gives it. */
+  /** The start time, as returned by `processStartTime`. */
   readonly birth: string;
   readonly group: number;
   readonly session: number;
@@ -25,12 +28,12 @@ function readQuietly(path: string): string | null {
   try {
     return readFileSync(path, 'latin1');
   } catch {
-    // The process ended meanwhile, or belongs to somebody else: either way it is none of ours to end.
+    // The process has exited or belongs to another user; either way it is not ours to kill.
     return null;
   }
 }
 
-function marksOf(environment: string | null): readonly string[] {
+function parseMarks(environment: string | null): readonly string[] {
   if (environment === null) return [];
   const prefix = `${treeVariable}=`;
   const found = environment.startsWith(prefix) ? 0 : environment.indexOf(`\0${prefix}`) + 1;
@@ -43,32 +46,32 @@ function marksOf(environment: string | null): readonly string[] {
     .filter((mark) => mark !== '');
 }
 
-/** `starttime` in proc_pid_stat(5), counted from the state. */
-const birthField = 19;
+/** The index of `starttime` in proc_pid_stat(5), counted from the state field. */
+const startTimeField = 19;
 
-export function lookAt(pid: number): LiveProcess | null {
+export function readProcessInfo(pid: number): LiveProcess | null {
   const stat = readQuietly(`/proc/${String(pid)}/stat`);
   if (stat === null) return null;
-  // The program's name, in brackets, may hold anything: fields are counted from its last bracket.
+  // The command name in parentheses may contain any character, so count fields from the last closing parenthesis.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state, parent, group, session] = fields;
   if (state === 'Z' || state === 'X') return null;
-  const marks = marksOf(readQuietly(`/proc/${String(pid)}/environ`));
+  const marks = parseMarks(readQuietly(`/proc/${String(pid)}/environ`));
   return {
     pid,
     parent: Number(parent),
-    birth: fields[birthField] ?? '',
+    birth: fields[startTimeField] ?? '',
     group: Number(group),
     session: Number(session),
     marks,
   };
 }
 
-/** When the process with this number began, in ticks of the system; empty when there is none. Always empty on macOS. */
-export function birthOf(pid: number): string {
+/** The start time of a process in system ticks; empty if there is no such process. Always empty on macOS. */
+export function processStartTime(pid: number): string {
   if (process.platform === 'win32') return String(creationTime(pid) ?? '');
   const stat = readQuietly(`/proc/${String(pid)}/stat`);
-  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[birthField] ?? '';
+  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[startTimeField] ?? '';
 }
 
 function listedPids(): readonly number[] {
@@ -78,74 +81,80 @@ function listedPids(): readonly number[] {
     .filter((pid) => Number.isInteger(pid) && pid !== process.pid);
 }
 
-/** Processes alive now, zombies apart. Linux only; empty elsewhere. */
+/** All live processes, excluding zombies. Linux only; empty elsewhere. */
 export function liveProcesses(): readonly LiveProcess[] {
-  return listedPids().flatMap((pid) => lookAt(pid) ?? []);
+  return listedPids().flatMap((pid) => readProcessInfo(pid) ?? []);
 }
 
-/** Between two looks this far apart a process id may have gone to somebody else. */
-const strangersKeptMs = 500;
-/** In the middle of its exec a process shows no environment: only one that looked strange this often is left alone. */
-const strangeLooks = 2;
+/**
+ * The cache of unrelated processes is discarded if scans are further apart than this, because pids may have been
+ * reused.
+ */
+const unrelatedCacheMs = 500;
+/** A process shows no environment during exec, so it is skipped only after this many scans have found it unrelated. */
+const unrelatedScansMin = 2;
 
 /**
- * Looks at the process table often and cheaply, by not reading again about strangers: a process without a mark, in nobody's
- * group and session, can never become part of a tree. Reading about one process takes 60 microseconds.
+ * Scans the process table cheaply by skipping unrelated processes: one that has no mark and is in no tree's group or
+ * session can never join a tree. Reading one process takes 60 microseconds.
  */
 export class ProcessTable {
-  /** How many looks in succession saw this process as a stranger. */
-  #strangers: ReadonlyMap<number, number> = new Map();
-  #lookedMs = Number.NEGATIVE_INFINITY;
+  /** By pid, the number of consecutive scans that found the process unrelated. */
+  #unrelated: ReadonlyMap<number, number> = new Map();
+  #scannedMs = Number.NEGATIVE_INFINITY;
 
-  /** Processes that may belong to one of `trees`, which must be all trees that are alive. */
-  look(trees: Iterable<Tree>): readonly LiveProcess[] {
+  /** Returns the processes that may belong to one of `trees`, which must include all live trees. */
+  scan(trees: Iterable<ProcessTreeRef>): readonly LiveProcess[] {
     const now = performance.now();
-    const before = now - this.#lookedMs < strangersKeptMs ? this.#strangers : new Map<number, number>();
+    const before = now - this.#scannedMs < unrelatedCacheMs ? this.#unrelated : new Map<number, number>();
     const leaders = new Set([...trees].map((tree) => tree.pid));
-    const strangers = new Map<number, number>();
+    const unrelated = new Map<number, number>();
     const found: LiveProcess[] = [];
     for (const pid of listedPids()) {
-      const looks = before.get(pid) ?? 0;
-      const one = looks < strangeLooks ? lookAt(pid) : null;
+      const scans = before.get(pid) ?? 0;
+      const one = scans < unrelatedScansMin ? readProcessInfo(pid) : null;
       if (one !== null && (one.marks.length > 0 || leaders.has(one.group) || leaders.has(one.session))) found.push(one);
-      else if (one !== null || looks >= strangeLooks) strangers.set(pid, Math.min(looks + 1, strangeLooks));
+      else if (one !== null || scans >= unrelatedScansMin) unrelated.set(pid, Math.min(scans + 1, unrelatedScansMin));
     }
-    this.#strangers = strangers;
-    this.#lookedMs = now;
+    this.#unrelated = unrelated;
+    this.#scannedMs = now;
     return found;
   }
 }
 
 /** Members of `tree` among `processes`. */
-export const membersOf = (tree: Tree, processes: readonly LiveProcess[]): readonly LiveProcess[] =>
+export const membersOf = (tree: ProcessTreeRef, processes: readonly LiveProcess[]): readonly LiveProcess[] =>
   processes.filter((one) => one.marks.includes(tree.mark) || one.group === tree.pid || one.session === tree.pid);
 
-/** Sends a signal; false when nobody is there (or nobody of ours). */
+/** Sends a signal. Returns false if the target does not exist or belongs to another user. */
 export function signal(target: number, name: NodeJS.Signals): boolean {
   try {
     process.kill(target, name);
     return true;
   } catch {
-    // Gone already: what the caller wanted, or another user's, whom nobody here can signal.
+    // The target has exited, or belongs to another user and cannot be signalled.
     return false;
   }
 }
 
 /** Sends `name` to the whole tree. Windows has no signals: there the tree is killed. */
-export function signalTree(tree: Tree, name: NodeJS.Signals, processes: readonly LiveProcess[]): void {
+export function signalTree(tree: ProcessTreeRef, name: NodeJS.Signals, processes: readonly LiveProcess[]): void {
   if (process.platform === 'win32') return killTree(tree);
   signal(-tree.pid, name);
-  // Twice to the same process would mean something else to some programs: at once, and without tidying up.
+  // Signal each process only once: some programs treat a second signal as "exit without clean-up".
   for (const { pid, group } of membersOf(tree, processes)) if (group !== tree.pid) signal(pid, name);
-  // Whoever is held hears that it is to end only when it goes on.
+  // A suspended process handles SIGTERM only when it is continued.
   if (name === 'SIGTERM') signalTree(tree, 'SIGCONT', processes);
 }
 
-/** Scans at most this often for stragglers that fork faster than they can be ended. */
+/** The limit on scans for processes that fork faster than they can be killed. */
 const sweepsMax = 50;
 
-/** Ends, at once, every process whose mark begins with `prefix`. Linux only: elsewhere nobody knows whether any is left. */
-export function endMarked(prefix: string): { readonly ended: number; readonly isSure: boolean } {
+/**
+ * Kills every process whose mark starts with `prefix`. `isSure` is true if none is left, which can only be determined
+ * on Linux.
+ */
+export function killMarked(prefix: string): { readonly ended: number; readonly isSure: boolean } {
   const ended = new Set<number>();
   for (let sweep = 0; sweep < sweepsMax; sweep++) {
     const found = liveProcesses().filter((one) => one.marks.some((mark) => mark.startsWith(prefix)));
@@ -158,8 +167,8 @@ export function endMarked(prefix: string): { readonly ended: number; readonly is
   return { ended: ended.size, isSure: false };
 }
 
-/** Kills trees before it returns: for the last moment of a process. */
-export function endTreesNow(trees: readonly Tree[]): void {
+/** Kills trees synchronously, for use just before this process exits. */
+export function killTreesNow(trees: readonly ProcessTreeRef[]): void {
   const processes = liveProcesses();
   for (const tree of trees) signalTree(tree, 'SIGKILL', processes);
 }

@@ -1,32 +1,35 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { hearLogind } from './logind-signals.ts';
+import { subscribeToLogind } from './logind-signals.ts';
 
 export interface SleepWatchOptions {
-  /** The machine is about to sleep, which waits until this is done, but no more than a few seconds. */
+  /** Called before the machine sleeps. Sleep is delayed until it resolves, but for at most a few seconds. */
   readonly beforeSleep: () => Promise<void>;
   readonly awake: () => void;
-  /** What cannot be done: a program is missing, or the swarm could not be told. */
+  /** Called if a required command is missing or `beforeSleep` rejects. */
   readonly failed: (reason: unknown) => void;
-  /** Where programs are looked for; given by tests only. */
+  /** Overrides PATH, for tests. */
   readonly path?: string;
 }
 
-/** It ends when our end of its input closes, as the monitor of signals does. */
-const locker = 'systemd-inhibit';
+/** Holds a delay lock until our end of its stdin closes. */
+const inhibitCommand = 'systemd-inhibit';
 const lockArguments = ['--what=sleep', '--mode=delay', '--who=Skein', '--why=Another machine takes over', 'cat'];
 
-/** Hears from systemd-logind when the machine sleeps and wakes, and holds up its sleep. Answers how to end the watch. */
+/**
+ * Watches systemd-logind for sleep and wake-up, and delays sleep until `beforeSleep` is done. Returns a function that
+ * stops watching.
+ */
 export function watchSleep(options: SleepWatchOptions): () => void {
   const { beforeSleep, awake, failed, path = process.env['PATH'] } = options;
   const takeLock = (): ChildProcess => {
     const env = { ...process.env, PATH: path };
-    const child = spawn(locker, lockArguments, { stdio: ['pipe', 'ignore', 'ignore'], env });
+    const child = spawn(inhibitCommand, lockArguments, { stdio: ['pipe', 'ignore', 'ignore'], env });
     child.on('error', failed);
     child.stdin.on('error', () => undefined);
     child.unref();
     return child;
   };
-  const hear = async (line: string): Promise<void> => {
+  const onLine = async (line: string): Promise<void> => {
     const [, isAboutToSleep] = /\.PrepareForSleep \((true|false),\)/.exec(line) ?? [];
     if (isAboutToSleep === 'true') {
       const held = lock;
@@ -37,13 +40,13 @@ export function watchSleep(options: SleepWatchOptions): () => void {
       lock = takeLock();
     }
   };
-  const endHearing = hearLogind({
+  const unsubscribe = subscribeToLogind({
     ...{ path, failed, object: '/org/freedesktop/login1' },
-    heard: (line) => void hear(line),
+    onSignal: (line) => void onLine(line),
   });
   let lock = takeLock();
   return () => {
-    endHearing();
+    unsubscribe();
     lock.stdin?.end();
   };
 }

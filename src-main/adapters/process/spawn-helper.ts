@@ -1,115 +1,115 @@
 /**
- * The small process that starts programs. Forking from a node process of some hundred megabytes takes 70 ms and stops its loop;
- * from here it takes one. Its input is a pipe from that node process: when the pipe closes, its owner is gone, and so is all it
- * started or guarded. It ends the same programs in time when its owner lives but does not renew its lease.
- * Arguments: the prefix of this run's tree marks.
+ * The small helper process that starts tasks. Forking a node process of several hundred megabytes takes 70 ms and
+ * blocks its event loop; forking this one takes 1 ms. Its stdin is a pipe from the node. When the pipe closes, the
+ * helper kills everything it started or guards. It does the same if the node is alive but fails to renew its lease.
+ * Argument: the prefix of this run's tree marks.
  */
-import { endTree, hasNoGroup } from './guarded-trees.ts';
-import { endMarked, endTreesNow } from './process-tree.ts';
-import { HelperChild } from './helper-child.ts';
-import { LeaseGuard } from './lease-guard.ts';
+import { terminateTree, hasNoGroup } from './guarded-trees.ts';
+import { killMarked, killTreesNow } from './process-tree.ts';
+import { SupervisedProcess } from './supervised-process.ts';
+import { LeaseWatchdog } from './lease-watchdog.ts';
 import {
   lineReader,
   type GuardedTree,
-  type HelperOrder,
+  type HelperCommand,
   type HelperReport,
-  type StartOrder,
+  type StartProcessCommand,
 } from './spawn-messages.ts';
 import { TrackedTree } from './tracked-tree.ts';
 import { killJob } from '../../windows/job-object.ts';
 
 const markPrefix = process.argv[2] ?? '';
-const children = new Map<number, HelperChild>();
-/** Resolves when it is among the children, or was refused. */
+const children = new Map<number, SupervisedProcess>();
+/** The starts in progress. Each resolves once the process is in `children` or was refused. */
 const starting = new Map<number, Promise<void>>();
-let isEnding = false;
+let isExiting = false;
 let guarded: readonly GuardedTree[] = [];
-const lease = new LeaseGuard(({ graceMs }) => {
+const lease = new LeaseWatchdog(({ graceMs }) => {
   const reason = 'the lease of this machine could not be renewed in time';
-  const end = (afterMs: number) => (child: HelperChild) => {
+  const killAfter = (afterMs: number) => (child: SupervisedProcess) => {
     if (!child.outlivesLease) child.kill(afterMs, { type: 'killed', reason });
   };
-  children.forEach(end(graceMs));
-  // Nobody knows how late these will begin.
-  for (const id of starting.keys()) tell(id, end(0));
-  for (const tree of guarded) void endTree(tree, graceMs);
+  children.forEach(killAfter(graceMs));
+  // Processes that are still starting get no grace period, since they may start arbitrarily late.
+  for (const id of starting.keys()) withChild(id, killAfter(0));
+  for (const tree of guarded) void terminateTree(tree, graceMs);
 });
 
-/** Those of one turn go in one write, which wakes the node process once. */
+/** The reports of one event loop turn are sent in one write, which wakes the node only once. */
 const reports: string[] = [];
 function report(message: HelperReport): void {
-  // The end of this process is the news: programs that it ends now have not failed.
-  if (isEnding) return;
+  // Report nothing while exiting: the processes being killed have not failed, and the node notices the helper's exit.
+  if (isExiting) return;
   if (reports.length === 0) setImmediate(() => process.stdout.write(reports.splice(0).join('')));
   reports.push(`${JSON.stringify(message)}\n`);
 }
 
-/** What is meant for a program that is still being started waits for it. */
-function tell(id: number, what: (child: HelperChild) => void): void {
+/** Runs `action` on a child, waiting first if the child is still starting. */
+function withChild(id: number, action: (child: SupervisedProcess) => void): void {
   const child = children.get(id);
-  if (child !== undefined) what(child);
-  else void starting.get(id)?.then(() => tell(id, what));
+  if (child !== undefined) action(child);
+  else void starting.get(id)?.then(() => withChild(id, action));
 }
 
-async function start(order: StartOrder): Promise<void> {
-  const child = await HelperChild.start(order, report);
-  starting.delete(order.id);
+async function start(command: StartProcessCommand): Promise<void> {
+  const child = await SupervisedProcess.start(command, report);
+  starting.delete(command.id);
   if (child === null) return;
-  children.set(order.id, child);
-  void child.over.finally(() => children.delete(order.id));
+  children.set(command.id, child);
+  void child.finished.finally(() => children.delete(command.id));
 }
 
-function obey(order: HelperOrder): void {
-  switch (order.type) {
+function handleCommand(command: HelperCommand): void {
+  switch (command.type) {
     case 'start':
-      if (!isEnding) starting.set(order.id, start(order));
+      if (!isExiting) starting.set(command.id, start(command));
       return;
     case 'kill':
-      report({ type: 'ending', id: order.id });
-      tell(order.id, (child) => child.kill(order.graceMs));
+      report({ type: 'ending', id: command.id });
+      withChild(command.id, (child) => child.kill(command.graceMs));
       return;
     case 'hold':
-      tell(order.id, (child) => child.hold(order.isHeld));
+      withChild(command.id, (child) => child.setSuspended(command.isHeld));
       return;
     case 'heed':
-      for (const child of children.values()) child.heed(order.path, order.offset);
+      for (const child of children.values()) child.acknowledgeOutput(command.path, command.offset);
       return;
     case 'input':
-      tell(order.id, (child) => child.give(Buffer.from(order.base64, 'base64')));
+      withChild(command.id, (child) => child.writeInput(Buffer.from(command.base64, 'base64')));
       return;
     case 'lease':
-      guarded = order.trees;
-      lease.renew(order);
+      guarded = command.trees;
+      lease.renew(command);
   }
 }
 
-function endAll(): void {
-  isEnding = true;
+function killAllAndExit(): void {
+  isExiting = true;
   const own = [...children.values()].map((child) => child.tree);
-  endTreesNow(own);
+  killTreesNow(own);
   for (const tree of guarded) {
     if (!hasNoGroup(tree)) new TrackedTree(tree).kill();
-    endMarked(tree.mark);
+    killMarked(tree.mark);
     killJob(tree.mark);
   }
-  if (markPrefix !== '') endMarked(markPrefix);
-  // A program that is being started cannot be found yet.
+  if (markPrefix !== '') killMarked(markPrefix);
+  // A process that is still starting cannot be found yet, so wait for it and sweep again.
   if (starting.size === 0) process.exit(0);
-  void Promise.race(starting.values()).then(endAll);
+  void Promise.race(starting.values()).then(killAllAndExit);
 }
 
-// Whoever ends every “node” by its name means others: this one has to see to it that nothing is left.
+// A distinct title keeps the helper alive when all “node” processes are killed by name, so that it can clean up.
 process.title = 'skein-helper';
-// Ctrl+C in a terminal is for the node process: it decides, in order, what ends.
+// Ignore Ctrl+C: the node process handles it and shuts down in order.
 process.on('SIGINT', () => undefined);
-process.on('SIGTERM', endAll);
-process.on('SIGHUP', endAll);
-process.stdout.on('error', endAll);
+process.on('SIGTERM', killAllAndExit);
+process.on('SIGHUP', killAllAndExit);
+process.stdout.on('error', killAllAndExit);
 process.stdin.setEncoding('utf8');
 process.stdin.on(
   'data',
-  lineReader((line) => obey(JSON.parse(line) as HelperOrder)),
+  lineReader((line) => handleCommand(JSON.parse(line) as HelperCommand)),
 );
-process.stdin.on('end', endAll);
-process.stdin.on('error', endAll);
+process.stdin.on('end', killAllAndExit);
+process.stdin.on('error', killAllAndExit);
 report({ type: 'ready' });

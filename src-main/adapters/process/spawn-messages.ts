@@ -1,13 +1,13 @@
-import type { SharedPart, Tree } from '../../ports/process-runner.ts';
+import type { SharedResourceLimits, ProcessTreeRef } from '../../ports/process-runner.ts';
 
-/** What the node process and its spawn helper say to each other: one JSON document per line. */
-export interface StartOrder {
+/** The messages between the node and its spawn helper, sent as one JSON document per line. */
+export interface StartProcessCommand {
   readonly type: 'start';
   readonly id: number;
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Nothing, the file with this path, or what `input` orders bring. */
+  /** The source of stdin: nothing, a file, or (`fed`) the data of later `input` commands. */
   readonly input: { readonly type: 'none' | 'fed' } | { readonly type: 'file'; readonly path: string };
   readonly stdoutPath: string;
   readonly stderrPath: string;
@@ -16,59 +16,65 @@ export interface StartOrder {
   readonly timeoutMs: number | null;
   readonly memoryBytes?: number | undefined;
   readonly cores?: number | undefined;
-  readonly part?: SharedPart | undefined;
+  readonly part?: SharedResourceLimits | undefined;
   readonly outlivesLease?: boolean | undefined;
   readonly yields?: boolean;
 }
 
-export interface KillOrder {
+export interface KillProcessCommand {
   readonly type: 'kill';
   readonly id: number;
   readonly graceMs: number;
 }
 
-/** A program is to stand still, or to go on. */
-export interface HoldOrder {
+/** Suspends (`isHeld`) or resumes a process. */
+export interface SuspendProcessCommand {
   readonly type: 'hold';
   readonly id: number;
   readonly isHeld: boolean;
 }
 
-/** The next part of a program's input; without any bytes it ends. Answered by `taken` when the next may come. */
-export interface InputOrder {
+/** The next chunk of a process's stdin; an empty chunk closes it. The helper replies `taken` when it is ready for more. */
+export interface WriteStdinCommand {
   readonly type: 'input';
   readonly id: number;
   readonly base64: string;
 }
 
-/** Whoever follows an output file has everything before `offset`. */
-export interface HeedOrder {
+/** Reports that the reader of an output file has read everything before `offset`. */
+export interface AcknowledgeOutputCommand {
   readonly type: 'heed';
   readonly path: string;
   readonly offset: number;
 }
 
-/** A program that somebody else started under a lease of the node process. */
-export interface GuardedTree extends Tree {
-  /** When its first process began: the number may go to another one once all of its group have ended. */
+/** A process tree that a client started under the node's lease. */
+export interface GuardedTree extends ProcessTreeRef {
+  /** The start time of the root process, which detects pid reuse after the whole group has exited. */
   readonly birth: string;
-  /** Somebody has asked it to end. */
+  /** Whether the tree has already been asked to terminate. */
   readonly isAsked: boolean;
 }
 
 /**
- * The node process relies on its lease until then (`machineMs`). A helper that hears nothing further asks every program to
- * end and kills it after `graceMs`.
+ * The node's lease is valid until `untilMs` on the `uptimeMs` clock. Unless it is renewed, the helper then sends every
+ * process SIGTERM, and SIGKILL after `graceMs`.
  */
-export interface LeaseOrder {
+export interface HelperLeaseCommand {
   readonly type: 'lease';
   readonly untilMs: number;
   readonly graceMs: number;
-  /** All there are, beside those that the helper started. */
+  /** All guarded trees, apart from those that the helper started itself. */
   readonly trees: readonly GuardedTree[];
 }
 
-export type HelperOrder = StartOrder | KillOrder | HoldOrder | InputOrder | HeedOrder | LeaseOrder;
+export type HelperCommand =
+  | StartProcessCommand
+  | KillProcessCommand
+  | SuspendProcessCommand
+  | WriteStdinCommand
+  | AcknowledgeOutputCommand
+  | HelperLeaseCommand;
 
 export type HelperExit =
   | { readonly type: 'exited'; readonly exitCode: number }
@@ -79,7 +85,7 @@ export type HelperExit =
 
 export type HelperReport =
   | { readonly type: 'ready' }
-  /** A `kill` was heard. */
+  /** Acknowledges a `kill`. */
   | { readonly type: 'ending'; readonly id: number }
   | { readonly type: 'started'; readonly id: number; readonly pid: number }
   | { readonly type: 'taken'; readonly id: number }
@@ -98,7 +104,10 @@ export type HelperReport =
       readonly peakBytes: number;
     };
 
-/** Splits a byte stream into lines. Pieces of a line are kept apart until its end, so that long lines stay linear. */
+/**
+ * Splits a text stream into lines. A line's pieces are joined only at its end, which keeps the cost of long lines
+ * linear.
+ */
 export function lineReader(onLine: (line: string) => void): (chunk: string) => void {
   let pieces: string[] = [];
   return (chunk) => {

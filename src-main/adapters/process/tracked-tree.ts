@@ -6,14 +6,14 @@ import { spawnSync, type StdioOptions } from 'node:child_process';
 import { closeSync, openSync, readlinkSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Tree } from '../../ports/process-runner.ts';
+import type { ProcessTreeRef } from '../../ports/process-runner.ts';
 import { killTree } from '../../windows/job-object.ts';
-import { liveProcesses, lookAt, membersOf, signal, treeVariable, type LiveProcess } from './process-tree.ts';
+import { liveProcesses, readProcessInfo, membersOf, signal, treeVariable, type LiveProcess } from './process-tree.ts';
 
 /** Above the descriptors that scripts redirect, and below those that bash picks for itself. */
 const markDescriptor = 47;
 const markFileName = (mark: string): string => `skein-tree-${mark}`;
-/** Bounds the chase after processes that fork while they are being killed. */
+/** The limit on scans for processes that fork while they are being killed. */
 const sweepsMax = 50;
 
 /**
@@ -70,16 +70,19 @@ function allProcesses(): readonly LiveProcess[] {
 
 /** The process group of this process, which Node does not expose. */
 export const ownGroup = (): number =>
-  (process.platform === 'linux' ? lookAt(process.pid) : allProcesses().find(({ pid }) => pid === process.pid))?.group ??
-  -1;
+  (process.platform === 'linux' ? readProcessInfo(process.pid) : allProcesses().find(({ pid }) => pid === process.pid))
+    ?.group ?? -1;
 
-/** The first process of a tree, its group and session if it leads them, whatever carries its mark, and all their descendants. */
+/**
+ * A process tree: the root process, its group and session if it leads them, all processes with its mark, and all their
+ * descendants.
+ */
 export class TrackedTree {
-  readonly #tree: Tree;
+  readonly #tree: ProcessTreeRef;
   /** Start time by pid at the last scan. A member stays one when its parent dies. Null before the first scan. */
   #known: ReadonlyMap<number, string> | null = null;
 
-  constructor(tree: Tree) {
+  constructor(tree: ProcessTreeRef) {
     this.#tree = tree;
   }
 
@@ -108,7 +111,7 @@ export class TrackedTree {
     return members.map(({ pid }) => pid);
   }
 
-  /** Kills the members, and those that they start meanwhile, before it returns. */
+  /** Synchronously kills the members, including processes that they start meanwhile. */
   kill(inGroup?: number): void {
     if (process.platform === 'win32') return killTree(this.#tree);
     const killed = new Set<number>();

@@ -1,26 +1,26 @@
 import { closeSync, fstatSync, mkdirSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { pino, type DestinationStream, type Level } from 'pino';
-import { visibleJson } from '../../../shared/domain/visible-text.ts';
+import { escapeJsonControls } from '../../../shared/domain/escape-controls.ts';
 import type { Logger } from '../../ports/logger.ts';
 
 export interface JsonLoggerOptions {
   /** A file, or null for standard error. */
   readonly path: string | null;
   readonly level?: Level;
-  /** A file that would grow past this becomes `<path>.1`, that one `<path>.2`, up to `filesMax` files. */
+  /** A file that would exceed this size is rotated to `<path>.1`, `<path>.2` and so on, up to `sentFilesMax` files. */
   readonly fileBytesMax?: number;
   readonly filesMax?: number;
-  /** On every line, such as which machine speaks. */
+  /** Fields added to every line, such as the machine's id. */
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
 const fileBytesDefault = 16 * 1_024 * 1_024;
 const filesDefault = 3;
-/** Never written, at the top of the fields or one level down. */
+/** Field names that are redacted, at the top level or one level down. */
 const secretNames = ['token', 'secret', 'password', 'privateKey', 'invitation', 'authorization'];
 
-/** A logger that writes one JSON document per line and withholds secrets. A log that cannot be written is dropped. */
+/** Opens a logger that writes one JSON document per line and redacts secrets. Lines that cannot be written are dropped. */
 export function openJsonLogger(options: JsonLoggerOptions): Logger & { close(): void } {
   const destination = options.path === null ? standardError : new RotatingFile(options.path, options);
   const paths = secretNames.flatMap((name) => [name, `*.${name}`]);
@@ -44,7 +44,7 @@ export function openJsonLogger(options: JsonLoggerOptions): Logger & { close(): 
 
 const standardError: DestinationStream = {
   write: (line) => {
-    process.stderr.write(visibleJson(line));
+    process.stderr.write(escapeJsonControls(line));
   },
 };
 
@@ -70,7 +70,7 @@ class RotatingFile implements DestinationStream {
       if (this.#descriptor === null) return;
       this.#bytes += writeSync(this.#descriptor, bytes);
     } catch {
-      // The work goes on when its log cannot be written: a full disk is reported where it stops the work.
+      // A logging failure must not stop the node. A full disk is reported by the operations that it blocks.
       this.#bytes += line.length;
     }
   }

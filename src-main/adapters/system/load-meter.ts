@@ -1,14 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 
-/** How long all cores together have worked and have existed since the machine started, in any one unit. */
+/** The busy time and total time of all cores since boot, in the same arbitrary unit. */
 export interface CoreTimes {
   readonly busy: number;
   readonly all: number;
 }
 
-/** By the first line of /proc/stat, see proc_stat(5). Counts what `os.cpus()` does; null for any other text. */
-export function coreTimesIn(stat: string): CoreTimes | null {
+/**
+ * Parses the first line of /proc/stat (proc_stat(5)), counting the same fields as `os.cpus()`. Returns null for any
+ * other text.
+ */
+export function parseProcStat(stat: string): CoreTimes | null {
   const found = /^cpu +(\d+) (\d+) (\d+) (\d+) \d+ (\d+)/.exec(stat);
   if (found === null) return null;
   const [user = 0, nice = 0, system = 0, idle = 0, irq = 0] = found.slice(1).map(Number);
@@ -17,18 +20,18 @@ export function coreTimesIn(stat: string): CoreTimes | null {
 }
 
 /**
- * On Linux `os.cpus()` asks each core for its clock rate as well. With some processors that holds up the thread for 20 ms a
- * core (libuv, issue 4098), and heartbeats with it.
+ * Avoids `os.cpus()`, which on Linux also queries each core's clock rate. On some processors that blocks the thread for
+ * 20 ms per core (libuv issue 4098) and delays heartbeats.
  */
-function timesOfLinux(): CoreTimes | null {
+function timesFromProc(): CoreTimes | null {
   try {
-    return process.platform === 'linux' ? coreTimesIn(readFileSync('/proc/stat', 'latin1')) : null;
+    return process.platform === 'linux' ? parseProcStat(readFileSync('/proc/stat', 'latin1')) : null;
   } catch {
     return null;
   }
 }
 
-function timesOfNode(): CoreTimes {
+function timesFromOs(): CoreTimes {
   let busy = 0;
   let all = 0;
   for (const { times } of cpus()) {
@@ -39,8 +42,11 @@ function timesOfNode(): CoreTimes {
   return { busy, all };
 }
 
-/** The share of all cores that worked since the last call, from 0 to 1: says the same on every system. */
-export function loadMeter(times: () => CoreTimes = () => timesOfLinux() ?? timesOfNode()): () => number {
+/**
+ * Returns a function that measures CPU utilisation since its previous call, from 0 to 1, in the same way on every
+ * platform.
+ */
+export function loadMeter(times: () => CoreTimes = () => timesFromProc() ?? timesFromOs()): () => number {
   let last = times();
   return () => {
     const before = last;

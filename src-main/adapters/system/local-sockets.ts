@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type NetConnectOpts, type Socket } from 'node:net';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
-import { ReusedRoom } from './reused-room.ts';
+import { DoubleBufferedReader } from './double-buffered-reader.ts';
 
 const loopback = '127.0.0.1';
 const connectionsMax = 1_024;
@@ -11,29 +11,29 @@ export const localSockets: LocalSockets = {
   async connect(target, timeoutMs, isBulk = false) {
     let cause: unknown;
     for (const address of addressesOf(target)) {
-      const room = isBulk ? new ReusedRoom() : null;
-      const reading = room === null ? {} : { onread: room.onread };
+      const reader = isBulk ? new DoubleBufferedReader() : null;
+      const reading = reader === null ? {} : { onread: reader.onread };
       const socket = connect({ ...address, ...reading, allowHalfOpen: true, noDelay: true });
       try {
         await once(socket, 'connect', { signal: AbortSignal.timeout(timeoutMs) });
-        return overSocket(socket, room === null ? undefined : () => room.parts(socket));
+        return wrapSocket(socket, reader === null ? undefined : () => reader.chunks(socket));
       } catch (error) {
         socket.on('error', () => undefined);
         socket.destroy();
         cause ??= error;
       }
     }
-    throw new FailureError(nobodyThere(target), { cause });
+    throw new FailureError(unreachableFailure(target), { cause });
   },
 
   async listen(port, onConnection) {
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => onConnection(overSocket(socket)));
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => onConnection(wrapSocket(socket)));
     server.maxConnections = connectionsMax;
     server.listen({ host: loopback, port, exclusive: true });
     try {
       await once(server, 'listening');
     } catch (cause) {
-      throw new FailureError(cannotListen(port, cause), { cause });
+      throw new FailureError(listenFailure(port, cause), { cause });
     }
     return {
       port: (server.address() as AddressInfo).port,
@@ -49,11 +49,11 @@ function addressesOf(target: LocalTarget): readonly NetConnectOpts[] {
   return hosts.map((host) => ({ host, port: target.port }));
 }
 
-function overSocket(
+function wrapSocket(
   socket: Socket,
   parts: () => AsyncIterable<Uint8Array> = () => socket.iterator({ destroyOnReturn: false }),
 ): LocalSocket {
-  // Whoever reads or writes next hears of it.
+  // Errors are reported by the next read or write.
   socket.on('error', () => undefined);
   const broken = (cause?: unknown): FailureError =>
     new FailureError({ code: 'peer-unreachable', message: 'The local program has closed the connection.' }, { cause });
@@ -77,14 +77,14 @@ function overSocket(
       if (!socket.writableEnded) await new Promise<void>((resolve) => socket.end(() => resolve()));
     },
     abort() {
-      // A connection that was cut off must not look like one that came to its end.
+      // Send a TCP reset, so that an aborted connection does not look like one that ended normally.
       if (socket.remotePort === undefined) socket.destroy();
       else socket.resetAndDestroy();
     },
   };
 }
 
-function nobodyThere(target: LocalTarget) {
+function unreachableFailure(target: LocalTarget) {
   const where = 'port' in target ? `port ${target.port}` : target.path;
   return {
     code: 'peer-unreachable',
@@ -93,7 +93,7 @@ function nobodyThere(target: LocalTarget) {
   } as const;
 }
 
-function cannotListen(port: number, cause: unknown) {
+function listenFailure(port: number, cause: unknown) {
   const code = cause instanceof Error && 'code' in cause ? cause.code : '';
   if (code === 'EADDRINUSE')
     return {

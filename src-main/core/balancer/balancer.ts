@@ -1,147 +1,162 @@
 import { compareText } from '../../../shared/domain/ids.ts';
-import type { BalancePolicy } from '../../../shared/domain/balance.ts';
+import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
 
-/** One of several that could do the work. */
-export interface Candidate {
+/** A backend that the load balancer may send work to. */
+export interface BalancerCandidate {
   readonly id: string;
-  /** How much it can do beside the others, such as its processors; above 0. */
+  /** Capacity relative to the other candidates, such as the number of processors; greater than 0. */
   readonly weight: number;
-  /** A measured round trip; null where none is known. */
+  /** Measured round-trip time; null if unknown. */
   readonly distanceMs: number | null;
 }
 
-export interface Choice {
+export interface BalancerChoice {
   readonly id: string;
-  /** Ends the sentence “it was chosen as …”. */
+  /** Completes the sentence “it was chosen as …”. */
   readonly reason: string;
 }
 
-/** What has come of the work that one was given. */
-export interface Tally {
+/** Counts of the requests sent to one candidate. */
+export interface BalancerStats {
   readonly open: number;
   readonly done: number;
   readonly failed: number;
-  /** Left out for so much longer because it failed; 0 when it is not. */
+  /** Remaining backoff after a failure; 0 if the candidate is not backing off. */
   readonly restsMs: number;
 }
 
-interface Account {
+interface CandidateState {
   open: number;
   done: number;
   failed: number;
   restsUntil: number;
   restMs: number;
-  /** For `weighted`: what it is owed. */
+  /** Current weight in the `weighted` policy's round robin. */
   credit: number;
 }
 
-/** A failed one is left out this long, then twice as long each time until it succeeds. */
-const restMinMs = 1_000;
-const restMaxMs = 30_000;
-const accountsMax = 4_096;
+/** Initial backoff of a failed candidate. It doubles with each failure until the candidate succeeds. */
+const backoffMinMs = 1_000;
+const backoffMaxMs = 30_000;
+const trackedCandidatesMax = 4_096;
 
-/** Chooses who does the next piece of work, and remembers what came of it. Told the time and a random number from 0 to 1. */
+/**
+ * Load balancer: picks a candidate for each request and tracks the outcomes. The caller supplies the time and random
+ * numbers from 0 to 1.
+ */
 export class Balancer {
-  readonly #accounts = new Map<string, Account>();
+  readonly #states = new Map<string, CandidateState>();
   #last = '';
 
-  /** Null when there is nobody. When all have failed lately, whoever has rested longest is tried. */
-  choose(candidates: readonly Candidate[], policy: BalancePolicy, nowMs: number, random: () => number): Choice | null {
-    const awake = candidates.filter(({ id }) => this.#of(id).restsUntil <= nowMs);
-    const [first, ...others] = awake;
+  /** Returns null if there are no candidates. If all are backing off, picks the one whose backoff ends first. */
+  choose(
+    candidates: readonly BalancerCandidate[],
+    policy: BalancePolicy,
+    nowMs: number,
+    random: () => number,
+  ): BalancerChoice | null {
+    const available = candidates.filter(({ id }) => this.#stateOf(id).restsUntil <= nowMs);
+    const [first, ...others] = available;
     if (first === undefined) {
-      const longest = least(candidates, ({ id }) => this.#of(id).restsUntil);
+      const longest = minBy(candidates, ({ id }) => this.#stateOf(id).restsUntil);
       return longest === null ? null : { id: longest.id, reason: 'the one whose failure is longest ago' };
     }
     if (others.length === 0) return { id: first.id, reason: 'the only one there' };
-    return this.#among(awake, policy, random);
+    return this.#chooseAmong(available, policy, random);
   }
 
-  began(id: string): void {
-    this.#of(id).open += 1;
+  recordStart(id: string): void {
+    this.#stateOf(id).open += 1;
     this.#last = id;
   }
 
-  /** `succeeded` is null for work that was not taken because it was busy: that counts neither way. */
-  ended(id: string, succeeded: boolean | null, nowMs: number): void {
-    const account = this.#of(id);
-    account.open = Math.max(0, account.open - 1);
+  /**
+   * `succeeded` is null if the candidate refused the request because it was busy, which counts as neither success nor
+   * failure.
+   */
+  recordEnd(id: string, succeeded: boolean | null, nowMs: number): void {
+    const state = this.#stateOf(id);
+    state.open = Math.max(0, state.open - 1);
     if (succeeded === null) return;
     if (succeeded) {
-      account.done += 1;
-      account.restMs = 0;
-      account.restsUntil = 0;
+      state.done += 1;
+      state.restMs = 0;
+      state.restsUntil = 0;
       return;
     }
-    account.failed += 1;
-    account.restMs = Math.min(restMaxMs, Math.max(restMinMs, 2 * account.restMs));
-    account.restsUntil = nowMs + account.restMs;
+    state.failed += 1;
+    state.restMs = Math.min(backoffMaxMs, Math.max(backoffMinMs, 2 * state.restMs));
+    state.restsUntil = nowMs + state.restMs;
   }
 
-  tally(id: string, nowMs: number): Tally {
-    const { open, done, failed, restsUntil } = this.#accounts.get(id) ?? newAccount();
+  stats(id: string, nowMs: number): BalancerStats {
+    const { open, done, failed, restsUntil } = this.#states.get(id) ?? newCandidateState();
     return { open, done, failed, restsMs: Math.max(0, Math.ceil(restsUntil - nowMs)) };
   }
 
-  #among(awake: readonly Candidate[], policy: BalancePolicy, random: () => number): Choice | null {
+  #chooseAmong(
+    available: readonly BalancerCandidate[],
+    policy: BalancePolicy,
+    random: () => number,
+  ): BalancerChoice | null {
     switch (policy) {
       case 'two-random': {
-        const one = Math.floor(random() * awake.length);
-        const other = (one + 1 + Math.floor(random() * (awake.length - 1))) % awake.length;
-        const pair = [awake[one], awake[other]].filter((candidate) => candidate !== undefined);
-        return chosen(this.#leastBusy(pair), 'the less busy of two that were drawn');
+        const one = Math.floor(random() * available.length);
+        const other = (one + 1 + Math.floor(random() * (available.length - 1))) % available.length;
+        const pair = [available[one], available[other]].filter((candidate) => candidate !== undefined);
+        return toChoice(this.#leastBusy(pair), 'the less busy of two that were drawn');
       }
       case 'least-loaded':
-        return chosen(this.#leastBusy(awake), 'the least busy');
+        return toChoice(this.#leastBusy(available), 'the least busy');
       case 'round-robin': {
-        const inOrder = [...awake].sort((left, right) => compareText(left.id, right.id));
-        return chosen(inOrder.find(({ id }) => id > this.#last) ?? inOrder[0] ?? null, 'the next in turn');
+        const inOrder = [...available].sort((left, right) => compareText(left.id, right.id));
+        return toChoice(inOrder.find(({ id }) => id > this.#last) ?? inOrder[0] ?? null, 'the next in turn');
       }
       case 'weighted':
-        return chosen(this.#owed(awake), 'the next in turn, by what each can do');
+        return toChoice(this.#nextWeighted(available), 'the next in turn, by what each can do');
       case 'nearest':
-        return chosen(
-          least(awake, ({ distanceMs }) => distanceMs ?? Number.POSITIVE_INFINITY),
+        return toChoice(
+          minBy(available, ({ distanceMs }) => distanceMs ?? Number.POSITIVE_INFINITY),
           'the nearest',
         );
     }
   }
 
-  #leastBusy(candidates: readonly Candidate[]): Candidate | null {
-    return least(candidates, ({ id, weight }) => (this.#of(id).open + 1) / weight);
+  #leastBusy(candidates: readonly BalancerCandidate[]): BalancerCandidate | null {
+    return minBy(candidates, ({ id, weight }) => (this.#stateOf(id).open + 1) / weight);
   }
 
-  /** Smooth weighted round robin, as in nginx: shares are exact over a round, and nobody gets his in one lump. */
-  #owed(awake: readonly Candidate[]): Candidate | null {
-    for (const { id, weight } of awake) this.#of(id).credit += weight;
-    const next = least(awake, ({ id }) => -this.#of(id).credit);
-    if (next !== null) this.#of(next.id).credit -= awake.reduce((sum, { weight }) => sum + weight, 0);
+  /** Smooth weighted round robin, as in nginx: shares are exact over a round and interleaved instead of consecutive. */
+  #nextWeighted(available: readonly BalancerCandidate[]): BalancerCandidate | null {
+    for (const { id, weight } of available) this.#stateOf(id).credit += weight;
+    const next = minBy(available, ({ id }) => -this.#stateOf(id).credit);
+    if (next !== null) this.#stateOf(next.id).credit -= available.reduce((sum, { weight }) => sum + weight, 0);
     return next;
   }
 
-  #of(id: string): Account {
-    const known = this.#accounts.get(id);
+  #stateOf(id: string): CandidateState {
+    const known = this.#states.get(id);
     if (known !== undefined) return known;
-    // The oldest that has nothing to do: names come and go for as long as the process lives.
-    if (this.#accounts.size >= accountsMax)
-      for (const [old, { open }] of this.#accounts) {
+    // Evict the oldest idle candidate, because new ids keep appearing for the life of the process.
+    if (this.#states.size >= trackedCandidatesMax)
+      for (const [old, { open }] of this.#states) {
         if (open > 0) continue;
-        this.#accounts.delete(old);
+        this.#states.delete(old);
         break;
       }
-    const account = newAccount();
-    this.#accounts.set(id, account);
-    return account;
+    const state = newCandidateState();
+    this.#states.set(id, state);
+    return state;
   }
 }
 
-const newAccount = (): Account => ({ open: 0, done: 0, failed: 0, restsUntil: 0, restMs: 0, credit: 0 });
+const newCandidateState = (): CandidateState => ({ open: 0, done: 0, failed: 0, restsUntil: 0, restMs: 0, credit: 0 });
 
-const chosen = (candidate: Candidate | null, reason: string): Choice | null =>
+const toChoice = (candidate: BalancerCandidate | null, reason: string): BalancerChoice | null =>
   candidate === null ? null : { id: candidate.id, reason };
 
-/** The first of those with the smallest measure. */
-function least<Value>(values: readonly Value[], measure: (value: Value) => number): Value | null {
+/** Returns the first value with the smallest measure. */
+function minBy<Value>(values: readonly Value[], measure: (value: Value) => number): Value | null {
   let best: Value | null = null;
   let bestMeasure = Number.POSITIVE_INFINITY;
   for (const value of values) {

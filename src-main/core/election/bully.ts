@@ -4,9 +4,9 @@ import { majority } from '../machine/quorum.ts';
 import type { Random } from '../machine/random.ts';
 import type { Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
-import { ranked, type RankTable } from '../ranks/rank-table.ts';
+import { withLoggedRanks, type RankTable } from '../ranks/rank-table.ts';
 import type { ElectionMessage } from './messages.ts';
-import { lateMs, Suspicion } from './suspicion.ts';
+import { timerLateMs, FailureDetector } from './failure-detector.ts';
 
 export interface ElectionVoter {
   readonly node: NodeId;
@@ -19,34 +19,34 @@ export type ElectionOutput =
   | { readonly type: 'send'; readonly to: NodeId; readonly message: ElectionMessage }
   | { readonly type: 'set-timer'; readonly timer: ElectionTimer; readonly afterMs: number }
   | { readonly type: 'cancel-timer'; readonly timer: ElectionTimer }
-  /** This node may try: start phase 1. */
+  /** This node may start phase 1. */
   | { readonly type: 'try'; readonly reason: string }
-  /** Phase 1 took too long: drop it. */
+  /** Phase 1 timed out and must be abandoned. */
   | { readonly type: 'give-up' }
-  /** No coordinator is heard any more. */
+  /** The coordinator is suspected to have failed. */
   | { readonly type: 'suspected'; readonly coordinator: NodeId | null; readonly reason: string };
 
 type State =
-  /** Somebody coordinates, or nobody is known to: wait. */
+  /** Waiting, whether or not a coordinator is known. */
   | 'following'
   /** Asking all voters whether they hear a coordinator. */
   | 'pre-voting'
   /** Asked voters of higher rank to go first; waiting for their answers. */
   | 'challenging'
-  /** A fit voter of higher rank has answered; waiting for the receipt of its phase-1 quorum. */
+  /** A fit voter of higher rank has answered; waiting for it to announce its phase-1 quorum. */
   | 'deferring'
   /** Phase 1 is under way. */
   | 'trying'
   | 'leading';
 
-type Of<Type extends ElectionMessage['type']> = Extract<ElectionMessage, { type: Type }>;
+type MessageOfType<Type extends ElectionMessage['type']> = Extract<ElectionMessage, { type: Type }>;
 
 /**
- * Bully (Garcia-Molina 1982) as a failure detector's Omega: its output is "you may try". A wrong output costs
- * time, never safety; who may lead is decided by a Paxos phase-1 quorum. The five rules are in
+ * Bully (Garcia-Molina 1982) as a failure detector's Omega: its output only permits this node to start phase 1. A wrong
+ * output costs time, never safety; who may lead is decided by a Paxos phase-1 quorum. The five rules are in
  * `docs/protocols/election.md`. Rank is configuration, so two nodes never each believe they outrank the other.
  */
-export class Bully {
+export class BullyElection {
   readonly #self: NodeId;
   readonly #timing: NodeTiming;
   readonly #random: Random;
@@ -54,43 +54,52 @@ export class Bully {
   #voters: readonly ElectionVoter[] = [];
   #state: State = 'following';
   #coordinator: NodeId | null = null;
-  /** The coordinator that was suspected for its silence, until it is heard again. */
-  #silent: NodeId | null = null;
+  /** The coordinator that was suspected for missing heartbeats; cleared when a message from it arrives. */
+  #silentCoordinator: NodeId | null = null;
   #heardAt: Instant | null = null;
-  readonly #suspicion: Suspicion;
-  /** Since when this node has been running on time, as far as it has noticed. */
+  readonly #failureDetector: FailureDetector;
+  /** When this node last noticed that its own timers ran late. */
   #onTimeSince: Instant | null = null;
   #tickDueAt: number | null = null;
   #ranks: { readonly table: RankTable; readonly version: number } | null = null;
-  /** It coordinated the configuration before this one, so it goes first, whatever its rank. */
-  #heir = false;
+  /**
+   * Whether this node is the heir, usually the previous configuration's coordinator. The heir goes first regardless of
+   * rank.
+   */
+  #isHeir = false;
   #reason = 'no coordinator heard since the start';
   #attempt = 0;
-  #noes = new Set<NodeId>();
+  #preVotesGranted = new Set<NodeId>();
   #challenged = new Set<NodeId>();
   #out: ElectionOutput[] = [];
-  /** Another voter should coordinate if any can: this one answers as unfit and tries much later than the others. */
+  /**
+   * Set if another voter should coordinate when possible: this node then answers `not-fit` and starts elections much
+   * later than the others.
+   */
   reluctant = false;
 
   constructor(self: NodeId, timing: NodeTiming, random: Random) {
     this.#self = self;
     this.#timing = timing;
     this.#random = random;
-    this.#suspicion = new Suspicion(timing);
+    this.#failureDetector = new FailureDetector(timing);
   }
 
-  /** Whom this node believes alive as coordinator: heard from within the suspicion time and still connected. */
+  /**
+   * Returns the coordinator that this node considers alive: heard from within the suspicion timeout and still
+   * connected.
+   */
   hearsCoordinator(now: Instant): NodeId | null {
     if (this.#state === 'leading') return this.#self;
     if (this.#coordinator === null || this.#heardAt === null) return null;
-    // Voters are to notice a silence as soon as their timers do. The others may miss one sign of life.
-    const spareMs = this.#hasSeat ? 0 : this.pauseMs;
-    return now - this.#heardAt < this.#suspicion.afterMs(now) + spareMs ? this.#coordinator : null;
+    // Voters must notice a silence as soon as their timers do. Learners may miss one heartbeat.
+    const spareMs = this.#selfIsVoter ? 0 : this.pauseMs;
+    return now - this.#heardAt < this.#failureDetector.timeoutMs(now) + spareMs ? this.#coordinator : null;
   }
 
-  /** How long the coordinator may stay silent if nothing happens, as it said. */
+  /** The idle heartbeat interval that the coordinator announced. */
   get pauseMs(): number {
-    return this.#suspicion.pauseMs;
+    return this.#failureDetector.pauseMs;
   }
 
   take(): ElectionOutput[] {
@@ -100,17 +109,18 @@ export class Bully {
   }
 
   /**
-   * The voters of a new configuration; whatever was under way in the old one is void. The heir, mostly the former
-   * coordinator, goes first and asks nobody of higher rank: it has everything that was chosen, and a change of voters
-   * is no reason for a change of coordinator. The others leave it time for that.
+   * Installs the voters of a new configuration and abandons any election in the old one. The heir, usually the former
+   * coordinator, goes first without challenging higher ranks: it has every chosen entry, and a change of voters is no
+   * reason to change the coordinator. The other voters wait long enough for that.
    *
-   * `heard`: whose ballot of the new configuration this node has obeyed before its log told it of the configuration. It
-   * is alive as far as anybody knows, and stays so; a machine that catches up would else help to depose it.
+   * `heard` is the node whose ballot in the new configuration this node already followed before learning the
+   * configuration from its log. That node stays the presumed-alive coordinator; otherwise a machine that is catching up
+   * would help depose it.
    */
   configure(voters: readonly ElectionVoter[], heir: boolean, heard: NodeId | null = null): void {
     const former = voters.some(({ node }) => node === this.#coordinator && node !== this.#self);
     this.#voters = voters;
-    this.#heir = heir;
+    this.#isHeir = heir;
     this.#follow();
     const stays = heard !== null && heard === this.#coordinator;
     if (!stays) {
@@ -118,28 +128,28 @@ export class Bully {
       this.#heardAt = null;
       this.#reason = 'the voters changed';
     }
-    if (!this.#hasSeat) return this.#cancel('suspect');
-    // Whatever was announced to a machine without a seat does not hold for a voter.
-    this.#suspicion.pauseMs = 0;
+    if (!this.#selfIsVoter) return this.#cancel('suspect');
+    // A longer heartbeat interval announced to this node as a learner does not apply to a voter.
+    this.#failureDetector.pauseMs = 0;
     const { suspectMs } = this.#timing;
     if (stays) return this.#armSuspicion(suspectMs);
     const alone = this.#voters.length === 1;
     this.#armSuspicion(alone || heir ? 0 : former ? 2 * suspectMs : suspectMs);
   }
 
-  /** The ranks that the log gives these voters; what is under way goes on. Cheap when nothing has changed. */
+  /** Takes the voters' ranks from the log without interrupting a running election. Cheap when nothing has changed. */
   adoptRanks(voters: readonly ElectionVoter[], ranks: RankTable): void {
     if (this.#ranks?.table === ranks && this.#ranks.version === ranks.version) return;
     this.#ranks = { table: ranks, version: ranks.version };
     const same = voters.length === this.#voters.length && voters.every(({ node }) => this.#isVoter(node));
-    if (same) this.#voters = ranked(voters, ranks);
+    if (same) this.#voters = withLoggedRanks(voters, ranks);
   }
 
   #isVoter(node: NodeId): boolean {
     return this.#voters.some((voter) => voter.node === node);
   }
 
-  get #hasSeat(): boolean {
+  get #selfIsVoter(): boolean {
     return this.#voters.some((voter) => voter.node === this.#self);
   }
 
@@ -151,64 +161,70 @@ export class Bully {
     this.#connected.add(peer);
   }
 
-  /** A closed connection to the coordinator is a strong hint; the pre-vote keeps acting on it safe. */
+  /**
+   * A closed connection strongly suggests that the coordinator failed. The pre-vote makes it safe to act on this at
+   * once.
+   */
   peerDisconnected(peer: NodeId): void {
     this.#connected.delete(peer);
     if (peer !== this.#coordinator || this.#state !== 'following') return;
     this.#suspect(`the connection to the coordinator closed`);
-    if (this.#hasSeat) this.#armSuspicion(this.#random.below(20));
+    if (this.#selfIsVoter) this.#armSuspicion(this.#random.below(20));
   }
 
   /**
-   * The receipt of a phase-1 quorum, or any later sign of life under that ballot. `pauseMs`: how long the next one may take if
-   * nothing happens; null for as long as before.
+   * Called when a coordinator announces its phase-1 quorum, and for every later heartbeat under that ballot. `pauseMs`
+   * is the longest time until the next heartbeat when idle; null leaves it unchanged.
    */
   coordinatorHeard(now: Instant, coordinator: NodeId, pauseMs: number | null = null): void {
-    if (this.#coordinator !== coordinator) this.#suspicion.forget();
-    if (this.#silent === coordinator) this.#silent = null;
-    this.#suspicion.heard(now, pauseMs ?? undefined);
+    if (this.#coordinator !== coordinator) this.#failureDetector.reset();
+    if (this.#silentCoordinator === coordinator) this.#silentCoordinator = null;
+    this.#failureDetector.recordHeartbeat(now, pauseMs ?? undefined);
     this.#heardAt = now;
     this.#coordinator = coordinator;
-    this.#heir = false;
+    this.#isHeir = false;
     if (this.#state !== 'following') this.#follow();
-    if (this.#hasSeat) this.#armSuspicion(this.#suspicion.afterMs(now));
+    if (this.#selfIsVoter) this.#armSuspicion(this.#failureDetector.timeoutMs(now));
   }
 
-  /** A timer that is always armed is due then. */
+  /** Records when the always-armed tick timer is next due, for `checkForLag`. */
   expectTick(at: number): void {
     this.#tickDueAt = at;
   }
 
-  /** With every input: finds out whether this node has been running on time. */
-  noteTime(now: Instant): void {
-    if (this.#tickDueAt !== null && now - this.#tickDueAt > lateMs) this.ranLate(now);
+  /** Called with every input to detect whether this node's timers are running late. */
+  checkForLag(now: Instant): void {
+    if (this.#tickDueAt !== null && now - this.#tickDueAt > timerLateMs) this.ranLate(now);
   }
 
-  /** This node was not running on time: what looks like silence of others may be its own (docs/protocols/election.md, rule 1). */
+  /**
+   * Records that this node was running late, so the apparent silence of others may be its own fault
+   * (docs/protocols/election.md, rule 1).
+   */
   ranLate(now: Instant): void {
     this.#tickDueAt = null;
     this.#onTimeSince = now;
-    this.#suspicion.ranLate(now);
+    this.#failureDetector.ranLate(now);
   }
 
-  /** The phase 1 that this node was let try has a quorum. */
+  /** Called when this node's phase 1 has reached a quorum. */
   won(now: Instant): void {
     this.#state = 'leading';
-    this.#heir = false;
+    this.#isHeir = false;
     this.#coordinator = this.#self;
     this.#heardAt = now;
     this.#cancel('suspect');
     this.#cancel('election');
   }
 
-  /** The coordinator itself lets this node go ahead: phase 1 is under way, without asking anybody. */
+  /** Called when the coordinator hands over to this node: phase 1 starts without a pre-vote or challenge. */
   takeOver(): void {
     this.#state = 'trying';
     this.#cancel('suspect');
     this.#arm('election', this.#timing.tryMs);
   }
 
-  /** Candidacy or coordination ended: another is preferred, a quorum was lost, or the clock jumped. */
+  /** Called when candidacy or coordination ends: another node is preferred, the quorum was lost, or the clock jumped. */
   lost(reason: string): void {
     if (this.#coordinator === this.#self) this.#coordinator = null;
     this.#heardAt = null;
@@ -217,33 +233,33 @@ export class Bully {
     this.#armRetry();
   }
 
-  /** This node promised another candidate's ballot: give that candidate time to show its receipt. */
+  /** Called after promising another candidate's ballot, to give that candidate time to announce its quorum. */
   deferTo(candidate: NodeId): void {
     if (candidate === this.#self || this.#state === 'leading') return;
     this.#follow();
-    if (this.#hasSeat) this.#armSuspicion(this.#timing.tryMs);
+    if (this.#selfIsVoter) this.#armSuspicion(this.#timing.tryMs);
   }
 
-  /** After sleep nothing believed about others holds: listen for a full suspicion time first. */
+  /** After sleep, all knowledge of other nodes is stale, so wait a full suspicion timeout first. */
   woke(): void {
     this.#heardAt = null;
     this.#reason = 'this machine woke up';
     this.#follow();
-    if (this.#hasSeat) this.#armSuspicion(this.#timing.suspectMs);
+    if (this.#selfIsVoter) this.#armSuspicion(this.#timing.suspectMs);
   }
 
   timerFired(now: Instant, timer: ElectionTimer): void {
-    if (!this.#hasSeat) return;
+    if (!this.#selfIsVoter) return;
     if (timer === 'suspect') return this.#onSuspectTimer(now);
     switch (this.#state) {
       case 'pre-voting':
         this.lost('not enough voters answered');
         break;
       case 'challenging':
-        this.#try('no voter of higher rank answered');
+        this.#startPhase1('no voter of higher rank answered');
         break;
       case 'deferring':
-        this.#try('the voter of higher rank did not take over in time');
+        this.#startPhase1('the voter of higher rank did not take over in time');
         break;
       case 'trying':
         this.#out.push({ type: 'give-up' });
@@ -260,13 +276,13 @@ export class Bully {
   #onSuspectTimer(now: Instant): void {
     if (this.#state !== 'following') return;
     const heard = this.hearsCoordinator(now);
-    const afterMs = this.#suspicion.afterMs(now);
+    const afterMs = this.#failureDetector.timeoutMs(now);
     const late = this.#onTimeSince !== null && now - this.#onTimeSince < afterMs;
     if (this.#coordinator !== null && ((heard !== null && heard !== this.#self) || late)) {
       return this.#armSuspicion(afterMs);
     }
     if (this.#coordinator !== null) {
-      this.#silent = this.#coordinator;
+      this.#silentCoordinator = this.#coordinator;
       this.#suspect(`the coordinator was silent for ${Math.round(afterMs)} ms`);
     }
     this.#preVote();
@@ -279,12 +295,12 @@ export class Bully {
     this.#heardAt = null;
   }
 
-  /** Rule 2. A node that cannot reach a quorum stays silent: it would only raise rounds. */
+  /** Rule 2 (pre-vote). A node that cannot reach a quorum does not start phase 1, which would only raise ballot rounds. */
   #preVote(): void {
     this.#attempt += 1;
     this.#state = 'pre-voting';
-    this.#noes = new Set([this.#self]);
-    if (this.#noes.size >= this.#quorum) return this.#challenge();
+    this.#preVotesGranted = new Set([this.#self]);
+    if (this.#preVotesGranted.size >= this.#quorum) return this.#challenge();
     for (const { node } of this.#voters) {
       if (node !== this.#self) this.#send(node, { type: 'pre-vote', attempt: this.#attempt });
     }
@@ -292,24 +308,24 @@ export class Bully {
   }
 
   /**
-   * Rule 3. Voters of higher rank that are reachable go first. Not the coordinator whose silence began this: its
-   * connection may stay open long after it is gone, and waiting for its answer would only prolong the silence.
+   * Rule 3. Reachable voters of higher rank go first, except the coordinator whose silence caused this election: its
+   * connection may stay open long after it has failed, and waiting for its answer would only prolong the outage.
    */
   #challenge(): void {
-    if (this.#heir) return this.#try('it coordinated until the voters changed');
+    if (this.#isHeir) return this.#startPhase1('it coordinated until the voters changed');
     this.#challenged = new Set(
       this.#voters
         .filter((voter) => this.#outranksSelf(voter) && this.#isReachable(voter.node))
         .map(({ node }) => node),
     );
-    if (this.#challenged.size === 0) return this.#try(this.#reason);
+    if (this.#challenged.size === 0) return this.#startPhase1(this.#reason);
     this.#state = 'challenging';
     for (const node of this.#challenged) this.#send(node, { type: 'election', attempt: this.#attempt });
     this.#arm('election', this.#timing.answerMs);
   }
 
   #isReachable(voter: NodeId): boolean {
-    return this.#connected.has(voter) && voter !== this.#silent;
+    return this.#connected.has(voter) && voter !== this.#silentCoordinator;
   }
 
   #outranksSelf(voter: ElectionVoter): boolean {
@@ -317,8 +333,8 @@ export class Bully {
     return voter.rank > (own?.rank ?? 0) || (voter.rank === own?.rank && compareText(voter.node, this.#self) > 0);
   }
 
-  /** Rule 4 begins: phase 1 follows. */
-  #try(reason: string): void {
+  /** Rule 4: starts phase 1. */
+  #startPhase1(reason: string): void {
     this.#state = 'trying';
     this.#arm('election', this.#timing.tryMs);
     this.#out.push({ type: 'try', reason });
@@ -326,11 +342,11 @@ export class Bully {
 
   receive(now: Instant, from: NodeId, message: ElectionMessage): void {
     // Only voters take part; a learner's answer would count towards no quorum.
-    if (!this.#hasSeat || !this.#voters.some(({ node }) => node === from)) return;
-    if (this.#silent === from) this.#silent = null;
+    if (!this.#selfIsVoter || !this.#voters.some(({ node }) => node === from)) return;
+    if (this.#silentCoordinator === from) this.#silentCoordinator = null;
     switch (message.type) {
       case 'pre-vote':
-        this.#notCoordinating(from);
+        this.#suspectIfCoordinator(from);
         this.#send(from, {
           type: 'pre-vote-answer',
           attempt: message.attempt,
@@ -341,7 +357,7 @@ export class Bully {
         this.#onPreVoteAnswer(from, message);
         break;
       case 'election':
-        this.#notCoordinating(from);
+        this.#suspectIfCoordinator(from);
         this.#onElection(now, from, message);
         break;
       case 'answer':
@@ -353,23 +369,23 @@ export class Bully {
   }
 
   /**
-   * Whoever asks does not coordinate, or it would not ask: a coordinator that was outbid must not be held up, and others
-   * neither, by voters that still believe in it. Connections keep order, so this is no question from before it won.
+   * A node that asks for votes is no longer coordinating. Voters that still believe in an outbid coordinator must not
+   * block it or other candidates. Connections preserve order, so the request cannot date from before that node won.
    */
-  #notCoordinating(candidate: NodeId): void {
+  #suspectIfCoordinator(candidate: NodeId): void {
     if (candidate === this.#coordinator && candidate !== this.#self) this.#suspect('the coordinator asks for votes');
   }
 
-  #onPreVoteAnswer(from: NodeId, message: Of<'pre-vote-answer'>): void {
+  #onPreVoteAnswer(from: NodeId, message: MessageOfType<'pre-vote-answer'>): void {
     if (this.#state !== 'pre-voting' || message.attempt !== this.#attempt) return;
     if (message.coordinatorAlive) return this.lost('another voter still hears the coordinator');
-    this.#noes.add(from);
-    if (this.#noes.size >= this.#quorum) this.#challenge();
+    this.#preVotesGranted.add(from);
+    if (this.#preVotesGranted.size >= this.#quorum) this.#challenge();
   }
 
-  #onElection(now: Instant, from: NodeId, message: Of<'election'>): void {
+  #onElection(now: Instant, from: NodeId, message: MessageOfType<'election'>): void {
     const alive = this.hearsCoordinator(now) !== null;
-    // A stronger voter without a quorum must let the weaker one go on, or neither ever does.
+    // A higher-ranked voter that cannot reach a quorum must let the lower-ranked one proceed, or neither ever would.
     const verdict = alive ? 'coordinator-alive' : this.#reachesQuorum() && !this.reluctant ? 'fit' : 'not-fit';
     this.#send(from, { type: 'answer', attempt: message.attempt, verdict });
     if (verdict === 'fit' && this.#state === 'following') {
@@ -382,7 +398,7 @@ export class Bully {
     return this.#voters.filter(({ node }) => node === this.#self || this.#connected.has(node)).length >= this.#quorum;
   }
 
-  #onAnswer(from: NodeId, message: Of<'answer'>): void {
+  #onAnswer(from: NodeId, message: MessageOfType<'answer'>): void {
     if (this.#state !== 'challenging' || message.attempt !== this.#attempt || !this.#challenged.has(from)) return;
     switch (message.verdict) {
       case 'fit':
@@ -394,7 +410,7 @@ export class Bully {
         break;
       case 'not-fit':
         this.#challenged.delete(from);
-        if (this.#challenged.size === 0) this.#try('voters of higher rank cannot reach a quorum');
+        if (this.#challenged.size === 0) this.#startPhase1('voters of higher rank cannot reach a quorum');
         break;
       default:
         assertNever(message.verdict);
@@ -406,9 +422,9 @@ export class Bully {
     this.#cancel('election');
   }
 
-  /** Tries again soon, at a random moment, so that two candidates do not keep meeting. */
+  /** Retries soon after a random delay, so that two candidates do not keep colliding. */
   #armRetry(): void {
-    if (this.#hasSeat) this.#armSuspicion(100 + this.#random.below(this.#timing.answerMs));
+    if (this.#selfIsVoter) this.#armSuspicion(100 + this.#random.below(this.#timing.answerMs));
   }
 
   #armSuspicion(afterMs: number): void {

@@ -1,12 +1,18 @@
 /**
- * Bully's messages (Garcia-Molina 1982, section IV), with a pre-vote before them. They carry no ballot:
- * winning means "you may try"; who may lead is decided by a Paxos phase-1 quorum.
+ * The messages of Bully (Garcia-Molina 1982, section IV), preceded by a pre-vote. They carry no ballot: winning only
+ * permits a node to start phase 1; who may lead is decided by a Paxos phase-1 quorum.
  */
 export type ElectionMessage =
-  /** "I hear no coordinator. Do you?" `attempt` numbers the sender's tries, so that late answers are recognised. */
+  /**
+   * Asks whether the receiver still hears a coordinator. `attempt` numbers the sender's elections, so that late answers
+   * can be ignored.
+   */
   | { readonly type: 'pre-vote'; readonly attempt: number }
   | { readonly type: 'pre-vote-answer'; readonly attempt: number; readonly coordinatorAlive: boolean }
-  /** To voters of higher rank: "I am about to try, unless you do." */
+  /** Sent to voters of higher rank: the sender will start phase 1 unless one of them does. */
   | { readonly type: 'election'; readonly attempt: number }
-  /** `fit`: I take over. `not-fit`: go on without me. `coordinator-alive`: there is nothing to take over. */
+  /**
+   * `fit`: the sender will take over. `not-fit`: proceed without the sender. `coordinator-alive`: no election is
+   * needed.
+   */
   | { readonly type: 'answer'; readonly attempt: number; readonly verdict: 'fit' | 'not-fit' | 'coordinator-alive' };

@@ -1,9 +1,9 @@
 import type { SessionId } from '../../../shared/domain/ids.ts';
-import type { MachineFacts } from '../../../shared/domain/machine-facts.ts';
+import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 
-/** A machine says what it can do. It counts until it says something else, also while it is away. */
+/** Publishes a machine's attributes (`facts`). They stay valid until replaced, even while the machine is offline. */
 export interface InventoryCommand {
   readonly type: 'machine-described';
   readonly session: SessionId;
-  readonly facts: MachineFacts;
+  readonly facts: MachineAttributes;
 }

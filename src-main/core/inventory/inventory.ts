@@ -1,26 +1,26 @@
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
-import type { MachineFacts } from '../../../shared/domain/machine-facts.ts';
+import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import { membersMax } from '../machine/limits.ts';
 
 export interface DescribedMachine {
   readonly node: NodeId;
-  readonly facts: MachineFacts;
+  readonly facts: MachineAttributes;
 }
 
-/** What each machine last said that it can do, whether or not it is here now. */
+/** The attributes that each machine last published, whether or not it is online. */
 export class Inventory {
-  readonly #machines = new Map<NodeId, MachineFacts>();
+  readonly #machines = new Map<NodeId, MachineAttributes>();
 
-  factsOf(node: NodeId): MachineFacts | null {
+  attributesOf(node: NodeId): MachineAttributes | null {
     return this.#machines.get(node) ?? null;
   }
 
-  /** Where no more can be remembered, a machine that is not `here` is forgotten: it says it again when it comes back. */
-  note(node: NodeId, facts: MachineFacts, isHere: (node: NodeId) => boolean): void {
+  /** When the inventory is full, an offline machine is evicted; it publishes its attributes again when it returns. */
+  record(node: NodeId, facts: MachineAttributes, isOnline: (node: NodeId) => boolean): void {
     if (!this.#machines.has(node) && this.#machines.size >= membersMax) {
-      const away = this.toSnapshot().find((known) => !isHere(known.node));
-      if (away === undefined) return;
-      this.#machines.delete(away.node);
+      const offline = this.toSnapshot().find((known) => !isOnline(known.node));
+      if (offline === undefined) return;
+      this.#machines.delete(offline.node);
     }
     this.#machines.set(node, facts);
   }

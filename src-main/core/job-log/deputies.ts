@@ -1,12 +1,12 @@
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
-import { distanceOf, placeOfNode } from '../tasks/nearness.ts';
+import { hashDistance, hashOfNode } from '../tasks/hash-distance.ts';
 import type { LogCopy } from './log-copy.ts';
-import { leaseMs } from './writer-duties.ts';
+import { leaseMs } from './writer-maintenance.ts';
 
 /** The order in which machines may write a job log: its owner, then the others by their hash distance from it. */
 export function outranks(owner: NodeId, left: NodeId, right: NodeId): boolean {
   if (left === owner || right === owner) return left === owner && right !== owner;
-  const distance = (node: NodeId): number => distanceOf(placeOfNode(owner), placeOfNode(node));
+  const distance = (node: NodeId): number => hashDistance(hashOfNode(owner), hashOfNode(node));
   return (distance(left) - distance(right) || compareText(left, right)) < 0;
 }
 

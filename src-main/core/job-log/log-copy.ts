@@ -2,17 +2,17 @@ import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { slot, type JobId, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { firstJobLogLevel, resilientJobsLevel } from '../levels/feature-levels.ts';
 import { firstLocalJob } from '../machine/limits.ts';
-import type { Applied } from '../state-machine/applied.ts';
+import type { ApplyResult } from '../state-machine/apply-result.ts';
 import { apply } from '../state-machine/apply.ts';
 import type { Command, LoggedRequest } from '../state-machine/command.ts';
-import { restoreSnapshot, snapshotTexts } from '../state-machine/snapshot.ts';
+import { restoreSnapshot, serializeSnapshotParts } from '../state-machine/snapshot.ts';
 import { createState, type SwarmState } from '../state-machine/state.ts';
 import type { MutableJob } from '../tasks/mutable-job.ts';
 import { TaskTable } from '../tasks/task-table.ts';
 
 export interface LogSnapshot {
   readonly slot: Slot;
-  /** As `takeSnapshot` writes it. */
+  /** The state in the format that `takeSnapshot` writes. */
   readonly state: string;
   /** Present in an incremental snapshot: all jobs in order. Those that `state` leaves out are unchanged. */
   readonly jobs?: readonly JobId[] | undefined;
@@ -23,7 +23,7 @@ export interface LogEntry {
   readonly logged: LoggedRequest;
 }
 
-/** What moves a copy forward, both on a stream and on disk. */
+/** An update to a copy of a job log, as streamed to followers and as stored on disk. */
 export type LogUpdate =
   | { readonly type: 'snapshot'; readonly snapshot: LogSnapshot }
   | { readonly type: 'entries'; readonly entries: readonly LogEntry[] };
@@ -63,12 +63,12 @@ export class LogCopy {
     this.#slot = at;
   }
 
-  /** `random`, from 0 to 1, chooses where its own job numbers start, so that no two logs use the same ones. */
+  /** `random`, from 0 to 1, picks the log's first job number, so that different logs do not use the same numbers. */
   static empty(owner: NodeId, random: number): LogCopy {
     const nextJob = firstLocalJob + Math.floor(random * 9 * firstLocalJob);
     const state = { ...createState(), tasks: TaskTable.restore({ nextJob, jobs: [] }) };
-    state.levels.begin(firstJobLogLevel);
-    // Slot 0 stands for a follower without a copy.
+    state.levels.initialize(firstJobLogLevel);
+    // Start at slot 1, because slot 0 denotes a follower without a copy.
     return new LogCopy(owner, state, slot(1));
   }
 
@@ -96,16 +96,19 @@ export class LogCopy {
     return this.state.levels.level >= resilientJobsLevel;
   }
 
-  /** Incremental if `isChanged` is given and all readers of this log understand that. */
+  /**
+   * Takes a snapshot, which is incremental if `isChanged` is given and all readers of this log support incremental
+   * snapshots.
+   */
   snapshot(isChanged?: (job: MutableJob) => boolean): LogSnapshot {
     const all = [...this.state.tasks.records()];
     const changed = isChanged !== undefined && this.isResilient ? all.filter(isChanged) : all;
     const jobs = changed.length < all.length ? all.map(({ id }) => id) : undefined;
-    return { slot: this.#slot, state: snapshotTexts(this.state, changed).join(''), jobs };
+    return { slot: this.#slot, state: serializeSnapshotParts(this.state, changed).join(''), jobs };
   }
 
-  /** Null, and no change, if the entry is not the next one or does not belong in this log. */
-  apply({ slot: at, logged }: LogEntry): Applied | null {
+  /** Returns null and changes nothing if the entry is not the next one or does not belong in this log. */
+  apply({ slot: at, logged }: LogEntry): ApplyResult | null {
     if (at !== this.#slot + 1 || !belongsInJobLog(this.owner, logged.request.command)) return null;
     this.#slot = at;
     return apply(this.state, at, logged);

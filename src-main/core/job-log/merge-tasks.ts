@@ -3,7 +3,7 @@ import { finalTaskStates, type Attempt } from '../../../shared/domain/task.ts';
 import { attemptsKeptMax } from '../machine/limits.ts';
 import { electAttempt, patchAttempt, stageOf, supersededState, trimAttempts } from '../tasks/attempts.ts';
 import { isOpen, liveTaskStates, type MutableTask, type Task } from '../tasks/job.ts';
-import { avoidedMachinesMax } from '../tasks/retry.ts';
+import { avoidedMachinesMax } from '../tasks/retry-policy.ts';
 
 export interface MergeContext {
   readonly at: WallTime;
@@ -19,23 +19,23 @@ export const cloneTask = (task: Task): MutableTask => ({
 });
 
 /** Merges two versions of a task. One of them decides whether and how it has ended; the attempts of both are kept. */
-export function mergeTasks(here: Task, there: Task, { at, isOwner, isResilient }: MergeContext): Task {
-  if (!isResilient) return replacesInLegacyLog(there, here) ? there : here;
-  const [winner, loser] = replaces(there, here, isOwner) ? [there, here] : [here, there];
-  // Nearly always one side has nothing to add.
-  if (loser.attempts.every((attempt) => isSettledAlike(attempt, versionIn(winner, attempt)))) return winner;
+export function mergeTasks(local: Task, remote: Task, { at, isOwner, isResilient }: MergeContext): Task {
+  if (!isResilient) return replacesInLegacyLog(remote, local) ? remote : local;
+  const [winner, loser] = replaces(remote, local, isOwner) ? [remote, local] : [local, remote];
+  // Fast path: nearly always, the losing version has nothing to add.
+  if (loser.attempts.every((attempt) => hasEndedIdentically(attempt, findSameAttempt(winner, attempt)))) return winner;
   const task = cloneTask(winner);
-  task.attemptCount = Math.max(here.attemptCount, there.attemptCount);
+  task.attemptCount = Math.max(local.attemptCount, remote.attemptCount);
   task.attempts = [
-    ...loser.attempts.filter((attempt) => versionIn(winner, attempt) === undefined),
-    ...winner.attempts.map((attempt) => furthest(attempt, versionIn(loser, attempt))),
-  ].map((attempt) => renumbered(attempt, here, task));
+    ...loser.attempts.filter((attempt) => findSameAttempt(winner, attempt) === undefined),
+    ...winner.attempts.map((attempt) => mostAdvanced(attempt, findSameAttempt(loser, attempt))),
+  ].map((attempt) => renumbered(attempt, local, task));
   if (isFinal(task)) {
     for (const attempt of task.attempts)
-      if (isOpen(attempt) || (attempt.state === 'succeeded' && versionIn(winner, attempt) === undefined))
+      if (isOpen(attempt) || (attempt.state === 'succeeded' && findSameAttempt(winner, attempt) === undefined))
         patchAttempt(task, attempt, { state: supersededState(attempt), endedAt: attempt.endedAt ?? at });
   } else {
-    if (here.round === there.round) addFailures(task, loser);
+    if (local.round === remote.round) addFailures(task, loser);
     task.state = electAttempt(task);
   }
   trimAttempts(task);
@@ -44,35 +44,38 @@ export function mergeTasks(here: Task, there: Task, { at, isOwner, isResilient }
 
 const isFinal = ({ state }: Task): boolean => finalTaskStates.has(state);
 
-const versionIn = ({ attempts }: Task, attempt: Attempt | undefined): Attempt | undefined =>
+const findSameAttempt = ({ attempts }: Task, attempt: Attempt | undefined): Attempt | undefined =>
   attempts.find(({ token, node }) => token === attempt?.token && node === attempt.node);
 
-const isSettledAlike = (attempt: Attempt, twin: Attempt | undefined): boolean =>
+const hasEndedIdentically = (attempt: Attempt, twin: Attempt | undefined): boolean =>
   twin !== undefined && !isOpen(twin) && twin.number === attempt.number && twin.silentSince === attempt.silentSince;
 
-function replaces(there: Task, here: Task, isOwner: boolean): boolean {
-  const roundsAhead = (there.round ?? 0) - (here.round ?? 0);
-  if (roundsAhead > 0) return !isUnseenSuccess(here, there);
-  if (isOwner && isFinal(here)) return false;
-  if (roundsAhead < 0) return isUnseenSuccess(there, here);
-  return weightOf(there, here) > weightOf(here, there);
+function replaces(remote: Task, local: Task, isOwner: boolean): boolean {
+  const roundsAhead = (remote.round ?? 0) - (local.round ?? 0);
+  if (roundsAhead > 0) return !isUnseenSuccess(local, remote);
+  if (isOwner && isFinal(local)) return false;
+  if (roundsAhead < 0) return isUnseenSuccess(remote, local);
+  return precedenceOf(remote, local) > precedenceOf(local, remote);
 }
 
-/** Whoever retried a task without knowing of its success did not ask for a second result. */
+/**
+ * Whether `task` succeeded and was retried by a writer that had not seen the success. Such a retry was not a request
+ * for a second result.
+ */
 const isUnseenSuccess = (task: Task, retried: Task): boolean =>
   task.state === 'succeeded' &&
-  versionIn(retried, task.attempts.at(-1))?.state !== 'succeeded' &&
+  findSameAttempt(retried, task.attempts.at(-1))?.state !== 'succeeded' &&
   (retried.attempts.length < attemptsKeptMax || retried.attemptCount <= task.attemptCount);
 
-function weightOf(task: Task, other: Task): number {
+function precedenceOf(task: Task, other: Task): number {
   if (task.state === 'succeeded') return 4;
   if (task.state === 'cancelled') return 3;
   if (!isFinal(task)) return 1;
   // A failure in one partition does not end an attempt that the other has started.
-  return other.attempts.some((attempt) => isOpen(attempt) && versionIn(task, attempt) === undefined) ? 0 : 2;
+  return other.attempts.some((attempt) => isOpen(attempt) && findSameAttempt(task, attempt) === undefined) ? 0 : 2;
 }
 
-function furthest(attempt: Attempt, twin: Attempt | undefined): Attempt {
+function mostAdvanced(attempt: Attempt, twin: Attempt | undefined): Attempt {
   if (twin === undefined) return attempt;
   const further = isOpen(attempt) && (!isOpen(twin) || stageOf(twin) > stageOf(attempt)) ? twin : attempt;
   return {
@@ -82,10 +85,11 @@ function furthest(attempt: Attempt, twin: Attempt | undefined): Attempt {
   };
 }
 
-/** Both sides may have used the same number. This side's numbers stay, because results are stored under them. */
-function renumbered(attempt: Attempt, here: Task, merged: MutableTask): Attempt {
+/** Resolves attempt numbers that both writers used. Local numbers are kept, because results are stored under them. */
+function renumbered(attempt: Attempt, local: Task, merged: MutableTask): Attempt {
   const number =
-    versionIn(here, attempt)?.number ?? (attempt.number > here.attemptCount ? attempt.number : ++merged.attemptCount);
+    findSameAttempt(local, attempt)?.number ??
+    (attempt.number > local.attemptCount ? attempt.number : ++merged.attemptCount);
   const original = attempt.assignedAs ?? attempt.number;
   return { ...attempt, number, assignedAs: original === number ? undefined : original };
 }
@@ -97,15 +101,15 @@ function addFailures(task: MutableTask, other: Task): void {
 }
 
 /** Below feature level 33 a task has at most one open attempt and no rounds, so one version replaces the other entirely. */
-function replacesInLegacyLog(there: Task, here: Task): boolean {
+function replacesInLegacyLog(remote: Task, local: Task): boolean {
   const continues = (earlier: Task, later: Task): boolean => {
-    const seen = versionIn(later, earlier.attempts.at(-1));
+    const seen = findSameAttempt(later, earlier.attempts.at(-1));
     return seen !== undefined && (!isFinal(earlier) || seen.state === earlier.attempts.at(-1)?.state);
   };
   const stage = (task: Task): number => (isFinal(task) ? 3 : liveTaskStates.has(task.state) ? 1 : 0);
   const progress = (task: Task): number => stage(task) || (task.attempts.at(-1)?.outcome ? 2 : 0);
-  if (there.attempts.at(-1)?.token === here.attempts.at(-1)?.token) return progress(there) > progress(here);
-  if (continues(here, there)) return true;
-  if (continues(there, here)) return false;
-  return stage(there) > stage(here) || (stage(here) === 0 && there.attemptCount > here.attemptCount);
+  if (remote.attempts.at(-1)?.token === local.attempts.at(-1)?.token) return progress(remote) > progress(local);
+  if (continues(local, remote)) return true;
+  if (continues(remote, local)) return false;
+  return stage(remote) > stage(local) || (stage(local) === 0 && remote.attemptCount > local.attemptCount);
 }

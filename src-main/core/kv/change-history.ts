@@ -5,26 +5,26 @@ import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import { keyOf, revisionOf } from './records.ts';
 import type { KvChange } from './records.ts';
 
-/** Gone entries at the front are cut off when there are this many: then a cut costs little per change. */
-const goneMax = 1_000;
+/** Dropped entries are removed from the front of the array in batches of this size, to amortise the cost. */
+const droppedEntriesMax = 1_000;
 
 const bytesOf = (change: KvChange): number =>
   utf8Bytes(keyOf(change)) + (change.type === 'put' ? utf8Bytes(change.entry.value) : 0);
 
 /**
- * The latest changes in the order of the log, replicated like everything else so that a watcher may go on at any
- * machine. A revision is kept whole or not at all.
+ * The most recent key-value changes in log order. They are replicated so that a watcher can resume on any machine. A
+ * revision is retained completely or not at all.
  */
 export class ChangeHistory {
   #changes: KvChange[] = [];
-  /** UTF-8 bytes of each of them. */
+  /** UTF-8 size of each entry of `#changes`. */
   #sizes: number[] = [];
-  /** Where the kept changes begin; what is before it is only not cut off yet. */
+  /** Index of the first retained change; earlier entries are dropped and await `#compact`. */
   #start = 0;
   #bytes = 0;
   #compactedThrough: Slot = slot(0);
 
-  /** The smallest revision from which nothing is missing. */
+  /** The oldest revision from which the history is complete. */
   get oldest(): Slot {
     return slot(this.#compactedThrough + 1);
   }
@@ -33,30 +33,30 @@ export class ChangeHistory {
     return this.#changes.length - this.#start;
   }
 
-  /** UTF-8 bytes of the kept changes. */
+  /** UTF-8 size of the retained changes. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** The kept changes by position, up to but without `to`. */
+  /** Returns the retained changes at positions `from` (inclusive) to `to` (exclusive). */
   page(from: number, to: number): readonly KvChange[] {
     return this.#changes.slice(this.#start + from, this.#start + to);
   }
 
-  /** All of one revision at once, revisions in growing order. */
+  /** Appends all changes of one revision. Revisions must be added in increasing order. */
   add(changes: readonly KvChange[]): void {
     for (const change of changes) this.#push(change);
     while (this.#changes.length - this.#start > kvChangesKeptMax || this.#bytes > kvChangesBytesMax) {
       if (!this.#dropOldestRevision()) break;
     }
-    if (this.#start > goneMax) this.#cut();
+    if (this.#start > droppedEntriesMax) this.#compact();
   }
 
-  /** Up to about `limit` changes from `revision` on, revisions whole; null when some of them are gone. */
+  /** Returns about `limit` changes starting at `revision`, never splitting a revision; null if some have been compacted. */
   from(revision: Slot, limit: number): readonly KvChange[] | null {
     if (revision <= this.#compactedThrough) return null;
     const found: KvChange[] = [];
-    for (let at = this.#firstFrom(revision); at < this.#changes.length; at++) {
+    for (let at = this.#firstIndexFrom(revision); at < this.#changes.length; at++) {
       const change = this.#changes[at];
       if (change === undefined) break;
       const last = found.at(-1);
@@ -77,7 +77,7 @@ export class ChangeHistory {
     return history;
   }
 
-  /** False for the only revision left: it stays, however large. */
+  /** Returns false if only one revision is left, which is retained however large it is. */
   #dropOldestRevision(): boolean {
     const first = this.#changes[this.#start];
     const last = this.#changes.at(-1);
@@ -98,13 +98,13 @@ export class ChangeHistory {
     this.#bytes += size;
   }
 
-  #cut(): void {
+  #compact(): void {
     this.#changes = this.#changes.slice(this.#start);
     this.#sizes = this.#sizes.slice(this.#start);
     this.#start = 0;
   }
 
-  #firstFrom(revision: Slot): number {
+  #firstIndexFrom(revision: Slot): number {
     let low = this.#start;
     let high = this.#changes.length;
     while (low < high) {

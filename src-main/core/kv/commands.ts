@@ -3,8 +3,9 @@ import type { FencingToken, KvKey, LockName, NodeId, SessionId, Slot } from '../
 export type KvRelation = 'equal' | 'not-equal' | 'less' | 'greater';
 
 /**
- * What must be so for the first branch of a transaction. A key that is not there has revision, creation and version 0
- * and equals no value. `lock` holds while that lock is held with that token: a writer that lost its lock writes nothing.
+ * A condition for taking the `then` branch of a transaction. A missing key has revision, creation revision and version
+ * 0, and equals no value. `lock` is true while the lock is held with that token, so a writer that lost its lock writes
+ * nothing.
  */
 export type KvCompare =
   | {
@@ -25,11 +26,11 @@ export type KvOperation =
   | { readonly type: 'get'; readonly key: KvKey };
 
 /**
- * One entry, all or nothing: when every comparison holds the first operations take effect, otherwise the others.
- * A branch names a key at most once, so its operations have no order among themselves.
+ * An atomic transaction in one log entry: `thenOperations` run if every comparison holds, otherwise `elseOperations`. A
+ * branch names each key at most once, so the order of its operations does not matter.
  */
 export interface KvTransaction {
-  /** The machine that asks: for people. */
+  /** The requesting machine; for display only. */
   readonly by: NodeId;
   readonly compares: readonly KvCompare[];
   readonly thenOperations: readonly KvOperation[];

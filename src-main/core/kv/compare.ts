@@ -5,17 +5,17 @@ import type { KvEntry } from './records.ts';
 
 export type IsLockHeld = (name: LockName, token: FencingToken) => boolean;
 
-/** Whether one comparison holds for `entry`, which is the key it names, or null. */
-export function holds(compare: KvCompare, entry: KvEntry | null, isLockHeld: IsLockHeld): boolean {
+/** Evaluates one comparison against `entry`, the current entry of its key (null if the key is missing). */
+export function evaluateKvCompare(compare: KvCompare, entry: KvEntry | null, isLockHeld: IsLockHeld): boolean {
   switch (compare.type) {
     case 'value':
       return (entry !== null && entry.value === compare.value) === (compare.relation === 'equal');
     case 'revision':
-      return relates(entry?.revision ?? 0, compare.relation, compare.revision);
+      return satisfiesRelation(entry?.revision ?? 0, compare.relation, compare.revision);
     case 'created':
-      return relates(entry?.created ?? 0, compare.relation, compare.revision);
+      return satisfiesRelation(entry?.created ?? 0, compare.relation, compare.revision);
     case 'version':
-      return relates(entry?.version ?? 0, compare.relation, compare.version);
+      return satisfiesRelation(entry?.version ?? 0, compare.relation, compare.version);
     case 'lock':
       return isLockHeld(compare.name, compare.token);
     default:
@@ -23,7 +23,7 @@ export function holds(compare: KvCompare, entry: KvEntry | null, isLockHeld: IsL
   }
 }
 
-function relates(found: number, relation: KvRelation, wanted: number): boolean {
+function satisfiesRelation(found: number, relation: KvRelation, wanted: number): boolean {
   switch (relation) {
     case 'equal':
       return found === wanted;

@@ -1,19 +1,19 @@
 import type { KvKey, NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
 
-/** A key as it stands. Revisions are slots of the log, so they order changes of all keys. */
+/** The current state of a key. Revisions are log slots, so they order changes across all keys. */
 export interface KvEntry {
   readonly key: KvKey;
   readonly value: string;
-  /** The slot that created it, since it was last absent. */
+  /** The slot that most recently created the key. */
   readonly created: Slot;
-  /** The slot that last put it. */
+  /** The slot of the most recent put. */
   readonly revision: Slot;
-  /** Puts since it was created, that one included. */
+  /** Number of puts since creation, including the creating one. */
   readonly version: number;
-  /** The session it ends with. */
+  /** The session whose end deletes the key; null for a permanent key. */
   readonly session: SessionId | null;
   readonly by: NodeId;
-  /** For people. */
+  /** Time of the most recent put; for display only. */
   readonly at: WallTime;
 }
 
@@ -28,7 +28,7 @@ export type KvChange =
       readonly at: WallTime;
     };
 
-/** What one operation of a transaction answers; `previous` is the revision it replaced, 0 when there was no such key. */
+/** The result of one operation of a transaction. `previous` is the revision it replaced, or 0 if the key did not exist. */
 export type KvAnswer =
   | { readonly type: 'put'; readonly key: KvKey; readonly previous: number; readonly version: number }
   | { readonly type: 'deleted'; readonly key: KvKey; readonly previous: number }

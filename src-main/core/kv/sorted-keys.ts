@@ -1,6 +1,6 @@
 import type { KvKey } from '../../../shared/domain/ids.ts';
 
-/** Keys from `from` on, up to but without `to`; null means to the end. */
+/** Keys from `from` (inclusive) to `to` (exclusive); a null `to` means no upper bound. */
 export interface KeyRange {
   readonly from: string;
   readonly to: string | null;
@@ -8,7 +8,7 @@ export interface KeyRange {
 
 const highestUnit = '\uffff';
 
-/** Every key that begins with `prefix`. */
+/** Returns the range of all keys that start with `prefix`. */
 export function prefixRange(prefix: string): KeyRange {
   let end = prefix;
   while (end.endsWith(highestUnit)) end = end.slice(0, -1);
@@ -16,25 +16,25 @@ export function prefixRange(prefix: string): KeyRange {
   return { from: prefix, to: end.slice(0, -1) + String.fromCharCode(end.charCodeAt(end.length - 1) + 1) };
 }
 
-export const isWithin = ({ from, to }: KeyRange, key: string): boolean => key >= from && (to === null || key < to);
+export const isInKeyRange = ({ from, to }: KeyRange, key: string): boolean => key >= from && (to === null || key < to);
 
 /** A block that grows beyond this is split in two. */
 const blockKeysMax = 512;
 
-interface Place {
+interface KeyPosition {
   readonly block: number;
   readonly index: number;
 }
 
 /**
- * The keys in order of their code units, in blocks: an insertion moves the keys of one block, not of all, and a range
- * is read block by block.
+ * A set of keys sorted by code unit and stored in blocks, so that an insertion shifts only the keys of one block.
+ * Ranges are read block by block.
  */
 export class SortedKeys {
-  /** None is empty. */
+  /** No block is empty. */
   readonly #blocks: KvKey[][] = [];
 
-  /** `sorted` has each key once, in order. */
+  /** `sorted` must be sorted and free of duplicates. */
   constructor(sorted: readonly KvKey[] = []) {
     for (let start = 0; start < sorted.length; start += blockKeysMax / 2) {
       this.#blocks.push(sorted.slice(start, start + blockKeysMax / 2));
@@ -42,10 +42,10 @@ export class SortedKeys {
   }
 
   add(key: KvKey): void {
-    const { block: at, index } = this.#placeOf(key);
+    const { block: at, index } = this.#lowerBound(key);
     const block = this.#blocks[at];
     if (block === undefined) {
-      // Behind the last block: that one takes it, if there is one.
+      // The key sorts after all others: append it to the last block, if there is one.
       const last = this.#blocks.at(-1);
       if (last === undefined) this.#blocks.push([key]);
       else last.push(key);
@@ -54,7 +54,7 @@ export class SortedKeys {
   }
 
   remove(key: KvKey): void {
-    const { block: at, index } = this.#placeOf(key);
+    const { block: at, index } = this.#lowerBound(key);
     const block = this.#blocks[at];
     if (block?.[index] !== key) return;
     block.splice(index, 1);
@@ -62,24 +62,25 @@ export class SortedKeys {
   }
 
   count({ from, to }: KeyRange): number {
-    const end = to === null ? this.#rankOf({ block: this.#blocks.length, index: 0 }) : this.#rankOf(this.#placeOf(to));
-    return Math.max(0, end - this.#rankOf(this.#placeOf(from)));
+    const end =
+      to === null ? this.#rankOf({ block: this.#blocks.length, index: 0 }) : this.#rankOf(this.#lowerBound(to));
+    return Math.max(0, end - this.#rankOf(this.#lowerBound(from)));
   }
 
-  /** At most `limit` of them, the first ones. */
+  /** Returns the first `limit` keys of the range. */
   list(range: KeyRange, limit: number): readonly KvKey[] {
     const found: KvKey[] = [];
-    const start = this.#placeOf(range.from);
+    const start = this.#lowerBound(range.from);
     for (let at = start.block; at < this.#blocks.length; at++) {
       for (const key of (this.#blocks[at] ?? []).slice(at === start.block ? start.index : 0)) {
-        if (found.length >= limit || !isWithin(range, key)) return found;
+        if (found.length >= limit || !isInKeyRange(range, key)) return found;
         found.push(key);
       }
     }
     return found;
   }
 
-  /** By position, up to but without `to`. */
+  /** Returns the keys at positions `from` (inclusive) to `to` (exclusive). */
   page(from: number, to: number): readonly KvKey[] {
     const found: KvKey[] = [];
     let start = 0;
@@ -91,14 +92,14 @@ export class SortedKeys {
     return found;
   }
 
-  /** Where the first key that is not below `key` stands; behind the last block when there is none. */
-  #placeOf(key: string): Place {
+  /** Returns the position of the first key not less than `key`, or a position past the last block if there is none. */
+  #lowerBound(key: string): KeyPosition {
     const block = firstIndex(this.#blocks.length, (at) => (this.#blocks[at]?.at(-1) ?? '') >= key);
     const keys = this.#blocks[block] ?? [];
     return { block, index: firstIndex(keys.length, (at) => (keys[at] ?? '') >= key) };
   }
 
-  #rankOf({ block, index }: Place): number {
+  #rankOf({ block, index }: KeyPosition): number {
     let rank = index;
     for (let at = 0; at < block; at++) rank += this.#blocks[at]?.length ?? 0;
     return rank;
@@ -111,13 +112,16 @@ export class SortedKeys {
   }
 }
 
-/** The first index below `length` for which `isThere` holds, which then holds for all after it; `length` when none. */
-function firstIndex(length: number, isThere: (index: number) => boolean): number {
+/**
+ * Binary search for the first index below `length` at which the monotonic `predicate` holds; returns `length` if there
+ * is none.
+ */
+function firstIndex(length: number, predicate: (index: number) => boolean): number {
   let low = 0;
   let high = length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (isThere(middle)) high = middle;
+    if (predicate(middle)) high = middle;
     else low = middle + 1;
   }
   return low;

@@ -1,4 +1,7 @@
-/** The coordinator's: every member understands the log up to this level. Takes effect only while no open session says otherwise. */
+/**
+ * Proposed by the coordinator once every member supports this feature level. Takes effect only if no open session
+ * reports a lower level.
+ */
 export interface LevelCommand {
   readonly type: 'level-raised';
   readonly level: number;

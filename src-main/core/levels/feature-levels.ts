@@ -32,9 +32,9 @@
  * |       | jobs with a task for each of some machines (`JobSpec.eachMachine`)                     |
  * | 20    | the policy `fastest`; jobs that are held or moved in the line (`job-arranged`), or     |
  * |       | have only so many tasks at once (`JobSpec.atOnce`); a machine that fails what others   |
- * |       | can do is left out of a job (`core/tasks/unfit.ts`)                                    |
+ * |       | can do is left out of a job (`core/tasks/faulty-workers.ts`)                                    |
  * | 21    | what of the work that it accepts a machine runs (`Capacity.limits`), and how it may be |
- * |       | woken (`MachineFacts.wake`)                                                            |
+ * |       | woken (`MachineAttributes.wake`)                                                            |
  * | 22    | cores and memory that a task takes (`JobSpec.cores`, `JobSpec.memoryBytes`), and how   |
  * |       | large its files are (`JobSpec.files`)                                                  |
  * | 23    | jobs of up to a million lines or numbers (`core/tasks/long-jobs.ts`); what waits anew  |
@@ -61,101 +61,110 @@
  */
 export const supportedLevel = 34;
 
-/** From here on a job may have a priority. */
+/** Level from which a job may have a priority. */
 export const priorityLevel = 2;
 
-/** From here on the token of a claim on a lock may be known before its grant. */
+/** Level from which the token of a lock claim may be known before its grant. */
 export const ticketLevel = 3;
 
-/** From here on a job may ask for one of several machines. */
+/** Level from which a job may be restricted to one of several machines. */
 export const amongLevel = 4;
 
-/** From here on every coordinator lets a machine end the delays of its own locks. */
+/** Level from which every coordinator lets a machine end the delays of its own locks. */
 export const ownDelaysLevel = 5;
 
-/** From here on tasks have a standard input. */
-export const inputLevel = 4;
+/** Level from which tasks have a standard input. */
+export const taskStdinLevel = 4;
 
-/** From here on tasks may give words in braces a meaning of their own (`TaskItem.named`). Nothing in the log changes. */
-export const namesLevel = 4;
+/** Level from which tasks may define named placeholders (`TaskItem.named`). No log change. */
+export const namedPlaceholdersLevel = 4;
 
-/** From here on every machine reads links, folders, and contents that are pieced or shared. Nothing in the log changes. */
-export const treesLevel = 4;
+/** Level from which every machine reads links, folders, and chunked or shared blobs. No log change. */
+export const fileTreesLevel = 4;
 
-/** From here on whoever is told so bears pauses between the signs of life of the coordinator. Nothing in the log changes. */
-export const crowdLevel = 6;
+/** Level from which nodes accept an announced longer interval between heartbeats. No log change. */
+export const learnerBatchingLevel = 6;
 
-/** From here on a machine may have more tasks than slots. */
-export const queueLevel = 7;
+/** Level from which a worker may be assigned more tasks than it has slots. */
+export const taskPrefetchLevel = 7;
 
-/** From here on the log asks for the role of whoever wants something of it. */
+/** Level from which log entries record the requester's role, which is checked when they are applied. */
 export const rolesLevel = 8;
 
-/** From here on the log takes no job that its submitter has not signed. */
+/** Level from which the log refuses jobs that their submitter has not signed. */
 export const signedJobsLevel = 9;
 
-/** From here on the log has queues. */
+/** Level from which the log has message queues. */
 export const queuesLevel = 10;
 
-/** From here on a task whose program a machine lacks goes to the others, and fails when it is nowhere. */
-export const lackingLevel = 12;
+/**
+ * Level from which a task whose executable is missing on one machine moves to the others, and fails if no machine has
+ * it.
+ */
+export const missingExecutableLevel = 12;
 
-/** From here on a message may be larger than the log can hold. */
+/** Level from which a queue message may be too large for the log and is stored as a blob. */
 export const largeMessagesLevel = 13;
 
-/** From here on several messages may lie in one content. */
+/** Level from which several queue messages may share one blob. */
 export const sharedMessagesLevel = 25;
 
-/** From here on every submitter takes as many results of one task as it may have inputs. Nothing in the log changes. */
+/** Level from which every submitter accepts as many result files per task as a task may have inputs. No log change. */
 export const manyResultsLevel = 13;
 
-/** From here on the log has what each machine can do. */
+/** Level from which the log records each machine's attributes. */
 export const inventoryLevel = 14;
 
-/** From here on a job may have messages of a queue. */
+/** Level from which a job's tasks may be the messages of a queue. */
 export const jobMessagesLevel = 15;
 
-/** From here on the files that all tasks of a job get may be listed in a content of their own. Nothing in the log changes. */
+/** Level from which a job's shared input files may be listed in a separate blob. No log change. */
 export const sharedListsLevel = 19;
 
-/** From here on a machine may have many quick tasks ahead. */
+/** Level from which a worker may prefetch many quick tasks. */
 export const quickTasksLevel = 19;
 
-/** The level of a new job log, which every version with job logs supports. It is raised with that of the swarm. */
+/**
+ * The level of a new job log, which every version with job logs supports. It is then raised along with the swarm's
+ * level.
+ */
 export const firstJobLogLevel = 19;
 
-/** From here on a machine that fails what others can do is left out of a job. */
-export const unfitLevel = 20;
+/** Level from which a worker that fails tasks that others complete is excluded from the job. */
+export const faultyWorkersLevel = 20;
 
-/** From here on tasks that a left-out machine failed wait by index: in the order in which they began, a snapshot changed it. */
-export const byIndexLevel = 23;
+/**
+ * Level from which tasks failed by an excluded worker are requeued by index. Below it they use start order, which a
+ * snapshot does not preserve.
+ */
+export const requeueByIndexLevel = 23;
 
-/** From here on a job may have more than 100,000 tasks. */
+/** Level from which a job may have more than 100,000 tasks. */
 export const longJobsLevel = 23;
 
-/** From here on it may bring files back. */
+/** Level from which a job of more than 100,000 tasks may return files. */
 export const longResultsLevel = 27;
 
-/** From here on one entry may renew many sessions. */
-export const jointRenewalsLevel = 28;
+/** Level from which one entry may renew many sessions. */
+export const batchedRenewalsLevel = 28;
 
-/** From here on a machine may have still more tasks ahead, of those that take milliseconds. */
-export const fleetingTasksLevel = 29;
+/** Level from which a worker may prefetch even more tasks if they take only milliseconds. */
+export const deepPrefetchLevel = 29;
 
-/** From here on it may have as many of them as it has lately ended. */
-export const swiftTasksLevel = 30;
+/** Level from which a worker may prefetch as many millisecond tasks as it has recently finished. */
+export const adaptivePrefetchLevel = 30;
 
-/** From here on ordinary tasks survive lost contact and need no majority. */
+/** Level from which ordinary tasks survive lost contact and need no majority. */
 export const resilientJobsLevel = 33;
 
-/** From here on workers return the files that a task created, and quote placeholders for shells. */
+/** Level from which workers return the files that a task created, and quote placeholders for shells. */
 export const safeDefaultsLevel = 34;
 
-/** What a program of before the levels is taken for, and where a swarm of such programs begins. */
+/** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;
 
-/** Sanity of what others say of themselves. */
+/** Sanity limit on the level that other machines report. */
 export const levelMax = 10_000;
 
-/** For what the log must never hold. */
-export const noLevel = levelMax + 1;
+/** A level that is never reached, for commands that the log must never hold. */
+export const unreachableLevel = levelMax + 1;

@@ -4,60 +4,66 @@ import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 import { membersMax } from '../machine/limits.ts';
 import { lowestLevel } from './feature-levels.ts';
 
-/** The program that a machine runs, as it says when its session opens. */
-export interface Program {
-  /** For people, such as `0.1.0`. */
+/** The Skein version that a machine reports when its session opens. */
+export interface SoftwareVersion {
+  /** For display, such as `0.1.0`. */
   readonly version: string;
-  /** The highest feature level that it understands. */
+  /** The highest feature level that this version supports. */
   readonly supports: number;
 }
 
-/** What a machine said last, whether or not it is here now. */
-export interface MachineProgram extends Program {
+/** The version that a machine last reported, whether or not it is online. */
+export interface MachineVersion extends SoftwareVersion {
   readonly node: NodeId;
-  /** What people call it. */
+  /** The machine's display name. */
   readonly name: string;
 }
 
-/** A machine that said nothing runs a program that knew nothing of levels. */
-const silent: Program = { version: '', supports: lowestLevel };
+/** Assumed for a machine that reports no version, because it predates feature levels. */
+const preLevelsVersion: SoftwareVersion = { version: '', supports: lowestLevel };
 
 export interface LevelSnapshot {
   readonly level: number;
-  readonly machines: readonly MachineProgram[];
+  readonly machines: readonly MachineVersion[];
 }
 
 /**
- * The level up to which the log may use what versions of Skein brought, and what each machine said that it supports.
- * The level only grows: whatever was written at it stays in the log.
+ * The swarm's current feature level, and the level that each machine supports. The level never decreases, because
+ * entries written at that level stay in the log.
  */
 export class LevelTable {
-  readonly #machines = new Map<NodeId, MachineProgram>();
+  readonly #machines = new Map<NodeId, MachineVersion>();
   #level = lowestLevel;
 
   get level(): number {
     return this.#level;
   }
 
-  /** What the machine said last; null for one that never opened a session here. */
-  programOf(node: NodeId): MachineProgram | null {
+  /** Returns the version that the machine last reported; null if it never opened a session in this log. */
+  versionOf(node: NodeId): MachineVersion | null {
     return this.#machines.get(node) ?? null;
   }
 
-  /** A machine begins a run. Where no more can be remembered, one that is not `here` is forgotten, and has to say it again. */
-  note(node: NodeId, name: string, program: Program | undefined, isHere: (node: NodeId) => boolean): void {
+  /**
+   * Records a machine's version when its session opens. When the table is full, an offline machine is evicted and must
+   * report again.
+   */
+  record(node: NodeId, name: string, program: SoftwareVersion | undefined, isOnline: (node: NodeId) => boolean): void {
     if (!this.#machines.has(node) && this.#machines.size >= membersMax) {
-      const away = this.#sorted().find((known) => !isHere(known.node));
-      if (away !== undefined) this.#machines.delete(away.node);
+      const offline = this.#sorted().find((known) => !isOnline(known.node));
+      if (offline !== undefined) this.#machines.delete(offline.node);
     }
-    const { version, supports } = program ?? silent;
+    const { version, supports } = program ?? preLevelsVersion;
     this.#machines.set(node, { node, name, version, supports });
   }
 
-  /** A level that was reached before is no failure. Fails as `precondition-failed` where a machine that is here does not support it. */
-  raise(level: number, here: readonly NodeId[]): Result<boolean> {
+  /**
+   * Raises the level; a level already reached is not an error. Fails as `precondition-failed` if an online machine does
+   * not support it.
+   */
+  raise(level: number, online: readonly NodeId[]): Result<boolean> {
     if (level <= this.#level) return ok(false);
-    const behind = here.filter((node) => (this.#machines.get(node)?.supports ?? lowestLevel) < level);
+    const behind = online.filter((node) => (this.#machines.get(node)?.supports ?? lowestLevel) < level);
     if (behind.length > 0) {
       return fail(
         'precondition-failed',
@@ -69,8 +75,8 @@ export class LevelTable {
     return ok(true);
   }
 
-  /** The founder's own level, before there is a log. */
-  begin(level: number): void {
+  /** Sets the initial level to the founder's, before there is a log. */
+  initialize(level: number): void {
     this.#level = level;
   }
 
@@ -85,7 +91,7 @@ export class LevelTable {
     return table;
   }
 
-  #sorted(): MachineProgram[] {
+  #sorted(): MachineVersion[] {
     return [...this.#machines.values()].sort((left, right) => compareText(left.node, right.node));
   }
 }

@@ -1,50 +1,56 @@
 import type { FencingToken, LockName, SessionId, Slot } from '../../../shared/domain/ids.ts';
 
 /**
- * Who asked within a session: `attempt:81.3#1` for a task, `client:<unique>` for a person or a script.
- * A session may hold different locks for different owners; one owner asks for one lock once.
+ * The requester within a session: `attempt:81.3#1` for a task, `client:<unique>` for a person or a script. A session
+ * may hold different locks for different owners; an owner requests a given lock only once.
  */
 export type LockOwner = string;
 
 /**
- * How a lock is held. `exclusive` by one alone, `shared` with other readers, `permit` as one of `permits` at a time.
- * Whoever uses a lock while it is in use must agree on what it is: a semaphore of three is not one of five.
+ * How a lock is held: `exclusive` by one holder, `shared` with other readers, `permit` as one of `permits` concurrent
+ * holders. All concurrent users of a lock must agree on its kind, including a semaphore's number of permits.
  */
 export type LockMode =
   { readonly type: 'exclusive' } | { readonly type: 'shared' } | { readonly type: 'permit'; readonly permits: number };
 
-export interface LockWish {
+export interface RequestedLock {
   readonly name: LockName;
   readonly mode: LockMode;
 }
 
 export type LockCommand =
-  /** One exclusive lock with the usual delay. Free: granted at this slot. Held: queued when `wait`, refused otherwise. Asked again: the same answer. */
+  /**
+   * Requests one exclusive lock with the default lock delay. A free lock is granted at this slot; for a held lock the
+   * request is queued if `wait` is set, and refused otherwise. Repeating the request gives the same result.
+   */
   | {
       readonly type: 'lock-requested';
       readonly name: LockName;
       readonly session: SessionId;
       readonly owner: LockOwner;
-      /** For people: what the holder is doing. */
+      /** What the holder is doing; for display only. */
       readonly label: string;
       readonly wait: boolean;
     }
-  /** All of the wishes or none, in one entry. Whoever waits for several holds none of them meanwhile. */
+  /** Requests all locks in `wishes` atomically. A claim that waits for several locks holds none of them meanwhile. */
   | {
       readonly type: 'locks-requested';
       readonly session: SessionId;
       readonly owner: LockOwner;
       readonly label: string;
       readonly wait: boolean;
-      readonly wishes: readonly LockWish[];
-      /** How long nobody takes its place after it lost the lock. Not after a release. */
+      readonly wishes: readonly RequestedLock[];
+      /** Lock delay: how long the lock stays unavailable after this holder loses it. Does not apply to a release. */
       readonly delayMs: number;
-      /** Outlives its session: only a release by its machine or by force frees it. */
+      /** Whether the lock outlives its session, so that only a release by its machine or a forced release frees it. */
       readonly keeps: boolean;
-      /** One exclusive lock: if it must wait, the slot of this request is its token, so that it is known before the grant. */
+      /**
+       * For a single exclusive lock: if the claim must wait, its token is the slot of this request, and so known before
+       * the grant.
+       */
       readonly ticketed?: boolean | undefined;
     }
-  /** Gives up waiting, or gives back a grant that arrived after the requester had gone. */
+  /** Leaves the wait queue, or releases a grant that arrived after the requester had gone. */
   | { readonly type: 'lock-abandoned'; readonly name: LockName; readonly session: SessionId; readonly owner: LockOwner }
   | {
       readonly type: 'lock-released';
@@ -52,7 +58,10 @@ export type LockCommand =
       readonly session: SessionId;
       readonly token: FencingToken;
     }
-  /** All of them or none. A lock that outlives its session may be released by a later session of its machine. */
+  /**
+   * Releases all named locks atomically. A lock that outlives its session may be released by a later session of its
+   * machine.
+   */
   | {
       readonly type: 'locks-released';
       readonly session: SessionId;
@@ -60,7 +69,7 @@ export type LockCommand =
       readonly names: readonly LockName[];
       readonly token: FencingToken;
     }
-  /** A writer becomes a reader with the same token; readers in line behind it come in at this slot. */
+  /** Turns a writer into a reader with the same token. Readers queued behind it are granted at this slot. */
   | {
       readonly type: 'lock-downgraded';
       readonly name: LockName;
@@ -68,7 +77,7 @@ export type LockCommand =
       readonly owner: LockOwner;
       readonly token: FencingToken;
     }
-  /** A person takes the lock from its holder. Refused unless the holder still has the token that person saw. */
+  /** A user takes the lock away from its holder. Refused unless the holder still has the token that the user saw. */
   | {
       readonly type: 'lock-force-released';
       readonly name: LockName;
@@ -76,5 +85,5 @@ export type LockCommand =
       readonly by: string;
       readonly reason: string;
     }
-  /** The coordinator's clock says that the delay which began at slot `since` is over. */
+  /** The lock delay that started at slot `since` has elapsed on the coordinator's clock. */
   | { readonly type: 'lock-delay-ended'; readonly name: LockName; readonly since: Slot };

@@ -3,25 +3,25 @@ import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { compareText, fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import { locksMax, waitersPerLockMax } from '../machine/limits.ts';
-import type { LockMode, LockOwner, LockWish } from './commands.ts';
-import { hasRoom, kindProblem } from './lock-rules.ts';
+import type { LockMode, LockOwner, RequestedLock } from './commands.ts';
+import { canGrantMode, checkLockKind } from './lock-rules.ts';
 import { isSameClaim, lockHistoryMax } from './records.ts';
 import type {
   Lock,
-  LockAnswer,
+  LockRequestResult,
   LockChange,
   LockClaim,
   LockDelay,
   LockEndCause,
   LockHolder,
-  LockMoment,
+  LockLogPosition,
   LockTenure,
   LockTerms,
   LockWaiter,
 } from './records.ts';
-import { Stakes } from './stakes.ts';
-import type { Stake } from './stakes.ts';
-import { successorsOf } from './turns.ts';
+import { LockClaimIndex } from './claim-index.ts';
+import type { LockClaimKey } from './claim-index.ts';
+import { localSuccessorsOf } from './local-handoff.ts';
 
 interface MutableLock {
   readonly name: LockName;
@@ -31,41 +31,41 @@ interface MutableLock {
   history: LockTenure[];
 }
 
-/** What a claim asks for: everything or nothing. */
+/** A request for one or more locks, granted atomically. */
 export interface LockRequest {
   readonly claim: LockClaim;
-  readonly wishes: readonly LockWish[];
+  readonly wishes: readonly RequestedLock[];
   readonly wait: boolean;
   readonly delayMs: number;
   readonly keeps: boolean;
   readonly ticketed?: boolean | undefined;
 }
 
-/** How holders end: `invalidated` means without their doing, so that they may still be at work. */
-interface Ending {
+/** Why a hold ends. `invalidated` means that the holder did not release the lock itself and may still be working. */
+interface EndReason {
   readonly cause: LockEndCause;
   readonly invalidated: boolean;
   readonly remark: string;
 }
 
-const released: Ending = { cause: 'released', invalidated: false, remark: '' };
+const released: EndReason = { cause: 'released', invalidated: false, remark: '' };
 
 /**
  * Locks with first-come-first-served waiters: exclusive, shared by readers, or with a number of permits. A token is the
  * slot of its grant, so tokens of a lock only grow: every method that may grant is called at most once per slot.
  *
- * Whoever waits for several locks stands in the line of each and holds none. Lines are in the order of the log, so the
- * first of all who wait is the first in all its lines: it cannot wait in a circle.
+ * A claim on several locks is in the wait queue of each and holds none. Wait queues are in log order, so the oldest
+ * waiter is first in all its queues and there can be no circular wait.
  *
- * A lock that nobody holds is kept for its history until `locksMax` names need the room.
+ * A free lock is retained for its history until the table reaches `locksMax` names.
  */
 export class LockTable {
   readonly #locks = new Map<LockName, MutableLock>();
-  /** Names of locks without holder, delay and waiter, the one free for longest first: the order in which they are forgotten. */
+  /** Names of locks without holders, delays or waiters, in eviction order: longest free first. */
   readonly #free = new Set<LockName>();
-  /** Names with a delay, for the coordinator, which looks often. */
+  /** Names of locks with a delay, indexed because the coordinator polls them often. */
   readonly #delayed = new Set<LockName>();
-  readonly #stakes = new Stakes();
+  readonly #claimIndex = new LockClaimIndex();
 
   get(name: LockName): Lock | null {
     return this.#locks.get(name) ?? null;
@@ -85,12 +85,12 @@ export class LockTable {
     return this.#locks.get(name)?.holders.find((holder) => isSameClaim(holder, claim)) ?? null;
   }
 
-  /** Every remembered lock, sorted by name. */
+  /** Every lock in the table, sorted by name. */
   list(): readonly Lock[] {
     return [...this.#locks.values()].sort((left, right) => compareText(left.name, right.name));
   }
 
-  /** Every delay that is not over, by lock and slot. */
+  /** Every running lock delay, by lock name and slot. */
   delays(): readonly { readonly name: LockName; readonly delay: LockDelay }[] {
     return [...this.#delayed]
       .sort(compareText)
@@ -98,22 +98,22 @@ export class LockTable {
   }
 
   /**
-   * Grants all wishes or none, or queues for all. Asked again by the same owner, it answers the same.
-   * Fails as `precondition-failed` when one is not to be had and the claim does not wait, or is in use in another way,
-   * and as `limit-reached`.
+   * Grants all requested locks or none, or queues the claim for all of them. A repeated request by the same owner gives
+   * the same result. Fails as `precondition-failed` if a lock is unavailable and the claim does not wait, or is in use
+   * as another kind, and as `limit-reached`.
    */
-  requestAll(request: LockRequest, moment: LockMoment): Result<LockAnswer> {
+  requestAll(request: LockRequest, moment: LockLogPosition): Result<LockRequestResult> {
     const wishes = [...request.wishes].sort((left, right) => compareText(left.name, right.name));
-    const known = this.#answerKnown(request.claim, wishes);
+    const known = this.#resultOfRepeat(request.claim, wishes);
     if (known !== null) return known;
-    const problem = this.#problemOf(request, wishes);
+    const problem = this.#checkRequest(request, wishes);
     if (problem !== null) return { ok: false, failure: problem };
     const { claim, delayMs, keeps } = request;
-    // None of them may be forgotten to make room for another.
+    // Protect the requested locks from being evicted to make space for each other.
     for (const { name } of wishes) this.#free.delete(name);
     const locks = wishes.map(({ name, mode }) => ({ lock: this.#locks.get(name) ?? this.#create(name), mode }));
-    for (const { lock } of locks) this.#stakes.add(claim.session, claim.owner, lock.name);
-    if (locks.every(({ lock, mode }) => lock.waiters.length === 0 && hasRoom(lock, mode))) {
+    for (const { lock } of locks) this.#claimIndex.add(claim.session, claim.owner, lock.name);
+    if (locks.every(({ lock, mode }) => lock.waiters.length === 0 && canGrantMode(lock, mode))) {
       const changes = locks.map(({ lock, mode }) => this.#grant(lock, claim, { mode, delayMs, keeps }, moment));
       return ok({ type: 'granted', token: fencingToken(moment.slot), changes });
     }
@@ -121,54 +121,59 @@ export class LockTable {
     const ticket =
       request.ticketed === true && locks.every(({ lock }) => isTicketed(lock)) ? { ticket: moment.slot } : {};
     for (const { lock, mode } of locks) {
-      lock.waiters.push({ ...bare(claim), mode, delayMs, keeps, since: moment.at, names, ...ticket });
+      lock.waiters.push({ ...copyClaim(claim), mode, delayMs, keeps, since: moment.at, names, ...ticket });
       this.#free.delete(lock.name);
     }
     return ok({ type: 'waiting', position: Math.max(...locks.map(({ lock }) => lock.waiters.length)) });
   }
 
-  /** Gives up a wait, with all it waited for, or a grant; having neither is fine. */
-  abandon(name: LockName, session: SessionId, owner: LockOwner, moment: LockMoment): readonly LockChange[] {
+  /** Cancels a wait (for all locks requested together) or releases a grant. Does nothing if the claim has neither. */
+  abandon(name: LockName, session: SessionId, owner: LockOwner, moment: LockLogPosition): readonly LockChange[] {
     return this.#endAll([{ session, owner, name }], released, moment);
   }
 
   /** Releases what `session` holds of `name` with `token`, whoever its owner is. */
-  release(name: LockName, session: SessionId, token: FencingToken, moment: LockMoment): Result<readonly LockChange[]> {
+  release(
+    name: LockName,
+    session: SessionId,
+    token: FencingToken,
+    moment: LockLogPosition,
+  ): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     const holder = lock?.holders.find((each) => each.session === session && each.token === token);
-    if (holder === undefined) return notHeldWith(name, token, lock);
+    if (holder === undefined) return notHeldFailure(name, token, lock);
     return ok(this.#endAll([{ session, owner: holder.owner, name }], released, moment));
   }
 
-  /** Releases all of `names` or none. A lock that outlives its session belongs to its machine, whatever session that has now. */
+  /** Releases all of `names` or none. A lock that outlives its session may be released by any session of its machine. */
   releaseAll(
     names: readonly LockName[],
     by: { readonly session: SessionId; readonly node: NodeId; readonly owner: LockOwner },
     token: FencingToken,
-    moment: LockMoment,
+    moment: LockLogPosition,
   ): Result<readonly LockChange[]> {
-    const ended: Stake[] = [];
+    const ended: LockClaimKey[] = [];
     for (const name of names) {
       const lock = this.#locks.get(name);
       const holder = lock?.holders.find(
         (each) => each.token === token && (isSameClaim(each, by) || (each.keeps && each.node === by.node)),
       );
-      if (holder === undefined) return notHeldWith(name, token, lock);
+      if (holder === undefined) return notHeldFailure(name, token, lock);
       ended.push({ name, session: holder.session, owner: holder.owner });
     }
     return ok(this.#endAll(ended, released, moment));
   }
 
-  /** A writer goes on as a reader. Fails as `precondition-failed` unless it holds the lock alone, with that token. */
+  /** Turns a writer into a reader. Fails as `precondition-failed` unless the claim holds the lock with that token. */
   downgrade(
     name: LockName,
     claim: { readonly session: SessionId; readonly owner: LockOwner },
     token: FencingToken,
-    moment: LockMoment,
+    moment: LockLogPosition,
   ): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     const holder = lock?.holders.find((each) => each.token === token && isSameClaim(each, claim));
-    if (lock === undefined || holder === undefined) return notHeldWith(name, token, lock);
+    if (lock === undefined || holder === undefined) return notHeldFailure(name, token, lock);
     if (holder.mode.type === 'shared') return ok([]);
     if (holder.mode.type === 'permit') {
       return fail('precondition-failed', `lock ${name} is a semaphore: it has no readers and writers`);
@@ -178,70 +183,86 @@ export class LockTable {
     return ok([{ type: 'downgraded', name, holder: reader }, ...this.#grantWaiting([lock], moment)]);
   }
 
-  /** Takes the lock from everyone who holds it with `expected`. */
+  /** Takes the lock from every holder whose token is `expected`. */
   forceRelease(
     name: LockName,
     expected: FencingToken,
     remark: string,
-    moment: LockMoment,
+    moment: LockLogPosition,
   ): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     const holders = lock?.holders.filter(({ token }) => token === expected) ?? [];
-    if (holders.length === 0) return notHeldWith(name, expected, lock);
-    const stakes = holders.map(({ session, owner }) => ({ session, owner, name }));
-    return ok(this.#endAll(stakes, { cause: 'forced', invalidated: true, remark }, moment));
-  }
-
-  /** A session is over: its waits vanish, its locks go to the next in line, after a delay when it was lost. */
-  endSession(session: SessionId, invalidated: boolean, moment: LockMoment): readonly LockChange[] {
-    const stakes = this.#stakes.ofSession(session).filter((stake) => this.holderOf(stake.name, stake)?.keeps !== true);
-    const successors = invalidated ? this.#loseSuccessors(session, stakes, moment) : [];
-    return [...successors, ...this.#endAll(stakes, { cause: 'session-ended', invalidated, remark: '' }, moment)];
+    if (holders.length === 0) return notHeldFailure(name, expected, lock);
+    const claims = holders.map(({ session, owner }) => ({ session, owner, name }));
+    return ok(this.#endAll(claims, { cause: 'forced', invalidated: true, remark }, moment));
   }
 
   /**
-   * The machine of a lost session may have passed a lock on to others than the log says. Whichever of them has the longest
-   * delay keeps the place taken, unless the holder does so for as long.
+   * Removes an ended session's waiters and passes its locks to the next waiters, after the lock delay if the session
+   * was lost.
    */
-  #loseSuccessors(session: SessionId, stakes: readonly Stake[], { slot, at }: LockMoment): readonly LockChange[] {
-    const names = [...new Set(stakes.map(({ name }) => name))].sort(compareText);
+  endSession(session: SessionId, invalidated: boolean, moment: LockLogPosition): readonly LockChange[] {
+    const claims = this.#claimIndex
+      .ofSession(session)
+      .filter((stake) => this.holderOf(stake.name, stake)?.keeps !== true);
+    const successors = invalidated ? this.#delayForSuccessors(session, claims, moment) : [];
+    return [...successors, ...this.#endAll(claims, { cause: 'session-ended', invalidated, remark: '' }, moment)];
+  }
+
+  /**
+   * The machine of a lost session may have handed a lock to later local claims without the log knowing. The longest
+   * lock delay among those successors is applied, unless the holder's own delay is at least as long.
+   */
+  #delayForSuccessors(
+    session: SessionId,
+    claims: readonly LockClaimKey[],
+    { slot, at }: LockLogPosition,
+  ): readonly LockChange[] {
+    const names = [...new Set(claims.map(({ name }) => name))].sort(compareText);
     return names.flatMap((name): LockChange[] => {
       const lock = this.#locks.get(name);
       const [holder] = lock?.holders ?? [];
       const hadIt = holder ?? lock?.delays.find((delay) => delay.holder.session === session)?.holder;
       if (lock === undefined || hadIt?.session !== session || hadIt.keeps) return [];
-      const delayMs = Math.max(0, ...successorsOf(lock, session).map((each) => each.delayMs));
-      const successor = successorsOf(lock, session).find((each) => each.delayMs === delayMs);
+      const delayMs = Math.max(0, ...localSuccessorsOf(lock, session).map((each) => each.delayMs));
+      const successor = localSuccessorsOf(lock, session).find((each) => each.delayMs === delayMs);
       if (successor === undefined || delayMs <= (holder?.delayMs ?? 0)) return [];
       const { mode, keeps, ticket } = successor;
-      const user: LockHolder = { ...bare(successor), mode, delayMs, keeps, token: fencingToken(ticket), since: at };
+      const user: LockHolder = {
+        ...copyClaim(successor),
+        mode,
+        delayMs,
+        keeps,
+        token: fencingToken(ticket),
+        since: at,
+      };
       lock.delays.push({ holder: user, since: slot, at, delayMs });
       return [{ type: 'ended', name, holder: user, cause: 'session-ended', delayMs }];
     });
   }
 
   /**
-   * Attempts are over, all in one log entry: whatever they held or waited for as owners ends with them, with a delay
-   * when their processes may still run.
+   * Ends all holds and waits of these owners (ended attempts) in one log entry, with a lock delay if their processes
+   * may still run.
    */
   endOwners(
     owners: readonly { readonly session: SessionId; readonly owner: LockOwner }[],
     invalidated: boolean,
-    moment: LockMoment,
+    moment: LockLogPosition,
   ): readonly LockChange[] {
-    const stakes = owners.flatMap(({ session, owner }) => this.#stakes.ofOwner(session, owner));
-    return stakes.length === 0 ? [] : this.#endAll(stakes, { cause: 'attempt-ended', invalidated, remark: '' }, moment);
+    const claims = owners.flatMap(({ session, owner }) => this.#claimIndex.ofOwner(session, owner));
+    return claims.length === 0 ? [] : this.#endAll(claims, { cause: 'attempt-ended', invalidated, remark: '' }, moment);
   }
 
-  /** Fails as `precondition-failed` when no such delay is on: it was ended before. */
-  endDelay(name: LockName, since: Slot, moment: LockMoment): Result<readonly LockChange[]> {
+  /** Fails as `precondition-failed` if that delay has already been ended. */
+  endDelay(name: LockName, since: Slot, moment: LockLogPosition): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     if (lock === undefined || !lock.delays.some((delay) => delay.since === since)) {
       return fail('precondition-failed', `lock ${name} has no delay since slot ${since}`, 'It is over already.');
     }
     lock.delays = lock.delays.filter((delay) => delay.since !== since);
     const changes = this.#grantWaiting([lock], moment);
-    this.#note(lock);
+    this.#reindex(lock);
     return ok(changes);
   }
 
@@ -265,14 +286,14 @@ export class LockTable {
         history: [...history],
       };
       table.#locks.set(name, lock);
-      table.#note(lock);
-      for (const { session, owner } of [...holders, ...waiters]) table.#stakes.add(session, owner, name);
+      table.#reindex(lock);
+      for (const { session, owner } of [...holders, ...waiters]) table.#claimIndex.add(session, owner, name);
     }
     return table;
   }
 
-  /** The answer to a claim that asks again, or null for one that is new. */
-  #answerKnown(claim: LockClaim, wishes: readonly LockWish[]): Result<LockAnswer> | null {
+  /** Returns the result for a repeated request, or null for a new one. */
+  #resultOfRepeat(claim: LockClaim, wishes: readonly RequestedLock[]): Result<LockRequestResult> | null {
     const found = wishes.map(({ name, mode }) => {
       const lock = this.#locks.get(name);
       const holder = lock?.holders.find((each) => isSameClaim(each, claim));
@@ -294,7 +315,7 @@ export class LockTable {
     );
   }
 
-  #problemOf({ claim, wait }: LockRequest, wishes: readonly LockWish[]): Failure | null {
+  #checkRequest({ claim, wait }: LockRequest, wishes: readonly RequestedLock[]): Failure | null {
     const created = wishes.filter(({ name }) => !this.#locks.has(name)).length;
     const named = wishes.filter(({ name }) => this.#free.has(name)).length;
     if (this.#locks.size + created > locksMax && this.#free.size - named < this.#locks.size + created - locksMax) {
@@ -303,9 +324,9 @@ export class LockTable {
     for (const { name, mode } of wishes) {
       const lock = this.#locks.get(name);
       if (lock === undefined) continue;
-      const problem = kindProblem(lock, mode);
+      const problem = checkLockKind(lock, mode);
       if (problem !== null) return problem;
-      if (!wait && (lock.waiters.length > 0 || !hasRoom(lock, mode))) return heldBy(lock, claim);
+      if (!wait && (lock.waiters.length > 0 || !canGrantMode(lock, mode))) return heldFailure(lock, claim);
       if (lock.waiters.length >= waitersPerLockMax) {
         return fail('limit-reached', `${waitersPerLockMax} wait for lock ${name}`, 'Try again later.').failure;
       }
@@ -314,10 +335,10 @@ export class LockTable {
   }
 
   /**
-   * Ends claims first, all of them, and grants only then: a waiter that ends in this very entry must not be granted in
-   * between, or one slot would be the token of two holders in turn.
+   * Ends all claims before granting any: a waiter that ends in this same entry must not be granted in between, or one
+   * slot would be the token of two successive holders.
    */
-  #endAll(ended: readonly Stake[], ending: Ending, moment: LockMoment): readonly LockChange[] {
+  #endAll(ended: readonly LockClaimKey[], ending: EndReason, moment: LockLogPosition): readonly LockChange[] {
     const touched = new Map<LockName, MutableLock>();
     const changes: LockChange[] = [];
     for (const claim of [...ended].sort((left, right) => compareText(left.name, right.name))) {
@@ -326,29 +347,29 @@ export class LockTable {
       touched.set(lock.name, lock);
       const holder = lock.holders.find((each) => isSameClaim(each, claim));
       if (holder === undefined) {
-        for (const other of this.#leaveLines(lock, claim)) touched.set(other.name, other);
+        for (const other of this.#leaveWaitQueues(lock, claim)) touched.set(other.name, other);
         continue;
       }
-      this.#stakes.remove(claim.session, claim.owner, claim.name);
-      changes.push(this.#vacate(lock, holder, ending, moment));
+      this.#claimIndex.remove(claim.session, claim.owner, claim.name);
+      changes.push(this.#removeHolder(lock, holder, ending, moment));
     }
     changes.push(...this.#grantWaiting([...touched.values()], moment));
-    for (const lock of touched.values()) this.#note(lock);
+    for (const lock of touched.values()) this.#reindex(lock);
     return changes;
   }
 
-  /** Whoever gives up one of several locks gives up all of them. Answers the locks whose lines it left. */
-  #leaveLines(lock: MutableLock, claim: Stake): readonly MutableLock[] {
+  /** Removes a waiter from the queues of all locks that it requested together, and returns those locks. */
+  #leaveWaitQueues(lock: MutableLock, claim: LockClaimKey): readonly MutableLock[] {
     const waiter = lock.waiters.find((each) => isSameClaim(each, claim));
     const left = (waiter?.names ?? []).flatMap((name) => this.#locks.get(name) ?? []);
     for (const each of left) {
       each.waiters = each.waiters.filter((other) => !isSameClaim(other, claim));
-      this.#stakes.remove(claim.session, claim.owner, each.name);
+      this.#claimIndex.remove(claim.session, claim.owner, each.name);
     }
     return left;
   }
 
-  #vacate(lock: MutableLock, holder: LockHolder, ending: Ending, { slot, at }: LockMoment): LockChange {
+  #removeHolder(lock: MutableLock, holder: LockHolder, ending: EndReason, { slot, at }: LockLogPosition): LockChange {
     const { cause, remark } = ending;
     const delayMs = ending.invalidated ? holder.delayMs : 0;
     lock.holders = lock.holders.filter((each) => each !== holder);
@@ -361,8 +382,11 @@ export class LockTable {
     return { type: 'ended', name: lock.name, holder, cause, delayMs };
   }
 
-  /** Grants from the front of each line for as long as there is room; a grant of several locks may free a line elsewhere. */
-  #grantWaiting(locks: readonly MutableLock[], moment: LockMoment): readonly LockChange[] {
+  /**
+   * Grants from the front of each wait queue while the modes are compatible. A multi-lock grant may unblock other
+   * queues.
+   */
+  #grantWaiting(locks: readonly MutableLock[], moment: LockLogPosition): readonly LockChange[] {
     const changes: LockChange[] = [];
     const open = new Map(locks.map((lock) => [lock.name, lock]));
     while (open.size > 0) {
@@ -380,16 +404,16 @@ export class LockTable {
     return changes;
   }
 
-  #grantFirst(lock: MutableLock, moment: LockMoment): readonly LockChange[] {
+  #grantFirst(lock: MutableLock, moment: LockLogPosition): readonly LockChange[] {
     const [first] = lock.waiters;
     if (first === undefined) return [];
     const wanted = first.names.flatMap((name) => this.#locks.get(name) ?? []);
-    const places = wanted.map((each) => ({ lock: each, waiter: each.waiters[0] }));
-    const isNext = places.every(
-      ({ lock: each, waiter }) => waiter !== undefined && isSameClaim(waiter, first) && hasRoom(each, waiter.mode),
+    const heads = wanted.map((each) => ({ lock: each, waiter: each.waiters[0] }));
+    const isNext = heads.every(
+      ({ lock: each, waiter }) => waiter !== undefined && isSameClaim(waiter, first) && canGrantMode(each, waiter.mode),
     );
     if (!isNext) return [];
-    return places.flatMap(({ lock: each, waiter }) => {
+    return heads.flatMap(({ lock: each, waiter }) => {
       each.waiters = each.waiters.slice(1);
       return waiter === undefined ? [] : this.#grant(each, waiter, waiter, moment, waiter.ticket);
     });
@@ -399,21 +423,21 @@ export class LockTable {
     lock: MutableLock,
     claim: LockClaim,
     terms: LockTerms,
-    { slot, at }: LockMoment,
+    { slot, at }: LockLogPosition,
     ticket: Slot = slot,
   ): LockChange {
     const { mode, delayMs, keeps } = terms;
     const token = fencingToken(ticket);
-    const holder: LockHolder = { ...bare(claim), mode, delayMs, keeps, token, since: at };
+    const holder: LockHolder = { ...copyClaim(claim), mode, delayMs, keeps, token, since: at };
     lock.holders.push(holder);
-    lock.history.unshift({ ...bare(claim), mode, token, grantedAt: at, endedAt: null, cause: null, remark: '' });
+    lock.history.unshift({ ...copyClaim(claim), mode, token, grantedAt: at, endedAt: null, cause: null, remark: '' });
     if (lock.history.length > lockHistoryMax) lock.history.pop();
     this.#free.delete(lock.name);
     return { type: 'granted', name: lock.name, holder };
   }
 
-  /** Keeps the sets of free and delayed names true. */
-  #note(lock: MutableLock): void {
+  /** Updates `#free` and `#delayed` for this lock. */
+  #reindex(lock: MutableLock): void {
     if (lock.delays.length > 0) this.#delayed.add(lock.name);
     else this.#delayed.delete(lock.name);
     if (!isUnused(lock)) this.#free.delete(lock.name);
@@ -437,15 +461,18 @@ export class LockTable {
 const isUnused = (lock: Lock): boolean =>
   lock.holders.length === 0 && lock.delays.length === 0 && lock.waiters.length === 0;
 
-/** Whoever stands behind a claim without a ticket gets none either: that claim's token will be the slot of its grant, which is larger. */
+/**
+ * A claim queued behind one without a ticket gets no ticket either, because the earlier claim's token will be its grant
+ * slot, which is larger.
+ */
 const isTicketed = (lock: Lock): boolean => lock.waiters.every(({ ticket }) => ticket !== undefined);
 
 const isSameMode = (left: LockMode, right: LockMode): boolean =>
   left.type === right.type && (left.type !== 'permit' || right.type !== 'permit' || left.permits === right.permits);
 
-const bare = ({ session, node, owner, label }: LockClaim): LockClaim => ({ session, node, owner, label });
+const copyClaim = ({ session, node, owner, label }: LockClaim): LockClaim => ({ session, node, owner, label });
 
-function heldBy(lock: Lock, claim: LockClaim): Failure {
+function heldFailure(lock: Lock, claim: LockClaim): Failure {
   const [holder] = lock.holders;
   const [delay] = lock.delays;
   const by =
@@ -458,7 +485,7 @@ function heldBy(lock: Lock, claim: LockClaim): Failure {
   return fail('precondition-failed', message, `Wait for it, or try again later. Asked by ${claim.owner}.`).failure;
 }
 
-function notHeldWith(name: LockName, token: FencingToken, lock: Lock | undefined): ReturnType<typeof fail> {
+function notHeldFailure(name: LockName, token: FencingToken, lock: Lock | undefined): ReturnType<typeof fail> {
   const [holder, ...more] = lock?.holders ?? [];
   const now =
     holder === undefined

@@ -1,13 +1,13 @@
 import type { FencingToken, LockName, NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
 import type { LockMode, LockOwner } from './commands.ts';
 
-/** Former holders remembered per lock. */
+/** Former holders retained per lock. */
 export const lockHistoryMax = 20;
 
 export const lockEndCauses = ['released', 'forced', 'session-ended', 'attempt-ended'] as const;
 export type LockEndCause = (typeof lockEndCauses)[number];
 
-/** Who asked: a session on a machine, and the owner within it. `label` says what for. */
+/** The requester of a lock: a session on a machine, and the owner within it. `label` describes the purpose. */
 export interface LockClaim {
   readonly session: SessionId;
   readonly node: NodeId;
@@ -15,45 +15,45 @@ export interface LockClaim {
   readonly label: string;
 }
 
-/** What holds for a claim on one lock, waiting or granted. */
+/** The parameters of a claim on one lock, whether waiting or granted. */
 export interface LockTerms {
   readonly mode: LockMode;
   readonly delayMs: number;
-  /** Outlives its session. */
+  /** Whether the lock outlives its session. */
   readonly keeps: boolean;
 }
 
 export interface LockHolder extends LockClaim, LockTerms {
-  /** The slot of the grant. Readers that came in together share it. */
+  /** The slot of the grant. Readers that were granted together share the token. */
   readonly token: FencingToken;
   readonly since: WallTime;
 }
 
 export interface LockWaiter extends LockClaim, LockTerms {
   readonly since: WallTime;
-  /** Everything it asks for together, this lock included; sorted. */
+  /** All locks requested together with this one, including it; sorted. */
   readonly names: readonly LockName[];
-  /** The slot of its request, which will be its token. Absent: its token will be the slot of its grant. */
+  /** The slot of the request, which will be the token. If absent, the token will be the slot of the grant. */
   readonly ticket?: Slot | undefined;
 }
 
-/** A holder that lost the lock without giving it back: its place stays taken until the delay is over. */
+/** A lock delay: a holder lost the lock without releasing it, and still counts as a holder until the delay ends. */
 export interface LockDelay {
   readonly holder: LockHolder;
-  /** The slot of the loss: names the delay. */
+  /** The slot at which the lock was lost; identifies the delay. */
   readonly since: Slot;
   readonly at: WallTime;
   readonly delayMs: number;
 }
 
-/** One holder from grant to end; `endedAt` and `cause` are null while it holds. */
+/** A history record of one hold. `endedAt` and `cause` are null while the lock is held. */
 export interface LockTenure extends LockClaim {
   readonly mode: LockMode;
   readonly token: FencingToken;
   readonly grantedAt: WallTime;
   readonly endedAt: WallTime | null;
   readonly cause: LockEndCause | null;
-  /** Who took it by force and why; empty otherwise. */
+  /** Who forced the release and why; empty otherwise. */
   readonly remark: string;
 }
 
@@ -68,7 +68,7 @@ export interface Lock {
   readonly history: readonly LockTenure[];
 }
 
-/** What a change did, in order: an end comes before the grant that follows from it. */
+/** One effect of a command on a lock. An end is listed before the grant that follows from it. */
 export type LockChange =
   | { readonly type: 'granted'; readonly name: LockName; readonly holder: LockHolder }
   | { readonly type: 'downgraded'; readonly name: LockName; readonly holder: LockHolder }
@@ -77,16 +77,16 @@ export type LockChange =
       readonly name: LockName;
       readonly holder: LockHolder;
       readonly cause: LockEndCause;
-      /** Milliseconds for which its place stays taken; 0 when the next may have it at once. */
+      /** The lock delay in milliseconds; 0 if the next waiter can be granted at once. */
       readonly delayMs: number;
     };
 
-export type LockAnswer =
+export type LockRequestResult =
   | { readonly type: 'granted'; readonly token: FencingToken; readonly changes: readonly LockChange[] }
   | { readonly type: 'waiting'; readonly position: number };
 
-/** When something happens: the slot orders, the wall time is for people. */
-export interface LockMoment {
+/** When a change happens: the slot gives the order, and the wall time is for display. */
+export interface LockLogPosition {
   readonly slot: Slot;
   readonly at: WallTime;
 }

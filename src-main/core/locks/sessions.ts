@@ -4,17 +4,20 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import type { NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 
-/** One run of a node process, alive in the log. `Capacity` is what the machine offers; this room does not look into it. */
+/**
+ * One run of a node process, as recorded in the log. `Capacity` is the machine's task capacity, which is opaque to this
+ * module.
+ */
 export interface Session<Capacity> {
   readonly id: SessionId;
   readonly node: NodeId;
-  /** What people call the machine. */
+  /** The machine's display name. */
   readonly name: string;
   /** How long after its last renewal the coordinator may propose its expiry. */
   readonly ttlMs: number;
   /** Number of its last renewal; 0 until the first. */
   readonly renewal: number;
-  /** The opener's wall clock: for people. */
+  /** Wall time on the machine that opened the session; for display only. */
   readonly openedAt: WallTime;
   readonly capacity: Capacity;
 }
@@ -23,7 +26,7 @@ export interface Session<Capacity> {
 export class Sessions<Capacity> {
   readonly #byId = new Map<SessionId, Session<Capacity>>();
   readonly #byNode = new Map<NodeId, SessionId>();
-  /** By machine; null after a change. */
+  /** Cached session ids sorted by machine; null after a change. */
   #order: readonly SessionId[] | null = null;
 
   get size(): number {
@@ -34,7 +37,7 @@ export class Sessions<Capacity> {
     return this.#byId.get(id) ?? null;
   }
 
-  /** The session of that machine's present run, if it has one. */
+  /** The session of that machine's current run, if it has one. */
   ofNode(node: NodeId): Session<Capacity> | null {
     const id = this.#byNode.get(node);
     return id === undefined ? null : this.get(id);
@@ -47,9 +50,9 @@ export class Sessions<Capacity> {
   }
 
   /**
-   * Opens a session and answers the one it replaces, which ends with this call.
-   * Opening the one that is open changes nothing and answers null.
-   * Fails as `precondition-failed` when a later run of that machine is alive, and as `limit-reached`.
+   * Opens a session and returns the session it replaces, which ends with this call. Opening an already open session
+   * changes nothing and returns null. Fails as `precondition-failed` when a later run of that machine is alive, and as
+   * `limit-reached`.
    */
   open(session: Session<Capacity>): Result<Session<Capacity> | null> {
     const known = this.#byId.get(session.id);
@@ -76,7 +79,7 @@ export class Sessions<Capacity> {
     return ok(earlier);
   }
 
-  /** Notes a renewal. An older number than the last one changes nothing: it was overtaken. */
+  /** Records a renewal. A number not above the last one is stale and ignored. */
   renew(id: SessionId, renewal: number): Result<null> {
     const session = this.#byId.get(id);
     if (session === undefined) return sessionNotAlive(id);
@@ -91,7 +94,7 @@ export class Sessions<Capacity> {
     return ok(null);
   }
 
-  /** Forgets a session and answers it, or null when it was not alive. */
+  /** Removes and returns a session, or returns null if it was not alive. */
   end(id: SessionId): Session<Capacity> | null {
     const session = this.#byId.get(id);
     if (session === undefined) return null;
@@ -102,7 +105,7 @@ export class Sessions<Capacity> {
   }
 }
 
-/** The answer to every command of a session that has ended. */
+/** The failure for any command of a session that has ended. */
 export const sessionNotAlive = (
   id: SessionId,
 ): { ok: false; failure: { code: 'not-found'; message: string; hint: string } } => ({
@@ -116,12 +119,12 @@ export const sessionNotAlive = (
 
 /** Whether `left` and `right` are runs of one state directory and `left` came later. */
 function isLaterRun(left: SessionId, right: SessionId): boolean {
-  const [leftBoot, rightBoot] = [runOf(left), runOf(right)];
+  const [leftBoot, rightBoot] = [parseSessionId(left), parseSessionId(right)];
   return leftBoot !== null && rightBoot !== null && leftBoot.of === rightBoot.of && leftBoot.boot > rightBoot.boot;
 }
 
 /** Splits `<NodeId>#<incarnation>.<boot>`; null for an id of another form, which then never counts as earlier. */
-function runOf(id: SessionId): { readonly of: string; readonly boot: number } | null {
+function parseSessionId(id: SessionId): { readonly of: string; readonly boot: number } | null {
   const dot = id.lastIndexOf('.');
   const boot = dot < 0 ? Number.NaN : Number(id.slice(dot + 1));
   return Number.isSafeInteger(boot) ? { of: id.slice(0, dot), boot } : null;

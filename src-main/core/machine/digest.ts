@@ -1,19 +1,19 @@
-import { KnownNames } from './known-names.ts';
+import { KeySetCache } from './key-set-cache.ts';
 
 /**
- * Digests of values as JSON knows them, so that machines can tell whether they hold the same: MurmurHash3 for 32-bit
- * machines with 128 bits of result (A. Appleby, SMHasher), over words that are the same for equal values whatever the
- * order in which a decoder put an object's properties. It finds mistakes and damage. It is no defence against somebody
- * who makes up values with equal digests, and whoever could do that is a member and may as well lie about the digest.
+ * Digests of JSON-like values, so that machines can check that they hold the same data: MurmurHash3 for 32-bit machines
+ * with 128 bits of result (A. Appleby, SMHasher), over an encoding that does not depend on the order of an object's
+ * properties. It detects bugs and corruption. It is no defence against deliberate collisions: anyone who could insert
+ * such values is a member and could equally lie about the digest.
  */
 
 /**
- * Raised with every change of what an entry of the log or a record of the state consists of: two programs that lay out
- * the same thing differently must not take each other for damaged.
+ * Increment whenever the fields of a log entry or state record change, so that versions that encode the same data
+ * differently do not consider each other corrupt.
  */
 export const digestVersion = 3;
 
-/** Grown to fit the largest value seen; one value at a time is laid out in it. */
+/** Shared encoding buffer for one value at a time; grows to fit the largest value seen. */
 let words = new Int32Array(1_024);
 let count = 0;
 
@@ -21,32 +21,35 @@ const numberView = new DataView(new ArrayBuffer(8));
 
 const tags = { absent: 1, yes: 2, no: 3, integer: 4, double: 5, text: 6, list: 7, object: 8, wideText: 9 } as const;
 
-/** The four words of a digest; each call overwrites those of the one before. */
+/** The four 32-bit words of the latest digest; overwritten by each call. */
 const result = new Int32Array(4);
 
-/** The digest of a value made of null, booleans, numbers, texts, lists and plain objects: 32 hexadecimal digits. */
+/**
+ * Returns the digest, as 32 hexadecimal digits, of a value made of null, booleans, numbers, strings, arrays and plain
+ * objects.
+ */
 export function digestOf(value: unknown): string {
   count = 0;
-  layOut(value);
+  encode(value);
   return murmur128(words, 4 * count);
 }
 
-/** Makes `digest`, four words, the digest of what it was and of the value. */
-export function digestOnto(digest: Int32Array, value: unknown): void {
+/** Replaces the four words of `digest` with the digest of its old content followed by `value`. */
+export function extendDigest(digest: Int32Array, value: unknown): void {
   count = 0;
   for (const word of digest) push(word);
-  layOut(value);
+  encode(value);
   murmur(words, 4 * count);
   digest.set(result);
 }
 
-/** Between the four words of a digest and its 32 digits. */
-export const digestWords = (digits: string): Int32Array =>
+/** Converts a digest's 32 hexadecimal digits to four 32-bit words. */
+export const parseDigestHex = (digits: string): Int32Array =>
   Int32Array.from({ length: 4 }, (_, at) => Number.parseInt(digits.slice(8 * at, 8 * at + 8), 16));
 
-export const digestDigits = (digest: Int32Array): string => Array.from(digest, hex).join('');
+export const formatDigestHex = (digest: Int32Array): string => Array.from(digest, hex).join('');
 
-/** Makes sure that so many more words fit. */
+/** Ensures that the buffer can hold `more` further words. */
 function reserve(more: number): void {
   if (count + more <= words.length) return;
   const larger = new Int32Array(Math.max(2 * words.length, count + more));
@@ -60,31 +63,31 @@ function push(word: number): void {
   count += 1;
 }
 
-function layOut(value: unknown): void {
+function encode(value: unknown): void {
   switch (typeof value) {
     case 'string':
-      return layOutText(value);
+      return encodeText(value);
     case 'number':
-      return layOutNumber(value);
+      return encodeNumber(value);
     case 'boolean':
       return push(value ? tags.yes : tags.no);
     case 'object':
       if (value === null) return push(tags.absent);
-      if (!Array.isArray(value)) return layOutObject(value);
+      if (!Array.isArray(value)) return encodeObject(value);
       push(tags.list);
       push(value.length);
-      for (const one of value) layOut(one);
+      for (const one of value) encode(one);
       return;
     default:
       push(tags.absent);
   }
 }
 
-/** Four characters to a word where all of them are below 256, as nearly always; otherwise two. */
-function layOutText(text: string): void {
+/** Packs four characters per word if all are below 256, as is nearly always the case; otherwise two. */
+function encodeText(text: string): void {
   const { length } = text;
   reserve(2 + ((length + 1) >> 1));
-  // Most of what is laid out is text: these loops touch nothing but their own variables.
+  // Most of the input is text, so for speed these loops use only local variables.
   const into = words;
   let next = count + 2;
   let seen = 0;
@@ -116,7 +119,7 @@ function layOutText(text: string): void {
   count = next;
 }
 
-function layOutNumber(value: number): void {
+function encodeNumber(value: number): void {
   if ((value | 0) === value) {
     push(tags.integer);
     push(value);
@@ -128,10 +131,10 @@ function layOutNumber(value: number): void {
   push(numberView.getInt32(4));
 }
 
-/** A property that is undefined is as good as none: no decoder tells them apart. */
-function layOutObject(value: object): void {
+/** An undefined property is treated as absent, because no decoder distinguishes the two. */
+function encodeObject(value: object): void {
   const properties = value as Readonly<Record<string, unknown>>;
-  const { sorted, value: names } = knownNames.of(Object.keys(value));
+  const { sorted, value: names } = keySetCache.of(Object.keys(value));
   push(tags.object);
   const at = count;
   push(names[0]);
@@ -140,24 +143,24 @@ function layOutObject(value: object): void {
   for (const key of sorted) {
     const part = properties[key];
     if (part === undefined) undefinedParts += 1;
-    else layOut(part);
+    else encode(part);
   }
-  if (undefinedParts > 0) words.set(knownNames.of(sorted.filter((key) => properties[key] !== undefined)).value, at);
+  if (undefinedParts > 0) words.set(keySetCache.of(sorted.filter((key) => properties[key] !== undefined)).value, at);
 }
 
-/** Two words stand for the names of an object's properties. */
-const knownNames = new KnownNames((sorted): readonly [number, number] => {
-  const names = layOutApart(sorted);
+/** Caches the two-word hash that represents an object's property names. */
+const keySetCache = new KeySetCache((sorted): readonly [number, number] => {
+  const names = encodeSeparately(sorted);
   murmur(names, 4 * names.length);
   return [result[0] ?? 0, result[1] ?? 0];
 });
 
-/** For a value that is needed while another one is being laid out. */
-function layOutApart(value: unknown): Int32Array {
+/** Encodes a value into a separate buffer while another value is being encoded. */
+function encodeSeparately(value: unknown): Int32Array {
   const [outerWords, outerCount] = [words, count];
   words = new Int32Array(64);
   count = 0;
-  layOut(value);
+  encode(value);
   const apart = words.slice(0, count);
   [words, count] = [outerWords, outerCount];
   return apart;
@@ -168,13 +171,13 @@ const [c1, c2, c3, c4] = multipliers;
 
 const rotate = (value: number, by: number): number => (value << by) | (value >>> (32 - by));
 
-/** `bytes` bytes that lie in words, the first in the lowest bits; unused bytes of the last word are 0. */
+/** Hashes `bytes` bytes packed little-endian into words. Unused bytes of the last word must be 0. */
 export function murmur128(data: Int32Array, bytes: number): string {
   murmur(data, bytes);
-  return digestDigits(result);
+  return formatDigestHex(result);
 }
 
-/** The same, into `result`. */
+/** Like `murmur128`, but writes the digest to `result`. */
 function murmur(data: Int32Array, bytes: number): void {
   const word = (at: number): number => data[at] ?? 0;
   let h1 = 0;
@@ -199,13 +202,13 @@ function murmur(data: Int32Array, bytes: number): void {
   if (rest > 8) h3 ^= Math.imul(rotate(Math.imul(word(tail + 2), c3), 17), c4);
   if (rest > 4) h2 ^= Math.imul(rotate(Math.imul(word(tail + 1), c2), 16), c3);
   if (rest > 0) h1 ^= Math.imul(rotate(Math.imul(word(tail), c1), 15), c2);
-  spread(h1 ^ bytes, h2 ^ bytes, h3 ^ bytes, h4 ^ bytes);
+  crossMix(h1 ^ bytes, h2 ^ bytes, h3 ^ bytes, h4 ^ bytes);
   const [first = 0, second = 0, third = 0, fourth = 0] = result;
-  spread(finish(first), finish(second), finish(third), finish(fourth));
+  crossMix(fmix32(first), fmix32(second), fmix32(third), fmix32(fourth));
 }
 
-/** Each of the four takes part in each. */
-function spread(h1: number, h2: number, h3: number, h4: number): void {
+/** Mixes each of the four words into the others and stores them in `result`. */
+function crossMix(h1: number, h2: number, h3: number, h4: number): void {
   const sum = (h1 + h2 + h3 + h4) | 0;
   result[0] = sum;
   result[1] = h2 + sum;
@@ -213,13 +216,13 @@ function spread(h1: number, h2: number, h3: number, h4: number): void {
   result[3] = h4 + sum;
 }
 
-function finish(half: number): number {
+function fmix32(half: number): number {
   let mixed = Math.imul(half ^ (half >>> 16), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
   return mixed ^ (mixed >>> 16);
 }
 
-/** Eight digits: `toString` and `padStart` would take six times as long. */
+/** Formats eight hexadecimal digits; `toString` and `padStart` would take six times as long. */
 function hex(word: number): string {
   const digit = (shift: number): number => {
     const nibble = (word >>> shift) & 15;

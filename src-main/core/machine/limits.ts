@@ -1,18 +1,21 @@
-/** Every queue, buffer and length that core bounds, with the reason for its number. */
+/** The bounds on every queue, buffer and length in core, with the reason for each value. */
 
 /** Slots a proposer keeps in flight. At 0.1 to 20 ms per round, 1,024 keep any disk and LAN busy. */
 export const slotsInFlightMax = 1_024;
 
 /**
- * Estimated bytes a proposer keeps in flight; one entry may pass it alone. What is voted for and not chosen goes into
- * one promise, so this keeps an election after a burst of large values within a frame.
+ * Estimated bytes a proposer keeps in flight; a single entry may exceed it. All accepted but unchosen entries go into
+ * one promise, so this keeps an election after a burst of large values within one frame.
  */
 export const bytesInFlightMax = 2 * 1_024 * 1_024;
 
 /** Estimated bytes of requests in one message to the coordinator. */
 export const bytesPerProposalMax = 1_024 * 1_024;
 
-/** One frame between nodes. A promise of an acceptor that lags by a full window of large values is the longest there is. */
+/**
+ * Size of one frame between nodes. The largest message is the promise of an acceptor that lags by a full window of
+ * large values.
+ */
 export const frameBytesMax = 32 * 1_024 * 1_024;
 
 /** How far past its own commit index an acceptor votes: twice the window, so that a promise stays bounded. */
@@ -21,13 +24,13 @@ export const votesAheadMax = 2 * slotsInFlightMax;
 /** Requests a coordinator holds while the window is full; more are refused as `limit-reached`. */
 export const pendingRequestsMax = 20_000;
 
-/** Requests one node keeps unanswered; more are refused before they leave. Bounds the de-duplication table too. */
+/** Unanswered requests per node; more are refused before they are sent. Also bounds the de-duplication table. */
 export const outstandingRequestsMax = 4_096;
 
-/** Linearizable reads one node keeps unanswered; more fail at once. */
+/** Unanswered linearizable reads per node; more fail at once. */
 export const outstandingReadsMax = 4_096;
 
-/** Clients remembered for de-duplication. One per node process; the one unused for longest goes first. */
+/** Clients retained for de-duplication, one per node process. The least recently used is evicted first. */
 export const clientsMax = 1_000;
 
 /** Entries in one accept or learn message: keeps a frame well under its byte limit. */
@@ -37,86 +40,99 @@ export const entriesPerMessageMax = 256;
 export const snapshotChunkCharsMax = 256 * 1_024;
 
 /**
- * Entries between snapshots, and kept behind one for members that lag a little. A snapshot stops everything for some tens
- * of milliseconds; a start reads what came after the last one.
+ * Log entries between snapshots. Taking a snapshot blocks the node for some tens of milliseconds; on start, the entries
+ * after the last snapshot are replayed. `entriesKeptBehindSnapshot` older entries are retained for members that lag a
+ * little.
  */
 export const entriesPerSnapshot = 30_000;
-/** Or their estimated bytes, if those come first. */
+/** Estimated bytes of log entries that trigger a snapshot before `entriesPerSnapshot` is reached. */
 export const bytesPerSnapshot = 24 * 1_024 * 1_024;
 export const entriesKeptBehindSnapshot = 5_000;
 
-/** Entries between the slots at which machines compare their logs and states, and how many such slots each remembers. */
+/**
+ * Log entries between checkpoints, at which machines compare their logs and states. Each retains `checkpointsKept` of
+ * them.
+ */
 export const entriesPerCheckpoint = 1_000;
 export const checkpointsKept = 16;
-/** Records of the state in one comparison, so that it takes a few milliseconds; a larger state is gone through in turns. */
+/**
+ * State records digested per checkpoint, so that it takes a few milliseconds. A larger state is covered over several
+ * checkpoints.
+ */
 export const recordsPerCheckpoint = 2_000;
 
 /** Log entry sizes, in UTF-8 bytes: argv and env of a job, one environment value, a reason. */
 export const jobSpecBytesMax = 64 * 1_024;
 export const reasonCharsMax = 400;
-/** Of names of machines, sessions and clients as the log has them, and of what people call things. */
+/** Length limits for machine, session and client ids in the log, and for display names. */
 export const idCharsMax = 200;
 export const nameCharsMax = 200;
 
-/** Tasks in one job, and jobs remembered; the oldest finished job goes when one more arrives. */
+/** Tasks in one job. When `jobsMax` jobs are retained, a new one evicts the oldest finished job. */
 export const tasksPerJobMax = 100_000;
-/** In one whose tasks are only lines or numbers (`core/tasks/long-jobs.ts`). */
+/** Tasks in a job whose items are only lines or numbers (`core/tasks/long-jobs.ts`). */
 export const tasksPerLongJobMax = 1_000_000;
 export const jobsMax = 1_000;
 /** Jobs submitted without a majority are numbered from here on. The consensus log counts from 1 and stays below it. */
 export const firstLocalJob = 1_000_000_000;
 
-/** Assignments, progress notes or results in one log entry. */
+/** Assignments, progress reports or results in one log entry. */
 export const tasksPerCommandMax = 256;
 
-/** Attempts remembered per task; the first one and the latest are kept. */
+/** Attempts retained per task: the first one and the most recent ones. */
 export const attemptsKeptMax = 8;
 
-/** Waiters on one lock, holders of one, names in one request, and locks held or waited for at all. */
+/** Lock limits: waiters per lock, holders per lock, names per request, and total locks held or waited for. */
 export const waitersPerLockMax = 1_000;
 export const holdersPerLockMax = 1_000;
 export const locksPerRequestMax = 16;
 export const locksMax = 10_000;
 
-/** How long after an invalidation nobody takes the place of the one that lost it: its work may not have ended yet. */
+/** Default lock delay: how long a lost lock stays unavailable, because its holder's work may not have stopped yet. */
 export const lockDelayDefaultMs = 15_000;
 export const lockDelayMaxMs = 3_600_000;
 
-/** Key-value: one key and one value. Small, because every machine keeps and sends all of them. */
+/** Size of one key and one value. Small, because every machine stores and sends all of them. */
 export const kvKeyCharsMax = 512;
 export const kvValueBytesMax = 16 * 1_024;
 
-/** Key-value in all: keys, and the UTF-8 bytes of keys and values. A snapshot writes them as text within one step. */
+/** Totals for the key-value store: keys, and UTF-8 bytes of keys and values. A snapshot serialises them within one step. */
 export const kvKeysMax = 100_000;
 export const kvBytesMax = 32 * 1_024 * 1_024;
 
-/** Keys that end with one session: they all go in one entry. */
+/** Keys attached to one session; they are all deleted in one log entry. */
 export const kvKeysPerSessionMax = 1_000;
 
-/** One transaction: comparisons, operations of a branch, and UTF-8 bytes in all, as many as a job may have. */
+/** Limits of one transaction: comparisons, operations per branch, and total UTF-8 bytes (the same as for a job spec). */
 export const kvStepsPerTransactionMax = 64;
 export const kvTransactionBytesMax = 64 * 1_024;
 
-/** Changes kept for watchers, by count and by bytes; a watch that begins before the oldest one is refused. */
+/** Changes retained for watchers, by count and by bytes. A watch that starts before the oldest one is refused. */
 export const kvChangesKeptMax = 10_000;
 export const kvChangesBytesMax = 16 * 1_024 * 1_024;
 
-/** Queues: how many, and messages and their UTF-8 bytes in all of them, since every machine keeps and sends all. */
+/**
+ * Number of queues, and total messages and UTF-8 bytes across them. Bounded because every machine stores and sends them
+ * all.
+ */
 export const queuesMax = 1_000;
 export const queueMessagesMax = 100_000;
 export const queueBytesMax = 32 * 1_024 * 1_024;
-/** From here on the bytes of further ones go to the stores of some machines. */
+/**
+ * Once queued messages total this many bytes, further bodies are stored as blobs on some machines instead of in the
+ * log.
+ */
 export const queueBytesInLog = 16 * 1_024 * 1_024;
 export const queueMessageBytesMax = 16 * 1_024;
-/** Of a message whose bytes do not go through the log, and machines that keep them. */
+/** Size of a message whose body is stored as a blob outside the log, and number of machines that store a copy. */
 export const largeMessageBytesMax = 1_024 ** 3;
 export const largeMessageCopiesMax = 3;
-/** Messages in one entry, and programs that wait at one queue. */
+/** Messages in one log entry, and consumers waiting on one queue. */
 export const messagesPerCommandMax = 64;
 export const takersPerQueueMax = 1_000;
 
 /** Members in a swarm. Built and tested for 50. */
 export const membersMax = 500;
 
-/** Larger contents are hashed, sent and checked in pieces of this size. It is part of how they are named. */
+/** Larger blobs are hashed, sent and verified in pieces of this size. Their hashes depend on this value. */
 export const pieceBytes = 4 * 1_024 * 1_024;

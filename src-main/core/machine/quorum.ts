@@ -1,2 +1,2 @@
-/** The smallest number of voters any two sets of which share a member. */
+/** The smallest quorum size at which any two quorums share a voter. */
 export const majority = (voterCount: number): number => Math.floor(voterCount / 2) + 1;

@@ -1,4 +1,4 @@
-/** A source of numbers that one seed decides: the same seed, the same numbers, on every machine. */
+/** A seeded random number generator: the same seed gives the same sequence on every machine. */
 export interface Random {
   /** Uniform in [0, 1). */
   next(): number;

@@ -1,6 +1,6 @@
 /** Timers of a node, in milliseconds, for a LAN. Tests and the command line may shorten them. */
 export interface NodeTiming {
-  /** Between a coordinator's signs of life. */
+  /** Interval between a coordinator's heartbeats. */
   readonly heartbeatMs: number;
   /** Silence after which a coordinator is suspected. */
   readonly suspectMs: number;
@@ -10,23 +10,26 @@ export interface NodeTiming {
   readonly tryMs: number;
   /** A coordinator that no quorum has answered for this long steps down. */
   readonly quorumMs: number;
-  /** Machines that wait for nothing hear this much later, or with the next entries, that entries are chosen. */
+  /**
+   * Longest delay before nodes with no pending request are told that entries are chosen, unless the next entries tell
+   * them sooner.
+   */
   readonly commitNewsMs: number;
-  /** The same for machines without a vote where there are many. */
+  /** Like `commitNewsMs`, for the learners of a large swarm. */
   readonly crowdNewsMs: number;
-  /** From so many connected machines on, those without a vote are told in batches what does not concern them. */
+  /** Number of connected machines from which learners receive entries that do not concern them in batches. */
   readonly crowdFrom: number;
   /** An unanswered request is sent again after this. */
   readonly retryMs: number;
   /** Between reviews of the voters, their ranks and the feature level. */
   readonly placementMs: number;
-  /** Between looks for sessions that are overdue. */
+  /** Interval between checks for expired sessions. */
   readonly sessionsMs: number;
-  /** A learner that has answered for this long without a gap may take a seat that is free. */
+  /** A learner that has answered for this long without a gap may fill a vacant voter seat. */
   readonly voterSettleMs: number;
-  /** A voter that is silent for this long loses its seat where one more silence would stop everything. */
+  /** A voter that is silent for this long is replaced if one more silent voter would lose the quorum. */
   readonly voterSilentMs: number;
-  /** `voterSettleMs` for the seat of a machine that is only silent, and for the step to five voters. */
+  /** Used instead of `voterSettleMs` for replacing a voter that is merely silent, and for growing to five voters. */
   readonly voterStableMs: number;
 }
 

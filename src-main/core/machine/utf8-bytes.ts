@@ -5,11 +5,14 @@ interface Counted {
   readonly bytes: number;
 }
 
-/** Limits, sums and histories ask for the same key and the same value in turns. */
+/** Two-entry cache: limit checks, totals and the change history measure the same key and value alternately. */
 let latest: Counted = { text: '', bytes: 0 };
 let earlier = latest;
 
-/** Length in UTF-8, counted here because the core has no encoder: a surrogate pair is two units and four bytes. */
+/**
+ * Returns the UTF-8 length, counted by hand because core has no text encoder. A surrogate pair is two units and four
+ * bytes.
+ */
 export function utf8Bytes(text: string): number {
   if (text !== latest.text) {
     const counted = text === earlier.text ? earlier : { text, bytes: count(text) };

@@ -1,33 +1,35 @@
 import { compareText } from '../../../shared/domain/ids.ts';
 import { rankPerBand, topBand } from '../ranks/rank-table.ts';
-import type { Candidate, VoterChoice } from './choice.ts';
-import { clearBands } from './worth.ts';
+import type { VoterCandidate, VoterSelectionInput } from './voter-selection-input.ts';
+import { clearLeadBands } from './voter-preference.ts';
 
 /**
- * The machine on which the vote may rest alone, or null: among those that are `fit`, one that is expected to stay
- * awake. A person says so (`home-base`), or the evidence of days does: of the top band, and clearly above all
- * others. Where several are pinned, one that votes already is preferred, so that the vote does not roam.
+ * Returns the anchor, or null: the machine among `fit` that may be the sole voter because it is expected to stay awake.
+ * Either a user pinned it (`home-base`), or days of uptime put it in the top rank band, clearly above all others. Among
+ * several pinned machines a current voter is preferred, so that the vote does not move needlessly.
  */
-export function anchorOf(choice: VoterChoice, fit: readonly Candidate[]): Candidate | null {
+export function findAnchor(choice: VoterSelectionInput, fit: readonly VoterCandidate[]): VoterCandidate | null {
   const { seats, timing } = choice;
-  // A seat of another state directory than the present one is nobody's.
-  const able = fit.filter(({ node, incarnation, pin }) => {
+  // A seat that belongs to an earlier incarnation (state directory) of the machine cannot be used.
+  const eligible = fit.filter(({ node, incarnation, pin }) => {
     const seat = seats.find((each) => each.node === node);
     return pin !== 'never' && (seat === undefined || seat.incarnation === incarnation);
   });
-  const votes = ({ node }: Candidate): number => (seats.some((seat) => seat.node === node) ? 0 : 1);
-  const [pinned] = able
+  const votes = ({ node }: VoterCandidate): number => (seats.some((seat) => seat.node === node) ? 0 : 1);
+  const [pinned] = eligible
     .filter(({ pin, steadyMs }) => pin === 'home-base' && steadyMs >= timing.voterSilentMs)
     .sort((left, right) => votes(left) - votes(right) || compareText(left.node, right.node));
   if (pinned !== undefined) return pinned;
-  const proven = able.find((candidate) => candidate.steadyMs >= timing.voterStableMs && standsOut(choice, candidate));
+  const proven = eligible.find(
+    (candidate) => candidate.steadyMs >= timing.voterStableMs && clearlyOutranksOthers(choice, candidate),
+  );
   return proven ?? null;
 }
 
-/** Silent voters count with the rank that they are known by. */
-function standsOut({ candidates, seats }: VoterChoice, { node, rank }: Candidate): boolean {
+/** Silent voters are compared by their last known rank. */
+function clearlyOutranksOthers({ candidates, seats }: VoterSelectionInput, { node, rank }: VoterCandidate): boolean {
   if (rank < topBand * rankPerBand) return false;
   const others = [...candidates, ...seats.filter((seat) => !candidates.some((other) => other.node === seat.node))];
   const next = Math.max(0, ...others.filter((other) => other.node !== node).map((other) => other.rank));
-  return rank >= next + clearBands * rankPerBand;
+  return rank >= next + clearLeadBands * rankPerBand;
 }

@@ -1,33 +1,36 @@
 import { slot, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { checkpointsKept, entriesPerCheckpoint } from '../machine/limits.ts';
-import type { LogChain } from '../paxos/log-chain.ts';
+import type { LogChain } from '../paxos/hash-chain.ts';
 import { quorumOf, type VoterConfig } from '../paxos/voters.ts';
 
-/** What one machine has at a slot where machines compare: a digest of its log up to there, and one of its state. */
+/** Digests of one machine's log and state at a slot where machines compare them. */
 export interface Checkpoint {
-  /** Slots count anew in another epoch. */
+  /** Slot numbers are comparable only within an epoch. */
   readonly epoch: number;
   readonly slot: Slot;
   readonly chain: LogChain;
   readonly state: string;
 }
 
-/** In what two machines differ. */
-export type Difference = 'log' | 'state';
+/** The part in which two checkpoints differ. */
+export type CheckpointDifference = 'log' | 'state';
 
-/** A machine has something else than others at a slot. */
+/** A machine's checkpoint differs from that of other machines at the same slot. */
 export interface Divergence {
   readonly slot: Slot;
   readonly node: NodeId;
-  readonly which: Difference;
+  readonly which: CheckpointDifference;
   readonly own: Checkpoint;
   readonly theirs: Checkpoint;
-  /** A majority of the voters, and at least two machines, have `theirs`. Otherwise nobody knows who is right. */
+  /**
+   * True if a majority of the voters, and at least two machines, have `theirs`. Otherwise it is unknown which side is
+   * right.
+   */
   readonly settled: boolean;
 }
 
-/** Null: the same, or nothing can be said, because their programs lay out records differently. */
-export function differenceOf(one: Checkpoint, other: Checkpoint): Difference | null {
+/** Returns null if the checkpoints are equal or not comparable, for example because their digest versions differ. */
+export function compareCheckpoints(one: Checkpoint, other: Checkpoint): CheckpointDifference | null {
   if (one.epoch !== other.epoch || one.slot !== other.slot) return null;
   if (one.chain.version !== other.chain.version) return null;
   if (one.chain.origin === other.chain.origin && one.chain.link !== other.chain.link) return 'log';
@@ -35,18 +38,18 @@ export function differenceOf(one: Checkpoint, other: Checkpoint): Difference | n
 }
 
 const isSame = (one: Checkpoint, other: Checkpoint): boolean =>
-  one.epoch === other.epoch && one.chain.version === other.chain.version && differenceOf(one, other) === null;
+  one.epoch === other.epoch && one.chain.version === other.chain.version && compareCheckpoints(one, other) === null;
 
 /**
- * The latest checkpoints of this machine and, while it coordinates, those that others reported. Digests say that two
- * machines differ, never who is right: that takes a third one.
+ * This machine's recent checkpoints and, while it coordinates, those that others reported. Digests show that two
+ * machines differ but not which one is right; that takes a third machine.
  */
 export class Checkpoints {
   readonly #self: NodeId;
   readonly #own = new Map<Slot, Checkpoint>();
   readonly #reports = new Map<Slot, Map<NodeId, Checkpoint>>();
-  /** What was answered already, so that it is said once. */
-  readonly #said = new Set<string>();
+  /** Divergences already returned, so that each is reported once. */
+  readonly #reported = new Set<string>();
   #latest: Checkpoint | null = null;
 
   constructor(self: NodeId) {
@@ -61,7 +64,7 @@ export class Checkpoints {
     return this.#own.get(at);
   }
 
-  note(checkpoint: Checkpoint): void {
+  recordOwn(checkpoint: Checkpoint): void {
     const oldest = slot(checkpoint.slot - checkpointsKept * entriesPerCheckpoint);
     this.#own.set(checkpoint.slot, checkpoint);
     this.#latest = checkpoint;
@@ -69,7 +72,7 @@ export class Checkpoints {
     for (const at of this.#reports.keys()) if (at <= oldest) this.#reports.delete(at);
   }
 
-  /** The chain of this machine goes further back from now on. */
+  /** Updates the stored checkpoints after this machine adopted a hash chain with an earlier origin. */
   relink(chainAt: (at: Slot) => LogChain | undefined): void {
     for (const [at, checkpoint] of this.#own) {
       const relinked = { ...checkpoint, chain: chainAt(at) ?? checkpoint.chain };
@@ -78,13 +81,13 @@ export class Checkpoints {
     }
   }
 
-  /** Another coordinator may have asked and answered since: everything is compared anew. */
+  /** Discards all reports, because another coordinator may have compared checkpoints in the meantime. */
   beginTerm(): void {
     this.#reports.clear();
-    this.#said.clear();
+    this.#reported.clear();
   }
 
-  /** Takes another machine's report. Bounded by the slots that this machine remembers, or will soon come to. */
+  /** Stores another machine's checkpoint. Bounded to the slots that this machine retains or will soon reach. */
   report(from: NodeId, checkpoint: Checkpoint): void {
     const known = this.#reports.get(checkpoint.slot);
     if (known === undefined && this.#reports.size >= 2 * checkpointsKept) return;
@@ -94,46 +97,46 @@ export class Checkpoints {
   }
 
   /**
-   * Who differs at a slot, as far as that is known and was not said before. `late`: voters that have not reported by now
-   * may be away for long.
+   * Returns the known divergences at a slot that have not been reported yet. With `late`, voters that have not reported
+   * are no longer waited for, because they may be offline for long.
    */
-  judge(at: Slot, config: VoterConfig, late = false): readonly Divergence[] {
+  findDivergences(at: Slot, config: VoterConfig, late = false): readonly Divergence[] {
     const own = this.#own.get(at);
     if (own === undefined) return [];
     const all = new Map(this.#reports.get(at)).set(this.#self, own);
     const ofVoters = config.voters.flatMap(({ node }) => all.get(node) ?? []);
-    const best = mostShared(own, ofVoters, [...all.values()]);
-    const votes = sharing(best, ofVoters);
+    const best = mostCommon(own, ofVoters, [...all.values()]);
+    const votes = countMatching(best, ofVoters);
     const agreed = votes >= quorumOf(config);
     // More voters may yet report and settle it.
     if (!agreed && !late && ofVoters.length < config.voters.length) return [];
-    const settled = agreed && sharing(best, [...all.values()]) > 1;
+    const settled = agreed && countMatching(best, [...all.values()]) > 1;
     return [...all].flatMap(([node, theirOwn]) => {
-      const which = differenceOf(theirOwn, best);
-      if (which === null || !this.#isNews(at, node, settled)) return [];
+      const which = compareCheckpoints(theirOwn, best);
+      if (which === null || !this.#markReported(at, node, settled)) return [];
       return [{ slot: at, node, which, own: theirOwn, theirs: best, settled }];
     });
   }
 
-  #isNews(at: Slot, node: NodeId, settled: boolean): boolean {
-    const saying = `${at}/${node}/${settled}`;
-    if (this.#said.has(saying)) return false;
-    // Long ago, and better said twice than kept for ever.
-    if (this.#said.size > 1_000) this.#said.clear();
-    this.#said.add(saying);
+  #markReported(at: Slot, node: NodeId, settled: boolean): boolean {
+    const key = `${at}/${node}/${settled}`;
+    if (this.#reported.has(key)) return false;
+    // Bound the set: reporting an old divergence twice is better than growing forever.
+    if (this.#reported.size > 1_000) this.#reported.clear();
+    this.#reported.add(key);
     return true;
   }
 }
 
-const sharing = (candidate: Checkpoint, among: readonly Checkpoint[]): number =>
+const countMatching = (candidate: Checkpoint, among: readonly Checkpoint[]): number =>
   among.filter((one) => isSame(one, candidate)).length;
 
-/** What most voters have; where several are equal, what most machines have, and the own one before others. */
-function mostShared(own: Checkpoint, ofVoters: readonly Checkpoint[], all: readonly Checkpoint[]): Checkpoint {
+/** Returns the checkpoint that most voters have. Ties go to the one that most machines have, then to this machine's. */
+function mostCommon(own: Checkpoint, ofVoters: readonly Checkpoint[], all: readonly Checkpoint[]): Checkpoint {
   let best = own;
   for (const candidate of ofVoters) {
-    const more = sharing(candidate, ofVoters) - sharing(best, ofVoters);
-    if (more > 0 || (more === 0 && sharing(candidate, all) > sharing(best, all))) best = candidate;
+    const more = countMatching(candidate, ofVoters) - countMatching(best, ofVoters);
+    if (more > 0 || (more === 0 && countMatching(candidate, all) > countMatching(best, all))) best = candidate;
   }
   return best;
 }

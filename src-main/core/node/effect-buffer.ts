@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { NodeEffect, NodeEvent, NodeMessage, NodeTimer } from './messages.ts';
 
-/** The effects of one step, in the order in which the parts of a node ask for them. */
+/** Collects the effects of one step, in the order in which the node's components produce them. */
 export class EffectBuffer {
   #effects: NodeEffect[] = [];
 
-  /** Where the next one goes. */
+  /** The index of the next effect. */
   get end(): number {
     return this.#effects.length;
   }
@@ -18,7 +18,7 @@ export class EffectBuffer {
     this.#effects.push({ type: 'emit', event });
   }
 
-  /** Before those that were asked for since `end` was `at`. */
+  /** Inserts an event before all effects added since `end` was `at`. */
   emitAt(at: number, event: NodeEvent): void {
     this.#effects.splice(at, 0, { type: 'emit', event });
   }

@@ -3,13 +3,13 @@ import type { Instant } from '../machine/time.ts';
 import type { Voter } from '../paxos/voters.ts';
 import { rankPerBand } from '../ranks/rank-table.ts';
 
-/** A coordinator whose successor has not shown a higher ballot after this goes on itself. */
-export const handOverPatienceMs = 1_000;
+/** If the successor has not shown a higher ballot within this time, the coordinator resumes. */
+export const handOverTimeoutMs = 1_000;
 
 /** A successor may be this many entries behind; it catches up in its phase 1. */
 const lagMax = 250;
 
-interface UnderWay {
+interface PendingHandOver {
   readonly to: NodeId;
   readonly reason: string;
   readonly since: Instant;
@@ -17,72 +17,78 @@ interface UnderWay {
 }
 
 /**
- * The only way in which a living coordinator is followed by another: it says so itself (Ongaro 2014, section 3.10).
- * It takes no more proposals into the log, lets what is in flight be chosen, then names the voter that may prepare.
+ * Leadership transfer, the only way in which a live coordinator is replaced (Ongaro 2014, section 3.10). The
+ * coordinator stops proposing, lets the entries in flight be chosen, then names the voter that may prepare.
  */
 export class HandOver {
   readonly #repeatMs: number;
-  #underWay: UnderWay | null = null;
+  #pending: PendingHandOver | null = null;
 
-  /** Unanswered, the word is given again after `repeatMs`. */
+  /** An unanswered `take-over` message is resent after `repeatMs`. */
   constructor(repeatMs: number) {
     this.#repeatMs = repeatMs;
   }
 
-  /** To whom; null while none is under way. */
+  /** The target of the hand-over; null if none is in progress. */
   get successor(): NodeId | null {
-    return this.#underWay?.to ?? null;
+    return this.#pending?.to ?? null;
   }
 
-  /** One that is under way goes on. */
-  begin(now: Instant, to: NodeId, reason: string): void {
-    this.#underWay ??= { to, reason, since: now, sentAt: null };
+  /** Does nothing if a hand-over is already in progress. */
+  start(now: Instant, to: NodeId, reason: string): void {
+    this.#pending ??= { to, reason, since: now, sentAt: null };
   }
 
-  /** The word to give now that nothing is in flight, unless it was given a moment ago. */
+  /** Returns the `take-over` to send once nothing is in flight, or null if one was sent recently. */
   due(now: Instant): { readonly to: NodeId; readonly reason: string } | null {
-    const underWay = this.#underWay;
-    if (underWay === null) return null;
-    if (underWay.sentAt !== null && now - underWay.sentAt < this.#repeatMs) return null;
-    underWay.sentAt = now;
-    return underWay;
+    const pending = this.#pending;
+    if (pending === null) return null;
+    if (pending.sentAt !== null && now - pending.sentAt < this.#repeatMs) return null;
+    pending.sentAt = now;
+    return pending;
   }
 
-  /** Gives it up when nothing has come of it in time: the coordinator goes on. */
+  /** Abandons a hand-over that has timed out, so that the coordinator resumes. */
   expire(now: Instant): void {
-    if (this.#underWay !== null && now - this.#underWay.since >= handOverPatienceMs) this.#underWay = null;
+    if (this.#pending !== null && now - this.#pending.since >= handOverTimeoutMs) this.#pending = null;
   }
 
-  /** Coordination is over. Answers to whom it was to go, if a hand-over was under way. */
+  /** Called when coordination ends. Returns the target of the hand-over in progress, if any. */
   end(): NodeId | null {
     const to = this.successor;
-    this.#underWay = null;
+    this.#pending = null;
     return to;
   }
 }
 
-/** The voters that could take over now, the best first: by rank, then by how far each has the log. */
-export function successors(
+/** Returns the voters that could take over now, best first: by rank, then by log progress. */
+export function eligibleSuccessors(
   self: NodeId,
   voters: readonly Voter[],
   committed: Slot,
   progress: ReadonlyMap<NodeId, Slot>,
 ): readonly NodeId[] {
-  const far = (node: NodeId): number => progress.get(node) ?? Number.NEGATIVE_INFINITY;
+  const progressOf = (node: NodeId): number => progress.get(node) ?? Number.NEGATIVE_INFINITY;
   return voters
-    .filter(({ node }) => node !== self && committed - far(node) <= lagMax)
-    .sort((left, right) => right.rank - left.rank || far(right.node) - far(left.node))
+    .filter(({ node }) => node !== self && committed - progressOf(node) <= lagMax)
+    .sort((left, right) => right.rank - left.rank || progressOf(right.node) - progressOf(left.node))
     .map(({ node }) => node);
 }
 
-/** A voter must outrank the coordinator by this many bands, and have been steady for this long, to be let go ahead. */
+/**
+ * To be preferred as coordinator, a voter must outrank the current one by this many bands and have been steady for
+ * `preferredSteadyMs`.
+ */
 const preferredBands = 2;
 const preferredSteadyMs = 30 * 60_000;
 
-/** Between hand-overs for the sake of rank: every one of them costs a moment without coordinator. */
-export const preferenceEveryMs = 3_600_000;
+/** Minimum time between hand-overs because of rank, since each leaves the swarm briefly without a coordinator. */
+export const rankHandOverIntervalMs = 3_600_000;
 
-/** The voter that should coordinate instead of this one, or null: mostly the one that does is good enough. */
+/**
+ * Returns the voter that should coordinate instead of this one, or null. Usually the current coordinator is good
+ * enough.
+ */
 export function preferredSuccessor(
   self: NodeId,
   voters: readonly Voter[],

@@ -1,38 +1,38 @@
 import { assertNever } from '../../../shared/assert.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { Bully } from '../election/bully.ts';
+import type { BullyElection } from '../election/bully.ts';
 import type { Random } from '../machine/random.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
-import type { Followed } from '../paxos/acceptor.ts';
+import type { FollowedCoordinator } from '../paxos/acceptor.ts';
 import { sameBallot } from '../paxos/ballot.ts';
-import type { Heard } from '../paxos/outcome.ts';
+import type { HeardCoordinator } from '../paxos/replica-outcome.ts';
 import type { Replica } from '../paxos/replica.ts';
-import { voterIn, type VoterConfig } from '../paxos/voters.ts';
-import { ranked, type RankTable } from '../ranks/rank-table.ts';
+import { findVoter, type VoterConfig } from '../paxos/voters.ts';
+import { withLoggedRanks, type RankTable } from '../ranks/rank-table.ts';
 import type { LoggedRequest } from '../state-machine/command.ts';
-import type { Audience } from './audience.ts';
-import type { Comparing } from './comparing.ts';
+import type { HeartbeatAudience } from './heartbeat-audience.ts';
+import type { ConsistencyChecker } from './consistency-checker.ts';
 import type { NodeEffect, NodeEvent, NodeTimer, TakeOverMessage } from './messages.ts';
-import type { CoordinatorWork } from './coordinator-work.ts';
-import type { Proposals } from './proposals.ts';
-import type { Reading } from './reading.ts';
-import type { Requesting } from './requesting.ts';
-import { roleOf, type RoleState } from './role-state.ts';
+import type { CoordinatorLoop } from './coordinator-loop.ts';
+import type { ProposalQueue } from './proposal-queue.ts';
+import type { LinearizableReads } from './linearizable-reads.ts';
+import type { RequestForwarder } from './request-forwarder.ts';
+import { nodeRoleOf, type RoleState } from './role-state.ts';
 
 export interface LeadershipOptions {
   readonly self: NodeId;
   readonly timing: NodeTiming;
   readonly random: Random;
   readonly replica: Replica<LoggedRequest>;
-  readonly bully: Bully;
+  readonly bully: BullyElection;
   readonly roleState: RoleState;
-  readonly proposals: Proposals;
-  readonly work: CoordinatorWork;
-  readonly requesting: Requesting;
-  readonly reading: Reading;
-  readonly comparing: Comparing;
-  readonly audience: Audience;
+  readonly proposals: ProposalQueue;
+  readonly work: CoordinatorLoop;
+  readonly requestForwarder: RequestForwarder;
+  readonly linearizableReads: LinearizableReads;
+  readonly consistencyChecker: ConsistencyChecker;
+  readonly audience: HeartbeatAudience;
   readonly connected: ReadonlySet<NodeId>;
   readonly ranks: () => RankTable;
   readonly emit: (event: NodeEvent) => void;
@@ -40,7 +40,10 @@ export interface LeadershipOptions {
   readonly arm: (timer: NodeTimer, afterMs: number) => void;
 }
 
-/** How this node comes to coordinate, whom it follows otherwise, and what ends either. */
+/**
+ * Connects the election to Paxos: how this node becomes coordinator, which coordinator it follows otherwise, and when
+ * either ends.
+ */
 export class Leadership {
   readonly #options: LeadershipOptions;
   #config: VoterConfig | null = null;
@@ -49,15 +52,18 @@ export class Leadership {
     this.#options = options;
   }
 
-  /** Whom this node hears as coordinator, and the ballot that a prepare of this sender must name to be let through. */
-  followed(now: Instant, from: NodeId): Followed | null {
+  /**
+   * Returns the coordinator that this node hears, and the ballot that a prepare from `from` must cite as `leave` to be
+   * accepted.
+   */
+  followed(now: Instant, from: NodeId): FollowedCoordinator | null {
     const { self, bully, work, replica, roleState } = this.#options;
     const node = bully.hearsCoordinator(now);
     if (node === self) return { node, leave: work.successor === from ? replica.ballot : null };
     return node === null ? null : { node, leave: roleState.ballotOf(node) };
   }
 
-  /** Only the coordinator that this node follows, in the very ballot it follows, can ask it to go ahead. */
+  /** Only the coordinator that this node follows, in the same ballot, can ask it to take over. */
   onTakeOver(now: Instant, from: NodeId, { ballot, reason }: TakeOverMessage): void {
     const { bully, replica, roleState } = this.#options;
     const current = sameBallot(roleState.ballotOf(from), ballot);
@@ -65,21 +71,21 @@ export class Leadership {
     if (!current || config?.id !== ballot.config || !replica.hasSeat || replica.phase !== 'idle') return;
     bully.takeOver();
     replica.tryToLead(now, 0, ballot);
-    this.noteRole(`handed over: ${reason}`);
+    this.updateRole(`handed over: ${reason}`);
   }
 
-  /** C.3 rule 5: whatever was believed about others is void before anything else is handled. */
+  /** C.3 rule 5: after sleep, all beliefs about other nodes are discarded before anything else is handled. */
   onWoke(): void {
-    const { replica, work, reading, bully, roleState } = this.#options;
+    const { replica, work, linearizableReads, bully, roleState } = this.#options;
     replica.stepDown();
     work.woke();
-    reading.endCoordination();
+    linearizableReads.endCoordination();
     bully.woke();
-    roleState.followNobody('this machine woke up');
-    this.noteRole('this machine woke up');
+    roleState.clearCoordinator('this machine woke up');
+    this.updateRole('this machine woke up');
   }
 
-  /** Somebody with room should coordinate: the log grows fastest where it is led. */
+  /** A node with a full disk should not coordinate, because the log grows fastest on the coordinator. */
   onDisk(full: boolean): void {
     const { replica, proposals, bully } = this.#options;
     proposals.essentialOnly = full;
@@ -93,50 +99,50 @@ export class Leadership {
     const { proposals, bully, roleState } = this.#options;
     proposals.clear();
     bully.configure([], false);
-    roleState.followNobody('a new epoch is being opened');
-    this.noteRole('a new epoch is being opened');
+    roleState.clearCoordinator('a new epoch is being opened');
+    this.updateRole('a new epoch is being opened');
   }
 
-  beat(now: Instant): void {
+  onHeartbeatTimer(now: Instant): void {
     const { replica, work, timing, audience, arm } = this.#options;
     if (replica.phase !== 'leading') return;
     const { quorumAt } = replica;
-    const patienceMs = timing.quorumMs + audience.beatMs - timing.heartbeatMs;
-    if (quorumAt !== null && now - quorumAt > patienceMs) {
+    const timeoutMs = timing.quorumMs + audience.beatMs - timing.heartbeatMs;
+    if (quorumAt !== null && now - quorumAt > timeoutMs) {
       replica.stepDown();
-      this.end(`no quorum of voters answered for ${patienceMs} ms`);
+      this.end(`no quorum of voters answered for ${timeoutMs} ms`);
       return;
     }
     work.onBeat(now);
-    // Links lose frames only when they break or overflow: a late answer is most often a slow disk.
-    replica.heartbeat(now, audience.forBeat(), instant(now - 2 * timing.heartbeatMs));
+    // Connections lose frames only when they break or overflow, so a late answer usually means a slow disk.
+    replica.heartbeat(now, audience.nextRecipients(), instant(now - 2 * timing.heartbeatMs));
     arm('heartbeat', audience.beatMs);
   }
 
   end(reason: string): void {
-    const { self, bully, work, reading, roleState } = this.#options;
+    const { self, bully, work, linearizableReads, roleState } = this.#options;
     bully.lost(reason);
-    const successor = work.end();
+    const successor = work.endTerm();
     if (successor !== null) bully.deferTo(successor);
-    reading.endCoordination();
-    if (roleState.coordinator?.node === self) roleState.followNobody(reason);
-    this.noteRole(reason);
+    linearizableReads.endCoordination();
+    if (roleState.coordinator?.node === self) roleState.clearCoordinator(reason);
+    this.updateRole(reason);
   }
 
-  takeElection(now: Instant): void {
+  drainElection(now: Instant): void {
     const { bully, replica, random, roleState, push } = this.#options;
     for (const output of bully.take()) {
       switch (output.type) {
         case 'try':
           replica.tryToLead(now, random.below(2));
-          this.noteRole(output.reason);
+          this.updateRole(output.reason);
           break;
         case 'give-up':
           replica.stepDown();
-          this.noteRole('phase 1 found no quorum in time');
+          this.updateRole('phase 1 found no quorum in time');
           break;
         case 'suspected':
-          roleState.followNobody(output.reason);
+          roleState.clearCoordinator(output.reason);
           break;
         case 'send':
         case 'set-timer':
@@ -149,75 +155,76 @@ export class Leadership {
     }
   }
 
-  onCoordinatorHeard(now: Instant, { coordinator, ballot, pauseMs }: Heard): void {
-    const { self, bully, roleState, requesting, comparing } = this.#options;
+  onCoordinatorHeard(now: Instant, { coordinator, ballot, pauseMs }: HeardCoordinator): void {
+    const { self, bully, roleState, requestForwarder, consistencyChecker } = this.#options;
     if (coordinator === self) return;
     bully.coordinatorHeard(now, coordinator, pauseMs);
     if (!roleState.follow(coordinator, ballot)) return;
-    this.#askAgain();
-    this.noteRole('follows the coordinator');
-    requesting.sendDue(now);
-    comparing.onFollowing();
+    this.#resendPending();
+    this.updateRole('follows the coordinator');
+    requestForwarder.sendDue(now);
+    consistencyChecker.onFollowing();
   }
 
-  /** A phase-1 quorum: the receipt goes out at once, as a heartbeat. Requests wait for the barrier. */
+  /** Called on reaching a phase-1 quorum, which is announced at once with a heartbeat. Requests wait for the barrier. */
   onWon(now: Instant): void {
-    const { self, replica, bully, work, comparing, roleState, timing, audience, connected, arm } = this.#options;
+    const { self, replica, bully, work, consistencyChecker, roleState, timing, audience, connected, arm } =
+      this.#options;
     const { ballot } = replica;
     if (ballot === null) return;
     bully.won(now);
-    audience.begin();
-    work.begin(now);
-    comparing.beginTerm();
-    this.#askAgain();
+    audience.startTerm();
+    work.startTerm(now);
+    consistencyChecker.beginTerm();
+    this.#resendPending();
     roleState.coordinate(self, ballot);
-    this.noteRole('it has a phase-1 quorum');
+    this.updateRole('it has a phase-1 quorum');
     replica.heartbeat(now, [...connected], now);
     arm('heartbeat', timing.heartbeatMs);
   }
 
-  /** Takes part under the configuration that the log has come to. `led`: this node coordinated until now. */
+  /** Adopts the log's current configuration. `led`: this node was the coordinator until now. */
   followConfig(led: boolean): void {
     const { replica, bully, ranks } = this.#options;
     const { config } = replica;
     if (config === null) return;
     bully.adoptRanks(config.voters, ranks());
     const same = config.id === this.#config?.id && config.epoch === this.#config.epoch;
-    if (!same) this.adoptConfig(config, led || this.#inherits(config));
+    if (!same) this.adoptConfig(config, led || this.#isFirstAfterCoordinatorLeft(config));
   }
 
-  /** `haste`: nobody else may know of it, or go ahead, yet. */
-  adoptConfig(config: VoterConfig, haste: boolean): void {
+  /** `isHeir`: this node goes first and pushes the configuration to the others, which may not know of it yet. */
+  adoptConfig(config: VoterConfig, isHeir: boolean): void {
     const { self, replica, bully, ranks, roleState, connected, emit } = this.#options;
     this.#config = config;
-    // Whoever has promised a new epoch takes part in no election of the old one, and a machine with a new state directory
-    // in none that knows it by the old one: it would be counted as awake and could not vote.
-    const voters = ranked(config.voters, ranks()).filter(({ node }) => node !== self || replica.hasSeat);
+    // A node that has promised a new epoch takes part in no election of the old one. A machine with a new state
+    // directory takes part in none that lists its old one: it would count as live but could not vote.
+    const voters = withLoggedRanks(config.voters, ranks()).filter(({ node }) => node !== self || replica.hasSeat);
     const known = roleState.coordinator;
     const leads = known !== null && known.ballot.epoch === config.epoch && known.ballot.config === config.id;
-    if (replica.awaitsEpoch) bully.configure([], haste);
-    else bully.configure(voters, haste, leads ? known.node : null);
-    if (haste) replica.push([...connected]);
-    this.#askAgain();
+    if (replica.awaitsEpoch) bully.configure([], isHeir);
+    else bully.configure(voters, isHeir, leads ? known.node : null);
+    if (isHeir) replica.push([...connected]);
+    this.#resendPending();
     emit({ type: 'config-changed', config });
-    this.noteRole('the voters changed');
+    this.updateRole('the voters changed');
   }
 
-  noteRole(reason: string): void {
+  updateRole(reason: string): void {
     const { replica, roleState } = this.#options;
-    roleState.become(roleOf(replica), replica.ballot, reason);
+    roleState.setRole(nodeRoleOf(replica), replica.ballot, reason);
   }
 
-  /** The former coordinator has given up its seat: the first of the new voters goes ahead, or all would wait. */
-  #inherits(config: VoterConfig): boolean {
+  /** If the former coordinator is no longer a voter, the first of the new voters goes first; otherwise all would wait. */
+  #isFirstAfterCoordinatorLeft(config: VoterConfig): boolean {
     const { self, roleState } = this.#options;
     const former = roleState.coordinator?.node;
-    return former !== undefined && voterIn(config, former) === undefined && config.voters[0]?.node === self;
+    return former !== undefined && findVoter(config, former) === undefined && config.voters[0]?.node === self;
   }
 
-  /** Whoever was asked may not coordinate any more. */
-  #askAgain(): void {
-    this.#options.requesting.sendAgain();
-    this.#options.reading.askAgain();
+  /** Resends requests and reads, because their recipient may no longer be the coordinator. */
+  #resendPending(): void {
+    this.#options.requestForwarder.sendAgain();
+    this.#options.linearizableReads.askAgain();
   }
 }

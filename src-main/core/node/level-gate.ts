@@ -1,14 +1,14 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Request } from '../state-machine/command.ts';
-import { noveltyOf } from '../state-machine/command-table.ts';
+import { requiredLevelOf } from '../state-machine/command-table.ts';
 import type { SwarmState } from '../state-machine/state.ts';
 
-/** Machines that a refusal names; the rest are counted. */
+/** Machines listed by name in a refusal; the rest are only counted. */
 const namedMax = 5;
 
-/** A feature level above what this program understands, as the swarm has it; null where that cannot even be read. */
-export interface Outdated {
+/** The swarm's feature level is above what this version supports. `level` is null if it could not even be read. */
+export interface OutdatedVersion {
   readonly level: number | null;
   readonly supports: number;
 }
@@ -18,40 +18,43 @@ export interface LevelView {
   readonly members: ReadonlySet<NodeId>;
 }
 
-/** Members that are not known to support a level, sorted: they run an older program, or have not said yet what they run. */
+/** Returns the members not known to support a level, sorted: they run an older version or have not reported one yet. */
 export function membersBelow(level: number, { state, members }: LevelView): readonly NodeId[] {
-  return [...members].filter((node) => (state.levels.programOf(node)?.supports ?? 0) < level).sort();
+  return [...members].filter((node) => (state.levels.versionOf(node)?.supports ?? 0) < level).sort();
 }
 
 /**
- * The level to raise the swarm's to; null while it has to stay. Every member counts, here or not, voter or not: each may
- * come back, and would have to stop. A machine that never will is for people to remove.
+ * Returns the level to raise the swarm to, or null if it must stay. Every member counts, online or not, voter or not,
+ * because any may return and would then have to stop. Users must remove machines that will never return.
  */
 export function levelToRaiseTo(view: LevelView, supports: number): number | null {
-  const said = [...view.members].map((node) => view.state.levels.programOf(node)?.supports ?? 0);
-  const level = Math.min(supports, ...said);
+  const supported = [...view.members].map((node) => view.state.levels.versionOf(node)?.supports ?? 0);
+  const level = Math.min(supports, ...supported);
   return level > view.state.levels.level ? level : null;
 }
 
-/** Why the log must not hold this yet: some machine could not read it, or would do something else. Null when it may. */
-export function tooEarly({ command }: Pick<Request, 'command'>, view: LevelView): Failure | null {
-  const { what, level } = noveltyOf(command);
-  return tooEarlyFor(what, level, view);
+/**
+ * Returns a failure if the command needs a higher feature level, because some machine could not read it or would apply
+ * it differently; otherwise null.
+ */
+export function checkCommandLevel({ command }: Pick<Request, 'command'>, view: LevelView): Failure | null {
+  const { what, level } = requiredLevelOf(command);
+  return checkFeatureLevel(what, level, view);
 }
 
-/** The same for something that is not in the log itself: `what` begins a sentence. */
-export function tooEarlyFor(what: string, level: number, view: LevelView): Failure | null {
+/** Like `checkCommandLevel`, for a feature outside the log. `what` is the subject of the error message. */
+export function checkFeatureLevel(what: string, level: number, view: LevelView): Failure | null {
   if (level <= view.state.levels.level) return null;
   return {
     code: 'unsupported-version',
-    message: `${what} needs every machine of the swarm to run a newer version of Skein${waitsFor(level, view)}.`,
+    message: `${what} needs every machine of the swarm to run a newer version of Skein${describeBlockers(level, view)}.`,
     hint: 'Update Skein there, or remove machines that will not come back; then ask again.',
   };
 }
 
-function waitsFor(level: number, view: LevelView): string {
+function describeBlockers(level: number, view: LevelView): string {
   const { levels } = view.state;
-  const names = membersBelow(level, view).map((node) => levels.programOf(node)?.name ?? node);
+  const names = membersBelow(level, view).map((node) => levels.versionOf(node)?.name ?? node);
   if (names.length === 0) return '; the last of them has just been updated';
   const more = names.length > namedMax ? ` and ${names.length - namedMax} more` : '';
   return `, and there are still machines of an older version or not heard since: ${names.slice(0, namedMax).join(', ')}${more}`;

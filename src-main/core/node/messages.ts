@@ -2,55 +2,64 @@ import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { MemberRole } from '../../../shared/domain/member.ts';
 import type { ElectionMessage } from '../election/messages.ts';
-import type { Departure } from '../membership/choice.ts';
+import type { Departure } from '../membership/voter-selection-input.ts';
 import type { Effect } from '../machine/effect.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import type { PaxosFact, Snapshot } from '../paxos/facts.ts';
+import type { PaxosDurableRecord, Snapshot } from '../paxos/durable-records.ts';
 import type { PaxosMessage } from '../paxos/messages.ts';
 import type { Voter, VoterConfig } from '../paxos/voters.ts';
 import type { CommandResult, LoggedRequest, Request } from '../state-machine/command.ts';
-import type { EvidenceRecord } from '../ranks/evidence-record.ts';
+import type { UptimeRecord } from '../ranks/uptime-record.ts';
 import type { StateEvent } from '../state-machine/events.ts';
 import type { Assignment } from '../tasks/commands.ts';
 import type { Checkpoint, Divergence } from './checkpoints.ts';
-import type { Outdated } from './level-gate.ts';
+import type { OutdatedVersion } from './level-gate.ts';
 
-/** A member hands its requests to the coordinator. No reply but a refusal: it sees them applied in its own log. */
+/**
+ * A member forwards its requests to the coordinator. The only reply is a refusal; on success the member sees them
+ * applied in its own log.
+ */
 export type ProposalMessage =
   | { readonly type: 'propose'; readonly requests: readonly Request[] }
   | {
       readonly type: 'propose-refused';
       readonly sequences: readonly number[];
       readonly failure: Failure;
-      /** Where the refuser believes the coordinator is. */
+      /** The node that the sender believes is the coordinator. */
       readonly coordinator: NodeId | null;
     };
 
-/** A machine tells the coordinator that it is going, so that its seat can go to another; null takes that back. */
+/**
+ * Tells the coordinator that the sender is departing, so that its voter seat can be reassigned. Null withdraws the
+ * announcement.
+ */
 export interface DepartingMessage {
   readonly type: 'departing';
   readonly departure: Departure | null;
 }
 
-/** A member asks the coordinator how far the log is, for its linearizable reads. Each attempt has its own number. */
+/** A member asks the coordinator for its commit index, for linearizable reads. Each attempt has its own number. */
 export type ReadMessage =
   | { readonly type: 'read-index'; readonly attempt: number }
-  /** Everything that was complete when the attempt arrived is at or below `slot`. Null: the sender cannot say. */
+  /** Every write that was complete when the attempt arrived is at or below `slot`. Null if the sender cannot answer. */
   | { readonly type: 'read-index-answer'; readonly attempt: number; readonly slot: Slot | null };
 
-/** The coordinator of this ballot lets one voter prepare, though everybody hears it. */
+/** The coordinator of this ballot permits one voter to prepare even though the coordinator is alive. */
 export interface TakeOverMessage {
   readonly type: 'take-over';
   readonly ballot: Ballot;
-  /** Why, for people. */
+  /** For display only. */
   readonly reason: string;
 }
 
-/** What machines have at a slot, to be compared. */
+/** Messages that compare the machines' checkpoints. */
 export type ComparisonMessage =
-  /** To the coordinator: what the sender has. From it: a chain that goes further back than the receiver's. */
+  /**
+   * To the coordinator: the sender's checkpoint. From the coordinator: one whose hash chain has an earlier origin than
+   * the receiver's.
+   */
   | { readonly type: 'checkpoint'; readonly checkpoint: Checkpoint }
-  /** From the coordinator: the receiver differs from this, which a majority has when it is `settled`. */
+  /** From the coordinator: the receiver's checkpoint differs from this one, which a majority has if `settled` is true. */
   | { readonly type: 'divergence'; readonly checkpoint: Checkpoint; readonly settled: boolean };
 
 export type NodeMessage =
@@ -62,7 +71,7 @@ export type NodeMessage =
   | TakeOverMessage
   | ComparisonMessage;
 
-export type NodeFact = PaxosFact<LoggedRequest>;
+export type NodeDurableRecord = PaxosDurableRecord<LoggedRequest>;
 
 export type NodeTimer =
   | 'heartbeat'
@@ -77,11 +86,11 @@ export type NodeTimer =
   | 'group-commit';
 
 /** What a node process finds on its disk when it starts. */
-export interface Recovered {
+export interface RecoveredNodeData {
   /** The latest snapshot; a founder's first one is at slot 0, a joiner has none. */
   readonly snapshot: Snapshot | null;
-  /** Every fact after it, in the order written. */
-  readonly facts: readonly NodeFact[];
+  /** Every durable record after the snapshot, in the order written. */
+  readonly facts: readonly NodeDurableRecord[];
 }
 
 export type NodeInput =
@@ -93,20 +102,23 @@ export type NodeInput =
   | { readonly type: 'peer-disconnected'; readonly peer: NodeId }
   /** The signed membership set as this node knows it: other machines are ignored. */
   | { readonly type: 'members-changed'; readonly members: readonly MemberRole[] }
-  /** Requests of this node's own services, in order: those of one turn come together and share their way to the log. */
+  /** Requests of this node's own services, in order. Those of one event-loop turn are batched on their way to the log. */
   | { readonly type: 'requested'; readonly requests: readonly Request[] }
-  /** Linearizable reads of this node's own services; every id is new. Those of one turn share a round. */
+  /** Linearizable reads of this node's own services; every id is new. Those of one event-loop turn share a round. */
   | { readonly type: 'read-requested'; readonly ids: readonly number[] }
-  /** As coordinator: lets another voter coordinate, the best one when `to` is null. Without effect elsewhere. */
+  /** Hands coordination to voter `to`, or to the best voter if null. Ignored unless this node is the coordinator. */
   | { readonly type: 'hand-over'; readonly to: NodeId | null; readonly reason: string }
-  /** The clock jumped or the machine slept: whatever was believed about others is void. */
+  /** The clock jumped or the machine slept, so all knowledge of other nodes is stale. */
   | { readonly type: 'woke' }
-  /** This machine is about to go, for good or for a while; null: it stays, or is back. */
+  /** This machine is about to go offline, permanently or temporarily. Null means that it stays or is back. */
   | { readonly type: 'departing'; readonly departure: Departure | null }
-  /** The disk is full: only what is essential may begin, and somebody else should coordinate, until it is ready again. */
+  /** The disk is full. Until `disk-ready`, only essential commands are admitted and another node should coordinate. */
   | { readonly type: 'disk-full' }
   | { readonly type: 'disk-ready' }
-  /** A person decided on a new epoch: hear no lower one any more, and tell `to`, who opens it, what is here. */
+  /**
+   * A user ordered a new epoch: refuse lower epochs from now on, and send this node's log to `to`, which opens the
+   * epoch.
+   */
   | { readonly type: 'promise-epoch'; readonly epoch: number; readonly to: NodeId }
   /** Open that epoch with these voters, once all of `from` have promised it to this machine. */
   | {
@@ -115,9 +127,9 @@ export type NodeInput =
       readonly voters: readonly Voter[];
       readonly from: readonly NodeId[];
     }
-  /** A person has looked through what was set aside: it need not be kept any longer. */
+  /** A user has reviewed the set-aside requests, which can now be discarded. */
   | { readonly type: 'reviewed' }
-  /** As coordinator: proposes what the scheduler has decided. Without effect elsewhere. */
+  /** Proposes the scheduler's assignments. Ignored unless this node is the coordinator. */
   | { readonly type: 'assign'; readonly assignments: readonly Assignment[] };
 
 export type NodeRole = 'learner' | 'voter' | 'candidate' | 'coordinator';
@@ -131,16 +143,19 @@ export type NodeEvent =
       readonly result: CommandResult;
       readonly events: readonly StateEvent[];
     }
-  /** The state was replaced by a snapshot at `slot`: whatever followed from events must be read from the state again. */
+  /** The state was replaced by a snapshot at `slot`. Anything derived from events must be re-read from the state. */
   | { readonly type: 'state-replaced'; readonly slot: Slot }
-  /** An own request took effect before the snapshot that replaced the state: its entry is not seen, its result is. */
+  /**
+   * A request of this node took effect before an installed snapshot, so its result is known without its entry being
+   * applied here.
+   */
   | { readonly type: 'request-answered'; readonly request: Request; readonly result: CommandResult }
   | { readonly type: 'request-refused'; readonly sequence: number; readonly failure: Failure }
-  /** The state now holds everything that was complete when the read was asked for, and perhaps more. */
+  /** The state now includes every write that was complete when the read was requested, and possibly later ones. */
   | { readonly type: 'read-ready'; readonly id: number; readonly slot: Slot }
   | { readonly type: 'read-failed'; readonly id: number; readonly failure: Failure }
   | { readonly type: 'role-changed'; readonly role: NodeRole; readonly ballot: Ballot | null; readonly reason: string }
-  /** `coordinator` null: none is heard. */
+  /** `coordinator` is null if none is heard. */
   | {
       readonly type: 'coordinator-changed';
       readonly coordinator: NodeId | null;
@@ -148,16 +163,16 @@ export type NodeEvent =
       readonly reason: string;
     }
   /**
-   * A machine, perhaps this one, has another log or state than others. This one, once it is settled, has stopped: it
-   * must come back as another voter, from what the others have.
+   * A machine, possibly this one, has a different log or state than others. If it is this one and the divergence is
+   * settled, this node has stopped and must rejoin as a new incarnation from the others' data.
    */
   | { readonly type: 'diverged'; readonly divergence: Divergence }
-  /** The swarm has a feature level that this program does not understand. It has stopped, and leaves its disk as it is. */
-  | { readonly type: 'outdated'; readonly outdated: Outdated }
+  /** The swarm's feature level is above what this version supports. The node has stopped and leaves its disk untouched. */
+  | { readonly type: 'outdated'; readonly outdated: OutdatedVersion }
   | { readonly type: 'config-changed'; readonly config: VoterConfig }
-  /** Another hour has begun. What was seen of the others' hours is worth keeping for the next run of the program. */
-  | { readonly type: 'hours-counted'; readonly evidence: EvidenceRecord }
-  /** Compaction: this snapshot now stands for everything up to its slot. */
+  /** A new hour has started, and the uptime observations should be saved for the next run of the process. */
+  | { readonly type: 'hours-counted'; readonly evidence: UptimeRecord }
+  /** Compaction: this snapshot now replaces the log up to its slot. */
   | { readonly type: 'snapshot-taken'; readonly snapshot: Snapshot };
 
-export type NodeEffect = Effect<NodeId, NodeMessage, NodeFact, NodeEvent, NodeTimer>;
+export type NodeEffect = Effect<NodeId, NodeMessage, NodeDurableRecord, NodeEvent, NodeTimer>;

@@ -1,75 +1,75 @@
 import { assertNever } from '../../../shared/assert.ts';
 import { type LockName, type NodeId, type SessionId, type Slot } from '../../../shared/domain/ids.ts';
 import type { MemberRole, Role } from '../../../shared/domain/member.ts';
-import type { Bully } from '../election/bully.ts';
-import type { Machine } from '../machine/machine.ts';
+import type { BullyElection } from '../election/bully.ts';
+import type { Machine } from '../machine/protocol-machine.ts';
 import type { Random } from '../machine/random.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import type { SingleCopies } from '../paxos/copies.ts';
-import type { Snapshot } from '../paxos/facts.ts';
-import type { SetAside } from '../paxos/epochs.ts';
+import type { SingleCopyRange } from '../paxos/backup-copies.ts';
+import type { Snapshot } from '../paxos/durable-records.ts';
+import type { SetAsideEntries } from '../paxos/epochs.ts';
 import type { PaxosMessage } from '../paxos/messages.ts';
-import type { Advance } from '../paxos/recovery.ts';
+import type { ReplicaPosition } from '../paxos/journal-replay.ts';
 import type { Replica } from '../paxos/replica.ts';
-import type { Chosen } from '../paxos/slot-log.ts';
+import type { ChosenEntry } from '../paxos/slot-log.ts';
 import type { VoterConfig } from '../paxos/voters.ts';
-import type { EvidenceRecord } from '../ranks/evidence-record.ts';
-import type { Evidence } from '../ranks/evidence.ts';
+import type { UptimeRecord } from '../ranks/uptime-record.ts';
+import type { UptimeTracker } from '../ranks/uptime-tracker.ts';
 import type { LoggedRequest } from '../state-machine/command.ts';
 import type { SwarmState } from '../state-machine/state.ts';
-import type { Askers } from './askers.ts';
-import type { Audience } from './audience.ts';
-import type { CommitNews } from './commit-news.ts';
-import { concernedBy } from './concerned.ts';
-import type { CoordinatorDuties } from './coordinator-duties.ts';
+import type { WaitingNodes } from './waiting-nodes.ts';
+import type { HeartbeatAudience } from './heartbeat-audience.ts';
+import type { CommitNotifier } from './commit-notifier.ts';
+import { nodesAffectedBy } from './affected-nodes.ts';
+import type { CoordinatorMonitor } from './coordinator-monitor.ts';
 import type { Checkpoint } from './checkpoints.ts';
-import type { Comparing } from './comparing.ts';
+import type { ConsistencyChecker } from './consistency-checker.ts';
 import { EffectBuffer } from './effect-buffer.ts';
 import type { Leadership } from './leadership.ts';
-import type { Outdated } from './level-gate.ts';
-import { lockDelayKey } from './log-timers.ts';
-import type { NodeEffect, NodeFact, NodeInput, NodeMessage, NodeRole, NodeTimer } from './messages.ts';
-import type { CoordinatorWork } from './coordinator-work.ts';
+import type { OutdatedVersion } from './level-gate.ts';
+import { lockDelayKey } from './pending-slot-timers.ts';
+import type { NodeEffect, NodeDurableRecord, NodeInput, NodeMessage, NodeRole, NodeTimer } from './messages.ts';
+import type { CoordinatorLoop } from './coordinator-loop.ts';
 import type { NodeOptions } from './options.ts';
-import { createParts } from './parts.ts';
-import type { Reading } from './reading.ts';
+import { createNodeComponents } from './components.ts';
+import type { LinearizableReads } from './linearizable-reads.ts';
 import type { ReplicatedState } from './replicated-state.ts';
-import type { Requesting } from './requesting.ts';
+import type { RequestForwarder } from './request-forwarder.ts';
 import type { RoleState } from './role-state.ts';
 import { type KnownCoordinator } from './role-state.ts';
 
-/** Parts of a node react to one another at most this often within one step; the rest follows with the next input. */
+/** Rounds in which a node's components react to one another within one step. Remaining work waits for the next input. */
 const settleRoundsMax = 8;
 
 /**
- * One member of the swarm: election, log, state machine and, while it coordinates, the coordinator's duties,
- * composed into one stepped machine. It owns no clock, no disk and no network.
+ * One member of the swarm: election, log, state machine and coordinator logic, composed into one pure state machine. It
+ * has no clock, disk or network of its own.
  */
 export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   readonly #self: NodeId;
   readonly #timing: NodeTiming;
   readonly #random: Random;
   readonly #replica: Replica<LoggedRequest>;
-  readonly #bully: Bully;
-  readonly #duties: CoordinatorDuties;
-  readonly #work: CoordinatorWork;
-  readonly #requesting: Requesting;
-  readonly #reading: Reading;
-  readonly #comparing: Comparing;
+  readonly #bully: BullyElection;
+  readonly #monitor: CoordinatorMonitor;
+  readonly #coordinatorLoop: CoordinatorLoop;
+  readonly #requestForwarder: RequestForwarder;
+  readonly #linearizableReads: LinearizableReads;
+  readonly #consistencyChecker: ConsistencyChecker;
   readonly #leadership: Leadership;
-  readonly #askers: Askers;
-  readonly #audience: Audience;
-  readonly #commitNews: CommitNews;
-  readonly #evidence: Evidence;
+  readonly #waitingNodes: WaitingNodes;
+  readonly #audience: HeartbeatAudience;
+  readonly #commitNotifier: CommitNotifier;
+  readonly #uptime: UptimeTracker;
   readonly #connected = new Set<NodeId>();
   #members: ReadonlySet<NodeId>;
   #roles: ReadonlyMap<NodeId, Role>;
   readonly #replicated: ReplicatedState;
   readonly #roleState: RoleState;
   readonly #effects = new EffectBuffer();
-  #saidOutdated = false;
+  #reportedOutdated = false;
 
   constructor(options: NodeOptions) {
     const { self, recovered } = options;
@@ -83,17 +83,17 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       replicated: this.#replicated,
       roleState: this.#roleState,
       bully: this.#bully,
-      duties: this.#duties,
-      work: this.#work,
-      requesting: this.#requesting,
-      reading: this.#reading,
-      comparing: this.#comparing,
+      duties: this.#monitor,
+      work: this.#coordinatorLoop,
+      requestForwarder: this.#requestForwarder,
+      linearizableReads: this.#linearizableReads,
+      consistencyChecker: this.#consistencyChecker,
       leadership: this.#leadership,
-      askers: this.#askers,
+      waitingNodes: this.#waitingNodes,
       audience: this.#audience,
-      commitNews: this.#commitNews,
-      evidence: this.#evidence,
-    } = createParts(options, {
+      commitNotifier: this.#commitNotifier,
+      evidence: this.#uptime,
+    } = createNodeComponents(options, {
       effects: this.#effects,
       connected: this.#connected,
       members: () => this.#members,
@@ -115,16 +115,16 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   get config(): VoterConfig | null {
     return this.#replica.config;
   }
-  /** Requests of ended epochs that the present one may not have, for people to look through. */
-  get setAside(): readonly SetAside<LoggedRequest>[] {
+  /** Requests of ended epochs that may be missing from the current one, retained for a user to review. */
+  get setAside(): readonly SetAsideEntries<LoggedRequest>[] {
     return this.#replica.setAside;
   }
-  /** What this machine would bring into a new epoch. */
-  get advance(): Advance {
+  /** The log position that this machine would bring into a new epoch. */
+  get advance(): ReplicaPosition {
     return this.#replica.advance;
   }
-  /** Set once the swarm has moved beyond this program; it then takes part in nothing. */
-  get outdated(): Outdated | null {
+  /** Set once the swarm's feature level exceeds what this version supports. The node then stops participating. */
+  get outdated(): OutdatedVersion | null {
     return this.#replicated.outdated;
   }
   get role(): NodeRole {
@@ -139,54 +139,54 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   get coordinator(): KnownCoordinator | null {
     return this.#roleState.coordinator;
   }
-  /** As coordinator: how far each machine that answers has the log. */
+  /** On the coordinator: the committed slot of each machine that answers. */
   get progress(): ReadonlyMap<NodeId, Slot> {
-    return this.#duties.progress;
+    return this.#monitor.progress;
   }
-  /** As the only voter: entries that no other disk is known to hold; null for none, and where several vote. */
-  get singleCopies(): SingleCopies | null {
+  /** On a sole voter: the entries that no other disk is known to hold. Null if there are none, or with several voters. */
+  get singleCopies(): SingleCopyRange | null {
     return this.#replica.singleCopies;
   }
-  /** As coordinator: other voters are about to take over. */
+  /** On the coordinator: whether a change of voters is pending. */
   get changingVoters(): boolean {
-    return this.#work.changingVoters;
+    return this.#coordinatorLoop.changingVoters;
   }
-  /** What this machine had when it last compared with others; null before. */
+  /** This machine's latest checkpoint; null before the first. */
   get checkpoint(): Checkpoint | null {
-    return this.#comparing.latest;
+    return this.#consistencyChecker.latest;
   }
-  /** What was seen of the others' hours until now, for the next run of the program; null before the first look. */
-  get evidence(): EvidenceRecord | null {
-    return this.#evidence.record;
+  /** The uptime observations so far, to be saved for the next run of the process; null before the first sample. */
+  get evidence(): UptimeRecord | null {
+    return this.#uptime.record;
   }
-  /** Own requests not yet seen applied. */
+  /** Number of this node's requests not yet applied. */
   get outstandingCount(): number {
-    return this.#requesting.outstandingCount;
+    return this.#requestForwarder.outstandingCount;
   }
 
   leaseLeftMs(now: Instant, session: SessionId, ttlMs: number): number | null {
-    return this.#roleState.role === 'coordinator' ? this.#duties.leaseLeftMs(now, session, ttlMs) : null;
+    return this.#roleState.role === 'coordinator' ? this.#monitor.leaseLeftMs(now, session, ttlMs) : null;
   }
 
   delayLeftMs(now: Instant, name: LockName, since: Slot, delayMs: number): number | null {
     return this.#roleState.role === 'coordinator'
-      ? this.#duties.timers.leftMs(now, lockDelayKey(name, since), delayMs)
+      ? this.#monitor.timers.leftMs(now, lockDelayKey(name, since), delayMs)
       : null;
   }
 
-  /** What the journal must hold beside the latest snapshot. */
-  durableFacts(): readonly NodeFact[] {
-    return this.#replica.durableFacts();
+  /** The records that the journal must hold in addition to the latest snapshot. */
+  durableRecords(): readonly NodeDurableRecord[] {
+    return this.#replica.durableRecords();
   }
 
   step(now: Instant, input: NodeInput): readonly NodeEffect[] {
-    // Whatever it has is not to be relied on: it answers nobody any more.
-    if (this.#comparing.diverged !== null) return [];
+    // A diverged node's state is unreliable, so it no longer responds.
+    if (this.#consistencyChecker.diverged !== null) return [];
     if (this.#replicated.outdated !== null) return this.#stopAsOutdated(this.#replicated.outdated);
-    // Whoever is no member makes nothing happen here, not even what is due.
+    // A message from a non-member triggers nothing, not even work that is due.
     if (input.type === 'received' && input.from !== this.#self && !this.#members.has(input.from)) return [];
-    this.#bully.noteTime(now);
-    this.#replica.answerOwed();
+    this.#bully.checkForLag(now);
+    this.#replica.flushDeferredAck();
     switch (input.type) {
       case 'started':
         this.#start(now);
@@ -202,8 +202,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         break;
       case 'peer-disconnected':
         this.#connected.delete(input.peer);
-        this.#duties.forget(input.peer);
-        this.#askers.forget(input.peer);
+        this.#monitor.forget(input.peer);
+        this.#waitingNodes.forget(input.peer);
         this.#bully.peerDisconnected(input.peer);
         break;
       case 'members-changed':
@@ -211,19 +211,19 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#members = new Set(this.#roles.keys());
         break;
       case 'requested':
-        this.#requesting.onRequested(now, input.requests);
+        this.#requestForwarder.onRequested(now, input.requests);
         break;
       case 'read-requested':
-        for (const id of input.ids) this.#reading.request(now, id);
+        for (const id of input.ids) this.#linearizableReads.request(now, id);
         break;
       case 'hand-over':
-        this.#work.handOver(now, input.to, input.reason);
+        this.#coordinatorLoop.handOver(now, input.to, input.reason);
         break;
       case 'woke':
         this.#leadership.onWoke();
         break;
       case 'departing':
-        this.#work.depart(now, input.departure);
+        this.#coordinatorLoop.depart(now, input.departure);
         break;
       case 'disk-full':
       case 'disk-ready':
@@ -239,7 +239,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#replica.forgetAside();
         break;
       case 'assign':
-        this.#work.assign(input.assignments);
+        this.#coordinatorLoop.assign(input.assignments);
         break;
       default:
         assertNever(input);
@@ -253,23 +253,26 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   }
 
   #stopIfDiverged(): void {
-    if (this.#comparing.diverged === null) return;
+    if (this.#consistencyChecker.diverged === null) return;
     this.#replica.stepDown();
     this.#leadership.end('what this machine has differs from what a majority has');
   }
 
-  /** As if it had crashed before this step: what it cannot read all of must not reach its disk or others. Says so once. */
-  #stopAsOutdated(outdated: Outdated): readonly NodeEffect[] {
+  /**
+   * Drops this step's effects as if the node had crashed before it: data that it cannot fully read must not reach its
+   * disk or other nodes. Emits `outdated` once.
+   */
+  #stopAsOutdated(outdated: OutdatedVersion): readonly NodeEffect[] {
     this.#effects.take();
-    if (this.#saidOutdated) return [];
-    this.#saidOutdated = true;
+    if (this.#reportedOutdated) return [];
+    this.#reportedOutdated = true;
     this.#replica.stepDown();
     this.#roleState.retire('the swarm has moved to a feature level that this program does not understand');
     this.#effects.emit({ type: 'outdated', outdated });
     return this.#effects.take();
   }
 
-  /** Always armed, so an input that finds it overdue shows that this node was not running. */
+  /** The retry timer is always armed, so an input that finds it overdue shows that this node was not running. */
   #armRetry(now: Instant): void {
     const afterMs = this.#timing.retryMs / 4;
     this.#bully.expectTick(now + afterMs);
@@ -280,7 +283,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#armRetry(now);
     const config = this.#replica.config;
     if (config !== null) this.#leadership.adoptConfig(config, false);
-    this.#leadership.noteRole('started');
+    this.#leadership.updateRole('started');
   }
 
   #onPeerConnected(now: Instant, peer: NodeId): void {
@@ -299,23 +302,23 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#bully.receive(now, from, message);
         break;
       case 'propose':
-        this.#askers.noteRequests(now, from, message.requests, this.#audience.isInCrowd(from));
-        this.#requesting.onMessage(now, from, message);
+        this.#waitingNodes.recordRequests(now, from, message.requests, this.#audience.isBatchedLearner(from));
+        this.#requestForwarder.onMessage(now, from, message);
         break;
       case 'propose-refused':
-        this.#requesting.onMessage(now, from, message);
+        this.#requestForwarder.onMessage(now, from, message);
         break;
       case 'departing':
-        this.#work.onDeparting(now, from, message.departure);
+        this.#coordinatorLoop.onDeparting(now, from, message.departure);
         break;
       case 'read-index':
       case 'read-index-answer':
-        this.#askers.note(now, from);
-        this.#reading.onMessage(from, message);
+        this.#waitingNodes.recordRequest(now, from);
+        this.#linearizableReads.onMessage(from, message);
         break;
       case 'checkpoint':
       case 'divergence':
-        this.#comparing.onMessage(from, message);
+        this.#consistencyChecker.onMessage(from, message);
         break;
       case 'take-over':
         this.#leadership.onTakeOver(now, from, message);
@@ -326,9 +329,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   }
 
   #onPaxos(now: Instant, from: NodeId, message: PaxosMessage<LoggedRequest>): void {
-    if (message.type === 'heartbeat-ack') this.#duties.noteAnswer(now, from, message, this.#audience.pauseMs(from));
+    if (message.type === 'heartbeat-ack') this.#monitor.recordAck(now, from, message, this.#audience.pauseMs(from));
     if (message.type === 'heartbeat' && message.ballot.epoch >= (this.#replica.config?.epoch ?? 0))
-      this.#replicated.noteLevel(message.level);
+      this.#replicated.observeLevel(message.level);
     this.#replica.receive(now, from, message, this.#leadership.followed(now, from));
   }
 
@@ -339,67 +342,70 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#bully.timerFired(now, timer);
         break;
       case 'heartbeat':
-        this.#leadership.beat(now);
+        this.#leadership.onHeartbeatTimer(now);
         break;
       case 'retry':
-        this.#requesting.sendDue(now);
+        this.#requestForwarder.sendDue(now);
         if (this.#replica.phase === 'preparing') this.#replica.repeatPrepare(now);
-        // A machine without a seat takes no part in elections; it notices silence for itself.
-        if (this.#bully.hearsCoordinator(now) === null) this.#roleState.followNobody('the coordinator is silent');
-        this.#reading.expire(now);
+        // Learners take no part in elections, so they detect a silent coordinator here.
+        if (this.#bully.hearsCoordinator(now) === null) this.#roleState.clearCoordinator('the coordinator is silent');
+        this.#linearizableReads.expire(now);
         this.#pullWithoutCoordinator(now);
-        this.#work.repeatDeparture(now);
-        this.#work.lookAround(now);
+        this.#coordinatorLoop.repeatDeparture(now);
+        this.#coordinatorLoop.sampleUptime(now);
         this.#replicated.prepareSnapshot();
         this.#armRetry(now);
         break;
       case 'sessions':
-        this.#work.expireSessions(now);
+        this.#coordinatorLoop.expireSessions(now);
         break;
       case 'placement':
-        this.#work.reviewWork(now);
+        this.#coordinatorLoop.runPeriodicReview(now);
         break;
       case 'copy':
         this.#replica.stopWaitingForCopies(now);
         break;
       case 'commit-news':
-        this.#commitNews.tellAll(now);
+        this.#commitNotifier.notifyOthers(now);
         break;
       case 'crowd-news':
-        this.#commitNews.tellCrowd(now);
+        this.#commitNotifier.notifyLearners(now);
         break;
       case 'group-commit':
-        // Its time is noted where requests are proposed, which follows every input.
+        // Nothing to do: the deadline is checked when requests are proposed, which happens after every input.
         break;
       default:
         assertNever(timer);
     }
   }
 
-  /** While nobody says how far the log is, ask somebody at random: a stop-sign may have been chosen unheard. */
+  /**
+   * Without a coordinator, pull entries from a random peer: a stop-sign may have been chosen without this node hearing
+   * of it.
+   */
   #pullWithoutCoordinator(now: Instant): void {
     if (this.#roleState.coordinator !== null || this.#connected.size === 0) return;
     const peer = [...this.#connected][this.#random.below(this.#connected.size)];
     if (peer !== undefined) this.#replica.pull(now, peer);
   }
 
-  /** Lets the parts react to one another until nothing more follows from this input. */
+  /** Lets the components react to one another until this input has no further consequences. */
   #settle(now: Instant): void {
     for (let round = 0; round < settleRoundsMax; round++) {
-      this.#leadership.takeElection(now);
-      this.#work.propose(now);
-      this.#reading.advance(now);
-      if (!this.#takeReplica(now)) return;
-      if (this.#roleState.role === 'coordinator') this.#commitNews.tell(now);
+      this.#leadership.drainElection(now);
+      this.#coordinatorLoop.propose(now);
+      this.#linearizableReads.advance(now);
+      if (!this.#drainReplica(now)) return;
+      if (this.#roleState.role === 'coordinator') this.#commitNotifier.notifyWaiting(now);
     }
   }
 
-  /** Answers whether anything came out. */
-  #takeReplica(now: Instant): boolean {
+  /** Processes the replica's output. Returns whether there was any. */
+  #drainReplica(now: Instant): boolean {
     const led = this.#roleState.role === 'coordinator';
     const outcome = this.#replica.take();
     for (const effect of outcome.effects) this.#effects.push(effect);
-    // The loss first: else the winner would not be deferred to, and what was heard of it forgotten with the lost attempt.
+    // Handle the loss first. Otherwise it would cancel the deferral to the winner and discard what was heard from it.
     if (outcome.attempt === 'lost') this.#leadership.end('another ballot was preferred');
     for (const effect of outcome.effects) {
       if (effect.type === 'send' && effect.message.type === 'promise') this.#bully.deferTo(effect.to);
@@ -421,31 +427,34 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     if (this.#replicated.outdated !== null) return;
     this.#effects.emit({ type: 'snapshot-taken', snapshot });
     this.#effects.emit({ type: 'state-replaced', slot: snapshot.slot });
-    this.#requesting.onStateReplaced();
-    this.#requesting.onRenewed(this.state.sessions);
+    this.#requestForwarder.onStateReplaced();
+    this.#requestForwarder.onRenewed(this.state.sessions);
   }
 
-  /** Without `now` the entry is replayed at the start: nobody waits for its event. */
-  #applyOne(chosen: Chosen<LoggedRequest>, now?: Instant): void {
+  /** Without `now`, the entry is being replayed at start-up and no event is emitted. */
+  #applyOne(chosen: ChosenEntry<LoggedRequest>, now?: Instant): void {
     if (this.#replicated.outdated !== null) return;
     const applied = this.#replicated.apply(chosen);
     const { request } = applied;
-    if (request !== null) this.#requesting.settle(request);
+    if (request !== null) this.#requestForwarder.settle(request);
     if (now !== undefined) this.#effects.emit({ type: 'applied', slot: chosen.slot, ...applied });
-    if (request?.command.type === 'sessions-renewed') this.#requesting.onRenewed(this.state.sessions);
-    if (this.#replica.phase === 'leading') this.#askers.concern(concernedBy(applied.events, this.state));
-    this.#comparing.onApplied(chosen.slot);
+    if (request?.command.type === 'sessions-renewed') this.#requestForwarder.onRenewed(this.state.sessions);
+    if (this.#replica.phase === 'leading') this.#waitingNodes.markAffected(nodesAffectedBy(applied.events, this.state));
+    this.#consistencyChecker.onApplied(chosen.slot);
   }
 
   #afterApply(now: Instant, changed: boolean, led: boolean): void {
     this.#leadership.followConfig(led);
     if (!changed) return;
-    if (this.#replica.serving) this.#requesting.sendDue(now);
+    if (this.#replica.serving) this.#requestForwarder.sendDue(now);
     const { config } = this.#replica;
     if (config !== null && this.#replicated.snapshotDue) this.#compact(config);
   }
 
-  /** `before`: which of this step's effects must wait until the snapshot is on disk; by default those that follow. */
+  /**
+   * `before` is the index of the first of this step's effects that must wait until the snapshot is on disk; by default,
+   * only later effects wait.
+   */
   #compact(config: VoterConfig, before = this.#effects.end): void {
     const snapshot = {
       slot: this.#replica.committed,

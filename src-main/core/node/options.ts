@@ -1,29 +1,29 @@
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { MemberRole } from '../../../shared/domain/member.ts';
 import type { NodeTiming } from '../machine/timing.ts';
-import type { EvidenceRecord } from '../ranks/evidence-record.ts';
+import type { UptimeRecord } from '../ranks/uptime-record.ts';
 import type { Command, LoggedRequest } from '../state-machine/command.ts';
-import type { Recovered } from './messages.ts';
+import type { RecoveredNodeData } from './messages.ts';
 
 export interface NodeOptions {
   readonly self: { readonly node: NodeId; readonly incarnation: string };
-  readonly recovered: Recovered;
-  /** What this machine had seen of the others' hours when its program ended; a hint, and nothing where it is not given. */
-  readonly evidence?: EvidenceRecord | null;
-  /** Decides every draw this node makes. */
+  readonly recovered: RecoveredNodeData;
+  /** Uptime observations saved by the previous run of the process. Only a hint, and optional. */
+  readonly evidence?: UptimeRecord | null;
+  /** Seed for all of this node's random numbers. */
   readonly seed: number;
   readonly members: readonly MemberRole[];
-  /** The highest feature level that this program understands; lower only where one plays an older program. */
+  /** The highest feature level that this node supports; set lower only to simulate an older version. */
   readonly supports?: number;
   readonly timing?: Partial<NodeTiming>;
-  /** Wall time: for the entries this node proposes as coordinator, for people to read, and to tell hours apart. */
+  /** Wall clock, used for the display timestamps of entries that this node proposes and for counting hours of uptime. */
   readonly wall: () => WallTime;
 }
 
 /** Estimated bytes of a logged request, never too low by much; only submitted jobs and stored values are ever large. */
-export const weigh = ({ request }: LoggedRequest): number => weighCommand(request.command);
+export const estimateRequestBytes = ({ request }: LoggedRequest): number => estimateCommandBytes(request.command);
 
-export function weighCommand(command: Command): number {
+export function estimateCommandBytes(command: Command): number {
   switch (command.type) {
     case 'job-submitted': {
       const { argv, env, outputs } = command.spec;

@@ -1,14 +1,14 @@
 import { bytesPerSnapshot, entriesPerSnapshot } from '../machine/limits.ts';
-import { prepareMessages } from '../state-machine/queue-texts.ts';
-import { prepareRows } from '../state-machine/snapshot-rows.ts';
-import type { Outdated } from './level-gate.ts';
-import { weigh } from './options.ts';
+import { precomputeMessageBlocks } from '../state-machine/serialize-queues.ts';
+import { precomputeTaskRows } from '../state-machine/snapshot-task-rows.ts';
+import type { OutdatedVersion } from './level-gate.ts';
+import { estimateRequestBytes } from './options.ts';
 import type { Request, CommandResult, LoggedRequest } from '../state-machine/command.ts';
-import type { Snapshot } from '../paxos/facts.ts';
-import type { Chosen } from '../paxos/slot-log.ts';
+import type { Snapshot } from '../paxos/durable-records.ts';
+import type { ChosenEntry } from '../paxos/slot-log.ts';
 import { apply } from '../state-machine/apply.ts';
 import type { StateEvent } from '../state-machine/events.ts';
-import { restoreSnapshot, snapshotLevel, snapshotTexts } from '../state-machine/snapshot.ts';
+import { restoreSnapshot, snapshotLevel, serializeSnapshotParts } from '../state-machine/snapshot.ts';
 import { createState, type SwarmState } from '../state-machine/state.ts';
 
 export interface AppliedEntry {
@@ -18,34 +18,34 @@ export interface AppliedEntry {
   readonly events: readonly StateEvent[];
 }
 
-/** Blocks of tasks and messages whose text is worked out at a time: a few milliseconds. */
+/** Blocks of tasks and messages serialised per `prepareSnapshot` call, which takes a few milliseconds. */
 const blocksPerPreparation = 8;
 
-const nothing: AppliedEntry = { request: null, result: { type: 'done' }, events: [] };
+const emptyResult: AppliedEntry = { request: null, result: { type: 'done' }, events: [] };
 
-/** The state machine behind the log: it moves by chosen entries in slot order, or jumps to a snapshot. */
+/** The replicated state machine: it applies chosen entries in slot order, or is restored from a snapshot. */
 export class ReplicatedState {
   readonly #supports: number;
   #state: SwarmState = createState();
-  #outdated: Outdated | null = null;
-  /** Since the last snapshot. */
+  #outdated: OutdatedVersion | null = null;
+  /** Entries applied since the last snapshot. */
   #entries = 0;
-  #weight = 0;
-  /** Characters of the last snapshot. */
+  #bytes = 0;
+  /** Length of the last snapshot in characters. */
   #snapshotChars = 0;
 
-  /** `supports`: the highest feature level that this program understands. */
+  /** `supports` is the highest feature level that this version supports. */
   constructor(supports: number) {
     this.#supports = supports;
   }
 
-  /** The log has come to a feature level above what this program understands: it must apply no further. */
-  get outdated(): Outdated | null {
+  /** Set once the log's feature level exceeds what this version supports. No further entries may be applied. */
+  get outdated(): OutdatedVersion | null {
     return this.#outdated;
   }
 
-  /** The swarm has this feature level, by the word of its coordinator, however far the own log is. */
-  noteLevel(level: number): void {
+  /** Records the swarm's feature level, which the coordinator may report before the local log has reached it. */
+  observeLevel(level: number): void {
     if (level > this.#supports) this.#outdated ??= { level, supports: this.#supports };
   }
 
@@ -53,21 +53,21 @@ export class ReplicatedState {
     return this.#state;
   }
 
-  apply({ slot, entry }: Chosen<LoggedRequest>): AppliedEntry {
+  apply({ slot, entry }: ChosenEntry<LoggedRequest>): AppliedEntry {
     this.#entries += 1;
-    if (entry.type !== 'payload') return nothing;
-    this.#weight += weigh(entry.payload);
+    if (entry.type !== 'payload') return emptyResult;
+    this.#bytes += estimateRequestBytes(entry.payload);
     const { command } = entry.payload.request;
-    // As the entries that it stands for, or an idle swarm would keep those of a whole day in memory.
+    // Count the batch as the entries it replaces, or an idle swarm would keep a whole day of them in memory.
     if (command.type === 'sessions-renewed') this.#entries += command.renewals.length - 1;
     const { result, events } = apply(this.#state, slot, entry.payload);
-    this.noteLevel(this.#state.levels.level);
+    this.observeLevel(this.#state.levels.level);
     return { request: entry.payload.request, result, events };
   }
 
   /**
-   * A snapshot of a newer program changes nothing, but that this one is `outdated`.
-   * @throws Error for a damaged text, which cannot pass the checksum before it.
+   * A snapshot from a newer version only sets `outdated`.
+   * @throws Error for a corrupt snapshot, which the earlier checksum should have caught.
    */
   restore(snapshot: Snapshot): void {
     const restored = restoreSnapshot(snapshot.state, this.#supports);
@@ -77,35 +77,35 @@ export class ReplicatedState {
     }
     if (!restored.ok) throw new Error(`snapshot at slot ${snapshot.slot} cannot be read: ${restored.failure.message}`);
     this.#state = restored.value;
-    this.#noteSnapshot(snapshot.state);
+    this.#resetCounters(snapshot.state);
   }
 
   /**
-   * Whether a snapshot should stand for the entries since the last one. A large state waits for more of them, so that
-   * what is written for snapshots stays within a few times of what is written for entries.
+   * Whether to take a snapshot now. A large state waits for more entries, so that the bytes written for snapshots stay
+   * within a few times those written for entries.
    */
   get snapshotDue(): boolean {
-    const heavy = this.#weight >= Math.max(bytesPerSnapshot, this.#snapshotChars);
-    return heavy || (this.#entries >= entriesPerSnapshot && this.#weight >= this.#snapshotChars / 4);
+    const heavy = this.#bytes >= Math.max(bytesPerSnapshot, this.#snapshotChars);
+    return heavy || (this.#entries >= entriesPerSnapshot && this.#bytes >= this.#snapshotChars / 4);
   }
 
   toSnapshot(): Pick<Snapshot, 'state' | 'texts'> {
-    const texts = snapshotTexts(this.#state);
-    // Added up, and not joined, none of them is copied until somebody needs them in one.
+    const texts = serializeSnapshotParts(this.#state);
+    // Concatenate instead of `join`, so that the parts are not copied until a flat string is needed.
     const state = texts.reduce((all, text) => all + text);
-    this.#noteSnapshot(state);
+    this.#resetCounters(state);
     return { state, texts };
   }
 
-  /** Does a little of the next snapshot's work ahead of it. */
+  /** Does a small part of the next snapshot's serialisation in advance. */
   prepareSnapshot(): void {
-    const rows = prepareRows(this.#state.tasks.records(), blocksPerPreparation);
-    prepareMessages(this.#state.queues.list(), blocksPerPreparation - rows);
+    const rows = precomputeTaskRows(this.#state.tasks.records(), blocksPerPreparation);
+    precomputeMessageBlocks(this.#state.queues.list(), blocksPerPreparation - rows);
   }
 
-  #noteSnapshot(text: string): void {
+  #resetCounters(text: string): void {
     this.#entries = 0;
-    this.#weight = 0;
+    this.#bytes = 0;
     this.#snapshotChars = text.length;
   }
 }

@@ -7,7 +7,7 @@ export interface KnownCoordinator {
   readonly ballot: Ballot;
 }
 
-/** What this node is and whom it follows, with an event and a reason for every change. */
+/** This node's role and known coordinator. Every change emits an event with a reason. */
 export class RoleState {
   readonly #emit: (event: NodeEvent) => void;
   #role: NodeRole = 'learner';
@@ -26,19 +26,19 @@ export class RoleState {
     return this.#coordinator;
   }
 
-  /** The ballot under which this machine is known to coordinate; null when another does, or none. */
+  /** Returns the ballot under which `node` is known to coordinate; null if it is not the known coordinator. */
   ballotOf(node: NodeId): Ballot | null {
     return this.#coordinator?.node === node ? this.#coordinator.ballot : null;
   }
 
-  become(role: NodeRole, ballot: Ballot | null, reason: string): void {
+  setRole(role: NodeRole, ballot: Ballot | null, reason: string): void {
     this.#reason = reason;
     if (role === this.#role) return;
     this.#role = role;
     this.#emit({ type: 'role-changed', role, ballot, reason });
   }
 
-  /** Answers whether that is news. */
+  /** Returns whether the coordinator or its ballot changed. */
   follow(node: NodeId, ballot: Ballot): boolean {
     const known = this.#coordinator;
     if (known?.node === node && sameBallot(known.ballot, ballot)) return false;
@@ -47,27 +47,27 @@ export class RoleState {
     return true;
   }
 
-  /** This node itself has a phase-1 quorum; why it tried is the reason. */
+  /** Records this node as the coordinator. The event carries the reason for its candidacy. */
   coordinate(self: NodeId, ballot: Ballot): void {
     this.#coordinator = { node: self, ballot };
     this.#emit({ type: 'coordinator-changed', coordinator: self, ballot, reason: this.#reason });
   }
 
-  /** It takes part in nothing any more, whatever seat it has. */
+  /** Stops participating, even if this node is a voter. */
   retire(reason: string): void {
-    this.followNobody(reason);
-    this.become('learner', null, reason);
+    this.clearCoordinator(reason);
+    this.setRole('learner', null, reason);
   }
 
-  followNobody(reason: string): void {
+  clearCoordinator(reason: string): void {
     if (this.#coordinator === null) return;
     this.#coordinator = null;
     this.#emit({ type: 'coordinator-changed', coordinator: null, ballot: null, reason });
   }
 }
 
-/** What a replica in this phase is, in the words for people. */
-export function roleOf(replica: {
+/** Maps a replica's phase to the role shown to users. */
+export function nodeRoleOf(replica: {
   readonly phase: 'idle' | 'preparing' | 'leading';
   readonly hasSeat: boolean;
 }): NodeRole {

@@ -1,7 +1,7 @@
 import type { Instant } from '../machine/time.ts';
 import type { Command } from '../state-machine/command.ts';
 
-/** Something that began at a slot and is to end after a time. */
+/** A delay that started at a log slot. The command `end` is proposed when it has elapsed. */
 export interface SlotTimer {
   readonly key: string;
   readonly delayMs: number;
@@ -9,39 +9,45 @@ export interface SlotTimer {
 }
 
 interface Watched {
-  /** When this coordinator first saw it, or began its term: it is counted from here, late rather than early. */
+  /**
+   * When this coordinator first saw the timer, or started its term. The delay counts from here, so it errs on the late
+   * side.
+   */
   readonly since: Instant;
   endProposedAt: Instant | null;
 }
 
-/** An end that has not been applied after this is proposed again. */
+/** An `end` command that has not been applied after this long is proposed again. */
 const repeatMs = 2_000;
 
-/** The coordinator's watch over times that began in the log. Like an expiry, an end is only proposed, and conditional. */
+/**
+ * The coordinator's clock for delays that started in the log. Like a session expiry, the end of a delay is a
+ * conditional proposal.
+ */
 export class SlotTimers {
   readonly #watched = new Map<string, Watched>();
 
-  /** A new coordinator counts every time from its start. */
+  /** A new coordinator restarts every timer. */
   beginTerm(): void {
     this.#watched.clear();
   }
 
-  /** Ends of the timers whose time is over by this clock. `timers` are all that there are. */
+  /** Returns the `end` commands of the timers that have elapsed on this clock. `timers` must list all running timers. */
   overdue(now: Instant, timers: readonly SlotTimer[]): readonly Command[] {
     const ends: Command[] = [];
     for (const { key, delayMs, end } of timers) {
       const watched = this.#watch(now, key);
-      const again = watched.endProposedAt === null || now - watched.endProposedAt > repeatMs;
-      if (now - watched.since <= delayMs || !again) continue;
+      const mayPropose = watched.endProposedAt === null || now - watched.endProposedAt > repeatMs;
+      if (now - watched.since <= delayMs || !mayPropose) continue;
       watched.endProposedAt = now;
       ends.push(end);
     }
-    const on = new Set(timers.map(({ key }) => key));
-    for (const key of this.#watched.keys()) if (!on.has(key)) this.#watched.delete(key);
+    const activeKeys = new Set(timers.map(({ key }) => key));
+    for (const key of this.#watched.keys()) if (!activeKeys.has(key)) this.#watched.delete(key);
     return ends;
   }
 
-  /** Milliseconds left; null for one that was not seen yet. */
+  /** Milliseconds left; null for a timer that this coordinator has not seen yet. */
   leftMs(now: Instant, key: string, delayMs: number): number | null {
     const watched = this.#watched.get(key);
     return watched === undefined ? null : Math.max(0, delayMs - (now - watched.since));

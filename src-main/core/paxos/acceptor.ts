@@ -6,15 +6,21 @@ import type { PaxosMessage, RefusalReason } from './messages.ts';
 import type { SlotLog } from './slot-log.ts';
 import { hasSeat } from './voters.ts';
 
-type Of<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<PaxosMessage<Payload>, { type: Type }>;
+type MessageOfType<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<
+  PaxosMessage<Payload>,
+  { type: Type }
+>;
 
 export interface AcceptorSelf {
   readonly node: NodeId;
   readonly incarnation: string;
 }
 
-/** The coordinator that a node hears, and the ballot with which that coordinator lets another prepare. */
-export interface Followed {
+/**
+ * The coordinator that a node hears. `leave` is the ballot that a prepare must cite to show that this coordinator
+ * permitted it.
+ */
+export interface FollowedCoordinator {
   readonly node: NodeId;
   readonly leave: Ballot | null;
 }
@@ -40,7 +46,7 @@ export class Acceptor<Payload> {
     return this.#promised;
   }
 
-  /** A new epoch was promised: ballots of lower ones are refused from here on. */
+  /** Refuses ballots of lower epochs from now on, after a new epoch was promised. */
   ignoreBelow(epoch: number): void {
     this.#lowestEpoch = Math.max(this.#lowestEpoch, epoch);
   }
@@ -54,40 +60,44 @@ export class Acceptor<Payload> {
   promiseSelf(ballot: Ballot): void {
     this.#promised = ballot;
     this.#out.persist({ type: 'promised', ballot });
-    this.#answerPromise(this.#self.node, ballot);
+    this.#sendPromise(this.#self.node, ballot);
   }
 
-  /** `followed`: whom this node believes alive as coordinator, if anyone; it refuses others meanwhile. */
-  onPrepare(from: NodeId, message: Of<Payload, 'prepare'>, followed: Followed | null): void {
+  /**
+   * `followed` is the coordinator that this node believes alive, if any. Other candidates are refused while there is
+   * one.
+   */
+  onPrepare(from: NodeId, message: MessageOfType<Payload, 'prepare'>, followed: FollowedCoordinator | null): void {
     const { ballot } = message;
     const reason = this.#refusal(from, ballot);
     if (reason !== null) return this.#refuse(from, ballot, reason);
     // Pre-votes go stale while a candidate waits for answers, so stickiness needs this refusal as well.
-    const left = message.leave !== null && sameBallot(message.leave, followed?.leave ?? null);
-    if (followed !== null && followed.node !== from && !left) {
+    const isPermitted = message.leave !== null && sameBallot(message.leave, followed?.leave ?? null);
+    if (followed !== null && followed.node !== from && !isPermitted) {
       return this.#refuse(from, ballot, 'coordinator-alive');
     }
     if (!sameBallot(this.#promised, ballot)) {
       this.#promised = ballot;
       this.#out.persist({ type: 'promised', ballot });
     }
-    this.#answerPromise(from, ballot);
+    this.#sendPromise(from, ballot);
   }
 
-  #answerPromise(to: NodeId, ballot: Ballot): void {
+  #sendPromise(to: NodeId, ballot: Ballot): void {
     this.#out.send(to, { type: 'promise', ballot, committed: this.#log.committed, votes: this.#log.votes() });
   }
 
   /**
-   * Answers whether the proposer's ballot was obeyed. A machine without a seat keeps what the only voter sends it as
-   * a voter would, and its answer is counted as a copy, never as a vote.
+   * Returns whether the entries were accepted. A learner stores what a sole voter sends it as a voter would, and its
+   * answer is counted as a copy, never as a vote.
    */
-  onAccept(from: NodeId, message: Of<Payload, 'accept'>): boolean {
+  onAccept(from: NodeId, message: MessageOfType<Payload, 'accept'>): boolean {
     const { ballot, firstSlot, entries } = message;
     const lastSlot = firstSlot + entries.length - 1;
     const refusal = this.#refusal(from, ballot);
-    const kept = refusal === 'not-a-voter' && this.#keepsCopies(from, ballot) ? this.#outbid(ballot) : refusal;
-    const reason = kept ?? (lastSlot > this.#log.committed + votesAheadMax ? 'behind' : null);
+    const effectiveRefusal =
+      refusal === 'not-a-voter' && this.#storesBackupCopies(from, ballot) ? this.#outbid(ballot) : refusal;
+    const reason = effectiveRefusal ?? (lastSlot > this.#log.committed + votesAheadMax ? 'behind' : null);
     if (reason !== null) {
       this.#refuse(from, ballot, reason);
       return false;
@@ -101,7 +111,7 @@ export class Acceptor<Payload> {
     return true;
   }
 
-  /** Obeying a coordinator raises the durable promise to its ballot. Answers whether it was obeyed. */
+  /** Following a coordinator raises the durable promise to its ballot. Returns whether the heartbeat was accepted. */
   onHeartbeat(from: NodeId, ballot: Ballot): boolean {
     const reason = this.#refusal(from, ballot);
     if (reason === 'not-a-voter') return true;
@@ -131,7 +141,7 @@ export class Acceptor<Payload> {
     return null;
   }
 
-  #keepsCopies(from: NodeId, ballot: Ballot): boolean {
+  #storesBackupCopies(from: NodeId, ballot: Ballot): boolean {
     const voters = this.#log.config?.voters;
     return from === ballot.voter && voters?.length === 1 && voters[0]?.node === from && from !== this.#self.node;
   }
@@ -140,7 +150,10 @@ export class Acceptor<Payload> {
     this.#out.send(to, { type: 'refuse', ballot, reason, promised: this.#promised, committed: this.#log.committed });
   }
 
-  /** Slots up to `upTo` that a coordinator of `ballot` says are chosen and for which this acceptor voted in that ballot. */
+  /**
+   * Whether the next slot is chosen: it is at most `upTo`, the commit index of `ballot`'s coordinator, and this
+   * acceptor voted for it in that ballot.
+   */
   chosenByVote(ballot: Ballot, upTo: Slot): boolean {
     const next = slot(this.#log.committed + 1);
     return next <= upTo && sameBallot(this.#log.voteAt(next)?.ballot ?? null, ballot);

@@ -27,5 +27,5 @@ export function compareBallots(left: Ballot, right: Ballot): number {
 export const sameBallot = (left: Ballot | null, right: Ballot | null): boolean =>
   left === right || (left !== null && right !== null && compareBallots(left, right) === 0);
 
-export const showBallot = (ballot: Ballot): string =>
+export const formatBallot = (ballot: Ballot): string =>
   `${ballot.epoch}.${ballot.config}.${ballot.round}.${ballot.rank}.${ballot.voter.slice(-6)}`;

@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Effect } from '../machine/effect.ts';
-import type { PaxosFact } from './facts.ts';
+import type { PaxosDurableRecord } from './durable-records.ts';
 import type { PaxosMessage } from './messages.ts';
 
-/** Paxos sets no timers and emits nothing of its own: the node that composes it does. */
+/** The effects of Paxos. It sets no timers and emits no events; the node that embeds it does. */
 export type PaxosEffect<Payload> = Extract<
-  Effect<NodeId, PaxosMessage<Payload>, PaxosFact<Payload>, never, never>,
+  Effect<NodeId, PaxosMessage<Payload>, PaxosDurableRecord<Payload>, never, never>,
   { type: 'persist' | 'record' | 'send' }
 >;
 
@@ -17,12 +17,12 @@ export class EffectList<Payload> {
     this.#effects.push({ type: 'send', to, message });
   }
 
-  /** A barrier for everything added later. */
-  persist(...facts: PaxosFact<Payload>[]): void {
+  /** Adds a write barrier: all later effects wait until these records are on disk. */
+  persist(...facts: PaxosDurableRecord<Payload>[]): void {
     this.#effects.push({ type: 'persist', facts });
   }
 
-  record(...facts: PaxosFact<Payload>[]): void {
+  record(...facts: PaxosDurableRecord<Payload>[]): void {
     this.#effects.push({ type: 'record', facts });
   }
 

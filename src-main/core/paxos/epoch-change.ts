@@ -2,14 +2,14 @@ import { slot, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { entriesPerMessageMax } from '../machine/limits.ts';
 import type { Acceptor } from './acceptor.ts';
 import type { EffectList } from './effects.ts';
-import { cutOf, firstConfigOf, type Epochs } from './epochs.ts';
+import { lastSlotOfEpoch, firstConfigOf, type Epochs } from './epochs.ts';
 import type { Entry } from './messages.ts';
 import type { Proposer } from './proposer.ts';
 import { entriesToRepropose } from './repropose.ts';
 import type { SlotLog } from './slot-log.ts';
-import { mayVote, type Voter, type VoterConfig } from './voters.ts';
+import { isValidVoterSet, type Voter, type VoterConfig } from './voters.ts';
 
-interface Parts<Payload> {
+interface EpochChangeParts<Payload> {
   readonly self: NodeId;
   readonly log: SlotLog<Payload>;
   readonly acceptor: Acceptor<Payload>;
@@ -18,25 +18,31 @@ interface Parts<Payload> {
   readonly out: EffectList<Payload>;
 }
 
-/** How far an opening is: the log of another machine is needed first, or the epoch has begun with these entries. */
+/**
+ * Progress of opening an epoch: another machine's log must be fetched first, or the epoch has started with these
+ * entries.
+ */
 type OpeningStep<Payload> =
   | { readonly type: 'behind'; readonly node: NodeId; readonly committed: Slot }
   | { readonly type: 'opened'; readonly config: VoterConfig; readonly entries: readonly Entry<Payload>[] };
 
-/** What a forced new quorum does to the parts of a replica; `Epochs` only remembers. */
+/** Carries out a forced new quorum on a replica's components. `Epochs` only holds the state. */
 export class EpochChange<Payload> {
-  readonly #parts: Parts<Payload>;
+  readonly #parts: EpochChangeParts<Payload>;
 
-  constructor(parts: Parts<Payload>) {
+  constructor(parts: EpochChangeParts<Payload>) {
     this.#parts = parts;
   }
 
-  /** A later epoch takes over: what this machine has and the other has not is kept for people, and merged by nobody. */
+  /**
+   * When a later epoch takes over, sets aside the local entries that it lacks. They are kept for users to review and
+   * never merged.
+   */
   setTailAside(next: VoterConfig): void {
     const { log, epochs, out } = this.#parts;
     const { config } = log;
     if (config === null || next.epoch <= config.epoch) return;
-    const lastSlot = cutOf(config.epoch, next.cuts);
+    const lastSlot = lastSlotOfEpoch(config.epoch, next.cuts);
     const entries = lastSlot === null ? [] : log.entriesAfter(lastSlot).filter(({ type }) => type === 'payload');
     for (let start = 0; start < entries.length; start += entriesPerMessageMax) {
       const aside = { epoch: config.epoch, entries: entries.slice(start, start + entriesPerMessageMax) };
@@ -50,7 +56,10 @@ export class EpochChange<Payload> {
     this.#parts.out.persist({ type: 'reviewed' });
   }
 
-  /** A person decided on a new epoch: promises, on disk, to hear no lower one, and tells `to` what is here. */
+  /**
+   * A user ordered a new epoch: durably promises to refuse lower ones, and sends this node's commit index and votes to
+   * `to`.
+   */
   promise(epoch: number, to: NodeId): boolean {
     const { log, acceptor, proposer, epochs, out } = this.#parts;
     if (!epochs.mayPromise(epoch, to, log.config)) return false;
@@ -63,19 +72,20 @@ export class EpochChange<Payload> {
   }
 
   /**
-   * Asks for the epoch promised to this machine to be opened as soon as all of `from` have promised it. Two people may
-   * ask at once: for an epoch that has begun there is nothing left to open.
+   * Requests that the epoch promised to this machine be opened once all of `from` have promised it. Two users may
+   * request this at once, so an epoch that has already started is ignored.
    */
-  ask(epoch: number, voters: readonly Voter[], from: ReadonlySet<NodeId>): boolean {
+  requestOpen(epoch: number, voters: readonly Voter[], from: ReadonlySet<NodeId>): boolean {
     const { self, log, epochs } = this.#parts;
-    if (!mayVote(voters) || epochs.promised?.to !== self || epoch <= (log.config?.epoch ?? 0)) return false;
+    if (!isValidVoterSet(voters) || epochs.promised?.to !== self || epoch <= (log.config?.epoch ?? 0)) return false;
     epochs.open({ epoch, voters, from });
     return true;
   }
 
   /**
-   * First the log must reach the most advanced one among the promises. What was only voted for there may have been
-   * acknowledged, so it follows in the new epoch: twice is harmless, lost is not. Null while promises are missing.
+   * Opens the epoch once the local log has reached the most advanced one among the promises. Entries that were only
+   * voted for may have been acknowledged, so they are repeated in the new epoch: a duplicate is harmless, a loss is
+   * not. Returns null while promises are missing.
    */
   advance(): OpeningStep<Payload> | null {
     const { log, epochs } = this.#parts;

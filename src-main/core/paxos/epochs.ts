@@ -2,18 +2,21 @@ import { slot, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import type { EpochCut, Voter, VoterConfig } from './voters.ts';
 import type { Entry, Vote } from './messages.ts';
 
-/** A new epoch begins so far behind the end of the old one that no slot, and so no token, of the two is the same. */
+/**
+ * A new epoch starts this many slots after the end of the old one, so that the two share no slot and therefore no
+ * fencing token.
+ */
 export const epochJumpSlots = 2 ** 20;
 
-/** Entries of an ended epoch that this machine had and the new one does not: for people to look through. */
-export interface SetAside<Payload> {
+/** Entries of an ended epoch that this machine had and the new epoch lacks, kept for users to review. */
+export interface SetAsideEntries<Payload> {
   /** The epoch that has ended. */
   readonly epoch: number;
   readonly entries: readonly Entry<Payload>[];
 }
 
-/** What a machine had when it promised. */
-interface Report<Payload> {
+/** A machine's commit index and votes when it promised the epoch. */
+interface EpochPromise<Payload> {
   readonly committed: Slot;
   readonly votes: readonly Vote<Payload>[];
 }
@@ -25,40 +28,41 @@ interface Opening {
 }
 
 /**
- * A forced new quorum (docs/protocols/recovery.md). Machines promise, on disk, to hear no lower epoch any more and
- * report what they have, as in phase 1 of Paxos but over epochs; once all who were asked have promised, one of them
- * opens the new epoch with the most advanced log among them. A person decides that, never a machine.
+ * A forced new quorum (docs/protocols/recovery.md). Machines durably promise to refuse lower epochs and report their
+ * logs, as in phase 1 of Paxos but over epochs. Once all that were asked have promised, one of them opens the new epoch
+ * with the most advanced log among them. Only a user decides this, never a machine.
  */
 export class Epochs<Payload> {
   /** The epoch promised last, and to whom. */
   #promised: { readonly epoch: number; readonly to: NodeId } | null = null;
   #opening: Opening | null = null;
-  readonly #promises = new Map<NodeId, Report<Payload>>();
-  #setAside: SetAside<Payload>[] = [];
+  readonly #promises = new Map<NodeId, EpochPromise<Payload>>();
+  #setAside: SetAsideEntries<Payload>[] = [];
 
   get promised(): { readonly epoch: number; readonly to: NodeId } | null {
     return this.#promised;
   }
 
-  /** Lower epochs are not heard. */
+  /** Messages of lower epochs are refused. */
   get floor(): number {
     return this.#promised?.epoch ?? 0;
   }
 
   /**
-   * Whether a snapshot of this epoch may replace the log. One of an epoch that is to end may not, because what it covers
-   * could not be set aside entry by entry; only whoever opens the next epoch must catch up by any means first.
+   * Whether a snapshot of this epoch may replace the log. One from an epoch that is being ended may not, because its
+   * entries could not be set aside individually. The exception is the machine that opens the next epoch, which must
+   * catch up first.
    */
-  mayTake(epoch: number): boolean {
+  mayInstallSnapshot(epoch: number): boolean {
     return epoch >= this.floor || this.#opening?.epoch === this.floor;
   }
 
-  /** What was set aside and not yet looked through. */
-  get setAside(): readonly SetAside<Payload>[] {
+  /** Set-aside entries that no user has reviewed yet. */
+  get setAside(): readonly SetAsideEntries<Payload>[] {
     return this.#setAside;
   }
 
-  /** False for an epoch that is not above all promised before, or that was promised to somebody else. */
+  /** Returns false for an epoch that is not above all earlier ones, or that was promised to another machine. */
   mayPromise(epoch: number, to: NodeId, config: VoterConfig | null): boolean {
     if (epoch <= (config?.epoch ?? 0) || epoch < this.floor) return false;
     return this.#promised?.epoch !== epoch || this.#promised.to === to;
@@ -69,7 +73,7 @@ export class Epochs<Payload> {
     this.#promised = { epoch, to };
   }
 
-  keepAside(aside: SetAside<Payload>): void {
+  keepAside(aside: SetAsideEntries<Payload>): void {
     this.#setAside.push(aside);
   }
 
@@ -82,11 +86,11 @@ export class Epochs<Payload> {
     this.#opening = opening;
   }
 
-  notePromise(from: NodeId, epoch: number, promise: Report<Payload>): void {
+  recordPromise(from: NodeId, epoch: number, promise: EpochPromise<Payload>): void {
     if (epoch === this.#promised?.epoch) this.#promises.set(from, promise);
   }
 
-  /** What the promises report, once everybody who was asked has promised; null before. */
+  /** The combined promises, once every machine that was asked has promised; null before. */
   get report(): {
     readonly opening: Opening;
     readonly committed: Slot;
@@ -123,7 +127,7 @@ export function firstConfigOf(
   return { epoch, id: last.id + 1, firstSlot: slot(committed + epochJumpSlots + 1), voters, cuts };
 }
 
-/** The last slot of an ended epoch that a later one took over; null when it has not ended. */
-export function cutOf(epoch: number, cuts: readonly EpochCut[]): Slot | null {
+/** Returns the last slot of an ended epoch that was carried over into a later one; null if the epoch has not ended. */
+export function lastSlotOfEpoch(epoch: number, cuts: readonly EpochCut[]): Slot | null {
   return cuts.find((cut) => cut.epoch >= epoch)?.lastSlot ?? null;
 }

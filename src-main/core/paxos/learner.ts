@@ -2,35 +2,38 @@ import { slot, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { entriesPerMessageMax, snapshotChunkCharsMax } from '../machine/limits.ts';
 import type { Instant } from '../machine/time.ts';
 import type { EffectList } from './effects.ts';
-import type { Snapshot } from './facts.ts';
+import type { Snapshot } from './durable-records.ts';
 import type { Entry, PaxosMessage } from './messages.ts';
-import type { Chosen, SlotLog } from './slot-log.ts';
+import type { ChosenEntry, SlotLog } from './slot-log.ts';
 
-type Of<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<PaxosMessage<Payload>, { type: Type }>;
+type MessageOfType<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<
+  PaxosMessage<Payload>,
+  { type: Type }
+>;
 
-/** A request for entries is repeated, perhaps to someone else, when this has passed without an answer. */
-const learnPatienceMs = 400;
+/** An unanswered request for entries is repeated after this long, possibly to another peer. */
+const learnTimeoutMs = 400;
 
-/** Weight of one learn message, in the units of `weigh`. */
+/** Estimated bytes of one learn message, as measured by `weigh`. */
 const learnWeightMax = 1_000_000;
 
-/** Entries offered unasked when a configuration ends; whoever lags further asks. */
+/** Entries pushed unrequested when a configuration ends. A peer that lags further requests the rest. */
 const pushedEntries = 8;
 
 /** A snapshot may take up to this many characters; a larger claim is ignored. */
 const snapshotCharsMax = 256 * 1_024 * 1_024;
 
-interface Served<Payload> {
+interface EntryBatch<Payload> {
   readonly fromSlot: Slot;
   readonly committed: Slot;
   readonly entries: readonly Entry<Payload>[];
   readonly weight: number;
 }
 
-interface Fed {
-  /** How far the machine has the log, unless what was sent to it was lost. */
+interface PeerProgress {
+  /** The last slot that the peer has, unless messages to it were lost. */
   readonly reached: Slot;
-  /** Of what it was sent since it last said how far it is. */
+  /** Estimated bytes sent to the peer since it last reported its progress. */
   readonly weight: number;
 }
 
@@ -41,9 +44,9 @@ export class Learner<Payload> {
   readonly #weigh: (payload: Payload) => number;
   #asked: { readonly peer: NodeId; readonly at: Instant } | null = null;
   #partial: { readonly slot: Slot; readonly totalChars: number; parts: string[]; chars: number } | null = null;
-  readonly #fed = new Map<NodeId, Fed>();
-  /** What was sent last: many ask for the same, and its bytes are kept with the list. */
-  #served: Served<Payload> | null = null;
+  readonly #peerProgress = new Map<NodeId, PeerProgress>();
+  /** The batch sent last. Many peers need the same one, and its encoded bytes are cached per array. */
+  #lastBatch: EntryBatch<Payload> | null = null;
 
   /** `weigh` estimates the encoded bytes of a payload, so that no message outgrows a frame. */
   constructor(log: SlotLog<Payload>, out: EffectList<Payload>, weigh: (payload: Payload) => number) {
@@ -56,74 +59,84 @@ export class Learner<Payload> {
     return this.#asked?.peer === peer;
   }
 
-  /** What was asked for is not wanted any more. */
-  forgetAsking(): void {
+  /** Abandons the outstanding request for entries. */
+  cancelRequest(): void {
     this.#asked = null;
   }
 
-  /** `peer` has at least the entries up to `committed`: asks it for what is missing here, unless an answer is due. */
-  noteAhead(now: Instant, peer: NodeId, committed: Slot): void {
+  /**
+   * `peer` has at least the entries up to `committed`. Requests the missing ones from it, unless a request is
+   * outstanding.
+   */
+  catchUpFrom(now: Instant, peer: NodeId, committed: Slot): void {
     const nothingYet = this.#log.config === null;
     if (!nothingYet && committed <= this.#log.committed) return;
-    if (this.#asked !== null && now - this.#asked.at < learnPatienceMs) return;
+    if (this.#asked !== null && now - this.#asked.at < learnTimeoutMs) return;
     this.#ask(now, peer);
   }
 
-  /** Asks a peer for whatever it may have beyond this log, unless an answer is due. */
+  /** Requests any entries that a peer has beyond this log, unless a request is outstanding. */
   pull(now: Instant, peer: NodeId): void {
-    if (this.#asked === null || now - this.#asked.at >= learnPatienceMs) this.#ask(now, peer);
+    if (this.#asked === null || now - this.#asked.at >= learnTimeoutMs) this.#ask(now, peer);
   }
 
-  /** Offers the latest chosen entries unasked: to those who would otherwise not hear that a configuration has ended. */
+  /**
+   * Sends the latest chosen entries unrequested, to a peer that would otherwise not learn that a configuration has
+   * ended.
+   */
   push(to: NodeId): void {
     const oldest = Math.max(this.#log.firstKept, this.#log.committed - pushedEntries + 1);
     this.#sendEntries(to, slot(oldest));
   }
 
   /**
-   * Sends a machine the entries that it does not have yet, before it is told that they are chosen and would ask for them. Not where
-   * it must say first how far it is, or takes in less than it is sent.
+   * Sends a peer the entries it lacks before it is told that they are chosen, which saves it a request. Skipped if the
+   * peer's progress is unknown or it is not keeping up.
    */
   feed(to: NodeId): void {
-    const fed = this.#fed.get(to);
-    if (fed === undefined || fed.reached >= this.#log.committed || fed.weight > learnWeightMax) return;
-    const next = slot(fed.reached + 1);
+    const progress = this.#peerProgress.get(to);
+    if (progress === undefined || progress.reached >= this.#log.committed || progress.weight > learnWeightMax) return;
+    const next = slot(progress.reached + 1);
     if (this.#log.canServeFrom(next)) this.#sendEntries(to, next);
   }
 
-  /** A machine says how far it has the log; 0 is that of one that knows not even a configuration. */
-  noteProgress(of: NodeId, committed: Slot): void {
-    if (committed === 0) this.#fed.delete(of);
-    else this.#fed.set(of, { reached: slot(Math.max(committed, this.#fed.get(of)?.reached ?? 0)), weight: 0 });
+  /** Records a peer's commit index. 0 means that the peer does not even have a configuration. */
+  recordProgress(of: NodeId, committed: Slot): void {
+    if (committed === 0) this.#peerProgress.delete(of);
+    else
+      this.#peerProgress.set(of, {
+        reached: slot(Math.max(committed, this.#peerProgress.get(of)?.reached ?? 0)),
+        weight: 0,
+      });
   }
 
   #ask(now: Instant, peer: NodeId): void {
     this.#asked = { peer, at: now };
-    // Slot 0 says: I know not even a configuration; only a snapshot can help.
+    // Slot 0 means that this node has no configuration yet and needs a snapshot.
     const fromSlot = this.#log.config === null ? slot(0) : slot(this.#log.committed + 1);
     this.#out.send(peer, { type: 'learn-request', fromSlot });
   }
 
-  onLearnRequest(from: NodeId, message: Of<Payload, 'learn-request'>): void {
+  onLearnRequest(from: NodeId, message: MessageOfType<Payload, 'learn-request'>): void {
     if (this.#log.config === null) return;
-    this.#fed.delete(from);
+    this.#peerProgress.delete(from);
     if (!this.#log.canServeFrom(message.fromSlot)) return this.#sendSnapshotPart(from, null, 0);
     this.#sendEntries(from, message.fromSlot);
   }
 
   #sendEntries(to: NodeId, fromSlot: Slot): void {
     const { committed } = this.#log;
-    const last = this.#served;
-    this.#served = last?.fromSlot === fromSlot && last.committed === committed ? last : this.#chosenFrom(fromSlot);
-    const { entries, weight } = this.#served;
-    this.#fed.set(to, {
+    const last = this.#lastBatch;
+    this.#lastBatch = last?.fromSlot === fromSlot && last.committed === committed ? last : this.#chosenFrom(fromSlot);
+    const { entries, weight } = this.#lastBatch;
+    this.#peerProgress.set(to, {
       reached: slot(fromSlot + entries.length - 1),
-      weight: (this.#fed.get(to)?.weight ?? 0) + weight,
+      weight: (this.#peerProgress.get(to)?.weight ?? 0) + weight,
     });
     this.#out.send(to, { type: 'learn-reply', firstSlot: fromSlot, entries, committed });
   }
 
-  #chosenFrom(fromSlot: Slot): Served<Payload> {
+  #chosenFrom(fromSlot: Slot): EntryBatch<Payload> {
     const { committed } = this.#log;
     const entries: Entry<Payload>[] = [];
     let weight = 0;
@@ -136,8 +149,8 @@ export class Learner<Payload> {
     return { fromSlot, committed, entries, weight };
   }
 
-  /** Commits what follows the own prefix. Answers the newly chosen entries in order; their facts are persisted first. */
-  onLearnReply(now: Instant, from: NodeId, message: Of<Payload, 'learn-reply'>): Chosen<Payload>[] {
+  /** Commits the entries that extend the local prefix, persisting them first. Returns the newly chosen entries in order. */
+  onLearnReply(now: Instant, from: NodeId, message: MessageOfType<Payload, 'learn-reply'>): ChosenEntry<Payload>[] {
     this.#asked = null;
     const skip = this.#log.committed + 1 - message.firstSlot;
     if (this.#log.config === null || skip < 0) {
@@ -153,7 +166,7 @@ export class Learner<Payload> {
     return chosen;
   }
 
-  onSnapshotRequest(from: NodeId, message: Of<Payload, 'snapshot-request'>): void {
+  onSnapshotRequest(from: NodeId, message: MessageOfType<Payload, 'snapshot-request'>): void {
     this.#sendSnapshotPart(from, message.slot, message.offsetChars);
   }
 
@@ -173,8 +186,8 @@ export class Learner<Payload> {
     });
   }
 
-  /** Answers the whole snapshot once its last part is here and it is ahead of this log. */
-  onSnapshotPart(now: Instant, from: NodeId, message: Of<Payload, 'snapshot-part'>): Snapshot | null {
+  /** Returns the whole snapshot once its last part has arrived, if it is ahead of this log. */
+  onSnapshotPart(now: Instant, from: NodeId, message: MessageOfType<Payload, 'snapshot-part'>): Snapshot | null {
     if (this.#log.config !== null && message.slot <= this.#log.committed) return null;
     if (message.totalChars > snapshotCharsMax) return null;
     let partial = this.#partial;

@@ -1,6 +1,6 @@
 import type { Slot } from '../../../shared/domain/ids.ts';
 import type { Ballot } from './ballot.ts';
-import type { LogChain } from './log-chain.ts';
+import type { LogChain } from './hash-chain.ts';
 import type { Voter, VoterConfig } from './voters.ts';
 
 /** What a slot holds. `Payload` is the state machine's; Paxos never looks inside. */
@@ -37,10 +37,10 @@ export type PaxosMessage<Payload> =
       readonly type: 'prepare';
       readonly ballot: Ballot;
       readonly fromSlot: Slot;
-      /** The ballot of the coordinator that asked for this; null for a candidate of its own accord. */
+      /** The ballot of the coordinator that handed over to this candidate; null in a normal election. */
       readonly leave: Ballot | null;
     }
-  /** Every vote above the sender's own commit index. */
+  /** Carries every vote above the sender's own commit index. */
   | {
       readonly type: 'promise';
       readonly ballot: Ballot;
@@ -63,18 +63,21 @@ export type PaxosMessage<Payload> =
     }
   /** This acceptor's votes in `ballot` for these slots are on its disk. */
   | { readonly type: 'accepted'; readonly ballot: Ballot; readonly firstSlot: Slot; readonly lastSlot: Slot }
-  /** The receipt of a phase-1 quorum and a sign of life. `beat` numbers them for read and quorum checks. */
+  /** A heartbeat, which also announces a phase-1 quorum. `beat` numbers the heartbeats for read and quorum checks. */
   | {
       readonly type: 'heartbeat';
       readonly ballot: Ballot;
       readonly committed: Slot;
       readonly beat: number;
-      /** The feature level at the sender: whoever does not understand it must stop, however far its own log is. */
+      /** The sender's feature level. A receiver that does not support it must stop, however far its own log is. */
       readonly level: number;
-      /** How long the receiver hears nothing if nothing happens; absent where it hears every heartbeat. */
+      /** The longest gap until the receiver's next heartbeat when idle; absent for the normal interval. */
       readonly pauseMs?: number | undefined;
     }
-  /** `incarnation`: of the state directory that answers. A seat is offered to it, not to what a session remembers. */
+  /**
+   * `incarnation` identifies the answering state directory. A voter seat is offered to this incarnation, not to one
+   * recorded in a session.
+   */
   | {
       readonly type: 'heartbeat-ack';
       readonly ballot: Ballot;
@@ -92,7 +95,10 @@ export type PaxosMessage<Payload> =
       readonly entries: readonly Entry<Payload>[];
       readonly committed: Slot;
     }
-  /** The answer when the entries asked for are compacted: part `offset` of the snapshot that stands for slots up to `slot`. */
+  /**
+   * The reply when the requested entries are compacted: the part at `offsetChars` of the snapshot that covers slots up
+   * to `slot`.
+   */
   | {
       readonly type: 'snapshot-part';
       readonly slot: Slot;
@@ -102,7 +108,10 @@ export type PaxosMessage<Payload> =
       readonly totalChars: number;
       readonly text: string;
     }
-  /** To whoever opens a new epoch: the promise to hear no lower one is on disk, and this is what the sender has. */
+  /**
+   * Sent to the node that opens a new epoch, once the promise to refuse lower epochs is on disk. Carries the sender's
+   * commit index and votes.
+   */
   | {
       readonly type: 'epoch-promise';
       readonly epoch: number;

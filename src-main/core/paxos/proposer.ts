@@ -2,15 +2,18 @@ import { slot, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { entriesPerMessageMax, slotsInFlightMax } from '../machine/limits.ts';
 import type { Instant } from '../machine/time.ts';
 import { compareBallots, sameBallot, type Ballot } from './ballot.ts';
-import { Copies, type SingleCopies } from './copies.ts';
+import { BackupCopies, type SingleCopyRange } from './backup-copies.ts';
 import type { EffectList } from './effects.ts';
 import type { Entry, PaxosMessage, Vote } from './messages.ts';
 import { entriesToRepropose } from './repropose.ts';
 import type { SlotLog } from './slot-log.ts';
-import { ThriftyAccepts } from './thrifty.ts';
-import { mayVote, quorumOf, voterIn, type Voter, type VoterConfig } from './voters.ts';
+import { ThriftyAccepts } from './thrifty-accepts.ts';
+import { isValidVoterSet, quorumOf, findVoter, type Voter, type VoterConfig } from './voters.ts';
 
-type Of<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<PaxosMessage<Payload>, { type: Type }>;
+type MessageOfType<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<
+  PaxosMessage<Payload>,
+  { type: Type }
+>;
 
 interface Preparing<Payload> {
   readonly type: 'preparing';
@@ -18,16 +21,16 @@ interface Preparing<Payload> {
   readonly leave: Ballot | null;
   readonly config: VoterConfig;
   readonly promises: Map<NodeId, { readonly committed: Slot; readonly votes: readonly Vote<Payload>[] }>;
-  /** Voters that promise nothing for now, because they hear a coordinator. */
+  /** Voters that refuse to promise for now because they hear a coordinator. */
   readonly refusedBy: Set<NodeId>;
 }
 
 interface InFlight<Payload> {
   readonly entry: Entry<Payload>;
   readonly proposedAt: Instant;
-  /** When it was last sent to those who do not hold it. */
+  /** When the entry was last sent to the voters that do not hold it. */
   sentAt: Instant;
-  /** Which voters, by index, hold it on disk. */
+  /** Bit mask, by voter index, of the voters that have the entry on disk. */
   heldBy: number;
 }
 
@@ -35,7 +38,7 @@ interface Leading<Payload> {
   readonly type: 'leading';
   readonly ballot: Ballot;
   readonly config: VoterConfig;
-  /** The barrier is behind it: it serves. */
+  /** Whether the barrier is chosen, so that the coordinator serves requests. */
   open: boolean;
   /** A stop-sign is proposed: nothing may follow it in this configuration. */
   closing: boolean;
@@ -45,32 +48,32 @@ interface Leading<Payload> {
   beat: number;
   readonly beatSentAt: Map<number, Instant>;
   readonly ackedBeat: Map<NodeId, number>;
-  /** How far others have the log; kept only where one voter votes alone. */
+  /** The commit index of other machines; tracked only with a sole voter. */
   readonly progress: Map<NodeId, Slot>;
   quorumAt: Instant;
-  /** The commit index that everybody was told, and the one that those were told who wait for it. */
+  /** The commit index last sent to all machines. `lastCommitHurried` is the one last sent early to waiting machines. */
   lastCommitSent: Slot;
   lastCommitHurried: Slot;
-  /** Where one voter votes alone: who else has what it wrote. */
-  readonly copies: Copies | null;
-  /** Where several vote: who gets entries a little later. */
+  /** With a sole voter: tracks the learner that stores a second copy. */
+  readonly copies: BackupCopies | null;
+  /** With several voters: tracks which of them get entries slightly later. */
   readonly thrifty: ThriftyAccepts<Payload>;
 }
 
 type State<Payload> = { readonly type: 'idle' } | Preparing<Payload> | Leading<Payload>;
 
 /** Beats whose sending time is remembered while their answers are awaited. */
-const beatsRemembered = 32;
+const trackedBeatsMax = 32;
 
-/** What a proposer asks of the machine around it. */
-export interface ProposerSurroundings {
-  /** The feature level of the state at `committed`, which every sign of life tells. */
+/** What a proposer needs from the node that embeds it. */
+export interface ProposerContext {
+  /** The feature level of the state at `committed`, which every heartbeat carries. */
   readonly level: () => number;
-  /** Whether somebody at that machine waits for what becomes of entries: it is sent them at once. */
+  /** Whether a client on that machine is waiting for entries, which are then sent to it at once. */
   readonly waits: (now: Instant, node: NodeId) => boolean;
-  /** How long that machine hears nothing if nothing happens; 0 where it hears every sign of life. */
+  /** The longest gap between heartbeats to that machine when idle; 0 for the normal interval. */
   readonly pauseMs: (node: NodeId) => number;
-  /** Sends that machine what it lacks of the log. */
+  /** Sends that machine the chosen entries that it lacks. */
   readonly feed: (node: NodeId) => void;
 }
 
@@ -79,14 +82,14 @@ export class Proposer<Payload> {
   readonly #self: NodeId;
   readonly #log: SlotLog<Payload>;
   readonly #out: EffectList<Payload>;
-  readonly #surroundings: ProposerSurroundings;
+  readonly #context: ProposerContext;
   #state: State<Payload> = { type: 'idle' };
 
-  constructor(self: NodeId, log: SlotLog<Payload>, out: EffectList<Payload>, surroundings: ProposerSurroundings) {
+  constructor(self: NodeId, log: SlotLog<Payload>, out: EffectList<Payload>, context: ProposerContext) {
     this.#self = self;
     this.#log = log;
     this.#out = out;
-    this.#surroundings = surroundings;
+    this.#context = context;
   }
 
   get phase(): State<Payload>['type'] {
@@ -107,7 +110,7 @@ export class Proposer<Payload> {
   }
 
   /** Slots that may still be proposed now. */
-  get room(): number {
+  get freeSlots(): number {
     if (this.#state.type !== 'leading' || !this.#state.open || this.#state.closing) return 0;
     return slotsInFlightMax - this.#state.inFlight.size;
   }
@@ -116,7 +119,7 @@ export class Proposer<Payload> {
     return this.#state.type === 'leading' ? this.#state.inFlight.size : 0;
   }
 
-  /** When a quorum last answered a heartbeat: the time that heartbeat left. */
+  /** The send time of the latest heartbeat that a quorum answered. */
   get quorumAt(): Instant | null {
     return this.#state.type === 'leading' ? this.#state.quorumAt : null;
   }
@@ -125,7 +128,7 @@ export class Proposer<Payload> {
     this.#state = { type: 'idle' };
   }
 
-  /** Phase 1. The caller has put the own promise before this in the list of effects. */
+  /** Phase 1. The caller must have added this node's own promise to the effect list first. */
   prepare(ballot: Ballot, config: VoterConfig, leave: Ballot | null): void {
     this.#state = { type: 'preparing', ballot, leave, config, promises: new Map(), refusedBy: new Set() };
     this.repeatPrepare();
@@ -141,22 +144,22 @@ export class Proposer<Payload> {
     }
   }
 
-  onPromise(from: NodeId, message: Of<Payload, 'promise'>): void {
+  onPromise(from: NodeId, message: MessageOfType<Payload, 'promise'>): void {
     const state = this.#state;
     if (state.type !== 'preparing' || !sameBallot(state.ballot, message.ballot)) return;
-    if (voterIn(state.config, from) === undefined) return;
+    if (findVoter(state.config, from) === undefined) return;
     state.refusedBy.delete(from);
     state.promises.set(from, { committed: message.committed, votes: message.votes });
   }
 
   /**
-   * A voter hears a coordinator and promises nothing for now. Answers whether a quorum is out of reach by that: one
-   * voter whose belief is out of date must not hold up those that would promise.
+   * Records that a voter refused to promise because it hears a coordinator. Returns whether a quorum is now out of
+   * reach: a single voter with stale knowledge must not hold up those that would promise.
    */
   onRefusedByFollower(from: NodeId): boolean {
     const state = this.#state;
     if (state.type !== 'preparing') return false;
-    if (voterIn(state.config, from) !== undefined && !state.promises.has(from)) state.refusedBy.add(from);
+    if (findVoter(state.config, from) !== undefined && !state.promises.has(from)) state.refusedBy.add(from);
     return state.config.voters.length - state.refusedBy.size < quorumOf(state.config);
   }
 
@@ -196,7 +199,7 @@ export class Proposer<Payload> {
       quorumAt: now,
       lastCommitSent: this.#log.committed,
       lastCommitHurried: this.#log.committed,
-      copies: state.config.voters.length === 1 ? new Copies(this.#log.committed) : null,
+      copies: state.config.voters.length === 1 ? new BackupCopies(this.#log.committed) : null,
       thrifty: new ThriftyAccepts(this.#self, state.config),
     };
     this.#state = leading;
@@ -204,7 +207,7 @@ export class Proposer<Payload> {
     this.#propose(now, stopped ? entries : [...entries, { type: 'open', ballot: state.ballot }]);
   }
 
-  /** Proposes payloads in the next slots. The caller respects `room`. */
+  /** Proposes payloads in the next slots. The caller must stay within `freeSlots`. */
   propose(now: Instant, payloads: readonly Payload[]): void {
     this.#propose(
       now,
@@ -219,7 +222,7 @@ export class Proposer<Payload> {
   proposeStopSign(now: Instant, voters: readonly Voter[]): boolean {
     const state = this.#state;
     if (state.type !== 'leading' || !state.open || state.closing || state.inFlight.size > 0) return false;
-    if (!mayVote(voters)) return false;
+    if (!isValidVoterSet(voters)) return false;
     state.closing = true;
     this.#propose(now, [{ type: 'stop-sign', voters }]);
     return true;
@@ -236,7 +239,7 @@ export class Proposer<Payload> {
       });
       state.nextSlot = slot(firstSlot + part.length);
       const skips = this.#mayBeThrifty(state, now);
-      // The own vote travels like any other and counts only once it is on disk.
+      // This node's own vote is sent like any other and counts only once it is on disk.
       for (const { node } of state.config.voters) {
         if (!skips || !state.thrifty.skips(node)) this.#sendAccept(state, node, firstSlot, part);
       }
@@ -248,14 +251,14 @@ export class Proposer<Payload> {
   }
 
   /**
-   * Whether what is proposed now may reach some voters later. What begins or ends a configuration goes to everybody, and
-   * nobody who waits for an answer is skipped. Whoever is not skipped any more is first sent what was held back.
+   * Whether the entries proposed now may reach some voters later. Entries that start or end a configuration go to all
+   * voters, and a voter waiting for a result is never skipped. If skipping stops, the held-back entries are sent first.
    */
   #mayBeThrifty(state: Leading<Payload>, now: Instant): boolean {
     const { config, thrifty } = state;
     const skipped = config.voters.filter(({ node }) => thrifty.skips(node));
     if (skipped.length === 0) return false;
-    if (state.open && !state.closing && !skipped.some(({ node }) => this.#surroundings.waits(now, node))) return true;
+    if (state.open && !state.closing && !skipped.some(({ node }) => this.#context.waits(now, node))) return true;
     this.#sendHeld(state, now);
     return false;
   }
@@ -267,8 +270,8 @@ export class Proposer<Payload> {
     }
   }
 
-  /** Some voters were not sent everything yet. */
-  get holdsBack(): boolean {
+  /** Whether entries are being held back from some voters. */
+  get hasHeldEntries(): boolean {
     return this.#state.type === 'leading' && this.#state.thrifty.heldCount > 0;
   }
 
@@ -283,13 +286,13 @@ export class Proposer<Payload> {
     state.lastCommitSent = committed;
   }
 
-  /** Counts votes. Answers the entries that are now chosen, for slots from `committed` + 1 on, in order. */
-  onAccepted(now: Instant, from: NodeId, message: Of<Payload, 'accepted'>): Entry<Payload>[] {
+  /** Counts votes. Returns the entries that are now chosen, for slots from `committed` + 1 on, in order. */
+  onAccepted(now: Instant, from: NodeId, message: MessageOfType<Payload, 'accepted'>): Entry<Payload>[] {
     const state = this.#state;
     if (state.type !== 'leading' || !sameBallot(state.ballot, message.ballot)) return [];
     const seat = state.config.voters.findIndex((voter) => voter.node === from);
     if (seat < 0) {
-      const kept = state.copies?.noteKept(from, message.firstSlot, message.lastSlot) === true;
+      const kept = state.copies?.recordCopy(from, message.firstSlot, message.lastSlot) === true;
       return kept ? this.#takeChosen(now, state) : [];
     }
     for (let at: number = message.firstSlot; at <= message.lastSlot; at++) {
@@ -299,22 +302,22 @@ export class Proposer<Payload> {
     return this.#takeChosen(now, state);
   }
 
-  /** Entries whose wait for a second copy is over. */
+  /** Returns the entries that are chosen because their wait for a second copy timed out. */
   copiesOverdue(now: Instant): Entry<Payload>[] {
     const state = this.#state;
     if (state.type !== 'leading' || state.copies === null) return [];
     const chosen = this.#takeChosen(now, state);
-    // Whoever was waited for in vain is not waited for again until it answers.
-    if (chosen.length > 0 && state.copies.holder !== null) state.copies.noteLate(state.copies.holder);
+    // A holder that timed out is not waited for again until it answers.
+    if (chosen.length > 0 && state.copies.holder !== null) state.copies.markLate(state.copies.holder);
     return chosen;
   }
 
-  /** A learner refuses copies: it lags, or has promised more. */
+  /** Called when a learner refuses to store copies because it lags or has promised a higher ballot. */
   onCopyRefused(from: NodeId): void {
-    if (this.#state.type === 'leading') this.#state.copies?.noteLate(from);
+    if (this.#state.type === 'leading') this.#state.copies?.markLate(from);
   }
 
-  /** Milliseconds until the next entry need not wait for its copy any more; null when none waits for one. */
+  /** Milliseconds until the next entry stops waiting for its copy; null if no entry is waiting for one. */
   copyWaitLeftMs(now: Instant): number | null {
     const state = this.#state;
     if (state.type !== 'leading' || state.copies === null) return null;
@@ -324,9 +327,9 @@ export class Proposer<Payload> {
     return state.copies.waitLeftMs(now, next, flight.proposedAt);
   }
 
-  /** Entries that only this disk holds, as far as is known; null where several vote, or for none. */
-  get singleCopies(): SingleCopies | null {
-    return this.#state.type === 'leading' ? (this.#state.copies?.single(this.#log.committed) ?? null) : null;
+  /** Entries that only this disk is known to hold; null if there are none, or with several voters. */
+  get singleCopies(): SingleCopyRange | null {
+    return this.#state.type === 'leading' ? (this.#state.copies?.singleCopyRange(this.#log.committed) ?? null) : null;
   }
 
   #takeChosen(now: Instant, state: Leading<Payload>): Entry<Payload>[] {
@@ -341,34 +344,34 @@ export class Proposer<Payload> {
       chosen.push(flight.entry);
       heldBy = flight.heldBy;
     }
-    if (chosen.length > 0) state.thrifty.noteChosen(heldBy);
+    if (chosen.length > 0) state.thrifty.recordRound(heldBy);
     return chosen;
   }
 
   /** An entry was chosen, counted here or learned elsewhere: it is no longer in flight, and it may be this ballot's barrier. */
-  noteChosen(at: Slot, entry: Entry<Payload>): void {
+  onChosen(at: Slot, entry: Entry<Payload>): void {
     const state = this.#state;
     if (state.type === 'leading') state.inFlight.delete(at);
     if (state.type === 'leading' && entry.type === 'open' && sameBallot(entry.ballot, state.ballot)) state.open = true;
   }
 
-  /** A numbered sign of life to everyone given; answers to it show that a quorum still follows. */
+  /** Sends a numbered heartbeat to `to`. The acks show that a quorum still follows this ballot. */
   heartbeat(now: Instant, to: readonly NodeId[]): void {
     const state = this.#state;
     if (state.type !== 'leading') return;
     state.beat += 1;
     state.beatSentAt.set(state.beat, now);
-    state.beatSentAt.delete(state.beat - beatsRemembered);
+    state.beatSentAt.delete(state.beat - trackedBeatsMax);
     state.ackedBeat.set(this.#self, state.beat);
-    this.#noteQuorum(state);
-    state.copies?.choose(
+    this.#updateQuorumTime(state);
+    state.copies?.chooseHolder(
       to.filter((node) => node !== this.#self),
       (node) => state.progress.get(node) ?? null,
     );
     this.#sendHeartbeat(state, now, to);
   }
 
-  /** A heartbeat to the voters alone, for the sake of its answers. Answers its number. */
+  /** Sends a heartbeat to the voters only, to confirm the quorum. Returns its number. */
   confirm(now: Instant): number {
     const state = this.#state;
     if (state.type !== 'leading') return 0;
@@ -379,23 +382,26 @@ export class Proposer<Payload> {
     return state.beat;
   }
 
-  /** Not everybody was told of the commit index yet, and no accept is under way that would carry it. */
-  get hasCommitNews(): boolean {
+  /** Whether some machines have not been told the commit index, and no accept is in flight that would carry it. */
+  get hasUnannouncedCommit(): boolean {
     const state = this.#state;
     return state.type === 'leading' && state.lastCommitSent < this.#log.committed && state.inFlight.size === 0;
   }
 
-  /** Tells `to` of a new commit index; `everybody`: nobody else needs to hear it. Once for those who are told first. */
+  /**
+   * Sends a new commit index to `to`. `everybody` means that no other machine needs it; otherwise this early notice is
+   * sent once per index.
+   */
   announceCommit(now: Instant, to: readonly NodeId[], everybody: boolean): void {
     const state = this.#state;
-    if (state.type !== 'leading' || !this.hasCommitNews) return;
+    if (state.type !== 'leading' || !this.hasUnannouncedCommit) return;
     if (everybody) this.#sendHeartbeat(state, now, to);
     else if (state.lastCommitHurried < this.#log.committed) this.#sendCommit(state, now, to);
     state.lastCommitHurried = this.#log.committed;
   }
 
-  /** Tells these machines how far the log is, whatever is under way. */
-  tellCommit(now: Instant, to: readonly NodeId[]): void {
+  /** Sends the commit index to these machines, even while entries are in flight. */
+  sendCommitIndex(now: Instant, to: readonly NodeId[]): void {
     if (this.#state.type === 'leading') this.#sendCommit(this.#state, now, to);
   }
 
@@ -405,31 +411,31 @@ export class Proposer<Payload> {
   }
 
   #sendCommit(state: Leading<Payload>, now: Instant, to: readonly NodeId[]): void {
-    // Whoever hears of a chosen entry that it was never sent would ask for it.
+    // Send held-back entries first: a voter told of a chosen entry that it never received would request it.
     if (to.some((node) => state.thrifty.skips(node))) this.#sendHeld(state, now);
     const { ballot, beat, config } = state;
     const committed = this.#log.committed;
-    // Where one votes alone, others get copies of what is not chosen yet.
+    // With a sole voter, learners instead get copies of entries before they are chosen.
     const feeds = config.voters.length > 1;
-    const level = this.#surroundings.level();
+    const level = this.#context.level();
     for (const node of to) {
       if (node === this.#self) continue;
-      if (feeds && voterIn(config, node) === undefined) this.#surroundings.feed(node);
-      const pauseMs = this.#surroundings.pauseMs(node) || undefined;
+      if (feeds && findVoter(config, node) === undefined) this.#context.feed(node);
+      const pauseMs = this.#context.pauseMs(node) || undefined;
       this.#out.send(node, { type: 'heartbeat', ballot, committed, beat, level, pauseMs });
     }
   }
 
-  onHeartbeatAck(from: NodeId, message: Of<Payload, 'heartbeat-ack'>): void {
+  onHeartbeatAck(from: NodeId, message: MessageOfType<Payload, 'heartbeat-ack'>): void {
     const state = this.#state;
     if (state.type !== 'leading' || !sameBallot(state.ballot, message.ballot)) return;
     if (message.beat > state.beat) return;
     if (message.seated) state.ackedBeat.set(from, Math.max(message.beat, state.ackedBeat.get(from) ?? 0));
     if (state.copies !== null && from !== this.#self) {
       state.progress.set(from, message.committed);
-      state.copies.noteProgress(message.committed);
+      state.copies.recordProgress(message.committed);
     }
-    if (message.seated) this.#noteQuorum(state);
+    if (message.seated) this.#updateQuorumTime(state);
   }
 
   /** The latest heartbeat that a quorum of voters has answered under this ballot; 0 before the first. */
@@ -440,13 +446,13 @@ export class Proposer<Payload> {
     return acked[quorumOf(state.config) - 1] ?? 0;
   }
 
-  #noteQuorum(state: Leading<Payload>): void {
+  #updateQuorumTime(state: Leading<Payload>): void {
     const beat = this.confirmedBeat;
     const sentAt = state.beatSentAt.get(beat);
     if (sentAt !== undefined && sentAt > state.quorumAt) state.quorumAt = sentAt;
   }
 
-  /** Sends again, to voters that have not answered, what has been in flight since before `before`. Bounded per voter. */
+  /** Resends entries last sent before `before` to the voters that have not accepted them. At most one message per voter. */
   repeatAccepts(now: Instant, before: Instant): void {
     const state = this.#state;
     if (state.type !== 'leading') return;
@@ -468,12 +474,12 @@ export class Proposer<Payload> {
       }
       if (firstSlot !== null) this.#sendAccept(state, node, firstSlot, run);
     });
-    // Voters that are only slow would be slowed further by the same entries at every beat.
+    // Resending the same entries at every heartbeat would slow down voters that are merely slow.
     for (const flight of repeated) flight.sentAt = now;
   }
 
   /** Whether a refusal shows that another ballot has won over this one. */
-  isOutbid(message: Of<Payload, 'refuse'>): boolean {
+  isOutbid(message: MessageOfType<Payload, 'refuse'>): boolean {
     const ballot = this.ballot;
     return (
       ballot !== null &&

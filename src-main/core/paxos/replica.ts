@@ -2,24 +2,33 @@ import { slot, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { assertNever } from '../../../shared/assert.ts';
 import { entriesKeptBehindSnapshot } from '../machine/limits.ts';
 import type { Instant } from '../machine/time.ts';
-import { Acceptor, type AcceptorSelf, type Followed } from './acceptor.ts';
+import { Acceptor, type AcceptorSelf, type FollowedCoordinator } from './acceptor.ts';
 import { compareBallots, sameBallot, type Ballot } from './ballot.ts';
-import type { SingleCopies } from './copies.ts';
+import type { SingleCopyRange } from './backup-copies.ts';
 import { EffectList } from './effects.ts';
 import { EpochChange } from './epoch-change.ts';
-import { Epochs, type SetAside } from './epochs.ts';
-import type { PaxosFact, Snapshot } from './facts.ts';
-import { Following } from './following.ts';
+import { Epochs, type SetAsideEntries } from './epochs.ts';
+import type { PaxosDurableRecord, Snapshot } from './durable-records.ts';
+import { Follower } from './follower.ts';
 import { Learner } from './learner.ts';
-import type { LogChain } from './log-chain.ts';
+import type { LogChain } from './hash-chain.ts';
 import type { PaxosMessage, RefusalReason } from './messages.ts';
-import { OutcomeOfStep, type ReplicaOutcome } from './outcome.ts';
-import { Proposer, type ProposerSurroundings } from './proposer.ts';
-import { advanceOf, durableFactsOf, replay, type Advance, type DurableParts } from './recovery.ts';
-import { SlotLog, type Chosen } from './slot-log.ts';
-import { hasSeat, voterIn, type Voter, type VoterConfig } from './voters.ts';
+import { ReplicaOutcomeBuilder, type ReplicaOutcome } from './replica-outcome.ts';
+import { Proposer, type ProposerContext } from './proposer.ts';
+import {
+  replicaPositionOf,
+  durableRecordsOf,
+  replayJournal,
+  type ReplicaPosition,
+  type DurableParts,
+} from './journal-replay.ts';
+import { SlotLog, type ChosenEntry } from './slot-log.ts';
+import { hasSeat, findVoter, type Voter, type VoterConfig } from './voters.ts';
 
-type Of<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<PaxosMessage<Payload>, { type: Type }>;
+type MessageOfType<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<
+  PaxosMessage<Payload>,
+  { type: Type }
+>;
 
 /**
  * One machine's part in Multi-Paxos: acceptor, learner and, when the election lets it, proposer. Roles keep to
@@ -28,35 +37,31 @@ type Of<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<PaxosMess
 export class Replica<Payload> {
   readonly #self: AcceptorSelf;
   readonly #out = new EffectList<Payload>();
-  readonly #outcome = new OutcomeOfStep<Payload>(this.#out);
+  readonly #outcome = new ReplicaOutcomeBuilder<Payload>(this.#out);
   readonly #log = new SlotLog<Payload>();
   readonly #acceptor: Acceptor<Payload>;
   readonly #learner: Learner<Payload>;
   readonly #proposer: Proposer<Payload>;
   readonly #epochs = new Epochs<Payload>();
-  readonly #change: EpochChange<Payload>;
-  readonly #following: Following<Payload>;
+  readonly #epochChange: EpochChange<Payload>;
+  readonly #follower: Follower<Payload>;
   #highestRound = 0;
 
-  constructor(
-    self: AcceptorSelf,
-    weigh: (payload: Payload) => number,
-    surroundings: Omit<ProposerSurroundings, 'feed'>,
-  ) {
+  constructor(self: AcceptorSelf, weigh: (payload: Payload) => number, context: Omit<ProposerContext, 'feed'>) {
     this.#self = self;
     this.#acceptor = new Acceptor(self, this.#log, this.#out);
     this.#learner = new Learner(this.#log, this.#out, weigh);
     this.#proposer = new Proposer(self.node, this.#log, this.#out, {
-      ...surroundings,
+      ...context,
       feed: (node) => this.#learner.feed(node),
     });
-    this.#change = new EpochChange({
+    this.#epochChange = new EpochChange({
       ...this.#durable,
       self: self.node,
       proposer: this.#proposer,
       out: this.#out,
     });
-    this.#following = new Following({
+    this.#follower = new Follower({
       ...this.#durable,
       self,
       learner: this.#learner,
@@ -64,7 +69,7 @@ export class Replica<Payload> {
       outcome: this.#outcome,
       hasSeat: () => this.hasSeat,
       yieldTo: (ballot) => this.#yieldTo(ballot),
-      noteChosen: (chosen) => this.#noteChosen(chosen),
+      noteChosen: (chosen) => this.#onChosen(chosen),
     });
   }
 
@@ -77,7 +82,7 @@ export class Replica<Payload> {
   get snapshot(): Snapshot | null {
     return this.#log.snapshot;
   }
-  /** Of the log up to `committed`. */
+  /** Hash chain of the log up to `committed`. */
   get chain(): LogChain {
     return this.#log.chain;
   }
@@ -90,19 +95,19 @@ export class Replica<Payload> {
   get ballot(): Ballot | null {
     return this.#proposer.ballot;
   }
-  /** Requests may be proposed here. */
+  /** Whether requests may be proposed on this replica. */
   get serving(): boolean {
     return this.#proposer.open;
   }
-  /** A stop-sign is under way. */
+  /** Whether a stop-sign is in flight. */
   get closing(): boolean {
     return this.#proposer.closing;
   }
-  get room(): number {
-    return this.#proposer.room;
+  get freeSlots(): number {
+    return this.#proposer.freeSlots;
   }
-  /** As the only voter: entries that no other disk is known to hold. */
-  get singleCopies(): SingleCopies | null {
+  /** On a sole voter: the entries that no other disk is known to hold. */
+  get singleCopies(): SingleCopyRange | null {
     return this.#proposer.singleCopies;
   }
   get inFlight(): number {
@@ -119,34 +124,34 @@ export class Replica<Payload> {
     return config !== null && !this.awaitsEpoch && hasSeat(config, this.#self.node, this.#self.incarnation);
   }
 
-  /** Replays what the disk held. Answers the chosen entries after the snapshot, in order. */
-  recover(snapshot: Snapshot | null, facts: readonly PaxosFact<Payload>[]): readonly Chosen<Payload>[] {
-    const { chosen, highestRound } = replay(this.#durable, snapshot, facts);
+  /** Replays the snapshot and journal. Returns the chosen entries after the snapshot, in order. */
+  recover(snapshot: Snapshot | null, records: readonly PaxosDurableRecord<Payload>[]): readonly ChosenEntry<Payload>[] {
+    const { chosen, highestRound } = replayJournal(this.#durable, snapshot, records);
     this.#highestRound = Math.max(this.#highestRound, highestRound);
     return chosen;
   }
 
   /** What the journal must hold beside the snapshot: the promise, the chosen entries after it, the votes above them. */
-  durableFacts(): PaxosFact<Payload>[] {
-    return durableFactsOf(this.#durable);
+  durableRecords(): PaxosDurableRecord<Payload>[] {
+    return durableRecordsOf(this.#durable);
   }
 
   get #durable(): DurableParts<Payload> {
     return { log: this.#log, acceptor: this.#acceptor, epochs: this.#epochs };
   }
 
-  #seeRound(ballot: Ballot): void {
+  #observeRound(ballot: Ballot): void {
     this.#highestRound = Math.max(this.#highestRound, ballot.round);
   }
 
   /**
-   * The election lets this node try: phase 1 with a round above every round it has seen. `leave`: the ballot of the
-   * coordinator that asked for it.
+   * Starts phase 1 with a round above every round seen, when the election permits it. `leave` is the ballot of the
+   * coordinator that handed over, if any.
    */
   tryToLead(now: Instant, extraRounds: number, leave: Ballot | null = null): void {
     const config = this.#log.config;
     if (config === null || !this.hasSeat) return;
-    const seat = voterIn(config, this.#self.node);
+    const seat = findVoter(config, this.#self.node);
     this.#highestRound += 1 + extraRounds;
     const ballot: Ballot = {
       epoch: config.epoch,
@@ -165,7 +170,7 @@ export class Replica<Payload> {
     this.#continueAttempt(now);
   }
 
-  /** Gives up candidacy or coordination. Whatever is in flight may still be chosen by whoever follows. */
+  /** Gives up candidacy or coordination. Entries in flight may still be chosen under the next coordinator. */
   stepDown(): void {
     this.#proposer.stop();
   }
@@ -174,7 +179,7 @@ export class Replica<Payload> {
     this.#proposer.propose(now, payloads);
   }
 
-  /** Ends the configuration in favour of these voters. Answers false while something is in flight. */
+  /** Ends the configuration in favour of these voters. Returns false while entries are in flight. */
   changeVoters(now: Instant, voters: readonly Voter[]): boolean {
     return this.#proposer.proposeStopSign(now, voters);
   }
@@ -194,17 +199,17 @@ export class Replica<Payload> {
     this.#proposer.repeatAccepts(now, repeatBefore);
   }
 
-  /** Asks the voters whether they still follow. Answers the number of the heartbeat that `confirmedBeat` will reach. */
+  /** Asks the voters whether they still follow. Returns the number of the heartbeat that `confirmedBeat` will reach. */
   confirm(now: Instant): number {
     return this.#proposer.confirm(now);
   }
 
-  /** See `Following.answerOwed`. */
-  answerOwed(): void {
-    this.#following.answerOwed();
+  /** See `Follower.flushDeferredAck`. */
+  flushDeferredAck(): void {
+    this.#follower.flushDeferredAck();
   }
 
-  /** Asks a peer for what it may know beyond this log: for when no coordinator says how far the log is. */
+  /** Requests any entries that a peer has beyond this log. Used when no coordinator announces the commit index. */
   pull(now: Instant, peer: NodeId): void {
     this.#learner.pull(now, peer);
   }
@@ -214,22 +219,22 @@ export class Replica<Payload> {
     for (const node of to) this.#learner.push(node);
   }
 
-  get hasCommitNews(): boolean {
-    return this.#proposer.hasCommitNews;
+  get hasUnannouncedCommit(): boolean {
+    return this.#proposer.hasUnannouncedCommit;
   }
 
   announceCommit(now: Instant, to: readonly NodeId[], everybody: boolean): void {
     this.#proposer.announceCommit(now, to, everybody);
   }
 
-  /** See `Proposer.tellCommit`. */
-  tellCommit(now: Instant, to: readonly NodeId[]): void {
-    this.#proposer.tellCommit(now, to);
+  /** See `Proposer.sendCommitIndex`. */
+  sendCommitIndex(now: Instant, to: readonly NodeId[]): void {
+    this.#proposer.sendCommitIndex(now, to);
   }
 
-  /** Some voters were not sent everything yet: a quorum is enough to choose. */
-  get holdsBack(): boolean {
-    return this.#proposer.holdsBack;
+  /** Whether entries are being held back from voters that the quorum does not need. */
+  get hasHeldEntries(): boolean {
+    return this.#proposer.hasHeldEntries;
   }
 
   sendHeld(now: Instant): void {
@@ -245,18 +250,18 @@ export class Replica<Payload> {
     return this.#log.adoptChain(at, chain);
   }
 
-  /** Lets this snapshot of the state at `committed` stand for the log up to there. */
+  /** Replaces the log up to `committed` with this snapshot of the state. */
   compact(snapshot: Snapshot): void {
     this.#log.compact(snapshot, entriesKeptBehindSnapshot);
   }
 
-  /** `followed`: whom the election believes alive as coordinator. */
-  receive(now: Instant, from: NodeId, message: PaxosMessage<Payload>, followed: Followed | null): void {
+  /** `followed` is the coordinator that the election believes alive. */
+  receive(now: Instant, from: NodeId, message: PaxosMessage<Payload>, followed: FollowedCoordinator | null): void {
     switch (message.type) {
       case 'prepare':
-        this.#seeRound(message.ballot);
+        this.#observeRound(message.ballot);
         this.#acceptor.onPrepare(from, message, followed);
-        // Whoever still campaigns in an ended configuration is shown the stop-sign, not only told of it.
+        // A candidate in an ended configuration is sent the stop-sign, not just a refusal.
         if (this.#isEnded(message.ballot)) this.#learner.push(from);
         this.#yieldTo(message.ballot);
         break;
@@ -268,32 +273,32 @@ export class Replica<Payload> {
         this.#onRefuse(now, from, message);
         break;
       case 'accept':
-        this.#seeRound(message.ballot);
-        this.#following.onAccept(now, from, message);
+        this.#observeRound(message.ballot);
+        this.#follower.onAccept(now, from, message);
         break;
       case 'accepted':
         this.#commitAll(this.#proposer.onAccepted(now, from, message));
         break;
       case 'heartbeat':
-        this.#seeRound(message.ballot);
-        this.#following.onHeartbeat(now, from, message);
+        this.#observeRound(message.ballot);
+        this.#follower.onHeartbeat(now, from, message);
         break;
       case 'heartbeat-ack':
         this.#proposer.onHeartbeatAck(from, message);
-        this.#learner.noteProgress(from, message.committed);
+        this.#learner.recordProgress(from, message.committed);
         break;
       case 'learn-request':
         this.#learner.onLearnRequest(from, message);
         break;
       case 'learn-reply':
-        // A coordinator of the epoch that is to end may go on telling what it chose.
+        // Ignore unrequested entries: a coordinator of the epoch being ended may still be sending what it chose.
         if (this.awaitsEpoch && !this.#learner.hasAsked(from)) break;
-        this.#noteChosen(this.#learner.onLearnReply(now, from, message));
+        this.#onChosen(this.#learner.onLearnReply(now, from, message));
         this.#continueAttempt(now);
         this.#continueOpening(now);
         break;
       case 'epoch-promise':
-        this.#epochs.notePromise(from, message.epoch, message);
+        this.#epochs.recordPromise(from, message.epoch, message);
         this.#continueOpening(now);
         break;
       case 'snapshot-request':
@@ -312,7 +317,7 @@ export class Replica<Payload> {
     return config !== null && ballot.epoch === config.epoch && ballot.config < config.id;
   }
 
-  /** A higher ballot was obeyed here: an own attempt or coordination under a lower one is over. */
+  /** Ends this node's candidacy or coordination if it has promised a higher ballot. */
   #yieldTo(ballot: Ballot): void {
     const own = this.#proposer.ballot;
     const promised = this.#acceptor.promised;
@@ -325,9 +330,9 @@ export class Replica<Payload> {
     this.#outcome.attempt = 'lost';
   }
 
-  #onRefuse(now: Instant, from: NodeId, message: Of<Payload, 'refuse'>): void {
-    if (message.promised !== null) this.#seeRound(message.promised);
-    this.#learner.noteAhead(now, from, message.committed);
+  #onRefuse(now: Instant, from: NodeId, message: MessageOfType<Payload, 'refuse'>): void {
+    if (message.promised !== null) this.#observeRound(message.promised);
+    this.#learner.catchUpFrom(now, from, message.committed);
     this.#proposer.onCopyRefused(from);
     if (this.#proposer.phase === 'idle' || message.reason === 'behind' || message.reason === 'not-a-voter') return;
     const current = this.#proposer.ballot;
@@ -340,52 +345,55 @@ export class Replica<Payload> {
     return reason === 'stopped' || (reason === 'coordinator-alive' && this.#proposer.onRefusedByFollower(from));
   }
 
-  #onSnapshotPart(now: Instant, from: NodeId, message: Of<Payload, 'snapshot-part'>): void {
+  #onSnapshotPart(now: Instant, from: NodeId, message: MessageOfType<Payload, 'snapshot-part'>): void {
     const snapshot = this.#learner.onSnapshotPart(now, from, message);
-    if (snapshot === null || !this.#epochs.mayTake(snapshot.config.epoch)) return;
-    this.#change.setTailAside(snapshot.config);
+    if (snapshot === null || !this.#epochs.mayInstallSnapshot(snapshot.config.epoch)) return;
+    this.#epochChange.setTailAside(snapshot.config);
     if (!this.#log.install(snapshot)) return;
     this.#outcome.install(snapshot);
     this.#continueAttempt(now);
     this.#continueOpening(now);
   }
 
-  /** A new epoch was promised here and is not open yet: this machine takes part in nothing of the old one. */
+  /** Whether a new epoch was promised but is not open yet. This machine then takes no part in the old one. */
   get awaitsEpoch(): boolean {
     return this.#epochs.floor > (this.#log.config?.epoch ?? 0);
   }
 
-  get advance(): Advance {
-    return advanceOf(this.#self.incarnation, this.#durable);
+  get advance(): ReplicaPosition {
+    return replicaPositionOf(this.#self.incarnation, this.#durable);
   }
 
-  /** Requests of ended epochs that the present one may not have. */
-  get setAside(): readonly SetAside<Payload>[] {
+  /** Requests of ended epochs that may be missing from the current one. */
+  get setAside(): readonly SetAsideEntries<Payload>[] {
     return this.#epochs.setAside;
   }
 
   forgetAside(): void {
-    this.#change.forgetAside();
+    this.#epochChange.forgetAside();
   }
 
-  /** A person decided on a new epoch: promises, on disk, to hear no lower one, and tells `to` what is here. */
+  /**
+   * A user ordered a new epoch: durably promises to refuse lower ones, and sends this node's commit index and votes to
+   * `to`.
+   */
   promiseEpoch(epoch: number, to: NodeId): boolean {
-    const isPromised = this.#change.promise(epoch, to);
-    if (isPromised) this.#learner.forgetAsking();
+    const isPromised = this.#epochChange.promise(epoch, to);
+    if (isPromised) this.#learner.cancelRequest();
     return isPromised;
   }
 
   /** Opens the epoch promised to this machine as soon as all of `from` have promised it. */
   openEpoch(now: Instant, epoch: number, voters: readonly Voter[], from: ReadonlySet<NodeId>): void {
-    if (this.#change.ask(epoch, voters, from)) this.#continueOpening(now);
+    if (this.#epochChange.requestOpen(epoch, voters, from)) this.#continueOpening(now);
   }
 
   #continueOpening(now: Instant): void {
-    const step = this.#change.advance();
+    const step = this.#epochChange.advance();
     if (step === null) return;
-    if (step.type === 'behind') return this.#learner.noteAhead(now, step.node, step.committed);
+    if (step.type === 'behind') return this.#learner.catchUpFrom(now, step.node, step.committed);
     this.#outcome.opened = step.config;
-    this.#noteChosen(step.entries.map((entry) => this.#log.commit(entry)));
+    this.#onChosen(step.entries.map((entry) => this.#log.commit(entry)));
   }
 
   /** A candidate with a phase-1 quorum first catches up to the highest commit index in it, then leads. */
@@ -399,7 +407,7 @@ export class Replica<Payload> {
     const target = this.#proposer.catchUpTarget();
     if (target === null) return;
     if (target.committed > this.#log.committed) {
-      this.#learner.noteAhead(now, target.node, target.committed);
+      this.#learner.catchUpFrom(now, target.node, target.committed);
       return;
     }
     this.#proposer.lead(now);
@@ -407,36 +415,37 @@ export class Replica<Payload> {
   }
 
   /**
-   * A quorum may choose before the proposer's own vote is on its disk. What the journal then holds at that slot may
-   * be a vote of an older ballot for another value, so `committed` would lie: the entries themselves are recorded.
+   * A quorum may choose before the proposer's own vote is on its disk. The journal may then hold a vote of an older
+   * ballot for another value at that slot, so a `committed` record would be wrong; the entries themselves are recorded
+   * instead.
    */
-  #commitAll(entries: readonly Chosen<Payload>['entry'][]): void {
+  #commitAll(entries: readonly ChosenEntry<Payload>['entry'][]): void {
     if (entries.length === 0) return;
     const ballot = this.#proposer.ballot;
     const firstSlot = slot(this.#log.committed + 1);
     const voted = entries.every((_, index) =>
       sameBallot(this.#log.voteAt(slot(firstSlot + index))?.ballot ?? null, ballot),
     );
-    this.#noteChosen(entries.map((entry) => this.#log.commit(entry)));
+    this.#onChosen(entries.map((entry) => this.#log.commit(entry)));
     this.#out.record(
       voted ? { type: 'committed', slot: this.#log.committed } : { type: 'learned', firstSlot, entries },
     );
   }
 
-  #noteChosen(chosen: readonly Chosen<Payload>[]): void {
+  #onChosen(chosen: readonly ChosenEntry<Payload>[]): void {
     for (const one of chosen) {
       this.#outcome.addChosen(one);
-      this.#proposer.noteChosen(one.slot, one.entry);
+      this.#proposer.onChosen(one.slot, one.entry);
       if (one.entry.type === 'stop-sign') this.#endConfig();
     }
   }
 
-  /** The configuration has ended under this node: its ballots count no more. */
+  /** The configuration has ended, so this node's ballots in it are void. */
   #endConfig(): void {
     if (this.#proposer.phase !== 'idle') this.#lose();
   }
 
-  /** Everything since the last call. */
+  /** Returns and clears the outcome collected since the last call. */
   take(): ReplicaOutcome<Payload> {
     return this.#outcome.take();
   }

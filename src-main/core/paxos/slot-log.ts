@@ -2,13 +2,13 @@ import { assert } from '../../../shared/assert.ts';
 import { slot, type Slot } from '../../../shared/domain/ids.ts';
 import { checkpointsKept, entriesPerCheckpoint } from '../machine/limits.ts';
 import { compareBallots, type Ballot } from './ballot.ts';
-import type { Snapshot } from './facts.ts';
-import { chainAfter, GrowingChain, newChain, type LogChain } from './log-chain.ts';
+import type { Snapshot } from './durable-records.ts';
+import { chainAfter, LogChainBuilder, newChain, type LogChain } from './hash-chain.ts';
 import type { Entry, Vote } from './messages.ts';
 import type { VoterConfig } from './voters.ts';
 
 /** An entry that was chosen, in the order of the log. */
-export interface Chosen<Payload> {
+export interface ChosenEntry<Payload> {
   readonly slot: Slot;
   readonly entry: Entry<Payload>;
 }
@@ -30,9 +30,9 @@ export class SlotLog<Payload> {
   readonly #chosen = new Map<Slot, Entry<Payload>>();
   readonly #votes = new Map<Slot, Vote<Payload>>();
   #highestVote = 0;
-  #chain = new GrowingChain(newChain(slot(0)));
-  /** The chain as it was at the latest slots where states are compared. */
-  readonly #marks = new Map<Slot, LogChain>();
+  #chain = new LogChainBuilder(newChain(slot(0)));
+  /** The hash chain at each of the recent checkpoint slots. */
+  readonly #checkpointChains = new Map<Slot, LogChain>();
 
   get committed(): Slot {
     return this.#committed;
@@ -47,39 +47,40 @@ export class SlotLog<Payload> {
     return this.#snapshot;
   }
 
-  /** Of the entries up to `committed`. */
+  /** Hash chain of the entries up to `committed`. */
   get chain(): LogChain {
-    return this.#chain.now;
+    return this.#chain.current;
   }
 
-  /** The chain at a slot where states are compared; undefined where that is long ago. */
+  /** Returns the hash chain at a checkpoint slot; undefined if it is no longer retained. */
   chainAt(at: Slot): LogChain | undefined {
-    return this.#marks.get(at);
+    return this.#checkpointChains.get(at);
   }
 
   /**
-   * Another machine's chain goes further back than this one, which began with a snapshot that had none, and both agree
-   * on the state at `at`: this log goes on with that one. Answers false where the entries since are not kept.
+   * Adopts another machine's hash chain if it has an earlier origin than the local one, which started at a snapshot
+   * without a chain. Both machines must agree on the state at `at`. Returns false if the entries since `at` are not
+   * retained.
    */
   adoptChain(at: Slot, chain: LogChain): boolean {
     const own = this.chain;
     const goesBack = chain.version === own.version && chain.origin < own.origin;
     if (!goesBack || at > this.#committed || at + 1 < this.#firstKept) return false;
-    this.#chain = new GrowingChain(chain);
-    this.#mark(at);
-    for (let next = slot(at + 1); next <= this.#committed; next = slot(next + 1)) this.#link(next);
+    this.#chain = new LogChainBuilder(chain);
+    this.#saveCheckpointChain(at);
+    for (let next = slot(at + 1); next <= this.#committed; next = slot(next + 1)) this.#extendChain(next);
     return true;
   }
 
-  #link(at: Slot): void {
+  #extendChain(at: Slot): void {
     this.#chain.add(at, this.#chosen.get(at));
-    this.#mark(at);
+    this.#saveCheckpointChain(at);
   }
 
-  #mark(at: Slot): void {
+  #saveCheckpointChain(at: Slot): void {
     if (at % entriesPerCheckpoint !== 0) return;
-    this.#marks.set(at, this.chain);
-    this.#marks.delete(slot(at - checkpointsKept * entriesPerCheckpoint));
+    this.#checkpointChains.set(at, this.chain);
+    this.#checkpointChains.delete(slot(at - checkpointsKept * entriesPerCheckpoint));
   }
 
   get firstKept(): Slot {
@@ -120,19 +121,19 @@ export class SlotLog<Payload> {
     this.#highestVote = Math.max(this.#highestVote, at);
   }
 
-  /** Replays a vote. A compacted journal may begin with later votes than those that follow, so older ones are passed over. */
+  /** Replays a vote. A compacted journal may start with later votes than those that follow, so older ones are skipped. */
   restoreVote(at: Slot, ballot: Ballot, entry: Entry<Payload>): void {
     const known = this.#votes.get(at);
     if (known === undefined || compareBallots(known.ballot, ballot) <= 0) this.vote(at, ballot, entry);
   }
 
   /** Appends the entry chosen for the slot after `committed`. A stop-sign starts the next configuration there. */
-  commit(entry: Entry<Payload>): Chosen<Payload> {
+  commit(entry: Entry<Payload>): ChosenEntry<Payload> {
     const at = slot(this.#committed + 1);
     this.#chosen.set(at, entry);
     this.#votes.delete(at);
     this.#committed = at;
-    this.#link(at);
+    this.#extendChain(at);
     if (entry.type === 'stop-sign') this.#beginConfig(at, entry.voters);
     return { slot: at, entry };
   }
@@ -157,8 +158,8 @@ export class SlotLog<Payload> {
     this.#snapshot = snapshot;
     this.#config = snapshot.config;
     this.#committed = snapshot.slot;
-    this.#chain = new GrowingChain(chainAfter(snapshot));
-    this.#marks.clear();
+    this.#chain = new LogChainBuilder(chainAfter(snapshot));
+    this.#checkpointChains.clear();
     this.#firstKept = slot(snapshot.slot + 1);
     this.#chosen.clear();
     for (const [at, vote] of this.#votes) {
@@ -167,18 +168,18 @@ export class SlotLog<Payload> {
     return true;
   }
 
-  /** Goes on in a new epoch, far behind everything that was ever chosen; the next snapshot covers all before it. */
+  /** Continues in a new epoch, at a slot far beyond any that was chosen. The next snapshot covers everything before it. */
   beginEpoch(config: VoterConfig): void {
     this.#config = config;
     this.#committed = slot(config.firstSlot - 1);
     this.#firstKept = config.firstSlot;
     this.#chosen.clear();
-    this.#marks.clear();
+    this.#checkpointChains.clear();
     this.#votes.clear();
     this.#highestVote = 0;
   }
 
-  /** What this replica has behind a slot: chosen entries that are still kept, then votes, in order. */
+  /** Returns this replica's entries after a slot, in order: retained chosen entries, then votes. */
   entriesAfter(last: Slot): Entry<Payload>[] {
     const found: Entry<Payload>[] = [];
     for (let at = Math.max(last + 1, this.#firstKept); at <= Math.max(this.#committed, this.#highestVote); at++) {
@@ -188,7 +189,10 @@ export class SlotLog<Payload> {
     return found;
   }
 
-  /** Lets a snapshot of this replica's own state at `committed` stand for the log, keeping some entries for laggards. */
+  /**
+   * Replaces the log with a snapshot of this replica's state at `committed`, retaining `keepBehind` entries for lagging
+   * peers.
+   */
   compact(snapshot: Snapshot, keepBehind: number): void {
     assert(snapshot.slot === this.#committed, 'a snapshot must be of the state at the commit index');
     this.#snapshot = snapshot;

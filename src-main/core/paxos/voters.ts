@@ -10,7 +10,7 @@ export interface Voter {
   readonly rank: number;
 }
 
-/** Where an epoch that was ended by a forced new quorum stopped counting. */
+/** The last valid slot of an epoch that was ended by a forced new quorum. */
 export interface EpochCut {
   readonly epoch: number;
   readonly lastSlot: Slot;
@@ -30,13 +30,13 @@ export interface VoterConfig {
 export const voterCounts: readonly number[] = [1, 3, 5];
 
 /** Whether a configuration may have these voters: an allowed number of them, and each machine once. */
-export const mayVote = (voters: readonly Voter[]): boolean =>
+export const isValidVoterSet = (voters: readonly Voter[]): boolean =>
   voterCounts.includes(voters.length) && new Set(voters.map(({ node }) => node)).size === voters.length;
 
 export const quorumOf = (config: VoterConfig): number => majority(config.voters.length);
 
-export const voterIn = (config: VoterConfig, node: NodeId): Voter | undefined =>
+export const findVoter = (config: VoterConfig, node: NodeId): Voter | undefined =>
   config.voters.find((voter) => voter.node === node);
 
 export const hasSeat = (config: VoterConfig, node: NodeId, incarnation: string): boolean =>
-  voterIn(config, node)?.incarnation === incarnation;
+  findVoter(config, node)?.incarnation === incarnation;

@@ -1,29 +1,32 @@
 import type { FencingToken, NodeId, QueueName, SessionId, Slot } from '../../../shared/domain/ids.ts';
-import type { QueueMessage, Taker } from './records.ts';
+import type { QueueMessage, QueueConsumer } from './records.ts';
 
 export interface NewMessage extends Pick<QueueMessage, 'body' | 'large' | 'priority' | 'key' | 'retries'> {
-  /** Nobody gets it before. */
+  /** The message is not delivered before this delay has passed. */
   readonly delayMs: number;
 }
 
-/** What came of a message: `done`, or `back` for one that nobody has looked at, or a failure with its reason. */
+/** The result of processing a message: `done`, `back` for one returned unprocessed, or a failure with its reason. */
 export type MessageOutcome =
   { readonly type: 'done' } | { readonly type: 'back' } | { readonly type: 'failed'; readonly reason: string };
 
 export type QueueCommand =
-  /** The first message makes the queue. */
+  /** The first message creates the queue. */
   | {
       readonly type: 'messages-put';
       readonly queue: QueueName;
       readonly by: NodeId;
       readonly messages: readonly NewMessage[];
     }
-  /** The next message, now or when there is one. Asked again by whoever has one: the same. */
-  | ({ readonly type: 'message-wanted'; readonly queue: QueueName } & Taker)
-  /** Up to `most` messages that are ready, all at once: the program has them as `claimedAs` says. */
-  | ({ readonly type: 'messages-claimed'; readonly queue: QueueName; readonly most: number } & Taker)
-  /** Waits no more; gives back what it has. */
-  | ({ readonly type: 'message-unwanted'; readonly queue: QueueName } & Taker)
+  /**
+   * Requests the next message, now or once there is one. A consumer that already holds a message gets the same one
+   * again.
+   */
+  | ({ readonly type: 'message-wanted'; readonly queue: QueueName } & QueueConsumer)
+  /** Takes up to `most` ready messages at once, each under the owner name that `claimOwnerName` gives. */
+  | ({ readonly type: 'messages-claimed'; readonly queue: QueueName; readonly most: number } & QueueConsumer)
+  /** Stops waiting, and returns any message that the consumer holds. */
+  | ({ readonly type: 'message-unwanted'; readonly queue: QueueName } & QueueConsumer)
   | {
       readonly type: 'message-settled';
       readonly queue: QueueName;
@@ -32,11 +35,11 @@ export type QueueCommand =
       readonly token: FencingToken;
       readonly outcome: MessageOutcome;
     }
-  /** Takes messages away that nobody has: of the failed ones, or all. */
+  /** Deletes messages that no consumer holds: only the failed ones, or all. */
   | { readonly type: 'queue-purged'; readonly queue: QueueName; readonly failedOnly: boolean; readonly by: string }
-  /** Gives failed messages another turn; null: all of them. */
+  /** Requeues failed messages; null `messages` means all of them. */
   | { readonly type: 'messages-retried'; readonly queue: QueueName; readonly messages: readonly number[] | null }
-  /** The coordinator's clock says that those which rest since this slot, for so long, have rested enough. */
+  /** The delay of the messages delayed at slot `since` for `delayMs` has elapsed on the coordinator's clock. */
   | {
       readonly type: 'rest-ended';
       readonly queue: QueueName;

@@ -10,11 +10,11 @@ import {
 } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { NewMessage } from './commands.ts';
-import { Queue, type QueueMoment } from './queue.ts';
-import type { QueueSnapshot, SessionLoss, Taker } from './records.ts';
+import { Queue, type QueueLogPosition } from './queue.ts';
+import type { QueueSnapshot, SessionLoss, QueueConsumer } from './records.ts';
 
-/** Messages that rest together in one queue. */
-export interface Rest {
+/** A group of messages in one queue that share a delay. */
+export interface QueueDelay {
   readonly queue: QueueName;
   readonly since: Slot;
   readonly delayMs: number;
@@ -28,17 +28,17 @@ export class QueueTable {
     return this.#queues.get(name) ?? null;
   }
 
-  /** UTF-8 bytes of all that every machine keeps. */
+  /** UTF-8 bytes of all messages held in the replicated state. */
   get bytes(): number {
     return [...this.#queues.values()].reduce((sum, queue) => sum + queue.bytes, 0);
   }
 
-  /** By name. */
+  /** Returns all queues, sorted by name. */
   list(): readonly Queue[] {
     return [...this.#queues.values()].sort((left, right) => compareText(left.name, right.name));
   }
 
-  /** The queue, made if it is new. Null when there are too many. */
+  /** Returns the queue, creating it if needed; null if there are too many queues. */
   open(name: QueueName): Queue | null {
     const known = this.get(name);
     if (known !== null || this.#queues.size >= queuesMax) return known;
@@ -47,20 +47,20 @@ export class QueueTable {
     return queue;
   }
 
-  forget(name: QueueName): void {
+  remove(name: QueueName): void {
     this.#queues.delete(name);
   }
 
-  /** Null where it neither waited nor had a message. */
-  leave(name: QueueName, taker: Taker): Queue | null {
+  /** Returns null if the consumer was neither waiting nor holding a message. */
+  leave(name: QueueName, taker: QueueConsumer): Queue | null {
     const queue = this.get(name);
     if (queue?.leave(taker) !== true) return null;
-    if (queue.isUnused) this.forget(name);
+    if (queue.isUnused) this.remove(name);
     return queue;
   }
 
-  /** Why these cannot be put now, or null. */
-  problemOf(messages: readonly NewMessage[]): Failure | null {
+  /** Returns the reason why these messages cannot be added now, or null. */
+  checkPut(messages: readonly NewMessage[]): Failure | null {
     const sizes = messages.map(({ body, key }) => utf8Bytes(body) + utf8Bytes(key));
     const longest = Math.max(0, ...sizes);
     if (longest > queueMessageBytesMax)
@@ -80,27 +80,27 @@ export class QueueTable {
       .failure;
   }
 
-  /** Queues in which something changed. */
+  /** Returns the queues that changed. */
   endSession(
     session: SessionId,
     loss: SessionLoss,
-    moment: QueueMoment,
+    moment: QueueLogPosition,
     stays: (owner: string) => boolean,
   ): readonly Queue[] {
     const changed = this.list().filter((queue) => queue.endSession(session, loss, moment, stays));
-    for (const queue of changed) if (queue.isUnused) this.forget(queue.name);
+    for (const queue of changed) if (queue.isUnused) this.remove(queue.name);
     return changed;
   }
 
-  /** Under which the stores of machines keep messages. */
+  /** The tickets under which machines retain the blobs of large messages. */
   tickets(): ReadonlySet<string> {
     const tickets = new Set<string>();
-    for (const queue of this.#queues.values()) queue.noteTickets(tickets);
+    for (const queue of this.#queues.values()) queue.collectTickets(tickets);
     return tickets;
   }
 
-  rests(): readonly Rest[] {
-    return [...this.#queues.values()].flatMap(({ name, rests }) => rests.map((rest) => ({ queue: name, ...rest })));
+  delays(): readonly QueueDelay[] {
+    return [...this.#queues.values()].flatMap(({ name, delays }) => delays.map((rest) => ({ queue: name, ...rest })));
   }
 
   toSnapshot(): readonly QueueSnapshot[] {

@@ -2,42 +2,52 @@ import { fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, NodeId, QueueName, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { MessageOutcome, NewMessage } from './commands.ts';
-import { claimedAs, machineLostReason } from './records.ts';
-import type { MessagePlace, QueueMessage, QueueSnapshot, SessionLoss, Taken, Taker } from './records.ts';
-import { Turns } from './turns.ts';
+import { claimOwnerName, machineLostReason } from './records.ts';
+import type {
+  QueueMessageState,
+  QueueMessage,
+  QueueSnapshot,
+  SessionLoss,
+  QueueDelivery,
+  QueueConsumer,
+} from './records.ts';
+import { ReadyMessageHeap } from './ready-message-heap.ts';
 
-export interface QueueMoment {
+export interface QueueLogPosition {
   readonly slot: Slot;
   readonly at: WallTime;
 }
 
-/** Keys of messages that are done are remembered for so many more. */
+/** Number of completed messages whose keys are retained for de-duplication. */
 const doneKeysMax = 1_000;
-const firstRestMs = 1_000;
-const longestRestMs = 300_000;
+const firstBackoffMs = 1_000;
+const backoffMaxMs = 300_000;
 
-/** Messages, by id, whose text is kept as one for snapshots. */
+/** Number of consecutive message ids whose serialised text is cached as one block for snapshots. */
 export const messagesPerBlock = 256;
 const blockOf = (id: number): number => Math.floor(id / messagesPerBlock);
 
-/** After a failure a message rests, each time for twice as long. */
-const restMs = (tries: number): number => Math.min(longestRestMs, firstRestMs * 2 ** Math.min(20, tries - 1));
-const restKey = (since: Slot, delayMs: number): string => `${since}/${delayMs}`;
-const takerKey = ({ session, owner }: Taker): string => `${session} ${owner}`;
-const isSame = (left: Taker, right: Taker): boolean => takerKey(left) === takerKey(right);
+/** The retry delay after a failure, which doubles with each try. */
+const backoffMs = (tries: number): number => Math.min(backoffMaxMs, firstBackoffMs * 2 ** Math.min(20, tries - 1));
+const delayKey = (since: Slot, delayMs: number): string => `${since}/${delayMs}`;
+const consumerKey = ({ session, owner }: QueueConsumer): string => `${session} ${owner}`;
+const isSameConsumer = (left: QueueConsumer, right: QueueConsumer): boolean => consumerKey(left) === consumerKey(right);
 const bytesOf = ({ body, key }: Pick<QueueMessage, 'body' | 'key'>): number => utf8Bytes(body) + utf8Bytes(key);
 
-/** Messages and the programs that take them, one each at a time. Everything follows from the entries applied to it. */
+/**
+ * A queue's messages and its consumers, each of which holds one message at a time. The state depends only on the
+ * applied log entries.
+ */
 export class Queue {
   readonly name: QueueName;
   readonly #messages = new Map<number, QueueMessage>();
-  /** What snapshots say of each block of messages; null since something changed there. */
+  /** Cached snapshot text of each block of messages; null if the block has changed. */
   readonly blocks = new Map<number, string | null>();
-  readonly #ready = new Turns();
-  readonly #resting = new Map<string, { readonly since: Slot; readonly delayMs: number; readonly ids: Set<number> }>();
-  /** By program. */
+  readonly #ready = new ReadyMessageHeap();
+  readonly #delayed = new Map<string, { readonly since: Slot; readonly delayMs: number; readonly ids: Set<number> }>();
+  /** The id of the message that each consumer holds. */
   readonly #taken = new Map<string, number>();
-  #takers: Taker[] = [];
+  #waiters: QueueConsumer[] = [];
   readonly #keys = new Set<string>();
   #doneKeys: string[] = [];
   readonly #counts = { ready: 0, taken: 0, resting: 0, failed: 0 };
@@ -50,12 +60,12 @@ export class Queue {
     this.name = name;
   }
 
-  /** By id: a message keeps its place in the map. */
+  /** In id order: an updated message keeps its position in the map. */
   get messages(): Iterable<QueueMessage> {
     return this.#messages.values();
   }
 
-  /** Of the message that comes next. */
+  /** The id that the next added message will get. */
   get nextId(): number {
     return this.#nextId;
   }
@@ -64,48 +74,48 @@ export class Queue {
     return this.#messages.size;
   }
 
-  /** How many messages are where. */
-  get counts(): Readonly<Record<MessagePlace['type'], number>> {
+  /** Number of messages in each state. */
+  get counts(): Readonly<Record<QueueMessageState['type'], number>> {
     return this.#counts;
   }
 
-  get takers(): readonly Taker[] {
-    return this.#takers;
+  get takers(): readonly QueueConsumer[] {
+    return this.#waiters;
   }
 
-  /** UTF-8 bytes of all that every machine keeps of it. */
+  /** UTF-8 bytes of this queue's messages in the replicated state. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Of messages that lie in the stores of some. */
+  /** Bytes of the messages that are stored as blobs. */
   get largeBytes(): number {
     return this.#largeBytes;
   }
 
-  /** Adds those under which machines keep messages. */
-  noteTickets(tickets: Set<string>): void {
+  /** Adds the retention tickets of this queue's large messages to `tickets`. */
+  collectTickets(tickets: Set<string>): void {
     if (this.#largeBytes === 0) return;
     let last = '';
     for (const { large } of this.#messages.values()) {
-      // Those that came together have the same.
+      // Messages that were put together share a ticket.
       if (large === undefined || large.ticket === last) continue;
       last = large.ticket;
       tickets.add(last);
     }
   }
 
-  /** How many were done since it was made. */
+  /** Messages completed since the queue was created. */
   get done(): number {
     return this.#done;
   }
 
-  /** Nothing would be lost if it were forgotten but the keys of what is done. */
+  /** Whether removing the queue would lose only the keys of completed messages. */
   get isIdle(): boolean {
-    return this.#messages.size === 0 && this.#takers.length === 0;
+    return this.#messages.size === 0 && this.#waiters.length === 0;
   }
 
-  /** Somebody waited for messages that never came, perhaps under a name that was mistyped. */
+  /** Whether the queue is idle and never had a message, for example because a consumer mistyped its name. */
   get isUnused(): boolean {
     return this.isIdle && this.#nextId === 1;
   }
@@ -118,36 +128,36 @@ export class Queue {
     return this.#keys.has(key);
   }
 
-  get rests(): readonly { readonly since: Slot; readonly delayMs: number }[] {
-    return [...this.#resting.values()];
+  get delays(): readonly { readonly since: Slot; readonly delayMs: number }[] {
+    return [...this.#delayed.values()];
   }
 
-  put({ delayMs, ...given }: NewMessage, by: NodeId, { slot, at }: QueueMoment): void {
-    const place: MessagePlace = delayMs > 0 ? { type: 'resting', since: slot, delayMs } : { type: 'ready' };
+  put({ delayMs, ...given }: NewMessage, by: NodeId, { slot, at }: QueueLogPosition): void {
+    const place: QueueMessageState = delayMs > 0 ? { type: 'resting', since: slot, delayMs } : { type: 'ready' };
     if (given.key !== '') this.#keys.add(given.key);
-    this.#weigh(given, 1);
-    this.#hold({ ...given, id: this.#nextId++, by, at, tries: 0, reason: '', place });
+    this.#adjustBytes(given, 1);
+    this.#store({ ...given, id: this.#nextId++, by, at, tries: 0, reason: '', place });
   }
 
-  isAwaitedBy(taker: Taker): boolean {
-    return this.#takers.some((waiting) => isSame(waiting, taker));
+  isAwaitedBy(consumer: QueueConsumer): boolean {
+    return this.#waiters.some((waiting) => isSameConsumer(waiting, consumer));
   }
 
-  want(taker: Taker): void {
-    if (this.#heldBy(taker) === null && !this.isAwaitedBy(taker)) this.#takers.push(taker);
+  addWaiter(consumer: QueueConsumer): void {
+    if (this.#heldBy(consumer) === null && !this.isAwaitedBy(consumer)) this.#waiters.push(consumer);
   }
 
-  /** Answers whether it waited or had a message. */
-  leave(taker: Taker): boolean {
-    const before = this.#takers.length;
-    this.#takers = this.#takers.filter((waiting) => !isSame(waiting, taker));
-    const held = this.#heldBy(taker);
+  /** Removes a consumer. Returns whether it was waiting or holding a message. */
+  leave(consumer: QueueConsumer): boolean {
+    const before = this.#waiters.length;
+    this.#waiters = this.#waiters.filter((waiting) => !isSameConsumer(waiting, consumer));
+    const held = this.#heldBy(consumer);
     if (held !== null) this.#move({ ...held, tries: held.tries - 1 }, { type: 'ready' });
-    return held !== null || this.#takers.length < before;
+    return held !== null || this.#waiters.length < before;
   }
 
-  /** False for whoever no longer has the message. */
-  settle(id: number, by: SessionId, token: FencingToken, outcome: MessageOutcome, moment: QueueMoment): boolean {
+  /** Returns false if the caller no longer holds the message. */
+  settle(id: number, by: SessionId, token: FencingToken, outcome: MessageOutcome, moment: QueueLogPosition): boolean {
     const message = this.get(id);
     if (message?.place.type !== 'taken' || message.place.session !== by || message.place.token !== token) return false;
     if (outcome.type === 'done') {
@@ -157,41 +167,46 @@ export class Queue {
     } else if (outcome.type === 'back') {
       this.#move({ ...message, tries: message.tries - 1 }, { type: 'ready' });
     } else {
-      this.#fail(message, outcome.reason, restMs(message.tries), moment);
+      this.#fail(message, outcome.reason, backoffMs(message.tries), moment);
     }
     return true;
   }
 
-  /** Answers how many it got. */
-  claim({ session, owner }: Taker, most: number, moment: QueueMoment): number {
+  /** Returns the number of messages claimed. */
+  claim({ session, owner }: QueueConsumer, most: number, moment: QueueLogPosition): number {
     for (let count = 0; count < most; count++) {
       const message = this.#nextReady();
       if (message === null) return count;
-      this.#give(message, { session, owner: claimedAs(owner, count) }, moment);
+      this.#deliverTo(message, { session, owner: claimOwnerName(owner, count) }, moment);
     }
     return most;
   }
 
-  /** Under another name the message of a program is no longer its own. False where it has none. */
-  rename(taker: Taker, owner: string): boolean {
-    const held = this.#heldBy(taker);
+  /** Transfers a consumer's message to another owner name. Returns false if the consumer holds none. */
+  rename(consumer: QueueConsumer, owner: string): boolean {
+    const held = this.#heldBy(consumer);
     if (held?.place.type !== 'taken') return false;
     this.#move(held, { ...held.place, owner });
     return true;
   }
 
-  /** Releases the messages that the session's takers hold, except those whose owner `stays`. */
-  endSession(session: SessionId, loss: SessionLoss, moment: QueueMoment, stays: (owner: string) => boolean): boolean {
-    const before = this.#takers.length;
-    this.#takers = this.#takers.filter((taker) => taker.session !== session);
+  /** Releases the messages that the session's consumers hold, except those whose owner `stays`. */
+  endSession(
+    session: SessionId,
+    loss: SessionLoss,
+    moment: QueueLogPosition,
+    stays: (owner: string) => boolean,
+  ): boolean {
+    const before = this.#waiters.length;
+    this.#waiters = this.#waiters.filter((consumer) => consumer.session !== session);
     const lost = [...this.#taken.values()].flatMap((id) => this.get(id) ?? []);
     const own = lost.filter(({ place }) => place.type === 'taken' && place.session === session && !stays(place.owner));
     for (const message of own) this.#lose(message, loss, moment);
-    return own.length > 0 || this.#takers.length < before;
+    return own.length > 0 || this.#waiters.length < before;
   }
 
-  endRest(since: Slot, delayMs: number): boolean {
-    const rest = this.#resting.get(restKey(since, delayMs));
+  endDelay(since: Slot, delayMs: number): boolean {
+    const rest = this.#delayed.get(delayKey(since, delayMs));
     for (const id of rest?.ids ?? []) {
       const message = this.get(id);
       if (message !== null) this.#move(message, { type: 'ready' });
@@ -199,7 +214,7 @@ export class Queue {
     return rest !== undefined;
   }
 
-  /** Answers how many. Those that a program has stay. */
+  /** Returns the number of messages deleted. Messages that a consumer holds are kept. */
   purge(failedOnly: boolean): number {
     const gone = [...this.messages].filter(({ place }) =>
       failedOnly ? place.type === 'failed' : place.type !== 'taken',
@@ -219,23 +234,23 @@ export class Queue {
     return failed.length;
   }
 
-  /** Gives what is ready to those that wait, in turn. */
-  deliver(moment: QueueMoment): readonly Taken[] {
-    const given: Taken[] = [];
-    while (this.#takers.length > 0) {
+  /** Delivers ready messages to the waiting consumers, in order. */
+  deliver(moment: QueueLogPosition): readonly QueueDelivery[] {
+    const given: QueueDelivery[] = [];
+    while (this.#waiters.length > 0) {
       const message = this.#nextReady();
-      const taker = message === null ? undefined : this.#takers.shift();
-      if (message === null || taker === undefined) break;
-      given.push(this.#give(message, taker, moment));
+      const consumer = message === null ? undefined : this.#waiters.shift();
+      if (message === null || consumer === undefined) break;
+      given.push(this.#deliverTo(message, consumer, moment));
     }
     return given;
   }
 
-  /** The message that this program has; it is told again whoever asks again. */
-  heldBy(taker: Taker): Taken | null {
-    const held = this.#heldBy(taker);
+  /** The message that this consumer holds, which a repeated request returns again. */
+  heldBy(consumer: QueueConsumer): QueueDelivery | null {
+    const held = this.#heldBy(consumer);
     if (held?.place.type !== 'taken') return null;
-    return { ...taker, queue: this.name, message: held.id, token: held.place.token };
+    return { ...consumer, queue: this.name, message: held.id, token: held.place.token };
   }
 
   toSnapshot(): QueueSnapshot {
@@ -243,7 +258,7 @@ export class Queue {
       name: this.name,
       nextId: this.#nextId,
       messages: [...this.messages],
-      takers: this.#takers,
+      takers: this.#waiters,
       doneKeys: this.#doneKeys,
       done: this.#done,
     };
@@ -252,28 +267,28 @@ export class Queue {
   static restore({ name, nextId, messages, takers, doneKeys, done }: QueueSnapshot): Queue {
     const queue = new Queue(name);
     queue.#nextId = nextId;
-    queue.#takers = [...takers];
+    queue.#waiters = [...takers];
     queue.#doneKeys = [...doneKeys];
     queue.#done = done;
     for (const message of messages) {
-      queue.#hold(message);
-      queue.#weigh(message, 1);
+      queue.#store(message);
+      queue.#adjustBytes(message, 1);
     }
     for (const key of [...doneKeys, ...messages.map((message) => message.key)]) if (key !== '') queue.#keys.add(key);
     return queue;
   }
 
-  #give(message: QueueMessage, taker: Taker, { slot, at }: QueueMoment): Taken {
+  #deliverTo(message: QueueMessage, consumer: QueueConsumer, { slot, at }: QueueLogPosition): QueueDelivery {
     const token = fencingToken(slot);
-    this.#move({ ...message, tries: message.tries + 1 }, { type: 'taken', ...taker, token, at });
-    return { ...taker, queue: this.name, message: message.id, token };
+    this.#move({ ...message, tries: message.tries + 1 }, { type: 'taken', ...consumer, token, at });
+    return { ...consumer, queue: this.name, message: message.id, token };
   }
 
-  #heldBy(taker: Taker): QueueMessage | null {
-    return this.get(this.#taken.get(takerKey(taker)) ?? 0);
+  #heldBy(consumer: QueueConsumer): QueueMessage | null {
+    return this.get(this.#taken.get(consumerKey(consumer)) ?? 0);
   }
 
-  /** Those that were taken away are still among the turns. */
+  /** Skips ids of purged messages, which remain in the ready heap. */
   #nextReady(): QueueMessage | null {
     for (let id = this.#ready.take(); id !== null; id = this.#ready.take()) {
       const message = this.get(id);
@@ -282,61 +297,61 @@ export class Queue {
     return null;
   }
 
-  #lose(message: QueueMessage, loss: SessionLoss, moment: QueueMoment): void {
+  #lose(message: QueueMessage, loss: SessionLoss, moment: QueueLogPosition): void {
     const { tries, reason } = message;
     if (loss === 'closed') return this.#move({ ...message, tries: tries - 1 }, { type: 'ready' });
-    const delayMs = loss === 'legacy' ? 0 : restMs(tries);
+    const delayMs = loss === 'legacy' ? 0 : backoffMs(tries);
     if (loss === 'expired' && (tries === 1 || reason !== machineLostReason))
       this.#move({ ...message, reason: machineLostReason }, { type: 'resting', since: moment.slot, delayMs });
     else this.#fail(message, machineLostReason, delayMs, moment);
   }
 
-  #fail(message: QueueMessage, reason: string, delayMs: number, { slot, at }: QueueMoment): void {
+  #fail(message: QueueMessage, reason: string, delayMs: number, { slot, at }: QueueLogPosition): void {
     const isOver = message.tries > message.retries;
-    const rest: MessagePlace = delayMs === 0 ? { type: 'ready' } : { type: 'resting', since: slot, delayMs };
+    const rest: QueueMessageState = delayMs === 0 ? { type: 'ready' } : { type: 'resting', since: slot, delayMs };
     this.#move({ ...message, reason }, isOver ? { type: 'failed', at } : rest);
   }
 
-  #move(message: QueueMessage, place: MessagePlace): void {
-    this.#letGo(message);
-    this.#hold({ ...message, place });
+  #move(message: QueueMessage, place: QueueMessageState): void {
+    this.#untrack(message);
+    this.#store({ ...message, place });
   }
 
-  #hold(message: QueueMessage): void {
+  #store(message: QueueMessage): void {
     const { id, priority, place } = message;
     this.#messages.set(id, message);
     this.blocks.set(blockOf(id), null);
     this.#counts[place.type] += 1;
     if (place.type === 'ready') this.#ready.add(id, priority);
-    else if (place.type === 'taken') this.#taken.set(takerKey(place), id);
+    else if (place.type === 'taken') this.#taken.set(consumerKey(place), id);
     else if (place.type === 'resting') {
-      const key = restKey(place.since, place.delayMs);
-      const rest = this.#resting.get(key) ?? { since: place.since, delayMs: place.delayMs, ids: new Set<number>() };
+      const key = delayKey(place.since, place.delayMs);
+      const rest = this.#delayed.get(key) ?? { since: place.since, delayMs: place.delayMs, ids: new Set<number>() };
       rest.ids.add(id);
-      this.#resting.set(key, rest);
+      this.#delayed.set(key, rest);
     }
   }
 
-  /** Undoes what `#hold` notes beside the message itself. */
-  #letGo({ id, place }: QueueMessage): void {
+  /** Reverts the counts and indexes that `#store` updated. */
+  #untrack({ id, place }: QueueMessage): void {
     this.#counts[place.type] -= 1;
-    if (place.type === 'taken') this.#taken.delete(takerKey(place));
+    if (place.type === 'taken') this.#taken.delete(consumerKey(place));
     if (place.type !== 'resting') return;
-    const key = restKey(place.since, place.delayMs);
-    const rest = this.#resting.get(key);
+    const key = delayKey(place.since, place.delayMs);
+    const rest = this.#delayed.get(key);
     rest?.ids.delete(id);
-    if (rest?.ids.size === 0) this.#resting.delete(key);
+    if (rest?.ids.size === 0) this.#delayed.delete(key);
   }
 
   #remove(message: QueueMessage): void {
-    this.#letGo(message);
+    this.#untrack(message);
     this.#messages.delete(message.id);
     this.blocks.set(blockOf(message.id), null);
-    this.#weigh(message, -1);
+    this.#adjustBytes(message, -1);
     if (this.#messages.size === 0) this.#ready.clear();
   }
 
-  #weigh(message: Pick<QueueMessage, 'body' | 'key' | 'large'>, sign: 1 | -1): void {
+  #adjustBytes(message: Pick<QueueMessage, 'body' | 'key' | 'large'>, sign: 1 | -1): void {
     this.#bytes += sign * bytesOf(message);
     this.#largeBytes += sign * (message.large?.bytes ?? 0);
   }

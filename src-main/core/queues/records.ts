@@ -8,10 +8,10 @@ import type {
   WallTime,
 } from '../../../shared/domain/ids.ts';
 
-/** Where a message is. What is done is gone. */
-export type MessagePlace =
+/** The state of a message. Completed messages are deleted. */
+export type QueueMessageState =
   | { readonly type: 'ready' }
-  /** With a program, until it says what came of it or the session of its machine ends. A report needs the token. */
+  /** Held by a consumer until it reports an outcome or its machine's session ends. The report must carry the token. */
   | {
       readonly type: 'taken';
       readonly session: SessionId;
@@ -19,47 +19,47 @@ export type MessagePlace =
       readonly token: FencingToken;
       readonly at: WallTime;
     }
-  /** From slot `since` on for so long. */
+  /** Delayed for `delayMs`, starting at slot `since`. */
   | { readonly type: 'resting'; readonly since: Slot; readonly delayMs: number }
-  /** Tried too often: it waits for a person. */
+  /** Out of retries; stays until a user retries or purges it. */
   | { readonly type: 'failed'; readonly at: WallTime };
 
-/** The bytes of a message that the log does not hold, because they are many or no text: machines have them in their stores. */
+/** The body of a message that is too large for the log or not text, and is stored as a blob on some machines. */
 export interface LargeBody {
   readonly hash: ContentHash;
   readonly bytes: number;
-  /** Where they begin in the content, where other messages lie in it, too. Understood from feature level 25 on. */
+  /** Offset of the body in a blob shared with other messages. Supported from feature level 25 on. */
   readonly from?: number | undefined;
-  /** Under which those machines promise to keep them, unique to one content that was put. */
+  /** The ticket under which those machines retain the blob; unique to one stored blob. */
   readonly ticket: string;
-  /** Who put it, and who else has promised. */
+  /** The machines that store the blob: the producer and the others that promised to retain it. */
   readonly at: readonly NodeId[];
 }
 
 export interface QueueMessage {
   /** Counts from 1 in its queue. */
   readonly id: number;
-  /** Of a large one its first line. */
+  /** For a large message, only its first line. */
   readonly body: string;
-  /** Absent where `body` is all of it. Understood from feature level 13 on. */
+  /** Absent if `body` is the whole message. Supported from feature level 13 on. */
   readonly large?: LargeBody | undefined;
-  /** The higher one goes first. */
+  /** Higher priorities are delivered first. */
   readonly priority: number;
-  /** Another message with the same key is not put a second time; empty: none. */
+  /** De-duplication key: a second message with the same key is dropped. Empty for none. */
   readonly key: string;
   /** Further tries after a failure. */
   readonly retries: number;
   readonly by: NodeId;
   readonly at: WallTime;
   readonly tries: number;
-  /** Why the last try came to nothing. */
+  /** Why the last try failed. */
   readonly reason: string;
-  readonly place: MessagePlace;
+  readonly place: QueueMessageState;
 }
 
-/** Reasons of tries that ended without a report from the taker. */
+/** Reasons for tries that ended without a report from the consumer. */
 export const machineLostReason = 'The machine that had it was lost.';
-export const takerDiedReason = 'The program that had it ended without finishing it.';
+export const consumerDiedReason = 'The program that had it ended without finishing it.';
 
 /**
  * What the end of a session means for the messages it holds:
@@ -70,29 +70,29 @@ export const takerDiedReason = 'The program that had it ended without finishing 
  */
 export type SessionLoss = 'closed' | 'replaced' | 'expired' | 'legacy';
 
-/** A program that waits for its next message. */
-export interface Taker {
+/** A client that waits for or holds a message. */
+export interface QueueConsumer {
   readonly session: SessionId;
   readonly owner: string;
 }
 
-/** The name under which a program has the message number `nth`, from 0, of those it claimed as `owner`. */
-export const claimedAs = (owner: string, nth: number): string => `${owner}.${nth}`;
+/** The owner name under which a consumer holds the `nth` message (from 0) of those it claimed as `owner`. */
+export const claimOwnerName = (owner: string, nth: number): string => `${owner}.${nth}`;
 
 export interface QueueSnapshot {
   readonly name: QueueName;
   readonly nextId: number;
-  /** By id. */
+  /** Sorted by id. */
   readonly messages: readonly QueueMessage[];
-  /** In the order of their turns. */
-  readonly takers: readonly Taker[];
-  /** Of messages that are done, the latest last: they are still doubles. */
+  /** The waiting consumers, in delivery order. */
+  readonly takers: readonly QueueConsumer[];
+  /** Keys of completed messages, oldest first, which still count as duplicates. */
   readonly doneKeys: readonly string[];
   readonly done: number;
 }
 
-/** A program has its next message. */
-export interface Taken extends Taker {
+/** A message delivered to a consumer. */
+export interface QueueDelivery extends QueueConsumer {
   readonly queue: QueueName;
   readonly message: number;
   readonly token: FencingToken;

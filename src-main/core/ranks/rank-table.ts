@@ -1,7 +1,7 @@
 import { compareText, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import { membersMax } from '../machine/limits.ts';
 
-/** What an owner may ask of a machine: to coordinate whenever it can, or not unless nobody else is there. */
+/** An owner's role preference for a machine: coordinate whenever possible, or only if no other machine can. */
 export const rankPins = ['home-base', 'never', 'none'] as const;
 export type RankPin = (typeof rankPins)[number];
 
@@ -9,11 +9,11 @@ export type RankPin = (typeof rankPins)[number];
 export const topBand = 4;
 const middleBand = 2;
 
-/** Ranks of neighbouring bands are this far apart; the middle band is the rank that seats begin with. */
+/** Rank distance between neighbouring bands. The middle band is the initial rank of a voter. */
 export const rankPerBand = 50;
 
 /** A machine moves by one band at most, and then not again for this long. */
-export const bandMovePauseMs = 24 * 3_600_000;
+export const bandMoveCooldownMs = 24 * 3_600_000;
 
 export interface RankMove {
   readonly node: NodeId;
@@ -22,17 +22,17 @@ export interface RankMove {
 
 export interface RankRecord {
   readonly node: NodeId;
-  /** From evidence. */
+  /** Derived from observed uptime. */
   readonly band: number;
-  /** What the owner asks for; it comes before the evidence. */
+  /** The owner's preference, which overrides `band`. */
   readonly pin: RankPin;
-  /** When the band last moved, by the clock of who proposed it. */
+  /** When the band last moved, by the proposer's clock. */
   readonly movedAt: WallTime | null;
 }
 
 /**
- * How much each machine is wanted as coordinator. It is replicated, not a machine's own word, and changes slowly: a
- * rank that changed between two messages of an election could make two machines each believe they outrank the other.
+ * Each machine's priority as coordinator. Ranks are replicated rather than self-reported, and change slowly: a rank
+ * that changed between two messages of an election could make two machines each believe they outrank the other.
  */
 export class RankTable {
   readonly #records = new Map<NodeId, RankRecord>();
@@ -51,7 +51,7 @@ export class RankTable {
     return this.#records.get(node)?.pin ?? 'none';
   }
 
-  /** Null for a machine that nothing was decided about. */
+  /** Returns null for a machine without a rank record. */
   rankOf(node: NodeId): number | null {
     const record = this.#records.get(node);
     if (record === undefined) return null;
@@ -59,16 +59,16 @@ export class RankTable {
     return rankPerBand * (record.pin === 'home-base' ? topBand : record.band);
   }
 
-  /** Whether the band may move so at this time. */
+  /** Whether the move is allowed at this time. */
   mayMove({ node, band }: RankMove, at: WallTime): boolean {
     const known = this.#records.get(node);
-    if (!Number.isInteger(band) || band < 0 || band > topBand || !this.#hasRoomFor(node)) return false;
+    if (!Number.isInteger(band) || band < 0 || band > topBand || !this.#canStore(node)) return false;
     const movedAt = known?.movedAt ?? null;
-    const rested = movedAt === null || Math.abs(at - movedAt) >= bandMovePauseMs;
-    return rested && Math.abs(band - this.bandOf(node)) === 1;
+    const isCooldownOver = movedAt === null || Math.abs(at - movedAt) >= bandMoveCooldownMs;
+    return isCooldownOver && Math.abs(band - this.bandOf(node)) === 1;
   }
 
-  /** Moves those that may move. Answers which did. */
+  /** Applies the allowed moves and returns them. */
   move(moves: readonly RankMove[], at: WallTime): readonly RankMove[] {
     const moved: RankMove[] = [];
     for (const move of moves) {
@@ -79,15 +79,15 @@ export class RankTable {
     return moved;
   }
 
-  /** False when no more machines can be remembered. */
+  /** Returns false if the table is full. */
   pin(node: NodeId, pin: RankPin): boolean {
-    if (!this.#hasRoomFor(node)) return false;
+    if (!this.#canStore(node)) return false;
     const movedAt = this.#records.get(node)?.movedAt ?? null;
     this.#set({ node, band: this.bandOf(node), pin, movedAt });
     return true;
   }
 
-  #hasRoomFor(node: NodeId): boolean {
+  #canStore(node: NodeId): boolean {
     return this.#records.has(node) || this.#records.size < membersMax;
   }
 
@@ -107,8 +107,8 @@ export class RankTable {
   }
 }
 
-/** Voters with the rank that the log gives them; their seat's own where it gives none. */
-export const ranked = <Seat extends { readonly node: NodeId; readonly rank: number }>(
+/** Returns the voters with their ranks from the log. A voter without a rank record keeps its configured rank. */
+export const withLoggedRanks = <Seat extends { readonly node: NodeId; readonly rank: number }>(
   seats: readonly Seat[],
   ranks: RankTable,
 ): readonly Seat[] => seats.map((seat) => ({ ...seat, rank: ranks.rankOf(seat.node) ?? seat.rank }));

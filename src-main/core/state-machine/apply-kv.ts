@@ -1,10 +1,10 @@
 import type { KvCommand } from '../kv/commands.ts';
 import type { KvChange } from '../kv/records.ts';
-import { applied, refused } from './applied.ts';
-import type { Applied, ApplyContext } from './applied.ts';
+import { applied, refused } from './apply-result.ts';
+import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import type { StateEvent } from './events.ts';
 
-export function transact({ state, slot, at }: ApplyContext, command: KvCommand): Applied {
+export function transact({ state, slot, at }: ApplyContext, command: KvCommand): ApplyResult {
   const outcome = state.kv.transact(
     command,
     { slot, at },

@@ -1,9 +1,9 @@
 import type { LevelCommand } from '../levels/commands.ts';
-import { doneWith, refused } from './applied.ts';
-import type { Applied, ApplyContext } from './applied.ts';
+import { doneWith, refused } from './apply-result.ts';
+import type { ApplyResult, ApplyContext } from './apply-result.ts';
 
-/** What was logged before this entry wins: a machine may have opened a session with an older program meanwhile. */
-export function raiseLevel({ state }: ApplyContext, { level }: LevelCommand): Applied {
+/** Checks the sessions again, because a machine with an older version may have opened one since the raise was proposed. */
+export function raiseLevel({ state }: ApplyContext, { level }: LevelCommand): ApplyResult {
   const raised = state.levels.raise(
     level,
     state.sessions.list().map(({ node }) => node),

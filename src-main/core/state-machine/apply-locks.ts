@@ -2,83 +2,89 @@ import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { wishProblem } from '../locks/lock-rules.ts';
+import { validateLockRequest } from '../locks/lock-rules.ts';
 import type { LockChange } from '../locks/records.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { lockDelayDefaultMs, reasonCharsMax } from '../machine/limits.ts';
 import { attemptOwner, isAttemptOwner } from '../tasks/job.ts';
-import { applied, doneWith, lockEvents, refused } from './applied.ts';
-import type { Applied, ApplyContext } from './applied.ts';
+import { applied, doneWith, lockEvents, refused } from './apply-result.ts';
+import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 
 const lockNameCharsMax = 200;
 const hasControlCharacter = (text: string): boolean => [...text].some((sign) => sign < ' ' || sign === '\u007f');
 
-/** Locks hang on sessions: one that has ended neither takes nor gives back. */
-const whileAlive =
-  <Asked extends { readonly session: SessionId }>(
-    act: (context: ApplyContext, command: Asked, node: NodeId) => Applied,
+/** Wraps a lock command so that it is refused if its session has ended. */
+const withLiveSession =
+  <SessionCommand extends { readonly session: SessionId }>(
+    act: (context: ApplyContext, command: SessionCommand, node: NodeId) => ApplyResult,
   ) =>
-  (context: ApplyContext, command: Asked): Applied => {
+  (context: ApplyContext, command: SessionCommand): ApplyResult => {
     const session = context.state.sessions.get(command.session);
     return session === null ? refused(sessionNotAlive(command.session).failure) : act(context, command, session.node);
   };
 
-export const requestLock = whileAlive<CommandOf<'lock-requested'>>((context, command, node) => {
+export const requestLock = withLiveSession<CommandOf<'lock-requested'>>((context, command, node) => {
   const wishes = [{ name: command.name, mode: { type: 'exclusive' } }] as const;
   return request(context, node, { ...command, wishes, delayMs: lockDelayDefaultMs, keeps: false });
 });
 
-export const requestLocks = whileAlive<CommandOf<'locks-requested'>>((context, command, node) =>
+export const requestLocks = withLiveSession<CommandOf<'locks-requested'>>((context, command, node) =>
   request(context, node, command),
 );
 
-export const abandonLock = whileAlive<CommandOf<'lock-abandoned'>>(({ state, slot, at }, { name, session, owner }) =>
-  doneWith(lockEvents(state.locks.abandon(name, session, owner, { slot, at }))),
+export const abandonLock = withLiveSession<CommandOf<'lock-abandoned'>>(
+  ({ state, slot, at }, { name, session, owner }) =>
+    doneWith(lockEvents(state.locks.abandon(name, session, owner, { slot, at }))),
 );
 
-export const releaseLock = whileAlive<CommandOf<'lock-released'>>(({ state, slot, at }, { name, session, token }) =>
-  answered(state.locks.release(name, session, token, { slot, at })),
+export const releaseLock = withLiveSession<CommandOf<'lock-released'>>(
+  ({ state, slot, at }, { name, session, token }) =>
+    toApplyResult(state.locks.release(name, session, token, { slot, at })),
 );
 
-export const releaseLocks = whileAlive<CommandOf<'locks-released'>>(({ state, slot, at }, command, node) => {
+export const releaseLocks = withLiveSession<CommandOf<'locks-released'>>(({ state, slot, at }, command, node) => {
   const { session, owner, names, token } = command;
-  return answered(state.locks.releaseAll(names, { session, node, owner }, token, { slot, at }));
+  return toApplyResult(state.locks.releaseAll(names, { session, node, owner }, token, { slot, at }));
 });
 
-export const downgradeLock = whileAlive<CommandOf<'lock-downgraded'>>(({ state, slot, at }, command) =>
-  answered(state.locks.downgrade(command.name, command, command.token, { slot, at })),
+export const downgradeLock = withLiveSession<CommandOf<'lock-downgraded'>>(({ state, slot, at }, command) =>
+  toApplyResult(state.locks.downgrade(command.name, command, command.token, { slot, at })),
 );
 
 export function forceReleaseLock(
   { state, slot, at }: ApplyContext,
   command: CommandOf<'lock-force-released'>,
-): Applied {
+): ApplyResult {
   const remark = `by ${command.by}: ${command.reason}`.slice(0, reasonCharsMax);
-  return answered(state.locks.forceRelease(command.name, command.expectedToken, remark, { slot, at }));
+  return toApplyResult(state.locks.forceRelease(command.name, command.expectedToken, remark, { slot, at }));
 }
 
-const answered = (changes: Result<readonly LockChange[]>): Applied =>
+const toApplyResult = (changes: Result<readonly LockChange[]>): ApplyResult =>
   changes.ok ? doneWith(lockEvents(changes.value)) : refused(changes.failure);
 
 export function endLockDelay(
   { state, slot, at }: ApplyContext,
   { name, since }: CommandOf<'lock-delay-ended'>,
-): Applied {
+): ApplyResult {
   const ended = state.locks.endDelay(name, since, { slot, at });
   if (!ended.ok) return refused(ended.failure);
   return doneWith([{ type: 'lock-delay-ended', name, since }, ...lockEvents(ended.value)]);
 }
 
-function request(context: ApplyContext, node: NodeId, asked: Omit<CommandOf<'locks-requested'>, 'type'>): Applied {
+function request(
+  context: ApplyContext,
+  node: NodeId,
+  command: Omit<CommandOf<'locks-requested'>, 'type'>,
+): ApplyResult {
   const { state, slot, at } = context;
-  const { session, owner, label, wishes, wait, delayMs, keeps, ticketed = false } = asked;
+  const { session, owner, label, wishes, wait, delayMs, keeps, ticketed = false } = command;
   const problem =
-    wishProblem(wishes, delayMs) ??
+    validateLockRequest(wishes, delayMs) ??
     wishes.map(({ name }) => checkName(name)).find((each) => each !== null) ??
     checkText(owner, 'owner') ??
     checkText(label, 'label') ??
-    checkOwner(context, asked);
+    checkOwner(context, command);
   if (problem !== null) return refused(problem);
   const claim = { session, node, owner, label };
   const answer = state.locks.requestAll({ claim, wishes, wait, delayMs, keeps, ticketed }, { slot, at });
@@ -89,7 +95,7 @@ function request(context: ApplyContext, node: NodeId, asked: Omit<CommandOf<'loc
     : applied({ type: 'lock-granted', token: value.token }, lockEvents(value.changes));
 }
 
-/** An attempt that is over must not take a lock: nothing would end it before its session does. */
+/** An ended attempt must not take a lock, because nothing would release it before its session ends. */
 function checkOwner(
   { state }: ApplyContext,
   { session, owner }: { session: SessionId; owner: string },
@@ -97,7 +103,7 @@ function checkOwner(
   if (!isAttemptOwner(owner)) return null;
   const match = /^attempt:(\d{1,15})\.(\d{1,15})#(\d{1,15})$/.exec(owner) ?? [];
   const [job, index, attempt] = [jobId(Number(match[1])), Number(match[2]), Number(match[3])];
-  // The text must be the very one that ends with the attempt: `attempt:01.0#1` would outlive it.
+  // Require the canonical owner name: a lock owned by `attempt:01.0#1` would outlive the attempt.
   if (owner === attemptOwner(job, index, attempt) && state.tasks.isLive(session, job, index, attempt)) return null;
   return fail(
     'precondition-failed',

@@ -2,19 +2,22 @@ import { fail } from '../../../shared/domain/failure.ts';
 import type { QueueName } from '../../../shared/domain/ids.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { queuesMax, reasonCharsMax, takersPerQueueMax } from '../machine/limits.ts';
-import type { Queue, QueueMoment } from '../queues/queue.ts';
-import { applied, doneWith, refused } from './applied.ts';
-import type { Applied, ApplyContext } from './applied.ts';
+import type { Queue, QueueLogPosition } from '../queues/queue.ts';
+import { applied, doneWith, refused } from './apply-result.ts';
+import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
-import { prepareFilled } from './queue-texts.ts';
+import { precomputeFilledBlocks } from './serialize-queues.ts';
 
-export function putMessages(context: ApplyContext, { queue: name, by, messages }: CommandOf<'messages-put'>): Applied {
+export function putMessages(
+  context: ApplyContext,
+  { queue: name, by, messages }: CommandOf<'messages-put'>,
+): ApplyResult {
   const { queues } = context.state;
-  const problem = queues.problemOf(messages);
+  const problem = queues.checkPut(messages);
   if (problem !== null) return refused(problem);
   const queue = queues.open(name);
-  if (queue === null) return refused(tooMany);
+  if (queue === null) return refused(tooManyQueues);
   const { nextId } = queue;
   let count = 0;
   for (const message of messages) {
@@ -22,11 +25,11 @@ export function putMessages(context: ApplyContext, { queue: name, by, messages }
     queue.put(message, by, context);
     count += 1;
   }
-  prepareFilled(queue, nextId);
+  precomputeFilledBlocks(queue, nextId);
   return applied({ type: 'messages-changed', count }, queueEvents(context, [queue]));
 }
 
-const tooMany = fail(
+const tooManyQueues = fail(
   'limit-reached',
   `this swarm has ${queuesMax} queues`,
   'Purge one that nobody needs: an empty queue goes.',
@@ -35,21 +38,21 @@ const tooMany = fail(
 export function wantMessage(
   context: ApplyContext,
   { queue: name, session, owner }: CommandOf<'message-wanted'>,
-): Applied {
-  const taker = { session, owner };
+): ApplyResult {
+  const consumer = { session, owner };
   const { sessions, queues } = context.state;
   if (sessions.get(session) === null) return refused(sessionNotAlive(session).failure);
   const queue = queues.open(name);
-  if (queue === null) return refused(tooMany);
-  const held = queue.heldBy(taker);
+  if (queue === null) return refused(tooManyQueues);
+  const held = queue.heldBy(consumer);
   if (held !== null) return doneWith([{ type: 'message-taken', ...held }]);
-  if (queue.takers.length >= takersPerQueueMax && !queue.isAwaitedBy(taker))
+  if (queue.takers.length >= takersPerQueueMax && !queue.isAwaitedBy(consumer))
     return refused(fail('limit-reached', `${takersPerQueueMax} programs wait for messages of ${name}`).failure);
-  queue.want(taker);
+  queue.addWaiter(consumer);
   return doneWith(queueEvents(context, [queue]));
 }
 
-export function claimMessages(context: ApplyContext, command: CommandOf<'messages-claimed'>): Applied {
+export function claimMessages(context: ApplyContext, command: CommandOf<'messages-claimed'>): ApplyResult {
   const { sessions, queues } = context.state;
   if (sessions.get(command.session) === null) return refused(sessionNotAlive(command.session).failure);
   const queue = queues.get(command.queue);
@@ -61,17 +64,19 @@ export function claimMessages(context: ApplyContext, command: CommandOf<'message
 export function leaveQueue(
   context: ApplyContext,
   { queue: name, session, owner }: CommandOf<'message-unwanted'>,
-): Applied {
+): ApplyResult {
   const queue = context.state.queues.leave(name, { session, owner });
   return doneWith(queue === null ? [] : queueEvents(context, [queue]));
 }
 
-/** Accepts one word on each time that a message was taken: the token says whether it is the latest. */
-export function settleMessage(context: ApplyContext, command: CommandOf<'message-settled'>): Applied {
+/** Accepts one outcome per delivery of a message. The token shows whether it is for the latest delivery. */
+export function settleMessage(context: ApplyContext, command: CommandOf<'message-settled'>): ApplyResult {
   const { queue: name, session, message, token, outcome } = command;
   const queue = context.state.queues.get(name);
-  const said = outcome.type === 'failed' ? { ...outcome, reason: outcome.reason.slice(0, reasonCharsMax) } : outcome;
-  if (queue?.settle(message, session, token, said, context) === true) return doneWith(queueEvents(context, [queue]));
+  const boundedOutcome =
+    outcome.type === 'failed' ? { ...outcome, reason: outcome.reason.slice(0, reasonCharsMax) } : outcome;
+  if (queue?.settle(message, session, token, boundedOutcome, context) === true)
+    return doneWith(queueEvents(context, [queue]));
   return refused(
     fail(
       'precondition-failed',
@@ -81,19 +86,19 @@ export function settleMessage(context: ApplyContext, command: CommandOf<'message
   );
 }
 
-export function purgeQueue(context: ApplyContext, { queue: name, failedOnly }: CommandOf<'queue-purged'>): Applied {
+export function purgeQueue(context: ApplyContext, { queue: name, failedOnly }: CommandOf<'queue-purged'>): ApplyResult {
   const { queues } = context.state;
   const queue = queues.get(name);
   if (queue === null) return refused(noQueue(name));
   const count = queue.purge(failedOnly);
-  if (!failedOnly && queue.isIdle) queues.forget(name);
+  if (!failedOnly && queue.isIdle) queues.remove(name);
   return applied({ type: 'messages-changed', count }, queueEvents(context, [queue]));
 }
 
 export function retryMessages(
   context: ApplyContext,
   { queue: name, messages }: CommandOf<'messages-retried'>,
-): Applied {
+): ApplyResult {
   const queue = context.state.queues.get(name);
   if (queue === null) return refused(noQueue(name));
   const count = queue.retry(messages);
@@ -103,13 +108,16 @@ export function retryMessages(
 const noQueue = (name: QueueName) =>
   fail('not-found', `there is no queue ${name}`, 'See what there is: skein queue list').failure;
 
-export function endRest(context: ApplyContext, { queue: name, since, delayMs }: CommandOf<'rest-ended'>): Applied {
+export function endMessageDelay(
+  context: ApplyContext,
+  { queue: name, since, delayMs }: CommandOf<'rest-ended'>,
+): ApplyResult {
   const queue = context.state.queues.get(name);
-  return doneWith(queue?.endRest(since, delayMs) === true ? queueEvents(context, [queue]) : []);
+  return doneWith(queue?.endDelay(since, delayMs) === true ? queueEvents(context, [queue]) : []);
 }
 
-/** What changed is ready for whoever waits: each of them is told of its message. */
-export const queueEvents = (moment: QueueMoment, queues: readonly Queue[]): readonly StateEvent[] =>
+/** Delivers ready messages of the changed queues to waiting consumers, and returns the resulting events. */
+export const queueEvents = (moment: QueueLogPosition, queues: readonly Queue[]): readonly StateEvent[] =>
   queues.flatMap((queue): StateEvent[] => [
     ...queue.deliver(moment).map((taken): StateEvent => ({ type: 'message-taken', ...taken })),
     { type: 'queue-changed', queue: queue.name },

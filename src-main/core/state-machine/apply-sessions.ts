@@ -5,27 +5,27 @@ import type { Session } from '../locks/sessions.ts';
 import type { SessionEnd } from '../tasks/task-table.ts';
 import { kvEvents } from './apply-kv.ts';
 import { queueEvents } from './apply-queues.ts';
-import { doneWith, endedEvents, lockEvents, refused } from './applied.ts';
-import type { Applied, ApplyContext } from './applied.ts';
+import { doneWith, endedEvents, lockEvents, refused } from './apply-result.ts';
+import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import type { Capacity, CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
-import { isWithTask } from './job-messages.ts';
-import { sortedText } from './sorted-text.ts';
-import { rulesOf } from './state.ts';
+import { isHeldByOpenTask } from './job-messages.ts';
+import { toCanonicalJson } from './canonical-json.ts';
+import { taskRulesOf } from './state.ts';
 
-export function openSession(context: ApplyContext, command: CommandOf<'session-opened'>): Applied {
+export function openSession(context: ApplyContext, command: CommandOf<'session-opened'>): ApplyResult {
   const { sessions, levels } = context.state;
   const { session: id, node, name, ttlMs, capacity, program } = command;
   if (sessions.get(id)?.node === node) return doneWith();
   const supports = program?.supports ?? lowestLevel;
-  // It was on its way when the level was raised; whoever sent it stops when it hears of that.
+  // The request was in flight when the level was raised. Its sender stops once it learns the new level.
   if (supports < levels.level) return refused(tooOldFor(levels.level, name, supports));
   const opened = sessions.open({ id, node, name, ttlMs, renewal: 0, openedAt: context.at, capacity });
   if (!opened.ok) return refused(opened.failure);
-  levels.note(node, name, program, (other) => sessions.ofNode(other) !== null);
-  context.state.tasks.forgetLack(node);
-  // Its owner may have changed the policy while it was unreachable.
-  if (rulesOf(context.state).isResilient) context.state.tasks.forgetRejections(node);
+  levels.record(node, name, program, (other) => sessions.ofNode(other) !== null);
+  context.state.tasks.forgetMissingExecutables(node);
+  // The machine's owner may have changed its policy while it was unreachable.
+  if (taskRulesOf(context.state).isResilient) context.state.tasks.forgetRejections(node);
   const ended = opened.value === null ? [] : endSession(context, opened.value, 'replaced');
   return doneWith([...ended, { type: 'session-opened', session: id, node }]);
 }
@@ -37,27 +37,30 @@ const tooOldFor = (level: number, name: string, supports: number): Failure =>
     'Update Skein on that machine.',
   ).failure;
 
-export function renewSession({ state }: ApplyContext, command: CommandOf<'session-renewed'>): Applied {
+export function renewSession({ state }: ApplyContext, command: CommandOf<'session-renewed'>): ApplyResult {
   const renewed = state.sessions.renew(command.session, command.renewal);
   return renewed.ok ? doneWith() : refused(renewed.failure);
 }
 
-/** Only by one step: a forced new quorum may have lost entries before this one, and the places with them. */
-export function renewSessions({ state }: ApplyContext, { renewals }: CommandOf<'sessions-renewed'>): Applied {
-  state.sessions.list().forEach(({ id, renewal }, place) => {
-    if (renewals[place] === renewal + 1) state.sessions.renew(id, renewal + 1);
+/**
+ * Renews a session only by exactly one step, because a forced new quorum may have lost earlier entries and shifted the
+ * positions.
+ */
+export function renewSessions({ state }: ApplyContext, { renewals }: CommandOf<'sessions-renewed'>): ApplyResult {
+  state.sessions.list().forEach(({ id, renewal }, position) => {
+    if (renewals[position] === renewal + 1) state.sessions.renew(id, renewal + 1);
   });
   return doneWith();
 }
 
-export function closeSession(context: ApplyContext, command: CommandOf<'session-closed'>): Applied {
+export function closeSession(context: ApplyContext, command: CommandOf<'session-closed'>): ApplyResult {
   const ended = context.state.sessions.end(command.session);
   if (ended === null) return refused(sessionNotAlive(command.session).failure);
   return doneWith(endSession(context, ended, 'closed'));
 }
 
 /** A renewal that was logged before this entry wins: then the session was alive after all (invariant L4). */
-export function expireSession(context: ApplyContext, command: CommandOf<'session-expired'>): Applied {
+export function expireSession(context: ApplyContext, command: CommandOf<'session-expired'>): ApplyResult {
   const { sessions } = context.state;
   const session = sessions.get(command.session);
   if (session === null) return refused(sessionNotAlive(command.session).failure);
@@ -69,7 +72,7 @@ export function expireSession(context: ApplyContext, command: CommandOf<'session
   return doneWith(endSession(context, session, 'expired'));
 }
 
-export function changeCapacity({ state }: ApplyContext, command: CommandOf<'capacity-changed'>): Applied {
+export function changeCapacity({ state }: ApplyContext, command: CommandOf<'capacity-changed'>): ApplyResult {
   const before = state.sessions.get(command.session);
   if (before === null) return refused(sessionNotAlive(command.session).failure);
   state.sessions.setCapacity(command.session, command.capacity);
@@ -78,16 +81,16 @@ export function changeCapacity({ state }: ApplyContext, command: CommandOf<'capa
 }
 
 /**
- * The session is out of the table already; now everything that hung on it ends. Only a session that was closed has
- * ended its own work: after an expiry, or a crash and a later run, somebody may still be at it.
+ * Ends everything attached to a session that has already been removed from the table. Only a closed session has stopped
+ * its own work; after an expiry, or a crash and restart, processes may still be running.
  */
 function endSession({ state, slot, at }: ApplyContext, session: Session<Capacity>, how: SessionEnd): StateEvent[] {
-  const attempts = state.tasks.endSession(session, how, rulesOf(state), at);
+  const attempts = state.tasks.endSession(session, how, taskRulesOf(state), at);
   const locks = state.locks.endSession(session.id, how !== 'closed', { slot, at });
   const keys = state.kv.endSession(session.id, session.node, { slot, at });
   const loss = state.levels.level >= safeDefaultsLevel ? how : 'legacy';
   const queues = state.queues.endSession(session.id, loss, { slot, at }, (owner) =>
-    isWithTask(state, session.id, owner),
+    isHeldByOpenTask(state, session.id, owner),
   );
   return [
     { type: 'session-ended', session: session.id, node: session.node, expired: how === 'expired' },
@@ -99,7 +102,7 @@ function endSession({ state, slot, at }: ApplyContext, session: Session<Capacity
 }
 
 function isSamePolicy({ accepts: left, ...before }: Capacity, { accepts: right, ...after }: Capacity): boolean {
-  if (sortedText({ limits: before.limits }) !== sortedText({ limits: after.limits })) return false;
+  if (toCanonicalJson({ limits: before.limits }) !== toCanonicalJson({ limits: after.limits })) return false;
   if (left.from !== 'listed' || right.from !== 'listed') return left.from === right.from;
   return (
     left.members.length === right.members.length && left.members.every((member, at) => member === right.members[at])

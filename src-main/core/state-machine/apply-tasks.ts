@@ -7,23 +7,23 @@ import { signedJobsLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { reasonCharsMax, tasksPerCommandMax } from '../machine/limits.ts';
 import type { Assignment, AttemptKey } from '../tasks/commands.ts';
-import { asksFor } from '../tasks/job.ts';
-import { whyNowhere } from '../tasks/lacking.ts';
+import { isJobAllowedOn } from '../tasks/job.ts';
+import { whyNoWorkerHasExecutable } from '../tasks/missing-executable.ts';
 import { tasksPerSlotMax } from './tasks-per-slot.ts';
 import type { EndedAttempt, TasksChanged } from '../tasks/task-table.ts';
-import { applied, doneWith, endAttemptLocks, endedEvents, refused } from './applied.ts';
-import type { Applied, ApplyContext } from './applied.ts';
+import { applied, doneWith, endAttemptLocks, endedEvents, refused } from './apply-result.ts';
+import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
-import { bindMessages, missingMessages } from './job-messages.ts';
-import { rulesOf, workersIn } from './state.ts';
+import { bindMessages, checkClaimedMessages } from './job-messages.ts';
+import { taskRulesOf, workersIn } from './state.ts';
 
-export function submitJob({ state, at }: ApplyContext, command: CommandOf<'job-submitted'>): Applied {
+export function submitJob({ state, at }: ApplyContext, command: CommandOf<'job-submitted'>): ApplyResult {
   if (command.signature === undefined && state.levels.level >= signedJobsLevel) return refused(unsigned);
   const { messages } = command.spec;
-  const missing = messages === undefined ? null : missingMessages(state, command.taskCount, messages);
+  const missing = messages === undefined ? null : checkClaimedMessages(state, command.taskCount, messages);
   if (missing !== null) return refused(missing);
-  const submitted = state.tasks.submit(command, rulesOf(state), at);
+  const submitted = state.tasks.submit(command, taskRulesOf(state), at);
   if (!submitted.ok) return refused(submitted.failure);
   const { job, removed } = submitted.value;
   if (messages !== undefined) bindMessages(state, job, command.taskCount, messages);
@@ -33,30 +33,30 @@ export function submitJob({ state, at }: ApplyContext, command: CommandOf<'job-s
   ]);
 }
 
-export const numberJob = ({ state }: ApplyContext, { above }: CommandOf<'job-numbered'>): Applied =>
+export const numberJob = ({ state }: ApplyContext, { above }: CommandOf<'job-numbered'>): ApplyResult =>
   applied({ type: 'job-accepted', job: state.tasks.reserveNumber(above) });
 
-export function unblockJob({ state }: ApplyContext, { job }: CommandOf<'job-unblocked'>): Applied {
+export function unblockJob({ state }: ApplyContext, { job }: CommandOf<'job-unblocked'>): ApplyResult {
   state.tasks.unblock(job);
   return doneWith();
 }
 
-export function noteCopy({ state }: ApplyContext, command: CommandOf<'inputs-copied'>): Applied {
+export function recordInputCopy({ state }: ApplyContext, command: CommandOf<'inputs-copied'>): ApplyResult {
   const { session, job, tasks, bytesLeft, error } = command;
-  state.tasks.noteCopy(job, ownerOf(session), { tasks, bytesLeft, error });
+  state.tasks.recordInputCopy(job, ownerOf(session), { tasks, bytesLeft, error });
   return doneWith();
 }
 
 const unsigned = fail('precondition-failed', 'the job is not signed by its submitter', 'Submit it again.').failure;
 
-/** Checks each assignment on its own: the coordinator decided on a state that may have moved on since. */
-export function assignTasks(context: ApplyContext, { assignments }: CommandOf<'tasks-assigned'>): Applied {
+/** Checks each assignment separately, because the state may have changed since the coordinator decided. */
+export function assignTasks(context: ApplyContext, { assignments }: CommandOf<'tasks-assigned'>): ApplyResult {
   const problem = checkCount(assignments.length);
   if (problem !== null) return refused(problem);
   const { state, slot, at } = context;
   const events: StateEvent[] = [];
   for (const assignment of assignments) {
-    const bounded = { ...assignment, reason: shortened(assignment.reason) };
+    const bounded = { ...assignment, reason: truncateReason(assignment.reason) };
     const live = state.tasks.assign(bounded, slotsFreeFor(context, assignment), fencingToken(slot), at);
     if (live === null) continue;
     const { key, node, session, submitter } = live;
@@ -65,8 +65,8 @@ export function assignTasks(context: ApplyContext, { assignments }: CommandOf<'t
   return applied({ type: 'tasks-changed', count: events.length }, events);
 }
 
-/** What others have taken meanwhile, and what is the coordinator's to give, is passed over. */
-export function takeTasks(context: ApplyContext, { session, tasks }: CommandOf<'tasks-taken'>): Applied {
+/** Skips tasks that other workers have taken meanwhile, and tasks that only the coordinator assigns. */
+export function takeTasks(context: ApplyContext, { session, tasks }: CommandOf<'tasks-taken'>): ApplyResult {
   const { state } = context;
   const node = state.sessions.get(session)?.node;
   if (node === undefined) return refused(sessionNotAlive(session).failure);
@@ -75,33 +75,39 @@ export function takeTasks(context: ApplyContext, { session, tasks }: CommandOf<'
   return assignTasks(context, { type: 'tasks-assigned', assignments });
 }
 
-/** None on a session that has ended or belongs to another machine than the assignment says. */
+/** Returns 0 if the assignment's session has ended or belongs to another machine. */
 function slotsFreeFor({ state }: ApplyContext, { session: id, node }: Assignment): number {
   const session = state.sessions.get(id);
   if (session === null || session.node !== node) return 0;
   return session.capacity.slots * tasksPerSlotMax(state.levels.level) - state.tasks.slotsAssignedTo(node);
 }
 
-export function noteProgress(context: ApplyContext, { session, changes }: CommandOf<'attempts-progressed'>): Applied {
+export function recordAttemptProgress(
+  context: ApplyContext,
+  { session, changes }: CommandOf<'attempts-progressed'>,
+): ApplyResult {
   const problem = checkReport(context, session, changes.length);
   if (problem !== null) return refused(problem);
   const { state, at } = context;
   const events: StateEvent[] = [];
   let count = 0;
   for (const change of changes) {
-    if (state.tasks.progress(session, change, rulesOf(state), at)) count += 1;
+    if (state.tasks.progress(session, change, taskRulesOf(state), at)) count += 1;
     else events.push(...staleEvents(context, session, change));
   }
   return applied({ type: 'tasks-changed', count }, events);
 }
 
-/** Accepts at most one result per task (invariant T2). Stale results are refused and counted, so that people see them. */
-export function finishAttempts(context: ApplyContext, { session, results }: CommandOf<'attempts-finished'>): Applied {
+/** Accepts at most one result per task (invariant T2). Stale results are refused and counted, so that users see them. */
+export function finishAttempts(
+  context: ApplyContext,
+  { session, results }: CommandOf<'attempts-finished'>,
+): ApplyResult {
   const problem = checkCount(results.length);
   if (problem !== null) return refused(problem);
   const ended: EndedAttempt[] = [];
   const stale: StateEvent[] = [];
-  const rules = rulesOf(context.state);
+  const rules = taskRulesOf(context.state);
   const { looksElsewhere, learns } = rules;
   let count = 0;
   for (const result of results) {
@@ -109,8 +115,9 @@ export function finishAttempts(context: ApplyContext, { session, results }: Comm
     if (over.length === 0) stale.push(...staleEvents(context, session, result));
     else count += 1;
     ended.push(...over);
-    // One that failed may wait for an attempt that no machine can make any more.
-    if (looksElsewhere && (learns || isExclusion.has(result.outcome.type))) failWithoutProgram(context, result.job);
+    // A failed task may now be waiting for an attempt that no machine can make.
+    if (looksElsewhere && (learns || excludingOutcomes.has(result.outcome.type)))
+      failIfExecutableNowhere(context, result.job);
   }
   const events = [...endedEvents(ended), ...stale, ...endAttemptLocks(context, ended, 'itself')];
   if (rules.isResilient || context.state.sessions.get(session) !== null)
@@ -118,23 +125,23 @@ export function finishAttempts(context: ApplyContext, { session, results }: Comm
   return { ...refused(sessionNotAlive(session).failure), events };
 }
 
-const isExclusion: ReadonlySet<AttemptOutcome['type']> = new Set(['broken', 'rejected']);
+const excludingOutcomes: ReadonlySet<AttemptOutcome['type']> = new Set(['broken', 'rejected']);
 
-/** The last machine that might have had the program of a job turned out to lack it, or is out for another reason. */
-function failWithoutProgram({ state, at }: ApplyContext, id: JobId): void {
+/** Fails a job's waiting tasks once every machine lacks its executable or is excluded for another reason. */
+function failIfExecutableNowhere({ state, at }: ApplyContext, id: JobId): void {
   const job = state.tasks.job(id);
   if (job === null || job.lacking.size === 0) return;
-  // Machines that took part in the job may only be cut off for a moment.
-  const involved = rulesOf(state).isResilient ? [job.submitter, ...job.copies.keys()] : [];
-  const reason = whyNowhere(
+  // Machines that took part in the job may be only briefly unreachable.
+  const involved = taskRulesOf(state).isResilient ? [job.submitter, ...job.copies.keys()] : [];
+  const reason = whyNoWorkerHasExecutable(
     job,
     workersIn(state),
-    involved.filter((node) => asksFor(job.spec, node)),
+    involved.filter((node) => isJobAllowedOn(job.spec, node)),
   );
   if (reason !== null) state.tasks.failWaiting(id, reason, at);
 }
 
-/** Nobody is told about a job that is no longer there. */
+/** Returns the `result-refused` event for a stale attempt, or nothing if the job has been removed. */
 function staleEvents({ state }: ApplyContext, session: SessionId, key: AttemptKey): readonly StateEvent[] {
   const job = state.tasks.job(key.job);
   if (job === null) return [];
@@ -150,18 +157,21 @@ function staleEvents({ state }: ApplyContext, session: SessionId, key: AttemptKe
   ];
 }
 
-export function cancelTasks(context: ApplyContext, command: CommandOf<'tasks-cancelled'>): Applied {
+export function cancelTasks(context: ApplyContext, command: CommandOf<'tasks-cancelled'>): ApplyResult {
   const because = command.reason === '' ? '' : `: ${command.reason}`;
-  const reason = shortened(`cancelled by ${command.by}${because}`);
-  return changed(context, context.state.tasks.cancel(command.job, command.indices, reason, context.at));
+  const reason = truncateReason(`cancelled by ${command.by}${because}`);
+  return toApplyResult(context, context.state.tasks.cancel(command.job, command.indices, reason, context.at));
 }
 
-export function arrangeJob({ state, at }: ApplyContext, { job, held, priority }: CommandOf<'job-arranged'>): Applied {
-  const arranged = state.tasks.arrange(job, { held, priority }, rulesOf(state), at);
+export function arrangeJob(
+  { state, at }: ApplyContext,
+  { job, held, priority }: CommandOf<'job-arranged'>,
+): ApplyResult {
+  const arranged = state.tasks.arrange(job, { held, priority }, taskRulesOf(state), at);
   return arranged.ok ? applied({ type: 'done' }) : refused(arranged.failure);
 }
 
-export function retryTasks(context: ApplyContext, command: CommandOf<'tasks-retried'>): Applied {
+export function retryTasks(context: ApplyContext, command: CommandOf<'tasks-retried'>): ApplyResult {
   const { job, by } = command;
   const messages = context.state.tasks.job(job)?.spec.messages;
   if (messages !== undefined)
@@ -172,13 +182,13 @@ export function retryTasks(context: ApplyContext, command: CommandOf<'tasks-retr
         'Make a new job of them: skein submit --each-message QUEUE -- COMMAND',
       ).failure,
     );
-  return changed(
+  return toApplyResult(
     context,
-    context.state.tasks.retry({ ...command, by: shortened(by) }, rulesOf(context.state), context.at),
+    context.state.tasks.retry({ ...command, by: truncateReason(by) }, taskRulesOf(context.state), context.at),
   );
 }
 
-function changed(context: ApplyContext, outcome: Result<TasksChanged>): Applied {
+function toApplyResult(context: ApplyContext, outcome: Result<TasksChanged>): ApplyResult {
   if (!outcome.ok) return refused(outcome.failure);
   const { count, ended } = outcome.value;
   return applied({ type: 'tasks-changed', count }, [
@@ -200,5 +210,5 @@ const checkCount = (count: number): Failure | null =>
         'Send them in several requests.',
       ).failure;
 
-const shortened = (text: string): string =>
+const truncateReason = (text: string): string =>
   text.length <= reasonCharsMax ? text : `${text.slice(0, reasonCharsMax - 1)}…`;

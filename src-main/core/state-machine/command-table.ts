@@ -1,15 +1,15 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { arrangedLevel, privateJobsLevel } from '../../../shared/domain/task.ts';
+import { jobControlLevel, privateJobsLevel } from '../../../shared/domain/task.ts';
 import type { KvOperation } from '../kv/commands.ts';
 import {
   inventoryLevel,
   jobMessagesLevel,
-  jointRenewalsLevel,
-  lackingLevel,
+  batchedRenewalsLevel,
+  missingExecutableLevel,
   longJobsLevel,
   longResultsLevel,
   lowestLevel,
-  noLevel,
+  unreachableLevel,
   queuesLevel,
   resilientJobsLevel,
   signedJobsLevel,
@@ -18,8 +18,8 @@ import {
 import type { LockTable } from '../locks/lock-table.ts';
 import { tasksPerJobMax } from '../machine/limits.ts';
 import { isAttemptOwner } from '../tasks/job.ts';
-import { isLong } from '../tasks/long-jobs.ts';
-import type { Applied, ApplyContext } from './applied.ts';
+import { isLongJob } from '../tasks/long-jobs.ts';
+import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import { transact } from './apply-kv.ts';
 import { describeMachine } from './apply-inventory.ts';
 import { raiseLevel } from './apply-levels.ts';
@@ -29,178 +29,201 @@ import { changeRanks, pinRank } from './apply-ranks.ts';
 import * as sessions from './apply-sessions.ts';
 import * as tasks from './apply-tasks.ts';
 import type { Command, CommandOf, Request } from './command.ts';
-import { machineFactsFields } from './inventory-records.ts';
-import { limitsNovelty } from './limit-records.ts';
-import { newMessageFields } from './queue-records.ts';
-import { newestOf, noveltyIn, type Novelty } from './record.ts';
-import { admins, coordinator, everybody, workers, type Right } from './rights.ts';
-import { jobSpecFields } from './task-records.ts';
+import { machineAttributeFields } from './inventory-schema.ts';
+import { acceptLimitsRequiredLevel } from './accept-limits-schema.ts';
+import { newMessageFields } from './queue-schema.ts';
+import { highestRequirement, requiredLevelIn, type LevelRequirement } from './schema.ts';
+import { adminsMay, onlyCoordinatorMay, anyRoleMay, workersMay, type CommandPermission } from './permissions.ts';
+import { jobSpecFields } from './job-schema.ts';
 
-interface Rule<Asked extends Command> {
-  /** Every machine must apply an entry alike, so another right for a command of today takes a new feature level. */
-  readonly right: Right;
-  /** What whoever has not that right may still do with this command. */
-  readonly lesser?: { readonly name: string; readonly right: Right; readonly is: (command: Asked) => boolean };
-  /** Whether it speaks for the machine that asks. Connections are authenticated by the peer's key, so `from` is certain. */
-  readonly isOwn: (from: NodeId, command: Asked, lockTable: LockTable) => boolean;
-  /** Ends or gives back something, or keeps a session alive: goes on while a disk is full. All else begins something new. */
+interface CommandRule<Cmd extends Command> {
+  /**
+   * The permission needed. Every machine must apply an entry alike, so changing it for an existing command needs a new
+   * feature level.
+   */
+  readonly right: CommandPermission;
+  /** A restricted form of the command that needs a weaker permission. */
+  readonly lesser?: {
+    readonly name: string;
+    readonly right: CommandPermission;
+    readonly is: (command: Cmd) => boolean;
+  };
+  /**
+   * Whether the command acts only on behalf of its sender. Connections are authenticated by the peer's key, so `from`
+   * is trustworthy.
+   */
+  readonly isOwn: (from: NodeId, command: Cmd, lockTable: LockTable) => boolean;
+  /**
+   * Whether the command is admitted while a disk is full: true if it ends or releases something or keeps a session
+   * alive.
+   */
   readonly whenFull: boolean;
-  /** Where an older program could not read it or would apply it otherwise. */
-  readonly novelty?: (command: Asked) => Novelty | null;
-  readonly apply: (context: ApplyContext, command: Asked) => Applied;
+  /** The feature level needed, if an older version could not read the command or would apply it differently. */
+  readonly requiredLevel?: (command: Cmd) => LevelRequirement | null;
+  readonly apply: (context: ApplyContext, command: Cmd) => ApplyResult;
 }
 
 const isSessionOf = (node: NodeId, session: SessionId): boolean => session.startsWith(`${node}#`);
-const ofItsSession = (from: NodeId, { session }: { readonly session: SessionId }): boolean =>
+const isOwnSession = (from: NodeId, { session }: { readonly session: SessionId }): boolean =>
   isSessionOf(from, session);
 const anybody = (): boolean => true;
 const nobody = (): boolean => false;
 
-/** A machine takes the lock of a task that it was given, whatever its role. */
+/** A machine may take locks for a task assigned to it, whatever its role. */
 const lockOfTask = {
   name: 'attempt-lock-requested',
-  right: everybody('take the lock of a task'),
+  right: anyRoleMay('take the lock of a task'),
   is: ({ owner }: CommandOf<'lock-requested' | 'locks-requested'>) => isAttemptOwner(owner),
 };
 
-const queuesNovelty: Novelty = { level: queuesLevel, what: 'A queue' };
-const inTheLog: Novelty = { level: noLevel, what: 'A job that its submitter gives out, in the log,' };
-const longJobs: Novelty = { level: longJobsLevel, what: `A job of more than ${tasksPerJobMax} tasks` };
-const longResults: Novelty = {
+const queuesRequirement: LevelRequirement = { level: queuesLevel, what: 'A queue' };
+const balancedJobInLog: LevelRequirement = {
+  level: unreachableLevel,
+  what: 'A job that its submitter gives out, in the log,',
+};
+const longJobs: LevelRequirement = { level: longJobsLevel, what: `A job of more than ${tasksPerJobMax} tasks` };
+const longResults: LevelRequirement = {
   level: longResultsLevel,
   what: `A job of more than ${tasksPerJobMax} tasks with results`,
 };
-const lackingPrograms: Novelty = { level: lackingLevel, what: 'A job whose program some machines lack' };
-const signedJobs: Novelty = { level: signedJobsLevel, what: 'A signed job' };
+const missingExecutables: LevelRequirement = {
+  level: missingExecutableLevel,
+  what: 'A job whose program some machines lack',
+};
+const signedJobs: LevelRequirement = { level: signedJobsLevel, what: 'A signed job' };
 
-const resilientJobs: Novelty = { level: resilientJobsLevel, what: 'A job that survives lost contact' };
+const resilientJobs: LevelRequirement = { level: resilientJobsLevel, what: 'A job that survives lost contact' };
 
-/** All that the log can be asked for. */
-export const commandTable: { readonly [Type in Command['type']]: Rule<CommandOf<Type>> } = {
+/** The rules for every log command. */
+export const commandTable: { readonly [Type in Command['type']]: CommandRule<CommandOf<Type>> } = {
   'session-opened': {
-    right: everybody('take part'),
-    isOwn: (from, command) => command.node === from && ofItsSession(from, command),
+    right: anyRoleMay('take part'),
+    isOwn: (from, command) => command.node === from && isOwnSession(from, command),
     whenFull: true,
-    novelty: limitsNovelty,
+    requiredLevel: acceptLimitsRequiredLevel,
     apply: sessions.openSession,
   },
   'session-renewed': {
-    right: everybody('take part'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('take part'),
+    isOwn: isOwnSession,
     whenFull: true,
     apply: sessions.renewSession,
   },
   'sessions-renewed': {
-    right: coordinator('renew the sessions of other machines'),
+    right: onlyCoordinatorMay('renew the sessions of other machines'),
     isOwn: nobody,
     whenFull: true,
-    novelty: () => ({ level: jointRenewalsLevel, what: 'One renewal for many sessions' }),
+    requiredLevel: () => ({ level: batchedRenewalsLevel, what: 'One renewal for many sessions' }),
     apply: sessions.renewSessions,
   },
   'session-closed': {
-    right: everybody('take part'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('take part'),
+    isOwn: isOwnSession,
     whenFull: true,
     apply: sessions.closeSession,
   },
   'session-expired': {
-    right: coordinator('end the session of a machine'),
+    right: onlyCoordinatorMay('end the session of a machine'),
     isOwn: nobody,
     whenFull: true,
     apply: sessions.expireSession,
   },
   'capacity-changed': {
-    right: everybody('take part'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('take part'),
+    isOwn: isOwnSession,
     whenFull: true,
-    novelty: limitsNovelty,
+    requiredLevel: acceptLimitsRequiredLevel,
     apply: sessions.changeCapacity,
   },
   'machine-described': {
-    right: everybody('take part'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('take part'),
+    isOwn: isOwnSession,
     whenFull: false,
-    novelty: ({ facts }) =>
-      noveltyIn(machineFactsFields, facts) ?? { level: inventoryLevel, what: 'Telling what a machine can do' },
+    requiredLevel: ({ facts }) =>
+      requiredLevelIn(machineAttributeFields, facts) ?? {
+        level: inventoryLevel,
+        what: 'Telling what a machine can do',
+      },
     apply: describeMachine,
   },
   'level-raised': {
-    right: coordinator('raise the feature level'),
+    right: onlyCoordinatorMay('raise the feature level'),
     isOwn: nobody,
     whenFull: false,
     apply: raiseLevel,
   },
   'ranks-changed': {
-    right: coordinator('rank machines'),
+    right: onlyCoordinatorMay('rank machines'),
     isOwn: nobody,
     whenFull: false,
     apply: changeRanks,
   },
   'rank-pinned': {
-    right: admins('say which machine coordinates'),
+    right: adminsMay('say which machine coordinates'),
     isOwn: anybody,
     whenFull: false,
     apply: pinRank,
   },
   'lock-requested': {
-    right: workers('take locks'),
+    right: workersMay('take locks'),
     lesser: lockOfTask,
-    isOwn: ofItsSession,
+    isOwn: isOwnSession,
     whenFull: false,
     apply: locks.requestLock,
   },
   'locks-requested': {
-    right: workers('take locks'),
+    right: workersMay('take locks'),
     lesser: lockOfTask,
-    isOwn: ofItsSession,
+    isOwn: isOwnSession,
     whenFull: false,
-    novelty: ({ ticketed }) =>
+    requiredLevel: ({ ticketed }) =>
       ticketed === true ? { level: ticketLevel, what: 'A lock whose token is known before its grant' } : null,
     apply: locks.requestLocks,
   },
   'lock-abandoned': {
-    right: everybody('give back locks'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('give back locks'),
+    isOwn: isOwnSession,
     whenFull: true,
     apply: locks.abandonLock,
   },
   'lock-released': {
-    right: everybody('give back locks'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('give back locks'),
+    isOwn: isOwnSession,
     whenFull: true,
     apply: locks.releaseLock,
   },
   'locks-released': {
-    right: everybody('give back locks'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('give back locks'),
+    isOwn: isOwnSession,
     whenFull: true,
     apply: locks.releaseLocks,
   },
   'lock-downgraded': {
-    right: everybody('give back locks'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('give back locks'),
+    isOwn: isOwnSession,
     whenFull: true,
     apply: locks.downgradeLock,
   },
   'lock-force-released': {
-    right: workers('take a lock from its holder'),
+    right: workersMay('take a lock from its holder'),
     isOwn: anybody,
     whenFull: true,
     apply: locks.forceReleaseLock,
   },
   'lock-delay-ended': {
-    right: everybody('give back locks'),
-    // Only whoever lost the lock knows that nothing works under it any more. An end that comes late is answered, too.
+    right: anyRoleMay('give back locks'),
+    // Only the machine that lost the lock knows that no work runs under it any more. A late request for an ended delay
+    // is allowed too, so that it gets an answer.
     isOwn: (from, { name, since }, lockTable) =>
       (lockTable.get(name)?.delays ?? []).every((delay) => delay.since !== since || delay.holder.node === from),
     whenFull: true,
     apply: locks.endLockDelay,
   },
   'kv-transacted': {
-    right: workers('change values'),
+    right: workersMay('change values'),
     lesser: {
       name: 'values-read',
-      right: everybody('read values'),
+      right: anyRoleMay('read values'),
       is: (command) => operationsOf(command).every(({ type }) => type === 'get'),
     },
     isOwn: (from, command) =>
@@ -212,122 +235,123 @@ export const commandTable: { readonly [Type in Command['type']]: Rule<CommandOf<
     apply: transact,
   },
   'messages-put': {
-    right: workers('use queues'),
+    right: workersMay('use queues'),
     isOwn: (from, { by }) => by === from,
     whenFull: false,
-    novelty: ({ messages }) => newestOf([queuesNovelty, ...messages.map((each) => noveltyIn(newMessageFields, each))]),
+    requiredLevel: ({ messages }) =>
+      highestRequirement([queuesRequirement, ...messages.map((each) => requiredLevelIn(newMessageFields, each))]),
     apply: queues.putMessages,
   },
   'message-wanted': {
-    right: workers('use queues'),
-    isOwn: ofItsSession,
+    right: workersMay('use queues'),
+    isOwn: isOwnSession,
     whenFull: false,
-    novelty: () => queuesNovelty,
+    requiredLevel: () => queuesRequirement,
     apply: queues.wantMessage,
   },
   'messages-claimed': {
-    right: workers('use queues'),
-    isOwn: ofItsSession,
+    right: workersMay('use queues'),
+    isOwn: isOwnSession,
     whenFull: false,
-    novelty: () => ({ level: jobMessagesLevel, what: 'A job of messages' }),
+    requiredLevel: () => ({ level: jobMessagesLevel, what: 'A job of messages' }),
     apply: queues.claimMessages,
   },
   'message-unwanted': {
-    right: everybody('give back messages'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('give back messages'),
+    isOwn: isOwnSession,
     whenFull: true,
-    novelty: () => queuesNovelty,
+    requiredLevel: () => queuesRequirement,
     apply: queues.leaveQueue,
   },
   'message-settled': {
-    right: everybody('give back messages'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('give back messages'),
+    isOwn: isOwnSession,
     whenFull: true,
-    novelty: () => queuesNovelty,
+    requiredLevel: () => queuesRequirement,
     apply: queues.settleMessage,
   },
   'queue-purged': {
-    right: workers('use queues'),
+    right: workersMay('use queues'),
     isOwn: anybody,
     whenFull: true,
-    novelty: () => queuesNovelty,
+    requiredLevel: () => queuesRequirement,
     apply: queues.purgeQueue,
   },
   'messages-retried': {
-    right: workers('use queues'),
+    right: workersMay('use queues'),
     isOwn: anybody,
     whenFull: false,
-    novelty: () => queuesNovelty,
+    requiredLevel: () => queuesRequirement,
     apply: queues.retryMessages,
   },
   'rest-ended': {
-    right: coordinator('end the rest of a message'),
+    right: onlyCoordinatorMay('end the rest of a message'),
     isOwn: nobody,
     whenFull: true,
-    novelty: () => queuesNovelty,
-    apply: queues.endRest,
+    requiredLevel: () => queuesRequirement,
+    apply: queues.endMessageDelay,
   },
   'job-submitted': {
-    right: workers('submit work'),
+    right: workersMay('submit work'),
     isOwn: (from, { submitter, spec: { messages } }) =>
       submitter === from && (messages === undefined || isSessionOf(from, messages.session)),
     whenFull: false,
-    novelty: (job) =>
-      newestOf([
-        job.spec.assign === 'balanced' ? inTheLog : null,
-        isLong(job) ? (job.spec.outputs.length === 0 ? longJobs : longResults) : null,
+    requiredLevel: (job) =>
+      highestRequirement([
+        job.spec.assign === 'balanced' ? balancedJobInLog : null,
+        isLongJob(job) ? (job.spec.outputs.length === 0 ? longJobs : longResults) : null,
         (job.number ?? job.attended ?? job.blocked) === undefined ? null : resilientJobs,
-        job.lacking === undefined ? null : lackingPrograms,
+        job.lacking === undefined ? null : missingExecutables,
         job.signature === undefined ? null : signedJobs,
-        noveltyIn(jobSpecFields, job.spec),
+        requiredLevelIn(jobSpecFields, job.spec),
       ]),
     apply: tasks.submitJob,
   },
   'job-numbered': {
-    right: workers('submit work'),
+    right: workersMay('submit work'),
     isOwn: anybody,
     whenFull: false,
-    novelty: () => resilientJobs,
+    requiredLevel: () => resilientJobs,
     apply: tasks.numberJob,
   },
   'job-unblocked': {
-    right: workers('hold jobs and change their order'),
+    right: workersMay('hold jobs and change their order'),
     isOwn: anybody,
     whenFull: true,
-    novelty: () => resilientJobs,
+    requiredLevel: () => resilientJobs,
     apply: tasks.unblockJob,
   },
   'inputs-copied': {
-    right: workers('take on tasks'),
-    isOwn: ofItsSession,
+    right: workersMay('take on tasks'),
+    isOwn: isOwnSession,
     whenFull: true,
-    novelty: () => resilientJobs,
-    apply: tasks.noteCopy,
+    requiredLevel: () => resilientJobs,
+    apply: tasks.recordInputCopy,
   },
   'tasks-assigned': {
-    right: coordinator('assign tasks'),
+    right: onlyCoordinatorMay('assign tasks'),
     isOwn: nobody,
     whenFull: false,
     apply: tasks.assignTasks,
   },
   'tasks-taken': {
-    right: workers('take on tasks'),
-    isOwn: ofItsSession,
+    right: workersMay('take on tasks'),
+    isOwn: isOwnSession,
     whenFull: false,
-    novelty: () => ({ level: privateJobsLevel, what: 'Taking tasks without the coordinator' }),
+    requiredLevel: () => ({ level: privateJobsLevel, what: 'Taking tasks without the coordinator' }),
     apply: tasks.takeTasks,
   },
   'attempts-progressed': {
-    right: everybody('report on tasks'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('report on tasks'),
+    isOwn: isOwnSession,
     whenFull: true,
-    apply: tasks.noteProgress,
+    apply: tasks.recordAttemptProgress,
   },
   'attempts-finished': {
-    right: everybody('report on tasks'),
-    isOwn: ofItsSession,
+    right: anyRoleMay('report on tasks'),
+    isOwn: isOwnSession,
     whenFull: true,
-    novelty: ({ results }) =>
+    requiredLevel: ({ results }) =>
       results.some(({ outcome }) =>
         outcome.type === 'broken'
           ? outcome.unstarted !== undefined
@@ -338,22 +362,25 @@ export const commandTable: { readonly [Type in Command['type']]: Rule<CommandOf<
     apply: tasks.finishAttempts,
   },
   'tasks-cancelled': {
-    right: workers('cancel tasks'),
+    right: workersMay('cancel tasks'),
     isOwn: anybody,
     whenFull: true,
     apply: tasks.cancelTasks,
   },
   'tasks-retried': {
-    right: workers('run tasks again'),
+    right: workersMay('run tasks again'),
     isOwn: anybody,
     whenFull: false,
     apply: tasks.retryTasks,
   },
   'job-arranged': {
-    right: workers('hold jobs and change their order'),
+    right: workersMay('hold jobs and change their order'),
     isOwn: anybody,
     whenFull: true,
-    novelty: () => ({ level: arrangedLevel, what: 'Holding a job, or another priority for one that is there,' }),
+    requiredLevel: () => ({
+      level: jobControlLevel,
+      what: 'Holding a job, or another priority for one that is there,',
+    }),
     apply: tasks.arrangeJob,
   },
 };
@@ -363,25 +390,29 @@ const operationsOf = (command: CommandOf<'kv-transacted'>): readonly KvOperation
   ...command.elseOperations,
 ];
 
-/** The row of a command takes that command: the compiler cannot see it for a type that is known only when it runs. */
-const ruleOf = (command: Command): Rule<Command> => commandTable[command.type] as unknown as Rule<Command>;
+/**
+ * The cast is safe because each rule takes its own command type, which the compiler cannot see for a type known only at
+ * run time.
+ */
+const ruleOf = (command: Command): CommandRule<Command> =>
+  commandTable[command.type] as unknown as CommandRule<Command>;
 
-export const applyCommand = (context: ApplyContext, command: Command): Applied =>
+export const applyCommand = (context: ApplyContext, command: Command): ApplyResult =>
   ruleOf(command).apply(context, command);
 
 export const isEssential = (command: Command): boolean => ruleOf(command).whenFull;
 
-export function rightFor(command: Command): Right {
+export function permissionFor(command: Command): CommandPermission {
   const { right, lesser } = ruleOf(command);
   return lesser?.is(command) === true ? lesser.right : right;
 }
 
-/** What the log must not hold below its level. */
-export const noveltyOf = (command: Command): Novelty =>
-  ruleOf(command).novelty?.(command) ?? { level: lowestLevel, what: `The command ${command.type}` };
+/** Returns the feature level that the log must have reached to hold this command. */
+export const requiredLevelOf = (command: Command): LevelRequirement =>
+  ruleOf(command).requiredLevel?.(command) ?? { level: lowestLevel, what: `The command ${command.type}` };
 
-/** Whether a member may propose this: only under its own name. */
+/** Whether a member may propose this request, which it may do only in its own name. */
 export function mayPropose(from: NodeId, { client, sequence, command }: Request, lockTable: LockTable): boolean {
-  // Sequence 0 is the coordinator's own: commands that are conditional in themselves and need no de-duplication.
+  // Sequence 0 is reserved for the coordinator's conditional commands, which need no de-duplication.
   return client.startsWith(`${from}#`) && sequence >= 1 && ruleOf(command).isOwn(from, command, lockTable);
 }

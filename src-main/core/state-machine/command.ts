@@ -4,7 +4,7 @@ import type { FencingToken, JobId, NodeId, SessionId, Slot, WallTime } from '../
 import type { AcceptPolicy, Role } from '../../../shared/domain/member.ts';
 import type { InventoryCommand } from '../inventory/commands.ts';
 import type { LevelCommand } from '../levels/commands.ts';
-import type { Program } from '../levels/level-table.ts';
+import type { SoftwareVersion } from '../levels/level-table.ts';
 import type { KvCommand } from '../kv/commands.ts';
 import type { KvAnswer } from '../kv/records.ts';
 import type { LockCommand } from '../locks/commands.ts';
@@ -12,20 +12,23 @@ import type { QueueCommand } from '../queues/commands.ts';
 import type { RankCommand } from '../ranks/commands.ts';
 import type { TaskCommand } from '../tasks/commands.ts';
 
-/** What a machine offers, as it tells the swarm when its session opens. A hint: its owner's policy decides at the start. */
+/**
+ * A machine's task capacity, published when its session opens. Only a hint: its owner's policy decides when a task
+ * starts.
+ */
 export interface Capacity {
-  /** Tasks of one slot it runs at once; 0 runs nothing. */
+  /** Number of single-slot tasks that the machine runs at once; 0 runs nothing. */
   readonly slots: number;
   readonly os: string;
   readonly arch: string;
   readonly memoryBytes: number;
   readonly accepts: AcceptPolicy;
-  /** Understood from `acceptLimitsLevel` on; absent for none. */
+  /** Supported from `acceptLimitsLevel` on; absent if there are no limits. */
   readonly limits?: AcceptLimits | undefined;
 }
 
 export type SessionCommand =
-  /** Also ends every earlier session of the same node: its later boot knows that the earlier one is dead. */
+  /** Also ends every earlier session of the same node, since a later boot proves that the earlier one is dead. */
   | {
       readonly type: 'session-opened';
       readonly session: SessionId;
@@ -33,11 +36,11 @@ export type SessionCommand =
       readonly name: string;
       readonly ttlMs: number;
       readonly capacity: Capacity;
-      /** Absent in entries of programs from before the levels. */
-      readonly program?: Program | undefined;
+      /** The machine's Skein version. Absent in entries from versions that predate feature levels. */
+      readonly program?: SoftwareVersion | undefined;
     }
   | { readonly type: 'session-renewed'; readonly session: SessionId; readonly renewal: number }
-  /** The next renewal of each session, in the order of their machines; 0 for one that has asked for none. */
+  /** The next renewal number of each session, sorted by machine; 0 for a session that requested none. */
   | { readonly type: 'sessions-renewed'; readonly renewals: readonly number[] }
   /** Takes effect only while the session's last renewal is still this one: expiry may be late, never early. */
   | { readonly type: 'session-expired'; readonly session: SessionId; readonly renewal: number }
@@ -50,8 +53,8 @@ export type Command =
 export type CommandOf<Type extends Command['type']> = Extract<Command, { readonly type: Type }>;
 
 /**
- * A command with the name under which it takes effect at most once (RIFL, SOSP 2015, section 4).
- * A retry carries the same `client` and `sequence`.
+ * A command with the id under which it takes effect at most once (RIFL, SOSP 2015, section 4). A retry carries the same
+ * `client` and `sequence`.
  */
 export interface Request {
   /** One run of a node process; its proposals are numbered from 1. */
@@ -62,14 +65,17 @@ export interface Request {
   readonly command: Command;
 }
 
-/** What applying a command answers, kept for as long as its client may ask again. */
+/** The result of applying a command, retained for as long as its client may retry. */
 export type CommandResult =
   | { readonly type: 'done' }
   | { readonly type: 'job-accepted'; readonly job: JobId }
   | { readonly type: 'lock-granted'; readonly token: FencingToken }
   /** `position` counts from 1. */
   | { readonly type: 'lock-waiting'; readonly position: number }
-  /** `succeeded`: every comparison held. One answer per operation of the branch taken; changes have this revision. */
+  /**
+   * `succeeded`: every comparison held. `answers` has one result per operation of the branch taken; changes have this
+   * revision.
+   */
   | {
       readonly type: 'kv-transacted';
       readonly revision: Slot;
@@ -80,13 +86,13 @@ export type CommandResult =
   | { readonly type: 'messages-changed'; readonly count: number }
   | { readonly type: 'refused'; readonly failure: Failure };
 
-/** A request as it stands in the log. `at` is the proposer's wall clock, for people to read. */
+/** A request as stored in the log. `at` is the proposer's wall time, for display only. */
 export interface LoggedRequest {
   readonly request: Request;
   readonly at: WallTime;
   /**
-   * Of whoever asked, as the coordinator knew it when it proposed: membership is no part of the log, and replicas hear of
-   * it at different times. Absent in what the coordinator proposes of its own accord, and below the level that brought it.
+   * The requester's role as the coordinator knew it when proposing. It is logged because membership is not part of the
+   * log and reaches replicas at different times. Absent in the coordinator's own commands, and below `rolesLevel`.
    */
   readonly role?: Role | undefined;
 }

@@ -3,7 +3,7 @@ import type { TaskState } from '../../../shared/domain/task.ts';
 import type { KvChange } from '../kv/records.ts';
 import type { LockMode, LockOwner } from '../locks/commands.ts';
 import type { LockEndCause } from '../locks/records.ts';
-import type { Taken } from '../queues/records.ts';
+import type { QueueDelivery } from '../queues/records.ts';
 import type { RankMove, RankPin } from '../ranks/rank-table.ts';
 import type { AttemptKey } from '../tasks/commands.ts';
 
@@ -19,7 +19,7 @@ export type StateEvent =
       readonly token: FencingToken;
       readonly mode: LockMode;
     }
-  /** A writer reads on, with the same token. */
+  /** A writer became a reader, with the same token. */
   | {
       readonly type: 'lock-downgraded';
       readonly name: LockName;
@@ -34,19 +34,19 @@ export type StateEvent =
       readonly owner: LockOwner;
       readonly token: FencingToken;
       readonly cause: LockEndCause;
-      /** For how long its place stays taken; 0 when the next may have it at once. */
+      /** The lock delay in milliseconds; 0 if the next waiter can be granted at once. */
       readonly delayMs: number;
     }
   | { readonly type: 'lock-delay-ended'; readonly name: LockName; readonly since: Slot }
-  /** All changes of one entry, which is their revision. */
+  /** All key-value changes of one entry, whose slot is their revision. */
   | { readonly type: 'kv-changed'; readonly changes: readonly KvChange[] }
-  /** A program that waited has its next message. */
-  | ({ readonly type: 'message-taken' } & Taken)
+  /** A message was delivered to a waiting consumer. */
+  | ({ readonly type: 'message-taken' } & QueueDelivery)
   | { readonly type: 'queue-changed'; readonly queue: QueueName }
   /** The machines whose band moved, by one each. */
   | { readonly type: 'ranks-changed'; readonly moves: readonly RankMove[] }
   | { readonly type: 'rank-pinned'; readonly node: NodeId; readonly pin: RankPin; readonly by: string }
-  /** The log may use what this level brought. */
+  /** The log may now use the features of this level. */
   | { readonly type: 'level-raised'; readonly level: number }
   | { readonly type: 'job-submitted'; readonly job: JobId; readonly submitter: NodeId }
   | {
@@ -56,7 +56,7 @@ export type StateEvent =
       readonly session: SessionId;
       readonly submitter: NodeId;
     }
-  /** Its attempt is over in the log: the machine that runs it kills it; the submitter keeps or drops its outputs. */
+  /** The attempt has ended in the log. Its worker kills it, and the submitter keeps or drops its outputs. */
   | {
       readonly type: 'attempt-ended';
       readonly key: AttemptKey;
@@ -65,7 +65,7 @@ export type StateEvent =
       readonly submitter: NodeId;
       readonly state: TaskState;
     }
-  /** A result came with a token that is no longer the task's: it changed nothing. */
+  /** A result arrived with a stale token and changed nothing. */
   | {
       readonly type: 'result-refused';
       readonly key: AttemptKey;

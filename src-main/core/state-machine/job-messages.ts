@@ -2,9 +2,9 @@ import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type SessionId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobMessages } from '../../../shared/domain/task.ts';
 import type { MessageOutcome } from '../queues/commands.ts';
-import { claimedAs, type Taker } from '../queues/records.ts';
+import { claimOwnerName, type QueueConsumer } from '../queues/records.ts';
 import type { Job, Task } from '../tasks/job.ts';
-import type { ApplyContext } from './applied.ts';
+import type { ApplyContext } from './apply-result.ts';
 import { queueEvents } from './apply-queues.ts';
 import type { Command } from './command.ts';
 import type { StateEvent } from './events.ts';
@@ -12,10 +12,11 @@ import type { SwarmState } from './state.ts';
 
 const taskOwner = (job: JobId, index: number): string => `task:${job}.${index}`;
 
-/** Why a job cannot have a message for each of its tasks; null where as many were claimed for it. */
-export function missingMessages({ queues }: SwarmState, taskCount: number, messages: JobMessages): Failure | null {
+/** Returns a failure unless a claimed queue message is still held for each task of the job. */
+export function checkClaimedMessages({ queues }: SwarmState, taskCount: number, messages: JobMessages): Failure | null {
   const queue = queues.get(messages.queue);
-  if (queue !== null && claimed(messages, taskCount).every((taker) => queue.heldBy(taker) !== null)) return null;
+  if (queue !== null && claimConsumers(messages, taskCount).every((consumer) => queue.heldBy(consumer) !== null))
+    return null;
   return fail(
     'precondition-failed',
     `messages of ${messages.queue} that were claimed for the job have gone back into the queue`,
@@ -25,23 +26,23 @@ export function missingMessages({ queues }: SwarmState, taskCount: number, messa
 
 /** Gives each task of a new job the message that was claimed for it. */
 export function bindMessages({ queues }: SwarmState, job: JobId, taskCount: number, messages: JobMessages): void {
-  for (const [index, taker] of claimed(messages, taskCount).entries())
-    queues.get(messages.queue)?.rename(taker, taskOwner(job, index));
+  for (const [index, consumer] of claimConsumers(messages, taskCount).entries())
+    queues.get(messages.queue)?.rename(consumer, taskOwner(job, index));
 }
 
-const claimed = ({ session, claim }: JobMessages, taskCount: number): readonly Taker[] =>
-  Array.from({ length: taskCount }, (_, index) => ({ session, owner: claimedAs(claim, index) }));
+const claimConsumers = ({ session, claim }: JobMessages, taskCount: number): readonly QueueConsumer[] =>
+  Array.from({ length: taskCount }, (_, index) => ({ session, owner: claimOwnerName(claim, index) }));
 
-/** Whether the message that one session took is with a task that is not over: then it outlives the session. */
-export function isWithTask({ tasks }: SwarmState, session: SessionId, owner: string): boolean {
+/** Whether a session's message is bound to an unfinished task, in which case it outlives the session. */
+export function isHeldByOpenTask({ tasks }: SwarmState, session: SessionId, owner: string): boolean {
   const [, job, index] = /^task:(\d+)\.(\d+)$/.exec(owner) ?? [];
   const id = jobId(Number(job));
   const task = job === undefined ? null : tasks.task(id, Number(index));
   return task !== null && !finalTaskStates.has(task.state) && tasks.job(id)?.spec.messages?.session === session;
 }
 
-/** After an entry: the messages of tasks that it ended for good are done, or back in their queue. */
-export function settleMessages(
+/** Runs after each entry: completes or requeues the messages of the tasks that the entry finished. */
+export function settleTaskMessages(
   context: ApplyContext,
   command: Command,
   events: readonly StateEvent[],
@@ -55,7 +56,10 @@ export function settleMessages(
   });
 }
 
-/** Jobs of messages that an entry may have ended tasks of; all of them where the job is over. */
+/**
+ * Returns the message-driven jobs, with task indices, whose tasks this entry may have finished. For an ended job the
+ * caller checks all tasks.
+ */
 function touchedBy(
   { state: { tasks }, at }: ApplyContext,
   command: Command,
@@ -70,7 +74,7 @@ function touchedBy(
   };
   const ended = events.filter((event) => event.type === 'attempt-ended');
   for (const { key } of ended) touch(key.job, [key.index]);
-  // Tasks that wait end without an attempt, also those of jobs that were to follow another one.
+  // Waiting tasks end without an attempt, including those of dependent jobs.
   if (command.type === 'tasks-cancelled') touch(command.job, command.indices ?? []);
   if (ended.length > 0 || command.type === 'tasks-cancelled' || command.type === 'job-submitted')
     for (const { id, endedAt } of tasks.records()) if (endedAt === at) touch(id, []);

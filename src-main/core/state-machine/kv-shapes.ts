@@ -1,7 +1,7 @@
 import type { KvKey, NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
 import type { KvSnapshot } from '../kv/kv-store.ts';
 import type { KvAnswer, KvChange, KvEntry } from '../kv/records.ts';
-import { anyOf, branded, isCount, isNumber, isText, listOf, objectOf, oneOf, orNull } from './shape.ts';
+import { anyOf, branded, isCount, isNumber, isText, listOf, objectOf, oneOf, orNull } from './shape-guards.ts';
 
 const isKey = branded<KvKey>(isText);
 const isSlot = branded<Slot>(isCount);
@@ -31,7 +31,7 @@ const changeShape = anyOf<KvChange>(
   }),
 );
 
-export const answerShape = anyOf<KvAnswer>(
+export const kvAnswerShape = anyOf<KvAnswer>(
   objectOf({ type: oneOf(['put']), key: isKey, previous: isCount, version: isCount }),
   objectOf({ type: oneOf(['deleted']), key: isKey, previous: isCount }),
   objectOf({ type: oneOf(['got']), key: isKey, entry: orNull(entryShape) }),

@@ -14,7 +14,7 @@ import {
   oneOf,
   optional,
   orNull,
-} from './shape.ts';
+} from './shape-guards.ts';
 
 const isName = branded<LockName>(isText);
 const isTime = branded<WallTime>(isNumber);

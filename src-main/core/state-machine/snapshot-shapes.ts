@@ -13,22 +13,22 @@ import type { AcceptPolicy } from '../../../shared/domain/member.ts';
 import { jobPriorities, type JobSpec } from '../../../shared/domain/task.ts';
 import type { DescribedMachine } from '../inventory/inventory.ts';
 import type { KvSnapshot } from '../kv/kv-store.ts';
-import type { LevelSnapshot, MachineProgram } from '../levels/level-table.ts';
+import type { LevelSnapshot, MachineVersion } from '../levels/level-table.ts';
 import type { QueueSnapshot } from '../queues/records.ts';
 import type { Lock } from '../locks/records.ts';
 import type { Session } from '../locks/sessions.ts';
-import type { Arrangement, InputCopy } from '../tasks/commands.ts';
-import { untouchedStates, type MutableTask, type Untouched } from '../tasks/job.ts';
+import type { JobOverrides, InputCopy } from '../tasks/commands.ts';
+import { untouchedStates, type MutableTask, type UntouchedTasks } from '../tasks/job.ts';
 import { lockShape } from './lock-shapes.ts';
 import { rankPins, type RankRecord } from '../ranks/rank-table.ts';
-import { describedMachineShape } from './inventory-records.ts';
-import { acceptLimitsFields } from './limit-records.ts';
-import { answerShape, kvShape } from './kv-shapes.ts';
-import { shapesOf } from './record.ts';
-import { queueShape } from './queue-records.ts';
-import { jobSpecFields } from './task-records.ts';
+import { describedMachineShape } from './inventory-schema.ts';
+import { acceptLimitsFields } from './accept-limits-schema.ts';
+import { kvAnswerShape, kvShape } from './kv-shapes.ts';
+import { shapesOf } from './schema.ts';
+import { queueShape } from './queue-schema.ts';
+import { jobSpecFields } from './job-schema.ts';
 import type { Capacity, CommandResult } from './command.ts';
-import type { ClientSnapshot } from './dedupe.ts';
+import type { ClientSnapshot } from './client-table.ts';
 import {
   anyOf,
   branded,
@@ -42,9 +42,9 @@ import {
   optional,
   orNull,
   pairOf,
-} from './shape.ts';
+} from './shape-guards.ts';
 
-/** A task as the snapshot holds it: its job is the one it stands in. */
+/** A task as stored in a snapshot, where its job is implied by its position. */
 export type TaskSnapshot = Omit<MutableTask, 'job'>;
 
 export interface JobSnapshot {
@@ -60,20 +60,23 @@ export interface JobSnapshot {
   readonly refusedResults: number;
   readonly where: readonly NodeId[];
   readonly rejectedBy: readonly (readonly [NodeId, string])[];
-  /** Absent while there is none, and below feature level 12. */
+  /** Machines that lack the job's executable. Absent if there are none, and below feature level 12. */
   readonly lacking?: readonly NodeId[] | undefined;
-  /** Absent below feature level 20, too. */
-  readonly arranged?: Arrangement | undefined;
-  /** Machines, each with the tasks that succeeded and failed there. Absent below feature level 20, too. */
+  /** The job's hold and priority override. Absent if unset, and below feature level 20. */
+  readonly arranged?: JobOverrides | undefined;
+  /** Per machine, the number of tasks that succeeded and failed there. Absent if empty, and below feature level 20. */
   readonly tallies?: readonly (readonly [NodeId, number, number])[] | undefined;
-  readonly untouched: Untouched;
+  readonly untouched: UntouchedTasks;
   readonly arrangedAt?: number | undefined;
   readonly attended?: boolean | undefined;
   readonly blocked?: boolean | undefined;
   readonly copies?: readonly (readonly [NodeId, InputCopy])[] | undefined;
-  /** In the order in which they wait. */
+  /** Indices of the waiting tasks, in queue order. */
   readonly waiting: readonly number[];
-  /** Programs up to version 2 had them here. All read this list, and the tasks stand in rows. */
+  /**
+   * Always empty. Snapshots up to version 2 stored the tasks here; all versions read this list, but tasks are now
+   * stored as rows.
+   */
   readonly tasks: readonly [];
 }
 
@@ -84,9 +87,9 @@ export interface StateSnapshot {
   readonly kv: KvSnapshot;
   readonly ranks: readonly RankRecord[];
   readonly levels: LevelSnapshot;
-  /** Absent while there is none, and below feature level 14. */
+  /** Absent if empty, and below feature level 14. */
   readonly machines?: readonly DescribedMachine[] | undefined;
-  /** Absent while there is none, and below feature level 10. */
+  /** Absent if empty, and below feature level 10. */
   readonly queues?: readonly QueueSnapshot[] | undefined;
   readonly nextJob: number;
   readonly removedUpTo?: number | undefined;
@@ -143,7 +146,7 @@ const jobShape = objectOf<JobSnapshot>({
   where: listOf(isNode),
   rejectedBy: listOf(pairOf(isNode, isText)),
   lacking: optional(listOf(isNode)),
-  arranged: optional(objectOf<Arrangement>({ held: isFlag, priority: orNull(oneOf(jobPriorities)) })),
+  arranged: optional(objectOf<JobOverrides>({ held: isFlag, priority: orNull(oneOf(jobPriorities)) })),
   tallies: optional(listOf(tallyShape)),
   untouched: objectOf<JobSnapshot['untouched']>({
     state: oneOf(untouchedStates),
@@ -167,7 +170,7 @@ const resultShape = anyOf<CommandResult>(
     type: oneOf(['kv-transacted']),
     revision: branded<Slot>(isCount),
     succeeded: isFlag,
-    answers: listOf(answerShape),
+    answers: listOf(kvAnswerShape),
   }),
   objectOf({ type: oneOf(['tasks-changed']), count: isCount }),
   objectOf({ type: oneOf(['messages-changed']), count: isCount }),
@@ -193,7 +196,7 @@ const rankShape = objectOf<RankRecord>({
 
 const levelsShape = objectOf<LevelSnapshot>({
   level: isCount,
-  machines: listOf(objectOf<MachineProgram>({ node: isNode, name: isText, version: isText, supports: isCount })),
+  machines: listOf(objectOf<MachineVersion>({ node: isNode, name: isText, version: isText, supports: isCount })),
 });
 
 export const stateShape = objectOf<Omit<StateSnapshot, 'version'>>({

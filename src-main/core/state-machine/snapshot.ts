@@ -16,23 +16,23 @@ import { QueueTable } from '../queues/queue-table.ts';
 import { RankTable } from '../ranks/rank-table.ts';
 import { TaskTable } from '../tasks/task-table.ts';
 import type { Capacity } from './command.ts';
-import { ClientTable } from './dedupe.ts';
-import { packedShape, whyNotPacked } from './packed-shapes.ts';
-import { queueTexts } from './queue-texts.ts';
-import { rowsShape, rowsText, taskFromRow } from './snapshot-rows.ts';
+import { ClientTable } from './client-table.ts';
+import { packedShape, validatePackedTasks } from './packed-task-shapes.ts';
+import { serializeQueues } from './serialize-queues.ts';
+import { rowsShape, serializeTaskRows, taskFromRow } from './snapshot-task-rows.ts';
 import { stateShape } from './snapshot-shapes.ts';
 import type { JobSnapshot, StateSnapshot, TaskSnapshot } from './snapshot-shapes.ts';
-import { sortedText } from './sorted-text.ts';
+import { toCanonicalJson } from './canonical-json.ts';
 import type { SwarmState } from './state.ts';
 
-/** Of the layout. What later programs add is marked by feature levels instead. */
+/** Version of the snapshot layout. Later additions are marked by feature levels instead. */
 const snapshotVersion = 5;
 
-/** The state as text. Two equal states give the same text, whatever order their records were decoded in. */
-export const takeSnapshot = (state: SwarmState): string => snapshotTexts(state).join('');
+/** Serialises the state. Equal states give the same text, whatever order their records were decoded in. */
+export const takeSnapshot = (state: SwarmState): string => serializeSnapshotParts(state).join('');
 
-/** The same in consecutive pieces, optionally with only some of the jobs. */
-export function snapshotTexts(state: SwarmState, jobs = state.tasks.toSnapshot().jobs): readonly string[] {
+/** Like `takeSnapshot`, but in consecutive parts, and optionally with only some of the jobs. */
+export function serializeSnapshotParts(state: SwarmState, jobs = state.tasks.toSnapshot().jobs): readonly string[] {
   const { nextJob, removedUpTo } = state.tasks.toSnapshot();
   const machines = state.inventory.toSnapshot();
   const snapshot: StateSnapshot = {
@@ -49,19 +49,19 @@ export function snapshotTexts(state: SwarmState, jobs = state.tasks.toSnapshot()
     clients: state.clients.toSnapshot(),
   };
   const queues = state.queues.list();
-  // What there may be much of comes last, as text that no further pass has to look at.
+  // The potentially large parts come last, as ready-made text that needs no further pass.
   return [
-    `${sortedText(snapshot).slice(0, -1)},"tasks":`,
-    rowsText(jobs),
-    packedText(jobs),
-    ...(queues.length === 0 ? [] : [',"queues":', ...queueTexts(queues)]),
+    `${toCanonicalJson(snapshot).slice(0, -1)},"tasks":`,
+    serializeTaskRows(jobs),
+    serializePackedTasks(jobs),
+    ...(queues.length === 0 ? [] : [',"queues":', ...serializeQueues(queues)]),
     '}',
   ];
 }
 
 /**
- * Reads what `takeSnapshot` wrote. Fails as `corrupt`, or as `unsupported-version` where its layout or its feature level is
- * above what this program supports; no text makes it throw.
+ * Parses what `takeSnapshot` wrote. Fails as `corrupt`, or as `unsupported-version` if the layout or feature level is
+ * above what this version supports. Never throws.
  */
 export function restoreSnapshot(text: string, supports = supportedLevel): Result<SwarmState> {
   const parsed = parse(text);
@@ -69,7 +69,7 @@ export function restoreSnapshot(text: string, supports = supportedLevel): Result
   const { value } = parsed;
   const version: unknown = typeof value === 'object' && value !== null ? Reflect.get(value, 'version') : undefined;
   const level = levelIn(value) ?? lowestLevel;
-  // A newer program may have written fields that this one would read past, and then not have.
+  // A newer version may have written fields that this one would silently drop.
   if (level > supports) {
     return fail(
       'unsupported-version',
@@ -98,11 +98,11 @@ export function restoreSnapshot(text: string, supports = supportedLevel): Result
   );
 }
 
-/** Absent while no long job has ended tasks, and so below feature level 23. */
-const packedText = (jobs: readonly MutableJob[]): string =>
+/** The `packed` field is omitted while no long job has packed tasks, and so always below feature level 23. */
+const serializePackedTasks = (jobs: readonly MutableJob[]): string =>
   jobs.some(({ packed }) => packed.count > 0) ? `,"packed":[${jobs.map(({ packed }) => packed.text()).join(',')}]` : '';
 
-/** The feature level of a snapshot, in whatever layout; null when it does not say. */
+/** Returns the feature level of a snapshot in any layout; null if it has none. */
 export function snapshotLevel(text: string): number | null {
   const parsed = parse(text);
   return parsed.ok ? levelIn(parsed.value) : null;
@@ -136,7 +136,7 @@ function build(
   for (const [at, job] of snapshot.jobs.entries()) {
     const tasks = tasksOf(at);
     const blocks = packedOf(at);
-    const problem = problemOf(job, tasks) ?? whyNotPacked(job, tasks, blocks);
+    const problem = validateJob(job, tasks) ?? validatePackedTasks(job, tasks, blocks);
     if (problem !== null) return corrupt(problem);
     const packed = PackedTasks.restore(blocks);
     jobs.push(recreateJob({ ...job, packed, tasks: tasks.map((task): MutableTask => ({ ...task, job: job.id })) }));
@@ -154,8 +154,8 @@ function build(
   });
 }
 
-/** What cannot be so in a job that `apply` made. */
-function problemOf(job: JobSnapshot, tasks: readonly TaskSnapshot[]): string | null {
+/** Returns an error message if the job breaks an invariant that `apply` maintains, otherwise null. */
+function validateJob(job: JobSnapshot, tasks: readonly TaskSnapshot[]): string | null {
   if (job.taskCount < 1 || job.taskCount > tasksPerLongJobMax) return `job ${job.id} has ${job.taskCount} tasks`;
   const indices = new Set(tasks.map((task) => task.index));
   if (indices.size !== tasks.length || tasks.some((task) => task.index >= job.taskCount)) {

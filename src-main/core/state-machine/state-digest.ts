@@ -3,40 +3,40 @@ import { recordsPerCheckpoint } from '../machine/limits.ts';
 import { tasksPerBlock } from '../tasks/job.ts';
 import type { MutableJob } from '../tasks/mutable-job.ts';
 import { jobToSnapshot } from './snapshot.ts';
-import { taskRow } from './snapshot-rows.ts';
+import { taskRow } from './snapshot-task-rows.ts';
 import type { SwarmState } from './state.ts';
 
-/** Characters that cost about as much as one ordinary record. */
+/** Characters that cost about as much to digest as one ordinary record. */
 const charsPerRecord = 200;
 
-/** Packed tasks that cost about as much. */
+/** Packed tasks that cost about as much to digest as one ordinary record. */
 const packedPerRecord = 8;
 
-/** A part of the state whose records have an order of their own, the same on every machine. */
+/** A part of the state whose records have the same order on every machine. */
 interface Section {
   readonly count: number;
-  /** What one of its records costs on average, as a number of ordinary ones. */
+  /** The average cost of one record, in ordinary records. */
   readonly weight: number;
   readonly slice: (from: number, to: number) => unknown;
 }
 
 /**
- * The digest of the state at a slot where machines compare theirs. A large state would take too long at once, so it is
- * gone through in turns: `turn` counts such slots, and together with the state itself it decides which share of every
- * section is looked at. How many records each section has is always part of it. Reads the live records, never the texts
- * kept for snapshots: those would go on saying what was once right.
+ * Returns the digest of the state at a checkpoint. A large state would take too long, so each checkpoint covers one
+ * slice of every section, chosen by the checkpoint number `turn` and the size of the state. The record count of every
+ * section is always included. Reads the live records, never the cached snapshot texts, which would hide later
+ * corruption.
  */
 export function stateDigest(state: SwarmState, turn: number): string {
   const sections = sectionsOf(state);
   const weight = sections.reduce((sum, section) => sum + section.count * section.weight, 0);
-  // A power of two, so that a state that grows is gone through from end to end all the same.
-  let turns = 1;
-  while (turns * recordsPerCheckpoint < weight) turns *= 2;
-  const share = turn % turns;
+  // A power of two, so that a growing state is still covered completely.
+  let sliceCount = 1;
+  while (sliceCount * recordsPerCheckpoint < weight) sliceCount *= 2;
+  const sliceIndex = turn % sliceCount;
   return digestOf(
     sections.map(({ count, slice }) => [
       count,
-      slice(Math.floor((count * share) / turns), Math.floor((count * (share + 1)) / turns)),
+      slice(Math.floor((count * sliceIndex) / sliceCount), Math.floor((count * (sliceIndex + 1)) / sliceCount)),
     ]),
   );
 }
@@ -49,30 +49,31 @@ function sectionsOf(state: SwarmState): readonly Section[] {
   const kvWeight = 1 + Math.floor(kv.bytes / Math.max(1, kv.size) / charsPerRecord);
   const historyWeight = 1 + Math.floor(kv.history.bytes / Math.max(1, kv.history.size) / charsPerRecord);
   return [
-    listed([nextJob, kv.oldestRevision, level]),
-    listed(sessions.list()),
-    listed(ranks.toSnapshot()),
-    listed(machines),
-    listed(locks.toSnapshot(), 4),
-    listed(clients.toSnapshot(), 4),
+    listSection([nextJob, kv.oldestRevision, level]),
+    listSection(sessions.list()),
+    listSection(ranks.toSnapshot()),
+    listSection(machines),
+    listSection(locks.toSnapshot(), 4),
+    listSection(clients.toSnapshot(), 4),
     { count: kv.size, weight: kvWeight, slice: (from, to) => kv.page(from, to) },
     { count: kv.history.size, weight: historyWeight, slice: (from, to) => kv.history.page(from, to) },
     { count: jobs.length, weight: 4, slice: (from, to) => jobs.slice(from, to).map(jobToSnapshot) },
-    ...jobs.filter(({ touched, packed }) => touched.size + packed.count > 0).map(tasksOf),
-    // None below the level that brought them, so that older programs come to the same digest.
-    ...(described.length === 0 ? [] : [listed(described, 2)]),
-    ...queues.toSnapshot().flatMap(({ messages, ...queue }) => [listed([queue], 4), listed(messages, 2)]),
+    ...jobs.filter(({ touched, packed }) => touched.size + packed.count > 0).map(taskSection),
+    // These sections are omitted while empty, as they are below their feature level, so that older versions compute the
+    // same digest.
+    ...(described.length === 0 ? [] : [listSection(described, 2)]),
+    ...queues.toSnapshot().flatMap(({ messages, ...queue }) => [listSection([queue], 4), listSection(messages, 2)]),
   ];
 }
 
-const listed = (records: readonly unknown[], weight = 1): Section => ({
+const listSection = (records: readonly unknown[], weight = 1): Section => ({
   count: records.length,
   weight,
   slice: (from, to) => records.slice(from, to),
 });
 
-/** By block, because the tasks that nothing has happened to yet have no record. */
-function tasksOf(job: MutableJob): Section {
+/** Sliced by block, because untouched tasks have no record. */
+function taskSection(job: MutableJob): Section {
   const count = Math.ceil(job.taskCount / tasksPerBlock);
   return {
     count,

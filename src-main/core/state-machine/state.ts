@@ -1,7 +1,12 @@
 import type { LockName } from '../../../shared/domain/ids.ts';
 import { Inventory } from '../inventory/inventory.ts';
 import { KvStore } from '../kv/kv-store.ts';
-import { byIndexLevel, lackingLevel, resilientJobsLevel, unfitLevel } from '../levels/feature-levels.ts';
+import {
+  requeueByIndexLevel,
+  missingExecutableLevel,
+  resilientJobsLevel,
+  faultyWorkersLevel,
+} from '../levels/feature-levels.ts';
 import { LevelTable } from '../levels/level-table.ts';
 import { LockTable } from '../locks/lock-table.ts';
 import { Sessions, type Session } from '../locks/sessions.ts';
@@ -9,15 +14,15 @@ import { QueueTable } from '../queues/queue-table.ts';
 import { RankTable } from '../ranks/rank-table.ts';
 import { waitingTasks } from '../tasks/job-record.ts';
 import type { PlacementView, Worker } from '../tasks/placement.ts';
-import type { Rules } from '../tasks/rules.ts';
-import { TaskTable, type Tasks } from '../tasks/task-table.ts';
+import type { TaskRules } from '../tasks/task-rules.ts';
+import { TaskTable, type TaskTableView } from '../tasks/task-table.ts';
 import type { Capacity } from './command.ts';
-import { ClientTable } from './dedupe.ts';
+import { ClientTable } from './client-table.ts';
 import { tasksPerSlotMax } from './tasks-per-slot.ts';
 
 /**
- * Everything the log decides. It changes only in `apply`; two nodes that applied the same entries hold the same
- * state, and `takeSnapshot` of both is the same text.
+ * The replicated state. It changes only in `apply`; two nodes that applied the same entries hold the same state, and
+ * `takeSnapshot` gives the same text for both.
  */
 export interface SwarmState {
   readonly sessions: Sessions<Capacity>;
@@ -31,9 +36,9 @@ export interface SwarmState {
   readonly clients: ClientTable;
 }
 
-/** A state to be read. Its jobs need not all be those of the log. */
-export interface KnownState extends Omit<SwarmState, 'tasks'> {
-  readonly tasks: Tasks;
+/** A read-only view of the state. Its jobs may also come from other logs. */
+export interface SwarmStateView extends Omit<SwarmState, 'tasks'> {
+  readonly tasks: TaskTableView;
 }
 
 export function createState(): SwarmState {
@@ -50,14 +55,14 @@ export function createState(): SwarmState {
   };
 }
 
-export const rulesOf = ({ levels: { level } }: Pick<SwarmState, 'levels'>): Rules => ({
-  looksElsewhere: level >= lackingLevel,
-  learns: level >= unfitLevel,
-  byIndex: level >= byIndexLevel,
+export const taskRulesOf = ({ levels: { level } }: Pick<SwarmState, 'levels'>): TaskRules => ({
+  looksElsewhere: level >= missingExecutableLevel,
+  learns: level >= faultyWorkersLevel,
+  byIndex: level >= requeueByIndexLevel,
   isResilient: level >= resilientJobsLevel,
 });
 
-/** Machines with an open session, and what they offer. */
+/** Returns the machines with an open session, with their capacity. */
 export const workersIn = ({ sessions, inventory }: Pick<SwarmState, 'sessions' | 'inventory'>): readonly Worker[] =>
   sessions.list().map((session) => workerOf(session, inventory));
 
@@ -68,15 +73,15 @@ export const workerOf = ({ id, node, name, capacity }: Session<Capacity>, invent
   slots: capacity.slots,
   accepts: capacity.accepts,
   limits: capacity.limits,
-  facts: inventory.factsOf(node),
+  facts: inventory.attributesOf(node),
 });
 
-/** What whoever places tasks knows besides the log. */
+/** What the scheduler knows in addition to the log. */
 export type PlacementHints = Pick<PlacementView, 'loadOf' | 'roundRobinFrom' | 'perSlot' | 'at'>;
 
-/** What placement and its explanations look at; by the log alone where nothing else is said. */
+/** Builds the input for placement and its explanations. Hints that are not given have neutral defaults. */
 export function placementViewOf(
-  state: KnownState,
+  state: SwarmStateView,
   { loadOf = () => null, roundRobinFrom = 0, perSlot = () => 1, at = null }: Partial<PlacementHints> = {},
 ): PlacementView {
   return {

@@ -1,10 +1,20 @@
-import { fleetingTasksLevel, queueLevel, quickTasksLevel, swiftTasksLevel } from '../levels/feature-levels.ts';
-import { briefPerSlot, fleetingPerSlot, quickPerSlot, swiftPerSlot } from '../tasks/seats.ts';
+import {
+  deepPrefetchLevel,
+  taskPrefetchLevel,
+  quickTasksLevel,
+  adaptivePrefetchLevel,
+} from '../levels/feature-levels.ts';
+import {
+  shortTasksPerSlot,
+  tinyTasksPerSlot,
+  quickTasksPerSlot,
+  adaptiveTasksPerSlotMax,
+} from '../tasks/worker-choosers.ts';
 
-/** What the log takes at this feature level. */
+/** The most tasks per worker slot that the log allows at this feature level. */
 export function tasksPerSlotMax(level: number): number {
-  if (level < queueLevel) return 1;
-  if (level < quickTasksLevel) return briefPerSlot;
-  if (level < fleetingTasksLevel) return quickPerSlot;
-  return level < swiftTasksLevel ? fleetingPerSlot : swiftPerSlot;
+  if (level < taskPrefetchLevel) return 1;
+  if (level < quickTasksLevel) return shortTasksPerSlot;
+  if (level < deepPrefetchLevel) return quickTasksPerSlot;
+  return level < adaptivePrefetchLevel ? tinyTasksPerSlot : adaptiveTasksPerSlotMax;
 }

@@ -3,12 +3,12 @@ import type { Attempt, TaskState } from '../../../shared/domain/task.ts';
 import { attemptsKeptMax } from '../machine/limits.ts';
 import { isOpen, type MutableTask, type Task } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
-import { avoidedMachinesMax } from './retry.ts';
-import type { Verdict } from './retry.ts';
-import type { Rules } from './rules.ts';
+import { avoidedMachinesMax } from './retry-policy.ts';
+import type { AttemptVerdict } from './retry-policy.ts';
+import type { TaskRules } from './task-rules.ts';
 
-/** Notes on the task and its job what an attempt's end costs. */
-export function chargeVerdict(job: MutableJob, task: MutableTask, node: NodeId, verdict: Verdict): void {
+/** Updates the task's failure counts and the machines to avoid or exclude after an attempt has ended. */
+export function applyVerdict(job: MutableJob, task: MutableTask, node: NodeId, verdict: AttemptVerdict): void {
   if (verdict.usesRetry) task.failures += 1;
   if (verdict.isBroken) task.broken += 1;
   if (verdict.excludeMachine === 'refuses') job.rejectedBy.set(node, verdict.reason);
@@ -17,7 +17,7 @@ export function chargeVerdict(job: MutableJob, task: MutableTask, node: NodeId, 
   task.avoided = [...task.avoided.filter((known) => known !== node), node].slice(-avoidedMachinesMax);
 }
 
-export function rememberAttempt(task: MutableTask, attempt: Attempt): void {
+export function addAttempt(task: MutableTask, attempt: Attempt): void {
   task.attempts.push(attempt);
   task.attemptCount = attempt.number;
   trimAttempts(task);
@@ -36,14 +36,14 @@ export function patchAttempt({ attempts }: MutableTask, attempt: Attempt, patch:
   return (attempts[attempts.indexOf(attempt)] = { ...attempt, ...patch });
 }
 
-/** Moves an attempt to the end of the list, where readers look for the one that counts. */
+/** Moves an attempt to the end of the list, which is where the attempt that determines the task's state is kept. */
 export function makeDeciding({ attempts }: MutableTask, attempt: Attempt): void {
   if (attempts.at(-1) !== attempt) attempts.push(...attempts.splice(attempts.indexOf(attempt), 1));
 }
 
 const stages: readonly TaskState[] = ['assigned', 'fetching', 'running', 'uploading'];
 
-/** How far an attempt has come; -1 if it has ended or is unreachable. */
+/** Returns an attempt's progress as a stage index; -1 if it has ended or is unreachable. */
 export const stageOf = ({ state }: Pick<Attempt, 'state'>): number => stages.indexOf(state);
 
 /** Makes the most advanced reachable attempt of an unfinished task the deciding one, and returns the state that follows. */
@@ -62,5 +62,5 @@ export const supersededState = ({ state }: Attempt): TaskState => (state === 'un
 /** Records that a finished task is reopened. */
 export const nextRound = (
   { round = 0 }: Pick<Task, 'round'>,
-  { isResilient }: Pick<Rules, 'isResilient'>,
+  { isResilient }: Pick<TaskRules, 'isResilient'>,
 ): Pick<Task, 'round'> => (isResilient ? { round: round + 1 } : {});

@@ -13,7 +13,7 @@ export interface Assignment {
 
 export type TakenTask = Omit<Assignment, 'node' | 'session'>;
 
-/** Names one attempt of one task; `token` is the slot of its assignment. */
+/** Identifies one attempt of one task; `token` is the slot of its assignment. */
 export interface AttemptKey {
   readonly job: JobId;
   readonly index: number;
@@ -38,17 +38,17 @@ export interface AttemptProgress extends AttemptKey {
   readonly state: 'fetching' | 'running' | 'uploading';
 }
 
-/** Takes the place of what the job itself says. */
-export interface Arrangement {
-  /** None of its tasks begins; those that run go on. */
+/** Settings changed after submission, which override the job's spec. */
+export interface JobOverrides {
+  /** While held, no task of the job starts; running tasks continue. */
   readonly held: boolean;
-  /** Null: neither before others nor after them. */
+  /** Null for normal priority. */
   readonly priority: JobPriority | null;
 }
 
 /** How much of a job's inputs a machine other than the submitter has. */
 export interface InputCopy {
-  /** It has everything for the tasks below this index. */
+  /** The machine has all inputs for the tasks below this index. */
   readonly tasks: number;
   readonly bytesLeft: number;
   /** Why the last try to copy more failed; empty if it did not. */
@@ -62,23 +62,35 @@ export type TaskCommand =
       readonly spec: JobSpec;
       readonly taskCount: number;
       readonly manifest: ContentHash;
-      /** The submitter's, in hex; machines check it before they run a task. Understood from feature level 9 on, and asked for. */
+      /**
+       * The submitter's signature in hex, which workers verify before running a task. Supported and required from
+       * feature level 9 on.
+       */
       readonly signature?: string | undefined;
-      /** Machines that said before that they lack its program. Understood from feature level 12 on. */
+      /** Machines already known to lack the job's executable. Supported from feature level 12 on. */
       readonly lacking?: readonly NodeId[] | undefined;
-      /** Reserved with `job-numbered`. Understood from feature level 33 on, as are the next two fields and three commands. */
+      /**
+       * Reserved with `job-numbered`. Supported from feature level 33 on, as are the next two fields and three
+       * commands.
+       */
       readonly number?: JobId | undefined;
       readonly attended?: boolean | undefined;
       readonly blocked?: boolean | undefined;
     }
   /** Reserves a job number. `above` is the highest that the proposer knows: a forced recovery may have lost reservations. */
   | { readonly type: 'job-numbered'; readonly above: number }
-  /** The jobs in other logs that this one follows have ended as required. */
+  /** The jobs in other logs that this job depends on have ended as required. */
   | { readonly type: 'job-unblocked'; readonly job: JobId }
   | ({ readonly type: 'inputs-copied'; readonly session: SessionId; readonly job: JobId } & InputCopy)
-  /** Each is checked on its own: the task still waits, the session is alive, the attempt number is the next. */
+  /**
+   * Each assignment is checked separately: the task still waits, the session is alive, and the attempt number is the
+   * next.
+   */
   | { readonly type: 'tasks-assigned'; readonly assignments: readonly Assignment[] }
-  /** A machine takes tasks of jobs with decentralized assignment. Each is checked as an assignment is. Understood from feature level 11 on. */
+  /**
+   * A worker pulls tasks of jobs with decentralized assignment. Each is checked like an assignment. Supported from
+   * feature level 11 on.
+   */
   | { readonly type: 'tasks-taken'; readonly session: SessionId; readonly tasks: readonly TakenTask[] }
   | { readonly type: 'attempts-progressed'; readonly session: SessionId; readonly changes: readonly AttemptProgress[] }
   | { readonly type: 'attempts-finished'; readonly session: SessionId; readonly results: readonly AttemptResult[] }
@@ -97,5 +109,5 @@ export type TaskCommand =
       readonly indices: readonly number[] | null;
       readonly by: string;
     }
-  /** What somebody says of a job that is there already. Understood from feature level 20 on. */
-  | ({ readonly type: 'job-arranged'; readonly job: JobId; readonly by: string } & Arrangement);
+  /** Holds, releases or reprioritises an existing job. Supported from feature level 20 on. */
+  | ({ readonly type: 'job-arranged'; readonly job: JobId; readonly by: string } & JobOverrides);

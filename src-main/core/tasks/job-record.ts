@@ -1,12 +1,12 @@
 import type { JobId, NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobSpec, type TaskState } from '../../../shared/domain/task.ts';
 import type { InputCopy, TaskCommand } from './commands.ts';
-import { emptyCounts, jobState, liveCount, tasksPerBlock, type Untouched } from './job.ts';
+import { emptyCounts, jobState, liveCount, tasksPerBlock, type UntouchedTasks } from './job.ts';
 import { forgetRows, type MutableJob } from './mutable-job.ts';
 import type { Job, MutableTask, Task, TaskCounts } from './job.ts';
-import { isLong } from './long-jobs.ts';
-import { isPlain, PackedTasks } from './packed-tasks.ts';
-import { whyStopped } from './stopping.ts';
+import { isLongJob } from './long-jobs.ts';
+import { isPackable, PackedTasks } from './packed-tasks.ts';
+import { metStopCondition } from './stop-condition.ts';
 
 export function createJob(
   id: JobId,
@@ -47,21 +47,21 @@ const untouchedCount = (job: MutableJob): number => job.taskCount - job.touched.
 
 const isTouched = (job: MutableJob, index: number): boolean => job.touched.has(index) || job.packed.covers(index);
 
-/** The task as it is, made up on the spot when nothing has happened to it; null when the job has no such index. */
+/** Returns a task, synthesised on demand if it is untouched; null if the job has no such index. */
 export function taskOf(job: MutableJob, index: number): Task | null {
   const known = job.touched.get(index) ?? job.packed.get(job.id, index);
   if (known !== undefined) return known;
   return Number.isInteger(index) && index >= 0 && index < job.taskCount ? untouchedTask(job, index) : null;
 }
 
-/** The record of a task that something is about to happen to. The index must be one of the job's. */
-export function touch(job: MutableJob, index: number): MutableTask {
+/** Returns the mutable record of a task, creating or unpacking it if needed. The index must be valid for the job. */
+export function touchTask(job: MutableJob, index: number): MutableTask {
   const known = job.touched.get(index);
   if (known !== undefined) return known;
   if (job.packed.covers(index)) {
     for (const done of job.packed.take(job.id, index)) job.touched.set(done.index, done);
     forgetRows(job, index);
-    return touch(job, index);
+    return touchTask(job, index);
   }
   const task = untouchedTask(job, index);
   job.touched.set(index, task);
@@ -71,7 +71,7 @@ export function touch(job: MutableJob, index: number): MutableTask {
   return task;
 }
 
-/** Moves a task to another state, after all else about it was changed, and keeps everything that is counted from states. */
+/** Changes a task's state and updates everything derived from states. Call it after all other changes to the task. */
 export function moveTask(job: MutableJob, task: MutableTask, state: TaskState, at: WallTime): void {
   forgetRows(job, task.index);
   if (task.state === state) return;
@@ -80,45 +80,54 @@ export function moveTask(job: MutableJob, task: MutableTask, state: TaskState, a
   if (task.state === 'waiting') job.waiting.delete(task.index);
   if (state === 'waiting') job.waiting.add(task.index);
   task.state = state;
-  settle(job, at);
-  if (isLong(job) && finalTaskStates.has(state)) packBlock(job, task.index);
+  updateJobState(job, at);
+  if (isLongJob(job) && finalTaskStates.has(state)) packBlock(job, task.index);
 }
 
-/** Once a block of a long job is over, nothing but a person will change what succeeded in it. */
+/**
+ * Packs the successful tasks of a long job's block once all its tasks have ended. Only a user's command can change them
+ * after that.
+ */
 function packBlock(job: MutableJob, index: number): void {
   const from = index - (index % tasksPerBlock);
-  const plain: MutableTask[] = [];
-  // Backwards: what has not ended is mostly at the end.
+  const packable: MutableTask[] = [];
+  // Scan backwards, because unfinished tasks are mostly at the end.
   for (let at = Math.min(job.taskCount, from + tasksPerBlock) - 1; at >= from; at--) {
     const task = job.touched.get(at);
     if (task === undefined ? !job.packed.covers(at) : !finalTaskStates.has(task.state)) return;
-    if (task !== undefined && isPlain(task)) plain.push(task);
+    if (task !== undefined && isPackable(task)) packable.push(task);
   }
-  if (plain.length === 0) return;
-  const all = [...plain, ...job.packed.take(job.id, index)].sort((left, right) => left.index - right.index);
+  if (packable.length === 0) return;
+  const all = [...packable, ...job.packed.take(job.id, index)].sort((left, right) => left.index - right.index);
   job.packed.put(all);
-  for (const task of plain) job.touched.delete(task.index);
+  for (const task of packable) job.touched.delete(task.index);
 }
 
-/** Moves every untouched task at once, at the cost of one. */
-export function setUntouched(job: MutableJob, untouched: Untouched, at: WallTime): void {
+/** Changes the state of all untouched tasks in constant time. */
+export function setUntouched(job: MutableJob, untouched: UntouchedTasks, at: WallTime): void {
   const count = untouchedCount(job);
   job.counts[job.untouched.state] -= count;
   job.counts[untouched.state] += count;
   job.untouched = { ...job.untouched, ...untouched };
-  settle(job, at);
+  updateJobState(job, at);
 }
 
-/** Puts `cursor` on the first untouched index. Tasks are never untouched again, so all calls together walk once. */
+/**
+ * Moves `cursor` to the first untouched index. Tasks never become untouched again, so all calls together scan the job
+ * once.
+ */
 export function advanceCursor(job: MutableJob): void {
   while (job.cursor < job.taskCount && isTouched(job, job.cursor)) job.cursor += 1;
 }
 
-/** Without making up or unpacking the task. */
+/** Returns a task's state without synthesising or unpacking the task. */
 const stateAt = (job: MutableJob, index: number): TaskState =>
   job.touched.get(index)?.state ?? (job.packed.covers(index) ? 'succeeded' : job.untouched.state);
 
-/** A page of tasks in index order. Without a filter it costs the page; with one it costs the job at worst. */
+/**
+ * Returns a page of tasks in index order. Without a filter the cost is that of the page; with one, the whole job at
+ * worst.
+ */
 export function tasksInState(
   job: MutableJob,
   offset: number,
@@ -144,24 +153,24 @@ function* indicesFrom(job: MutableJob, first: number): Generator<number, undefin
 }
 
 function* indicesIn(job: MutableJob, state: TaskState): Generator<number, undefined> {
-  // Of a long job nearly all that is over succeeded: the others are found sooner among those that have a record.
+  // In a long job nearly all finished tasks succeeded and are packed, so other states are found faster among the
+  // unpacked records.
   const isRare = job.packed.count > 0 && state !== 'succeeded';
-  const rare = isRare ? inOrder(job).filter((task) => task.state === state && task.index < job.cursor) : [];
+  const rare = isRare ? touchedTasksByIndex(job).filter((task) => task.state === state && task.index < job.cursor) : [];
   for (const { index } of rare) yield index;
   for (const index of indicesFrom(job, isRare ? job.cursor : 0)) if (stateAt(job, index) === state) yield index;
 }
 
-/** The records of its tasks, by index. */
-export const inOrder = (job: MutableJob): readonly MutableTask[] =>
+export const touchedTasksByIndex = (job: MutableJob): readonly MutableTask[] =>
   [...job.touched.values()].sort((left, right) => left.index - right.index);
 
-/** What was to stop after a success has succeeded. */
+/** A job that was to stop after a success, and had one, counts as succeeded. */
 function stateOf(spec: JobSpec, counts: TaskCounts, taskCount: number): TaskState {
   const isOver = counts.waiting + liveCount(counts) === 0;
-  return isOver && whyStopped(spec, counts, taskCount) === 'success' ? 'succeeded' : jobState(counts);
+  return isOver && metStopCondition(spec, counts, taskCount) === 'success' ? 'succeeded' : jobState(counts);
 }
 
-function settle(job: MutableJob, at: WallTime): void {
+function updateJobState(job: MutableJob, at: WallTime): void {
   const unfinished = job.counts.waiting + liveCount(job.counts);
   job.state = stateOf(job.spec, job.counts, job.taskCount);
   job.endedAt = unfinished > 0 ? null : (job.endedAt ?? at);
@@ -183,19 +192,22 @@ const untouchedTask = (job: MutableJob, index: number): MutableTask => ({
   round: job.untouched.round,
 });
 
-/** Waiting tasks with an index below `limit`: first those that wait again, longest first, then the untouched ones by index. */
+/**
+ * Waiting tasks with an index below `limit`: first requeued ones, longest waiting first, then the untouched ones by
+ * index.
+ */
 export function* waitingTasks(job: MutableJob, limit = job.taskCount): Generator<Task, undefined> {
-  yield* waitingAgain(job, limit);
+  yield* requeuedTasks(job, limit);
   if (job.untouched.state !== 'waiting') return;
   for (let index = job.cursor; index < limit; index++) if (!isTouched(job, index)) yield untouchedTask(job, index);
 }
 
-/** Where the last search from the end found its first untouched task, so that all searches together walk the job once. */
+/** Where the last backward search found its first untouched task, so that all searches together scan the job once. */
 const endCursors = new WeakMap<MutableJob, { readonly limit: number; readonly index: number }>();
 
-/** The same tasks, but the untouched ones from the highest index down. */
+/** Like `waitingTasks`, but with the untouched tasks from the highest index down. */
 export function* waitingTasksFromEnd(job: MutableJob, limit: number): Generator<Task, undefined> {
-  yield* waitingAgain(job, limit);
+  yield* requeuedTasks(job, limit);
   if (job.untouched.state !== 'waiting') return;
   const known = endCursors.get(job);
   let index = known?.limit === limit ? known.index : limit - 1;
@@ -205,14 +217,14 @@ export function* waitingTasksFromEnd(job: MutableJob, limit: number): Generator<
 }
 
 /** Waiting tasks that have had an attempt, or were retried. */
-export function* waitingAgain(job: MutableJob, limit = job.taskCount): Generator<Task, undefined> {
+export function* requeuedTasks(job: MutableJob, limit = job.taskCount): Generator<Task, undefined> {
   for (const index of job.waiting) {
     const task = index < limit ? taskOf(job, index) : null;
     if (task !== null) yield task;
   }
 }
 
-/** A job from its parts; everything that can be counted is counted again. */
+/** Rebuilds a job from its stored parts, recomputing all derived counts. */
 export function recreateJob(
   parts: Omit<Job, 'state' | 'counts' | 'where' | 'rejectedBy' | 'lacking' | 'tallies' | 'copies'> & {
     readonly copies?: readonly (readonly [NodeId, InputCopy])[] | undefined;
@@ -221,7 +233,7 @@ export function recreateJob(
     readonly rejectedBy: readonly (readonly [NodeId, string])[];
     readonly lacking?: readonly NodeId[] | undefined;
     readonly tallies?: readonly (readonly [NodeId, number, number])[] | undefined;
-    readonly untouched: Untouched;
+    readonly untouched: UntouchedTasks;
     readonly waiting: readonly number[];
     readonly tasks: readonly MutableTask[];
     readonly packed?: PackedTasks | undefined;

@@ -1,24 +1,24 @@
 import type { ContentHash, JobId, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobPriority, JobSpec, TaskState } from '../../../shared/domain/task.ts';
 import { taskStates } from '../../../shared/domain/task.ts';
-import type { Arrangement, AttemptKey, InputCopy, OutputSummary } from './commands.ts';
-import type { Share } from './share.ts';
+import type { JobOverrides, AttemptKey, InputCopy, OutputSummary } from './commands.ts';
+import type { TaskResources } from './task-resources.ts';
 
 /** How many tasks of a job are in each state; the sum is the job's task count. */
 export type TaskCounts = Readonly<Record<TaskState, number>>;
 
-/** A job as every node knows it. The object is live: read it, do not keep it. */
+/** A job as every node knows it. The object is mutated in place, so read it but do not retain it. */
 export interface Job {
   readonly id: JobId;
   readonly submitter: NodeId;
   readonly spec: JobSpec;
   readonly taskCount: number;
-  /** Hash of its JobManifest. */
+  /** Hash of the job's `JobManifest`. */
   readonly manifest: ContentHash;
-  /** Absent where it was submitted before every machine understood signatures. The log does not look at what it says. */
+  /** Absent if the job was submitted before every machine supported signatures. The log does not verify it. */
   readonly signature?: string | undefined;
   readonly submittedAt: WallTime;
-  /** When its last task became final; null while one may still run. */
+  /** When the job's last task became final; null while a task may still run. */
   readonly endedAt: WallTime | null;
   readonly state: TaskState;
   readonly counts: TaskCounts;
@@ -26,32 +26,35 @@ export interface Job {
   readonly extraAttempts: number;
   /** Results that came with a stale token. */
   readonly refusedResults: number;
-  /** Machines its tasks run or ran on. */
+  /** Machines on which the job's tasks run or ran. */
   readonly where: ReadonlySet<NodeId>;
-  /** Machines whose owners refused it, each with the reason given. It is not placed there again. */
+  /** Machines whose owners refused the job, each with the reason given. The job is not placed there again. */
   readonly rejectedBy: ReadonlyMap<NodeId, string>;
-  /** Machines that turned out to lack its program. It is not placed there again until they start anew, or somebody asks. */
+  /** Machines that lack the job's executable. The job is not placed there again until they restart or a user retries it. */
   readonly lacking: ReadonlySet<NodeId>;
-  /** How its tasks ended on each machine; empty below feature level 20. */
-  readonly tallies: ReadonlyMap<NodeId, Tally>;
-  /** Absent while nobody has said anything since it was submitted. */
-  readonly arranged?: Arrangement | undefined;
-  /** A `skein run` waits for it, so it must not start where an interrupt could go unnoticed. */
+  /** Succeeded and failed tasks per machine; empty below feature level 20. */
+  readonly tallies: ReadonlyMap<NodeId, WorkerResultCounts>;
+  /** Hold and priority overrides; absent if none were set since submission. */
+  readonly arranged?: JobOverrides | undefined;
+  /** Whether a `skein run` is waiting for the job, which then must not start where an interrupt could go unnoticed. */
   readonly attended?: boolean | undefined;
-  /** It follows a job in another log, which has not been seen to end yet. */
+  /** Whether the job depends on a job in another log that has not been seen to end yet. */
   readonly blocked?: boolean | undefined;
   readonly copies: ReadonlyMap<NodeId, InputCopy>;
 }
 
-/** Whether the job limits how many of its programs run at a time. Only such programs are killed when contact is lost. */
+/** Whether the job limits how many of its processes run at a time. Only such processes are killed when contact is lost. */
 export const isExclusive = ({ lock, atOnce }: JobSpec): boolean => lock !== null || atOnce !== undefined;
 
-/** Whether its attempts end with their sessions in the consensus log. A balanced job has one assigner, which keeps the limit itself. */
+/**
+ * Whether the job's attempts end with their sessions in the consensus log. A balanced job has one assigner, which
+ * enforces the limit itself.
+ */
 export const isLeased = (spec: JobSpec): boolean => isExclusive(spec) && spec.assign !== 'balanced';
 
 /**
- * Whether its tasks start only while the submitter is reachable. `owner` is that of its job log, which has a writer in each
- * partition: a limit on how often tasks start only holds there if a single machine starts them.
+ * Whether the job's tasks start only while the submitter is reachable. `owner` is the owner of its job log, which has a
+ * writer in each partition: there, a limit on task starts holds only if a single machine starts them.
  */
 export const needsSubmitter = ({ spec, attended }: Job, { owner }: { readonly owner: NodeId | null }): boolean =>
   attended === true || (owner !== null && (spec.once === true || isExclusive(spec)));
@@ -60,31 +63,33 @@ export const priorityOf = ({ spec, arranged }: Pick<Job, 'spec' | 'arranged'>): 
   arranged === undefined ? spec.priority : (arranged.priority ?? undefined);
 
 /** Whether a machine may be given the files, the results and the output of a job. */
-export const mayRead = ({ submitter, where, spec }: Pick<Job, 'submitter' | 'where' | 'spec'>, node: NodeId): boolean =>
-  spec.private !== true || submitter === node || where.has(node);
+export const mayReadJob = (
+  { submitter, where, spec }: Pick<Job, 'submitter' | 'where' | 'spec'>,
+  node: NodeId,
+): boolean => spec.private !== true || submitter === node || where.has(node);
 
 /** A task as every node knows it. A task that nothing has happened to yet has no attempts and an empty reason. */
 export interface Task {
   readonly job: JobId;
   readonly index: number;
   readonly state: TaskState;
-  /** Why it stands as it stands, in words; empty when there is nothing to say. */
+  /** Why the task is in its state, for display; may be empty. */
   readonly reason: string;
-  /** The first and the latest ones, about `attemptsKeptMax`. The one that determines the task's state is last. */
+  /** The first and the latest attempts, about `attemptsKeptMax`. The one that determines the task's state is last. */
   readonly attempts: readonly Attempt[];
   /** The highest attempt number; 0 before the first. */
   readonly attemptCount: number;
-  /** Failed attempts that count against `retries`, since the last time a person asked. */
+  /** Failed attempts that count against `retries`, since the last manual retry. */
   readonly failures: number;
-  /** Attempts that could not start or deliver, since the last time a person asked. */
+  /** Attempts that could not start or deliver their results, since the last manual retry. */
   readonly broken: number;
-  /** Attempts that ended with their machine, since the last time a person asked. */
+  /** Attempts lost with their machine, since the last manual retry. */
   readonly lost: number;
-  /** Machines it failed on: another one comes first. */
+  /** Machines that the task failed on; other machines are preferred. */
   readonly avoided: readonly NodeId[];
-  /** What the accepted successful attempt brought back. */
+  /** The output files of the accepted successful attempt. */
   readonly outputs: OutputSummary | null;
-  /** How often it was reopened after it had ended, which orders its versions in a merge. Absent for 0. */
+  /** How often the task was reopened after ending, which orders its versions in a merge. Absent for 0. */
   readonly round?: number | undefined;
 }
 
@@ -95,12 +100,12 @@ export interface LiveAttempt {
   readonly session: SessionId;
   readonly submitter: NodeId;
   readonly state: TaskState;
-  /** What it occupies on its machine: nothing once its program has ended, or while it is unreachable. */
-  readonly takes: Share;
+  /** The resources that the attempt occupies: none once its process has ended, or while its machine is unreachable. */
+  readonly takes: TaskResources;
 }
 
-/** Of one job on one machine. */
-export interface Tally {
+/** Succeeded and failed tasks of one job on one machine. */
+export interface WorkerResultCounts {
   readonly done: number;
   readonly failed: number;
 }
@@ -120,19 +125,19 @@ export interface MutableTask {
   round?: number | undefined;
 }
 
-/** Where tasks can be that never had an attempt. */
+/** The states possible for tasks that never had an attempt. */
 export const untouchedStates = ['waiting', 'cancelled', 'failed'] as const;
 export type UntouchedState = (typeof untouchedStates)[number];
 
-/** What all tasks of a job have in common that never had an attempt. */
-export interface Untouched extends Pick<Task, 'reason' | 'round'> {
+/** The state shared by all tasks of a job that never had an attempt. */
+export interface UntouchedTasks extends Pick<Task, 'reason' | 'round'> {
   readonly state: UntouchedState;
 }
 
-/** Tasks whose text for a snapshot is kept together. */
+/** Number of consecutive tasks whose snapshot text is cached as one block. */
 export const tasksPerBlock = 256;
 
-/** A task with a machine in one of these has a live attempt. */
+/** The states in which a task has a live attempt. */
 export const liveTaskStates: ReadonlySet<TaskState> = new Set<TaskState>([
   'assigned',
   'fetching',
@@ -146,21 +151,23 @@ export function emptyCounts(): Record<TaskState, number> {
   return counts as Record<TaskState, number>;
 }
 
-/** Tasks that have a live attempt. */
+/** Number of tasks that have a live attempt. */
 export const liveCount = (counts: TaskCounts): number =>
   counts.assigned + counts.fetching + counts.running + counts.uploading;
 
-/** Whether it may have one task more at the same time, beside `given` that it is about to have. */
-export const hasRoom = ({ spec, counts }: Pick<Job, 'spec' | 'counts'>, given = 0): boolean =>
-  spec.atOnce === undefined || liveCount(counts) + given < spec.atOnce;
+/** Whether the job's `atOnce` limit allows one more task, in addition to `pendingAssignments` that are about to start. */
+export const isBelowConcurrencyLimit = (
+  { spec, counts }: Pick<Job, 'spec' | 'counts'>,
+  pendingAssignments = 0,
+): boolean => spec.atOnce === undefined || liveCount(counts) + pendingAssignments < spec.atOnce;
 
-/** Why it begins no task now, whatever is free, as in “it …”; null when it may. */
+/** Why the job starts no task regardless of free capacity, completing the sentence “it …”; null if it may start one. */
 export function whyHeldBack(job: Pick<Job, 'id' | 'spec' | 'counts' | 'arranged'>): string | null {
   if (job.arranged?.held === true) return `is held until somebody lets it go on: skein release ${job.id}`;
-  return hasRoom(job) ? null : `lets only ${job.spec.atOnce} of its tasks run at once`;
+  return isBelowConcurrencyLimit(job) ? null : `lets only ${job.spec.atOnce} of its tasks run at once`;
 }
 
-/** One state for a whole job: what is furthest on while something runs, what is worst at the end. */
+/** The state of a whole job: the most advanced one while tasks are unfinished, the worst one at the end. */
 export function jobState(counts: TaskCounts): TaskState {
   const order = [
     'running',
@@ -175,52 +182,52 @@ export function jobState(counts: TaskCounts): TaskState {
   return order.find((state) => counts[state] > 0) ?? 'succeeded';
 }
 
-/** The owner as which an attempt asks for locks; they end with it. */
+/** The owner name under which an attempt requests locks, which are released when it ends. */
 export const attemptOwner = (job: JobId, index: number, attempt: number): string =>
   `attempt:${job}.${index}#${attempt}`;
 
 export const isAttemptOwner = (owner: string): boolean => owner.startsWith('attempt:');
 
-/** The attempt a task runs now; null when it runs none. */
+/** Returns the task's running attempt, or null. */
 export function liveAttemptOf(task: Task): Attempt | null {
   return liveTaskStates.has(task.state) ? (task.attempts.at(-1) ?? null) : null;
 }
 
 export const isOpen = ({ endedAt }: Attempt): boolean => endedAt === null;
 
-/** Whether its program is known to have started, in any attempt. */
+/** Whether the task's process is known to have started, in any attempt. */
 export const hasStarted = (task: Task | null): boolean =>
   task?.attempts.some(({ startedAt, state }) => startedAt !== null || state === 'uploading') === true;
 
-export const keyOf = (task: Task, attempt: Pick<Attempt, 'number' | 'token' | 'assignedAs'>): AttemptKey => ({
+export const attemptKeyOf = (task: Task, attempt: Pick<Attempt, 'number' | 'token' | 'assignedAs'>): AttemptKey => ({
   job: task.job,
   index: task.index,
   attempt: attempt.assignedAs ?? attempt.number,
   token: attempt.token,
 });
 
-export const attemptWith = (task: Task | null | undefined, key: AttemptKey): Attempt | undefined =>
+export const findAttemptByKey = (task: Task | null | undefined, key: AttemptKey): Attempt | undefined =>
   task?.attempts.find(({ number, assignedAs = number, token }) => assignedAs === key.attempt && token === key.token);
 
 /** The number of the attempt whose result counts; 0 before the first. */
 export const decidingNumber = ({ attempts }: Pick<Task, 'attempts'>): number => attempts.at(-1)?.number ?? 0;
 
-const programCharsMax = 100;
+const executableCharsMax = 100;
 
-/** What a job runs, as sentences name it. */
-export const programOf = ({ argv: [program = ''] }: JobSpec): string =>
-  program.length <= programCharsMax ? program : `${program.slice(0, programCharsMax - 1)}…`;
+/** The job's executable, shortened for use in messages. */
+export const executableNameOf = ({ argv: [program = ''] }: JobSpec): string =>
+  program.length <= executableCharsMax ? program : `${program.slice(0, executableCharsMax - 1)}…`;
 
-/** Whether this task may run there, as far as the job says it. */
-export const isFor = (spec: JobSpec, index: number, node: NodeId): boolean =>
-  asksFor(spec, node) && (spec.eachMachine !== true || spec.among?.[index] === node);
+/** Whether the job's machine constraints allow this task on `node`. */
+export const isTaskAllowedOn = (spec: JobSpec, index: number, node: NodeId): boolean =>
+  isJobAllowedOn(spec, node) && (spec.eachMachine !== true || spec.among?.[index] === node);
 
-/** A job as one of its tasks sees it: where each machine has its own, it asks for that machine. */
-export function forTask<Asking extends Pick<Job, 'spec'>>(job: Asking, index: number): Asking {
+/** Returns the job as it applies to one task: with `eachMachine`, restricted to that task's machine. */
+export function narrowJobToTask<Asking extends Pick<Job, 'spec'>>(job: Asking, index: number): Asking {
   const { eachMachine, among, ...spec } = job.spec;
   return eachMachine === true ? { ...job, spec: { ...spec, on: among?.[index] ?? null } } : job;
 }
 
-/** Whether a job may run on this machine as far as it asks for some. */
-export const asksFor = ({ on, among, notOn }: JobSpec, node: NodeId): boolean =>
+/** Whether the job's machine constraints (`on`, `among`, `notOn`) allow `node`. */
+export const isJobAllowedOn = ({ on, among, notOn }: JobSpec, node: NodeId): boolean =>
   (on === null || on === node) && (among === undefined || among.includes(node)) && notOn?.includes(node) !== true;

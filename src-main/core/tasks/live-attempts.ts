@@ -1,21 +1,27 @@
 import type { LockName, NodeId } from '../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../shared/domain/task.ts';
-import { isOpen, keyOf, type Job, type LiveAttempt, type Task } from './job.ts';
-import { minus, noShare, plus, shareOf, type Share } from './share.ts';
+import { isOpen, attemptKeyOf, type Job, type LiveAttempt, type Task } from './job.ts';
+import {
+  subtractResources,
+  noResources,
+  addResources,
+  resourcesPerTask,
+  type TaskResources,
+} from './task-resources.ts';
 
 interface OnMachine {
-  taken: Share;
+  taken: TaskResources;
   slotsAssigned: number;
   readonly attempts: Set<LiveAttempt>;
 }
 
 export const describeAttempt = (job: Job, task: Task, attempt: Attempt): LiveAttempt => ({
-  key: keyOf(task, attempt),
+  key: attemptKeyOf(task, attempt),
   node: attempt.node,
   session: attempt.session,
   submitter: job.submitter,
   state: attempt.state,
-  takes: attempt.state === 'uploading' || attempt.state === 'unknown' ? noShare : shareOf(job.spec),
+  takes: attempt.state === 'uploading' || attempt.state === 'unknown' ? noResources : resourcesPerTask(job.spec),
 });
 
 /** An index of the attempts that have not ended, by machine, submitter and lock. */
@@ -41,8 +47,8 @@ export class LiveAttempts {
     );
   }
 
-  takenOn(node: NodeId): Share {
-    return this.#byNode.get(node)?.taken ?? noShare;
+  takenOn(node: NodeId): TaskResources {
+    return this.#byNode.get(node)?.taken ?? noResources;
   }
 
   slotsAssignedTo(node: NodeId): number {
@@ -58,8 +64,8 @@ export class LiveAttempts {
   }
 
   #count({ spec }: Job, attempt: LiveAttempt, sign: 1 | -1): void {
-    const machine = this.#byNode.get(attempt.node) ?? { taken: noShare, slotsAssigned: 0, attempts: new Set() };
-    machine.taken = (sign > 0 ? plus : minus)(machine.taken, attempt.takes);
+    const machine = this.#byNode.get(attempt.node) ?? { taken: noResources, slotsAssigned: 0, attempts: new Set() };
+    machine.taken = (sign > 0 ? addResources : subtractResources)(machine.taken, attempt.takes);
     machine.slotsAssigned += sign * spec.slots;
     if (sign > 0) machine.attempts.add(attempt);
     else machine.attempts.delete(attempt);

@@ -17,7 +17,7 @@ export class MinHeap<Value> {
 
   push(value: Value): void {
     this.#values.push(value);
-    this.#rise(this.#values.length - 1);
+    this.#siftUp(this.#values.length - 1);
   }
 
   pop(): Value | null {
@@ -26,12 +26,12 @@ export class MinHeap<Value> {
     if (first === undefined || last === undefined) return null;
     if (this.#values.length > 0) {
       this.#values[0] = last;
-      this.#sink(0);
+      this.#siftDown(0);
     }
     return first;
   }
 
-  #rise(from: number): void {
+  #siftUp(from: number): void {
     let at = from;
     while (at > 0) {
       const parent = (at - 1) >> 1;
@@ -40,7 +40,7 @@ export class MinHeap<Value> {
     }
   }
 
-  #sink(from: number): void {
+  #siftDown(from: number): void {
     let at = from;
     for (;;) {
       const left = 2 * at + 1;

@@ -1,7 +1,7 @@
 import type { ContentHash, JobId, NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { JobSpec, TaskState } from '../../../shared/domain/task.ts';
-import type { Arrangement, InputCopy } from './commands.ts';
-import { tasksPerBlock, type MutableTask, type Tally, type Untouched } from './job.ts';
+import type { JobOverrides, InputCopy } from './commands.ts';
+import { tasksPerBlock, type MutableTask, type WorkerResultCounts, type UntouchedTasks } from './job.ts';
 import type { PackedTasks } from './packed-tasks.ts';
 
 export interface MutableJob {
@@ -20,27 +20,27 @@ export interface MutableJob {
   readonly where: Set<NodeId>;
   readonly rejectedBy: Map<NodeId, string>;
   readonly lacking: Set<NodeId>;
-  arranged?: Arrangement | undefined;
-  /** Orders arrangements in a merge: the later one wins. */
+  arranged?: JobOverrides | undefined;
+  /** Orders changes to `arranged` in a merge: the later one wins. */
   arrangedAt?: number | undefined;
   readonly attended?: boolean | undefined;
   blocked?: boolean | undefined;
   readonly copies: Map<NodeId, InputCopy>;
-  readonly tallies: Map<NodeId, Tally>;
-  /** Tasks that something has happened to. The others cost nothing: they are all in `untouched`. */
+  readonly tallies: Map<NodeId, WorkerResultCounts>;
+  /** Tasks that have their own record. All others share `untouched` and use no memory. */
   readonly touched: Map<number, MutableTask>;
-  /** Those of them in a long job that are over and done, and in `touched` no more. */
+  /** Successful tasks of a long job, moved out of `touched` into compact storage. */
   readonly packed: PackedTasks;
-  untouched: Untouched;
-  /** Something has happened to every task below it. */
+  untouched: UntouchedTasks;
+  /** Every task below this index has been touched. */
   cursor: number;
-  /** Touched tasks that wait, the one that waits longest first. */
+  /** Indices of the touched tasks that are waiting, longest waiting first. */
   readonly waiting: Set<number>;
-  /** Texts of blocks of tasks for the next snapshot, kept while nothing in them moves; null or absent: not known. */
+  /** Cached snapshot text of each block of tasks; null or absent if not cached. */
   readonly rows: (string | null)[];
 }
 
-/** A task of this block is about to change or has changed: its text is not known any more. */
+/** Discards the cached snapshot text of the block that contains this task. */
 export function forgetRows(job: MutableJob, index: number): void {
   job.rows[Math.floor(index / tasksPerBlock)] = null;
 }

@@ -1,46 +1,46 @@
 import type { FencingToken, JobId, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import { tasksPerBlock, type MutableTask, type Task } from './job.ts';
 
-/** A value for each task, or a single one that all of them have. */
+/** One value per task, or a single value shared by all tasks. */
 type Column<Value> = readonly Value[];
 
 /** Tasks of one block, by index, as columns of small numbers. */
 export type PackedBlock = readonly [
   block: number,
   count: number,
-  /** Place in the block, less the place in this list. */
+  /** Each task's offset in the block minus its position in this list. */
   places: Column<number>,
-  /** Machines with their sessions. Why each was chosen is forgotten. */
+  /** Machines with their sessions. The reason for each assignment is dropped. */
   machines: readonly (readonly [NodeId, SessionId])[],
   machine: Column<number>,
   firstToken: number,
-  /** Each less the one before. */
+  /** Delta-encoded. */
   tokens: Column<number>,
   firstAssignedAt: number,
   assigned: Column<number>,
-  /** Since it was assigned. */
+  /** Milliseconds since assignment. */
   started: Column<number | null>,
   ended: Column<number>,
   peakBytes: Column<number | null>,
 ];
 
-interface Kept {
+interface StoredBlock {
   readonly count: number;
-  /** When the last of its attempts ended. */
+  /** When the block's last attempt ended. */
   readonly endedAt: number;
   /** A `PackedBlock` as JSON: a tenth of the memory of its tasks, and ready for a snapshot. */
   readonly text: string;
 }
 
-/** Some tasks of a job. */
+/** A group of a job's tasks that is loaded on demand. */
 export interface TaskPortion {
-  /** When the last of their attempts ended; Infinity where one may go on. */
+  /** When the group's last attempt ended; Infinity if one may still be running. */
   readonly endedAt: number;
   readonly tasks: () => Iterable<Task>;
 }
 
-/** Whether there is nothing to tell of a task but where it succeeded, and when. */
-export function isPlain({ state, reason, attempts, attemptCount, outputs, ...task }: Task): boolean {
+/** Whether a task can be packed: it succeeded on its first attempt, and only the machine and times need recording. */
+export function isPackable({ state, reason, attempts, attemptCount, outputs, ...task }: Task): boolean {
   const [only] = attempts;
   if (state !== 'succeeded' || reason !== '' || outputs !== null || attemptCount !== 1 || only === undefined)
     return false;
@@ -50,74 +50,74 @@ export function isPlain({ state, reason, attempts, attemptCount, outputs, ...tas
   return isWhole && only.state === 'succeeded' && outcome?.type === 'exited' && outcome.exitCode === 0;
 }
 
-/** The plain tasks of a long job, in blocks all of whose tasks have ended. */
+/** Compact storage for the simply successful tasks of a long job, in blocks whose tasks have all ended. */
 export class PackedTasks {
-  readonly #blocks = new Map<number, Kept>();
+  readonly #blocks = new Map<number, StoredBlock>();
   #count = 0;
-  /** The one that was read last. */
-  #open: { readonly block: number; readonly tasks: ReadonlyMap<number, Task> } | null = null;
+  /** Cache of the most recently read block. */
+  #lastUnpacked: { readonly block: number; readonly tasks: ReadonlyMap<number, Task> } | null = null;
 
   get count(): number {
     return this.#count;
   }
 
-  /** Whether the block of this task is here: then something has happened to all of its tasks. */
+  /** Whether this task's block is packed, which implies that all its tasks have been touched. */
   covers(index: number): boolean {
     return this.#blocks.has(blockOf(index));
   }
 
-  /** Not to be changed. */
+  /** The returned task must not be modified. */
   get(job: JobId, index: number): Task | undefined {
     const block = blockOf(index);
-    const kept = this.#blocks.get(block);
-    if (kept === undefined) return undefined;
-    if (this.#open?.block !== block)
-      this.#open = { block, tasks: new Map(unpacked(job, kept.text).map((task) => [task.index, task])) };
-    return this.#open.tasks.get(index);
+    const stored = this.#blocks.get(block);
+    if (stored === undefined) return undefined;
+    if (this.#lastUnpacked?.block !== block)
+      this.#lastUnpacked = { block, tasks: new Map(unpack(job, stored.text).map((task) => [task.index, task])) };
+    return this.#lastUnpacked.tasks.get(index);
   }
 
-  /** Tasks of one block, by index; the block is not here. */
+  /** Packs tasks of one block, sorted by index. The block must not be packed already. */
   put(tasks: readonly Task[]): void {
-    if (tasks.length > 0) this.#set(packed(tasks));
+    if (tasks.length > 0) this.#set(pack(tasks));
   }
 
-  /** Takes the tasks of a block out, to be changed. */
+  /** Removes and returns the tasks of a block, so that they can be modified. */
   take(job: JobId, index: number): MutableTask[] {
-    const kept = this.#blocks.get(blockOf(index));
-    if (kept === undefined) return [];
+    const stored = this.#blocks.get(blockOf(index));
+    if (stored === undefined) return [];
     this.#blocks.delete(blockOf(index));
-    this.#count -= kept.count;
-    this.#open = null;
-    return unpacked(job, kept.text);
+    this.#count -= stored.count;
+    this.#lastUnpacked = null;
+    return unpack(job, stored.text);
   }
 
-  /** Those of the block with the highest numbers. */
+  /** Returns the tasks of the highest-numbered block. */
   latest(job: JobId): readonly MutableTask[] {
     const text = this.textOf([...this.#blocks.keys()].reduce((most, block) => Math.max(most, block), -1));
-    return text === '' ? [] : unpacked(job, text);
+    return text === '' ? [] : unpack(job, text);
   }
 
-  /** The tasks of each block, those that ended last first; a block is unpacked when its tasks are asked for. */
+  /** Returns one portion per block, most recently ended first. A block is unpacked only when its tasks are read. */
   portions(job: JobId): readonly TaskPortion[] {
     return [...this.#blocks.values()]
       .sort((left, right) => right.endedAt - left.endedAt)
-      .map(({ endedAt, text }) => ({ endedAt, tasks: () => unpacked(job, text) }));
+      .map(({ endedAt, text }) => ({ endedAt, tasks: () => unpack(job, text) }));
   }
 
-  /** One of its blocks as JSON, by number; empty where it is not here. */
+  /** Returns a block as JSON; empty if it is not packed. */
   textOf(block: number): string {
     return this.#blocks.get(block)?.text ?? '';
   }
 
   /** The indices of the tasks that are packed here, except in blocks that are the same in `other`. */
-  *indicesBeyond(other: PackedTasks): Generator<number, undefined> {
+  *indicesDifferingFrom(other: PackedTasks): Generator<number, undefined> {
     for (const [block, { text }] of this.#blocks)
-      if (text !== other.textOf(block)) yield* indicesOf(JSON.parse(text) as PackedBlock);
+      if (text !== other.textOf(block)) yield* packedIndicesOf(JSON.parse(text) as PackedBlock);
   }
 
   clone(): PackedTasks {
     const clone = new PackedTasks();
-    for (const [block, kept] of this.#blocks) clone.#blocks.set(block, kept);
+    for (const [block, stored] of this.#blocks) clone.#blocks.set(block, stored);
     clone.#count = this.#count;
     return clone;
   }
@@ -138,13 +138,13 @@ export class PackedTasks {
     const [block, count] = packedBlock;
     this.#blocks.set(block, { count, endedAt: lastEndOf(packedBlock), text: JSON.stringify(packedBlock) });
     this.#count += count;
-    this.#open = null;
+    this.#lastUnpacked = null;
   }
 }
 
 const blockOf = (index: number): number => Math.floor(index / tasksPerBlock);
 
-function packed(tasks: readonly Task[]): PackedBlock {
+function pack(tasks: readonly Task[]): PackedBlock {
   const block = blockOf(tasks[0]?.index ?? 0);
   const attempts = tasks.flatMap((task) => task.attempts);
   const machines = new Map(attempts.map(({ node, session }) => [session, node]));
@@ -156,9 +156,9 @@ function packed(tasks: readonly Task[]): PackedBlock {
     sessions.map((session) => [machines.get(session) ?? ('' as NodeId), session]),
     column(attempts.map(({ session }) => sessions.indexOf(session))),
     attempts[0]?.token ?? 0,
-    column(steps(attempts.map(({ token }) => token))),
+    column(deltas(attempts.map(({ token }) => token))),
     attempts[0]?.assignedAt ?? 0,
-    column(steps(attempts.map(({ assignedAt }) => assignedAt))),
+    column(deltas(attempts.map(({ assignedAt }) => assignedAt))),
     column(attempts.map(({ startedAt, assignedAt }) => (startedAt === null ? null : startedAt - assignedAt))),
     column(attempts.map(({ endedAt, assignedAt }) => (endedAt ?? 0) - assignedAt)),
     column(
@@ -167,11 +167,11 @@ function packed(tasks: readonly Task[]): PackedBlock {
   ];
 }
 
-function unpacked(job: JobId, text: string): MutableTask[] {
+function unpack(job: JobId, text: string): MutableTask[] {
   const [
     block,
     count,
-    places,
+    offsets,
     machines,
     machine,
     firstToken,
@@ -183,7 +183,7 @@ function unpacked(job: JobId, text: string): MutableTask[] {
     peaks,
   ] = JSON.parse(text) as PackedBlock;
   let [token, assignedAt] = [firstToken, firstAssignedAt];
-  return indicesOf([block, count, places]).map((index, at): MutableTask => {
+  return packedIndicesOf([block, count, offsets]).map((index, at): MutableTask => {
     const [node, session] = machines[valueAt(machine, at) ?? 0] ?? ['' as NodeId, '' as SessionId];
     const peakBytes = valueAt(peaks, at) ?? null;
     const startedAfter = valueAt(started, at) ?? null;
@@ -218,10 +218,10 @@ function lastEndOf(block: PackedBlock): number {
   return last;
 }
 
-/** Which tasks are in a block. */
-export const indicesOf = ([block, count, places]:
+/** Returns the indices of the tasks in a packed block. */
+export const packedIndicesOf = ([block, count, offsets]:
   readonly [...PackedBlock] | readonly [number, number, Column<number>]): readonly number[] =>
-  Array.from({ length: count }, (_, at) => block * tasksPerBlock + at + (valueAt(places, at) ?? 0));
+  Array.from({ length: count }, (_, at) => block * tasksPerBlock + at + (valueAt(offsets, at) ?? 0));
 
 const column = <Value>(values: readonly Value[]): Column<Value> =>
   values.every((value) => value === values[0]) ? values.slice(0, 1) : values;
@@ -229,6 +229,6 @@ const column = <Value>(values: readonly Value[]): Column<Value> =>
 const valueAt = <Value>(values: Column<Value>, at: number): Value | undefined =>
   values.length === 1 ? values[0] : values[at];
 
-/** Each number less the one before; the first is 0. */
-const steps = (values: readonly number[]): readonly number[] =>
+/** Delta-encodes the values; the first delta is 0. */
+const deltas = (values: readonly number[]): readonly number[] =>
   values.map((value, at) => value - (values[at - 1] ?? value));

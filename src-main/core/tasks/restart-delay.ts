@@ -1,33 +1,37 @@
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import { waitingAgain } from './job-record.ts';
+import { requeuedTasks } from './job-record.ts';
 import { isExclusive, isOpen, type Task } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
-import { lostAttemptsMax } from './retry.ts';
+import { lostAttemptsMax } from './retry-policy.ts';
 
 const delayMsMax = 3_600_000;
-/** For an attempt whose program is not known to have started. */
+/** Restart delay for an attempt whose process is not known to have started. */
 const unstartedMs = 5_000;
 /** About how long it takes to notice that a machine is gone. */
 const detectionMs = 5_000;
 /** Attempts that could not start are repeated at once this often, so that a task moves past a broken machine without delay. */
 const promptRestarts = 3;
 
-/** An exclusive program of a job log is killed when its machine's stream ends, which it does after a minute of silence at the latest. */
+/**
+ * An exclusive process of a job log is killed when its machine's stream ends, which happens after a minute of silence
+ * at the latest.
+ */
 const exclusiveLeaseMs = 65_000;
 
-/** Whether an exclusive program may still be running on an unreachable machine, so that no other may start. */
+/** Whether an exclusive process may still be running on an unreachable machine, so that no other may start. */
 export const awaitsLeaseEnd = (job: MutableJob, now: WallTime): boolean =>
   isExclusive(job.spec) &&
-  [...waitingAgain(job)].some(({ attempts }) =>
+  [...requeuedTasks(job)].some(({ attempts }) =>
     attempts.filter(isOpen).some(({ silentSince = now }) => now - silentSince < exclusiveLeaseMs),
   );
 
 /**
- * How much longer a waiting task is held back; 0 if it may start now. An attempt on an unreachable machine is probably still
- * running, and the longer it has run, the more a duplicate would waste. `patienceMs` is the least that such a machine is given.
+ * How much longer a waiting task is held back; 0 if it may start now. An attempt on an unreachable machine is probably
+ * still running, and the longer it has run, the more a duplicate would waste. `graceMs` is the least time that such a
+ * machine is given.
  */
-export function restartDelayMs({ once }: JobSpec, task: Task, now: WallTime, patienceMs: number): number {
+export function restartDelayMs({ once }: JobSpec, task: Task, now: WallTime, graceMs: number): number {
   // The absolute value keeps a clock that is far behind the writer's from holding a task back for long.
   const left = (since: number, delayMs: number): number => Math.min(delayMs, delayMsMax) - Math.abs(now - since);
   const delays = task.attempts.filter(isOpen).map(({ startedAt, silentSince = now }) => {
@@ -35,16 +39,16 @@ export function restartDelayMs({ once }: JobSpec, task: Task, now: WallTime, pat
     return left(
       silentSince,
       startedAt === null
-        ? Math.min(unstartedMs, patienceMs)
-        : patienceMs + 4 * Math.max(0, silentSince - startedAt - detectionMs),
+        ? Math.min(unstartedMs, graceMs)
+        : graceMs + 4 * Math.max(0, silentSince - startedAt - detectionMs),
     );
   });
   const { endedAt = null, state, outcome } = task.attempts.at(-1) ?? {};
   if (endedAt !== null && state === 'lost' && task.lost >= lostAttemptsMax)
-    delays.push(left(endedAt, patienceMs * 2 ** (task.lost - lostAttemptsMax)));
+    delays.push(left(endedAt, graceMs * 2 ** (task.lost - lostAttemptsMax)));
   if (endedAt !== null && outcome?.type === 'broken' && task.broken > promptRestarts)
-    delays.push(left(endedAt, Math.min(2 * patienceMs, 500 * 2 ** (task.broken - promptRestarts))));
+    delays.push(left(endedAt, Math.min(2 * graceMs, 500 * 2 ** (task.broken - promptRestarts))));
   if (endedAt !== null && outcome?.type === 'returned' && task.attemptCount > promptRestarts)
-    delays.push(left(endedAt, patienceMs / 15));
+    delays.push(left(endedAt, graceMs / 15));
   return Math.max(0, ...delays);
 }

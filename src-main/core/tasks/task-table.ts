@@ -6,17 +6,17 @@ import type { Attempt, TaskState } from '../../../shared/domain/task.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { jobsMax } from '../machine/limits.ts';
 import {
-  chargeVerdict,
+  applyVerdict,
   electAttempt,
   makeDeciding,
   nextRound,
   patchAttempt,
-  rememberAttempt,
+  addAttempt,
   stageOf,
   supersededState,
 } from './attempts.ts';
 import type {
-  Arrangement,
+  JobOverrides,
   Assignment,
   AttemptKey,
   AttemptProgress,
@@ -24,30 +24,30 @@ import type {
   InputCopy,
   TaskCommand,
 } from './commands.ts';
-import { awaitedEnd } from './following.ts';
-import { attemptWith, hasRoom, isFor, isLeased, isOpen, liveAttemptOf } from './job.ts';
+import { describeUnmetDependencies } from './job-dependencies.ts';
+import { findAttemptByKey, isBelowConcurrencyLimit, isTaskAllowedOn, isLeased, isOpen, liveAttemptOf } from './job.ts';
 import type { Job, LiveAttempt, MutableTask, Task } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
-import { advanceCursor, createJob, moveTask, setUntouched, taskOf, tasksInState, touch } from './job-record.ts';
-import { KnownFiles, type FilesOfJob } from './known-files.ts';
+import { advanceCursor, createJob, moveTask, setUntouched, taskOf, tasksInState, touchTask } from './job-record.ts';
+import { InputLocality, type JobInputLocality } from './input-locality.ts';
 import { describeAttempt, LiveAttempts } from './live-attempts.ts';
-import { isLong } from './long-jobs.ts';
+import { isLongJob } from './long-jobs.ts';
 import type { TaskPortion } from './packed-tasks.ts';
-import { judge, judgeLegacyLoss, judgeLoss } from './retry.ts';
-import type { Rules } from './rules.ts';
-import { RunTimes, type Expected } from './run-times.ts';
-import type { Share } from './share.ts';
-import { checkJob } from './submission.ts';
-import { learnFrom } from './unfit.ts';
+import { judgeAttempt, judgeLegacyLoss, judgeLoss } from './retry-policy.ts';
+import type { TaskRules } from './task-rules.ts';
+import { RunTimes, type ExpectedRunTime } from './run-times.ts';
+import type { TaskResources } from './task-resources.ts';
+import { validateJobSubmission } from './validate-job.ts';
+import { recordWorkerResult } from './faulty-workers.ts';
 
 type Submission = Extract<TaskCommand, { type: 'job-submitted' }>;
 
-/** Tasks something happened to that are remembered over all jobs; the oldest finished jobs go when more arrive. */
+/** Touched tasks retained across all jobs. The oldest finished jobs are evicted when more arrive. */
 export const touchedTasksMax = 300_000;
-/** Packed ones that count as one of them. */
+/** Packed tasks that count as one touched task. */
 const packedPerTouched = 16;
 
-/** An attempt that is over, and the state it ended in. */
+/** An ended attempt and its final state. */
 export interface EndedAttempt {
   readonly attempt: LiveAttempt;
   readonly state: TaskState;
@@ -55,7 +55,7 @@ export interface EndedAttempt {
 
 export type SessionEnd = 'closed' | 'replaced' | 'expired';
 
-/** Tasks a person's command changed, and the live attempts that it ended. */
+/** The number of tasks that a user's command changed, and the live attempts that it ended. */
 export interface TasksChanged {
   readonly count: number;
   readonly ended: readonly EndedAttempt[];
@@ -63,14 +63,14 @@ export interface TasksChanged {
 
 interface TableRecords {
   readonly nextJob: number;
-  /** The latest submission time of a job that was removed to make room. A merge must not bring such jobs back. */
+  /** The latest submission time of an evicted job. A merge must not bring such jobs back. */
   readonly removedUpTo?: number | undefined;
   /** Oldest first. */
   readonly jobs: readonly MutableJob[];
 }
 
-/** Jobs and their tasks, to be read. */
-export type Tasks = Pick<
+/** A read-only view of jobs and their tasks. */
+export type TaskTableView = Pick<
   TaskTable,
   | 'jobs'
   | 'job'
@@ -98,7 +98,7 @@ export class TaskTable {
   readonly #jobs = new Map<JobId, MutableJob>();
   readonly #live = new LiveAttempts();
   readonly #runTimes = new RunTimes();
-  readonly #files = new KnownFiles((id) => this.job(id));
+  readonly #inputLocality = new InputLocality((id) => this.job(id));
   #nextJob = 1;
   #removedUpTo: number | undefined;
 
@@ -121,7 +121,7 @@ export class TaskTable {
     return job === undefined ? null : taskOf(job, index);
   }
 
-  /** Part of a job's tasks in index order, and how many there are with that filter. */
+  /** Returns a page of a job's tasks in index order, and the total that match the filter. */
   tasksPage(
     id: JobId,
     offset: number,
@@ -132,19 +132,19 @@ export class TaskTable {
     return job === undefined ? { tasks: [], total: 0 } : tasksInState(job, offset, limit, state);
   }
 
-  /** All tasks of a job that something has happened to: whoever looks for the latest can pass over most of a long job. */
+  /** Returns a job's touched tasks in portions, so that a search for the latest can skip most of a long job. */
   begunTasks(id: JobId): readonly TaskPortion[] {
     const job = this.#jobs.get(id);
     if (job === undefined) return [];
     return [{ endedAt: job.endedAt ?? Infinity, tasks: () => job.touched.values() }, ...job.packed.portions(id)];
   }
 
-  /** Unfinished jobs that have waiting tasks, oldest first: the lists placement draws from. */
+  /** Unfinished jobs that have waiting tasks, oldest first; the input for placement. */
   *waitingJobs(): IterableIterator<MutableJob> {
     for (const job of this.#jobs.values()) if (job.counts.waiting > 0) yield job;
   }
 
-  /** Its attempts that have not ended, including those that are `unknown`. */
+  /** The machine's attempts that have not ended, including those that are `unknown`. */
   openOn(node: NodeId): readonly LiveAttempt[] {
     return this.#live.onNode(node);
   }
@@ -153,17 +153,17 @@ export class TaskTable {
     return this.openOn(node).filter(({ state }) => state !== 'unknown');
   }
 
-  /** What its programs occupy, or are about to. */
-  takenOn(node: NodeId): Share {
+  /** The resources that the machine's attempts occupy or are about to. */
+  takenOn(node: NodeId): TaskResources {
     return this.#live.takenOn(node);
   }
 
-  /** The slots of all its open attempts, whether or not they occupy them. */
+  /** The slots of all the machine's open attempts, whether or not they occupy them. */
   slotsAssignedTo(node: NodeId): number {
     return this.#live.slotsAssignedTo(node);
   }
 
-  /** By the tasks of this submitter, on all machines. */
+  /** Cores used by this submitter's tasks on all machines. */
   coresUsedFor(submitter: NodeId): number {
     return this.#live.coresFor(submitter);
   }
@@ -173,14 +173,14 @@ export class TaskTable {
     return this.#live.attemptsUnder(lock);
   }
 
-  /** How long its tasks take, by those that ended. A hint: it need not be the same on all machines. */
-  expected(job: Pick<Job, 'id' | 'spec'>): Expected {
+  /** The expected run time of the job's tasks, from those that ended. Only a hint: it may differ between machines. */
+  expected(job: Pick<Job, 'id' | 'spec'>): ExpectedRunTime {
     return this.#runTimes.of(job);
   }
 
-  /** Who has the files of a job; null where they do not count. A hint, too. */
-  filesOf(job: Pick<Job, 'id' | 'spec' | 'submitter'>): FilesOfJob | null {
-    return this.#files.of(job);
+  /** Which machines have the job's input files; null if the job does not declare its file sizes. Only a hint. */
+  filesOf(job: Pick<Job, 'id' | 'spec' | 'submitter'>): JobInputLocality | null {
+    return this.#inputLocality.of(job);
   }
 
   /** Whether that attempt is live in this session. */
@@ -196,19 +196,19 @@ export class TaskTable {
     return jobId(this.#nextJob - 1);
   }
 
-  /** Adds a job. `removed`: finished jobs that had to go for it. Fails as `bad-input` or `limit-reached`. */
+  /** Adds a job. `removed` lists the finished jobs evicted for it. Fails as `bad-input` or `limit-reached`. */
   submit(
     command: Submission,
-    rules: Rules,
+    rules: TaskRules,
     at: WallTime,
   ): Result<{ readonly job: JobId; readonly removed: readonly JobId[] }> {
-    const problem = checkJob(command);
+    const problem = validateJobSubmission(command);
     if (problem !== null) return { ok: false, failure: problem };
     const { number } = command;
     if (number !== undefined && (number < 1 || number >= this.#nextJob || this.#jobs.has(number)))
       return fail('precondition-failed', `job number ${number} is not available`, 'Submit it again.');
     const removed: JobId[] = [];
-    while (this.#jobs.size >= jobsMax || this.#remembered() > touchedTasksMax) {
+    while (this.#jobs.size >= jobsMax || this.#retainedTaskCount() > touchedTasksMax) {
       const oldest = this.#oldestFinished();
       if (oldest === null) break;
       this.#jobs.delete(oldest.id);
@@ -224,20 +224,24 @@ export class TaskTable {
     return ok({ job: id, removed });
   }
 
-  /** Starts an attempt, or answers null when the assignment does not fit the task as it is now. */
+  /** Starts an attempt, or returns null if the assignment is no longer valid for the task. */
   assign(assignment: Assignment, slotsFree: number, token: FencingToken, at: WallTime): LiveAttempt | null {
     const { node, session, reason, attempt: number } = assignment;
     const job = this.#jobs.get(assignment.job);
     if (job === undefined || taskOf(job, assignment.index)?.state !== 'waiting') return null;
     const { lock, slots } = job.spec;
-    if (job.arranged?.held === true || job.blocked === true || !hasRoom(job)) return null;
-    if (slots > slotsFree || !isFor(job.spec, assignment.index, node) || awaitedEnd(this, job.spec) !== null)
+    if (job.arranged?.held === true || job.blocked === true || !isBelowConcurrencyLimit(job)) return null;
+    if (
+      slots > slotsFree ||
+      !isTaskAllowedOn(job.spec, assignment.index, node) ||
+      describeUnmetDependencies(this, job.spec) !== null
+    )
       return null;
     if (lock !== null && this.#live.attemptsUnder(lock) > 0) return null;
     const known = job.touched.get(assignment.index);
     if (number !== (known?.attemptCount ?? 0) + 1) return null;
     if (known?.attempts.some((other) => isOpen(other) && (job.spec.once === true || other.node === node))) return null;
-    const task = touch(job, assignment.index);
+    const task = touchTask(job, assignment.index);
     const attempt: Attempt = {
       number,
       node,
@@ -250,8 +254,8 @@ export class TaskTable {
       outcome: null,
       reason,
     };
-    rememberAttempt(task, attempt);
-    this.#files.noteAssigned(job, task, node);
+    addAttempt(task, attempt);
+    this.#inputLocality.onAssigned(job, task, node);
     this.#settle(job, task, 'waiting', at);
     if (number > 1) job.extraAttempts += 1;
     job.where.add(node);
@@ -259,21 +263,21 @@ export class TaskTable {
   }
 
   /** Records how far an attempt has come, and reinstates one that was `unknown`. False if it is not open. */
-  progress(session: SessionId, change: AttemptProgress, rules: Rules, at: WallTime): boolean {
-    const found = this.#reported(session, change, rules);
+  progress(session: SessionId, change: AttemptProgress, rules: TaskRules, at: WallTime): boolean {
+    const found = this.#findReportedAttempt(session, change, rules);
     if (found === null) return false;
     const { job, task, attempt } = found;
     if (stageOf(change) <= stageOf(attempt)) return true;
     const starts = change.state === 'running' && attempt.startedAt === null;
     patchAttempt(task, attempt, { state: change.state, startedAt: starts ? at : attempt.startedAt });
     this.#settle(job, task, 'waiting', at);
-    if (starts && attempt.silentSince === undefined) this.#files.noteBegun(job, task);
+    if (starts && attempt.silentSince === undefined) this.#inputLocality.onStarted(job, task);
     return true;
   }
 
   /** Accepts a result once, and returns its attempt followed by those that it supersedes. A stale result is only counted. */
-  finish(session: SessionId, result: AttemptResult, rules: Rules, at: WallTime): readonly EndedAttempt[] {
-    const found = this.#reported(session, result, rules);
+  finish(session: SessionId, result: AttemptResult, rules: TaskRules, at: WallTime): readonly EndedAttempt[] {
+    const found = this.#findReportedAttempt(session, result, rules);
     if (found === null) {
       const known = this.#jobs.get(result.job);
       if (known !== undefined) known.refusedResults += 1;
@@ -283,7 +287,7 @@ export class TaskTable {
     const { outcome } = result;
     const { failures, broken } = task;
     const { retries, eachMachine: isBound = false, once: isOnce = false } = job.spec;
-    const verdict = judge(outcome, {
+    const verdict = judgeAttempt(outcome, {
       failures,
       broken,
       retries,
@@ -292,31 +296,34 @@ export class TaskTable {
       isOnce,
     });
     makeDeciding(task, patchAttempt(task, attempt, { state: verdict.attempt, endedAt: at, outcome }));
-    chargeVerdict(job, task, attempt.node, verdict);
+    applyVerdict(job, task, attempt.node, verdict);
     if (outcome.type === 'lost') task.lost += 1;
     if (verdict.task === 'succeeded') {
       // For long jobs only the submitter tracks results, to save memory.
-      task.outputs = isLong(job) ? null : result.outputs;
-      this.#noteDone(job, task);
+      task.outputs = isLongJob(job) ? null : result.outputs;
+      this.#recordSuccess(job, task);
     }
     task.reason = verdict.reason;
     // An attempt that could not even start says nothing about one that is still running.
     const next = verdict.isBroken && task.attempts.some(isOpen) ? 'waiting' : verdict.task;
     const superseded = this.#settle(job, task, next, at);
     if (rules.learns && (verdict.usesRetry || verdict.task === 'succeeded'))
-      learnFrom(job, { node: attempt.node, state: verdict.attempt, at, rules });
+      recordWorkerResult(job, { node: attempt.node, state: verdict.attempt, at, rules });
     return [{ attempt: describeAttempt(job, task, attempt), state: verdict.attempt }, ...superseded];
   }
 
-  /** After an expiry, ordinary programs may still be running. Otherwise the session's attempts are lost, without using a retry. */
+  /**
+   * After an expiry, ordinary processes may still be running. Otherwise the session's attempts are lost, without using
+   * a retry.
+   */
   endSession(
     { id, node }: { readonly id: SessionId; readonly node: NodeId },
     how: SessionEnd,
-    rules: Rules,
+    rules: TaskRules,
     at: WallTime,
   ): readonly EndedAttempt[] {
     return this.runningOn(node).flatMap((live) => {
-      const found = this.#reported(live.session, live.key, rules);
+      const found = this.#findReportedAttempt(live.session, live.key, rules);
       if (found === null || (!rules.isResilient && live.session !== id)) return [];
       const { job, task, attempt } = found;
       if (rules.isResilient && !isLeased(job.spec) && (how === 'expired' || attempt.session !== id)) {
@@ -343,7 +350,7 @@ export class TaskTable {
     for (const index of indices ?? [...job.touched.keys()].sort((left, right) => left - right)) {
       const state = taskOf(job, index)?.state;
       if (state === undefined || finalTaskStates.has(state)) continue;
-      const task = touch(job, index);
+      const task = touchTask(job, index);
       task.reason = reason;
       ended.push(...this.#settle(job, task, 'cancelled', at));
     }
@@ -351,10 +358,10 @@ export class TaskTable {
     return ok({ count: job.counts.cancelled - before, ended });
   }
 
-  /** Lets final tasks wait again with all their retries. Fails as `not-found` or `bad-input`. */
+  /** Requeues final tasks with their retries reset. Fails as `not-found` or `bad-input`. */
   retry(
     { job: id, indices, by }: Extract<TaskCommand, { type: 'tasks-retried' }>,
-    rules: Rules,
+    rules: TaskRules,
     at: WallTime,
   ): Result<TasksChanged> {
     const job = this.#jobs.get(id);
@@ -367,7 +374,7 @@ export class TaskTable {
       const state = taskOf(job, index)?.state;
       if (state === undefined || !finalTaskStates.has(state)) continue;
       if (indices === null && state === 'succeeded') continue;
-      const task = touch(job, index);
+      const task = touchTask(job, index);
       Object.assign(
         task,
         { failures: 0, broken: 0, lost: 0, avoided: [], outputs: null, reason },
@@ -382,8 +389,8 @@ export class TaskTable {
     return ok({ count: job.counts.waiting - before, ended: [] });
   }
 
-  /** Fails as `not-found`, or `precondition-failed` for a job that is over. */
-  arrange(id: JobId, arrangement: Arrangement, rules: Rules, at: WallTime): Result<null> {
+  /** Sets a job's hold and priority. Fails as `not-found`, or as `precondition-failed` if the job has ended. */
+  arrange(id: JobId, arrangement: JobOverrides, rules: TaskRules, at: WallTime): Result<null> {
     const job = this.#jobs.get(id);
     if (job === undefined) return noSuchJob(id);
     if (job.endedAt !== null)
@@ -398,17 +405,17 @@ export class TaskTable {
     if (job !== undefined) job.blocked = undefined;
   }
 
-  noteCopy(id: JobId, node: NodeId, copy: InputCopy): void {
+  recordInputCopy(id: JobId, node: NodeId, copy: InputCopy): void {
     const job = this.#jobs.get(id);
     if (job?.endedAt === null) job.copies.set(node, copy);
   }
 
-  /** Nothing will ever run what waits of a job. */
+  /** Fails a job's waiting tasks, because no machine can ever run them. */
   failWaiting(id: JobId, reason: string, at: WallTime): void {
     const job = this.#jobs.get(id);
     if (job === undefined) return;
     for (const index of [...job.waiting]) {
-      const task = touch(job, index);
+      const task = touchTask(job, index);
       if (task.attempts.some(isOpen)) continue;
       task.reason = reason;
       moveTask(job, task, 'failed', at);
@@ -416,7 +423,7 @@ export class TaskTable {
     if (job.untouched.state === 'waiting') setUntouched(job, { state: 'failed', reason }, at);
   }
 
-  /** A machine's owner changed whose work it runs: what it refused before may be asked again. */
+  /** Called when a machine's owner changes its accept policy, so that jobs it refused may be offered again. */
   forgetRejections(node: NodeId): void {
     for (const job of this.#jobs.values()) {
       job.rejectedBy.delete(node);
@@ -424,17 +431,17 @@ export class TaskTable {
     }
   }
 
-  /** A machine starts anew: what it lacked may be there now. */
-  forgetLack(node: NodeId): void {
+  /** Called when a machine restarts, because executables that it lacked may have been installed. */
+  forgetMissingExecutables(node: NodeId): void {
     for (const job of this.#jobs.values()) job.lacking.delete(node);
   }
 
-  /** A job with its tasks; not to be changed. */
+  /** Returns a job with its tasks. Callers must not modify it. */
   record(id: JobId): MutableJob | undefined {
     return this.#jobs.get(id);
   }
 
-  /** For whoever writes them down; not to be changed. */
+  /** Returns all job records, for serialisation. Callers must not modify them. */
   records(): IterableIterator<MutableJob> {
     return this.#jobs.values();
   }
@@ -453,30 +460,30 @@ export class TaskTable {
       advanceCursor(job);
       for (const task of job.touched.values()) {
         if (!finalTaskStates.has(task.state)) table.#live.update(job, task);
-        else if (task.state === 'succeeded') table.#noteDone(job, task);
+        else if (task.state === 'succeeded') table.#recordSuccess(job, task);
       }
-      for (const task of job.packed.latest(job.id)) table.#noteDone(job, task);
+      for (const task of job.packed.latest(job.id)) table.#recordSuccess(job, task);
     }
     return table;
   }
 
-  #noteDone(job: MutableJob, task: MutableTask): void {
-    this.#runTimes.note(job, task);
+  #recordSuccess(job: MutableJob, task: MutableTask): void {
+    this.#runTimes.recordSuccess(job, task);
     const latest = task.attempts.at(-1);
-    if (latest !== undefined) this.#files.noteRan(job.spec, latest.node);
+    if (latest !== undefined) this.#inputLocality.recordHolder(job.spec, latest.node);
   }
 
-  #remembered(): number {
+  #retainedTaskCount(): number {
     let count = 0;
     for (const { touched, packed } of this.#jobs.values()) count += touched.size + packed.count / packedPerTouched;
     return count;
   }
 
   /** The open attempt that a report is about. Its machine may have opened another session since the assignment. */
-  #reported(session: SessionId, key: AttemptKey, { isResilient }: Rules) {
+  #findReportedAttempt(session: SessionId, key: AttemptKey, { isResilient }: TaskRules) {
     const job = this.#jobs.get(key.job);
     const task = job?.touched.get(key.index);
-    const attempt = attemptWith(task, key);
+    const attempt = findAttemptByKey(task, key);
     if (job === undefined || task === undefined || attempt === undefined || !isOpen(attempt)) return null;
     const isOwn = attempt.session === session || (isResilient && attempt.node === ownerOf(session));
     return isOwn ? { job, task, attempt } : null;

@@ -1,17 +1,17 @@
 import type { AttemptView } from '../../../shared/contract/tasks.ts';
-import { pour, type CliContext } from './cli-context.ts';
-import { missingWords, readLog } from './log-reader.ts';
+import { writeAndFlush, type CliContext } from './cli-context.ts';
+import { describeMissingOutput, readLog } from './task-output-reader.ts';
 import { OutputTranscoder } from '../../windows/code-page.ts';
 
-/** Prints the output of each attempt whole, one attempt after the other, both streams at once. */
+/** Prints the complete output of a task's attempts, one attempt at a time, with stdout and stderr in parallel. */
 export class AttemptPrinter {
   readonly #context: CliContext;
   readonly #selector: string;
   readonly #signal: AbortSignal;
-  /** Each ends the printing of one attempt. */
+  /** Per attempt number, the controller that aborts printing that attempt. */
   readonly #queued = new Map<number, AbortController>();
   /** The attempts whose output was printed completely. */
-  readonly #whole = new Set<number>();
+  readonly #fullyPrinted = new Set<number>();
   #attempts: readonly AttemptView[] = [];
   #onFrame: (() => void) | null = null;
   #queue: Promise<void> = Promise.resolve();
@@ -22,14 +22,14 @@ export class AttemptPrinter {
     this.#signal = signal;
   }
 
-  /** Starts with every attempt that has begun since the last call. */
+  /** Queues printing for every attempt that has started since the last call. */
   follow(attempts: readonly AttemptView[]): void {
     this.#attempts = attempts;
     this.#onFrame?.();
     for (const attempt of attempts) {
-      // Nobody should wait for the rest of an output that no longer counts.
+      // Do not wait for the remaining output of a superseded attempt.
       if (this.#isSuperseded(attempt)) this.#queued.get(attempt.number)?.abort();
-      // A short attempt can be over before anybody heard that it began.
+      // A short attempt can finish before its start was reported.
       if (this.#queued.has(attempt.number) || (attempt.startedAt === null && attempt.endedAt === null)) continue;
       const overlaps = attempts.some(({ number, endedAt }) => endedAt === null && this.#queued.has(number));
       const stop = new AbortController();
@@ -37,22 +37,26 @@ export class AttemptPrinter {
       if (overlaps && attempt.endedAt === null)
         this.#context.note(`It also runs on ${attempt.node.name} now. That output follows if it finishes first.`);
       this.#queue = this.#queue.then(async () => {
-        // The earlier output may end a moment before the frame comes that says which attempt has won.
+        // The earlier attempt's output may end just before the frame that reports which attempt won.
         while (overlaps && this.#attempts.filter(({ endedAt }) => endedAt === null).length > 1)
           await new Promise<void>((resolve) => (this.#onFrame = resolve));
         if (this.#isSuperseded(attempt)) return;
         if (attempt.number > 1 && attempt.startedAt !== null)
           this.#context.note(`Attempt ${attempt.number}, on ${attempt.node.name}.`);
-        if (await this.#print(attempt, AbortSignal.any([this.#signal, stop.signal]))) this.#whole.add(attempt.number);
+        if (await this.#print(attempt, AbortSignal.any([this.#signal, stop.signal])))
+          this.#fullyPrinted.add(attempt.number);
       });
     }
   }
 
-  /** Waits until all is printed, however slowly it is taken. False when output of the attempt that counts is missing. */
+  /**
+   * Waits until all output is printed, however slow the reader is. Returns false if output of the final attempt is
+   * missing.
+   */
   async drain(): Promise<boolean> {
     await this.#queue;
     const last = this.#attempts.at(-1);
-    return last === undefined || this.#whole.has(last.number);
+    return last === undefined || this.#fullyPrinted.has(last.number);
   }
 
   #isSuperseded({ number }: AttemptView): boolean {
@@ -62,39 +66,39 @@ export class AttemptPrinter {
   }
 
   async #print(attempt: AttemptView, signal: AbortSignal): Promise<boolean> {
-    const whole = await Promise.all([
+    const isComplete = await Promise.all([
       this.#printStream(attempt, 'stdout', signal),
       this.#printStream(attempt, 'stderr', signal),
     ]);
-    return !whole.includes(false);
+    return !isComplete.includes(false);
   }
 
   async #printStream(attempt: AttemptView, stream: 'stdout' | 'stderr', signal: AbortSignal): Promise<boolean> {
     const node = await this.#context.node();
-    const place = { selector: this.#selector, attempt: attempt.number, stream };
+    const location = { selector: this.#selector, attempt: attempt.number, stream };
     const output = this.#context.world[stream];
-    // Only for a terminal: files and pipes get exactly the bytes that the program wrote.
+    // Transcode only for a terminal: files and pipes get exactly the bytes that the task wrote.
     const transcoder = output.isTTY === true ? new OutputTranscoder() : null;
-    let whole = true;
+    let isComplete = true;
     try {
       for await (const { bytes, chunk } of readLog(node, {
-        ...place,
+        ...location,
         follow: true,
         hold: true,
         encoding: 'base64',
         signal,
       })) {
-        await pour(output, transcoder?.next(bytes, chunk?.codePage) ?? bytes);
-        const missing = missingWords(chunk, stream);
+        await writeAndFlush(output, transcoder?.next(bytes, chunk?.codePage) ?? bytes);
+        const missing = describeMissingOutput(chunk, stream);
         if (missing === '') continue;
-        whole = false;
+        isComplete = false;
         this.#context.note(missing);
       }
-      if (transcoder !== null) await pour(output, transcoder.end());
+      if (transcoder !== null) await writeAndFlush(output, transcoder.end());
     } catch (error) {
       if (!signal.aborted) this.#context.note(`skein: ${this.#context.failureOf(error).message}`);
       return false;
     }
-    return whole;
+    return isComplete;
   }
 }

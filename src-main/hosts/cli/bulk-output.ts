@@ -1,14 +1,18 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { controlPath } from './control-path.ts';
+import { controlPath } from './control-socket-path.ts';
 
-/** Where output lies, as `tasks.readLog` takes it. */
-export type OutputPlace = Readonly<Record<string, string | number | boolean>>;
+/** Identifies a task's output, using the same parameters as `tasks.readLog`. */
+export type OutputLocation = Readonly<Record<string, string | number | boolean>>;
 
-/** The output that lies ready there, as it is. */
-export async function* readOutput(home: string, place: OutputPlace, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+/** Streams the output that is already available at `location` as raw bytes over the control socket. */
+export async function* readOutput(
+  home: string,
+  location: OutputLocation,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
   const query = new URLSearchParams();
-  for (const [name, value] of Object.entries(place)) query.set(name, String(value));
+  for (const [name, value] of Object.entries(location)) query.set(name, String(value));
   const path = `/control/output?${query.toString()}`;
   const request = httpRequest({ socketPath: await controlPath(home), path, signal, headers: { host: 'localhost' } });
   request.end();

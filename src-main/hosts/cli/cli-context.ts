@@ -1,43 +1,52 @@
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
-import { visibleText } from '../../../shared/domain/visible-text.ts';
-import type { NodeConnection } from './connection.ts';
-import { documentOf, provenanceFields } from './json-output.ts';
-import type { Paint } from './style.ts';
-import { tableLines } from './table.ts';
-import { printable, visibleCell } from './visible-text.ts';
+import { escapeControls } from '../../../shared/domain/escape-controls.ts';
+import type { NodeConnection } from './node-connection.ts';
+import { formatJsonDocument, provenanceFields } from './json-output.ts';
+import type { Paint } from './terminal-colours.ts';
+import { formatTable } from './format-table.ts';
+import { sanitizeForTerminal, sanitizeCell } from './sanitize-output.ts';
 
 export const outputFormats = ['table', 'json', 'name'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
 
 /** A standard stream of this process. */
 export interface OutputStream {
-  /** `taken` is called once the bytes have left this process, or never will: who waits for it is as slow as the reader. */
-  write(data: string | Uint8Array, taken?: () => void): unknown;
+  /**
+   * `onFlushed` is called once the bytes have left this process or the write has failed. Waiting for it applies
+   * backpressure.
+   */
+  write(data: string | Uint8Array, onFlushed?: () => void): unknown;
   readonly isTTY?: boolean;
   readonly columns?: number;
 }
 
-/** The world around one run of the command line. */
-export interface Surroundings {
+/** The process environment of one CLI invocation, injected so that tests can replace it. */
+export interface CliEnvironment {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
   readonly stdin: NodeJS.ReadableStream & { readonly isTTY?: boolean };
-  /** Whether standard input is there to be passed on: as it comes, or as a file. `none` for a terminal and the like. */
+  /**
+   * How standard input can be forwarded: as a stream (`pipe`, `socket`) or as a `file`. `none` for a terminal or
+   * similar.
+   */
   readonly stdinKind: 'pipe' | 'socket' | 'file' | 'none';
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
-  /** Calls `listener` at each Ctrl+C (or request to end) instead of ending the process; answers with its removal. */
+  /**
+   * Calls `listener` on each Ctrl+C or termination request instead of exiting. Returns a function that removes the
+   * listener.
+   */
   onInterrupt(listener: () => void): () => void;
   /**
-   * Calls `listener` when whoever reads our output has closed the pipe, as `head` does, instead of ending the process;
-   * answers with its removal.
+   * Calls `listener` instead of exiting when the reader of stdout closes the pipe, as `head` does. Returns a function
+   * that removes the listener.
    */
   onReaderGone(listener: () => void): () => void;
   wall(): number;
 }
 
-/** What a frame of a live view looks like. */
+/** One frame of a live view. */
 export interface ViewFrame<View> {
   readonly sequence: number;
   readonly provenance: { readonly consistency: string; readonly ageMs: number; readonly slot: number };
@@ -47,31 +56,31 @@ export interface ViewFrame<View> {
 export interface Listing {
   readonly headers: readonly string[];
   readonly rows: readonly (readonly string[])[];
-  /** What `-o name` prints, one a line. */
+  /** The names that `-o name` prints, one per line. */
   readonly names: readonly string[];
-  /** Shown instead of a table without rows. */
+  /** The message shown when the table has no rows. */
   readonly empty: string;
 }
 
-/** What every command has at hand. What was asked for goes to `out`, everything else to `note`. */
+/** The context passed to every command. Requested data goes to `out` (stdout), all other messages to `note` (stderr). */
 export interface CliContext {
-  readonly world: Surroundings;
+  readonly world: CliEnvironment;
   readonly home: string;
   readonly format: OutputFormat;
   readonly paint: Paint;
   /** Everything after `--`; null where the command line has no `--`. */
   readonly command: readonly string[] | null;
-  /** One line for people: text of others stays text, whatever it holds. */
+  /** Prints one human-readable line. Control characters are escaped, since the text may come from other machines. */
   out(line: string): void;
-  /** A value or a name as it is, for a program; a terminal gets it as text. */
+  /** Prints a value or name verbatim for scripts; on a terminal, control characters are escaped. */
   outRaw(text: string): void;
   note(line: string): void;
-  /** Prints a document where JSON is wanted; answers whether it was. */
+  /** Prints a JSON document if the output format is JSON. Returns whether it printed. */
   outJson(kind: string, fields: object): boolean;
   list<View>(kind: string, frame: ViewFrame<View>, items: readonly object[], listing: Listing): void;
-  /** A table, with its headers where they are wanted; nothing where it has no rows. Lines are cut at so many columns. */
+  /** Prints a table, with headers if enabled, or nothing if there are no rows. Lines are truncated to `columns`. */
   table(headers: readonly string[], rows: readonly (readonly string[])[], columns?: number | null): void;
-  /** The connection to the node: opened at the first call, and again after it was lost. */
+  /** The connection to the node, opened on first use and reopened after it was lost. */
   node(): Promise<NodeConnection>;
   failureOf(error: unknown): Failure;
   close(): void;
@@ -85,7 +94,7 @@ export interface ContextOptions {
   readonly command: readonly string[] | null;
 }
 
-export function createContext(world: Surroundings, options: ContextOptions): CliContext {
+export function createContext(world: CliEnvironment, options: ContextOptions): CliContext {
   let connection: NodeConnection | null = null;
   const context: CliContext = {
     world,
@@ -93,12 +102,12 @@ export function createContext(world: Surroundings, options: ContextOptions): Cli
     format: options.format,
     paint: options.paint,
     command: options.command,
-    out: (line) => void world.stdout.write(`${printable(visibleCell(line))}\n`),
-    outRaw: (text) => void world.stdout.write(`${world.stdout.isTTY === true ? visibleText(text, '\n\t') : text}\n`),
-    note: (line) => void world.stderr.write(`${printable(line)}\n`),
+    out: (line) => void world.stdout.write(`${sanitizeForTerminal(sanitizeCell(line))}\n`),
+    outRaw: (text) => void world.stdout.write(`${world.stdout.isTTY === true ? escapeControls(text, '\n\t') : text}\n`),
+    note: (line) => void world.stderr.write(`${sanitizeForTerminal(line)}\n`),
     outJson(kind, fields) {
       if (options.format !== 'json') return false;
-      void world.stdout.write(`${documentOf(kind, fields)}\n`);
+      void world.stdout.write(`${formatJsonDocument(kind, fields)}\n`);
       return true;
     },
     list(kind, frame, items, listing) {
@@ -107,7 +116,7 @@ export function createContext(world: Surroundings, options: ContextOptions): Cli
         for (const name of listing.names) context.outRaw(name);
         return;
       }
-      noteProvenance(context, frame);
+      warnIfStale(context, frame);
       if (listing.rows.length === 0) {
         context.note(listing.empty);
         return;
@@ -116,12 +125,12 @@ export function createContext(world: Surroundings, options: ContextOptions): Cli
     },
     table(headers, rows, columns = null) {
       const style = { paint: options.paint, headers: options.headers && rows.length > 0, columns };
-      for (const line of tableLines(headers, rows, style)) context.out(line);
+      for (const line of formatTable(headers, rows, style)) context.out(line);
     },
     async node() {
-      // Loaded only here: a command that asks no node is over before that would be.
+      // Imported lazily so that commands which need no node do not pay for loading the module.
       if (connection === null || connection.lost.aborted)
-        connection = await (await import('./connection.ts')).connectToNode(options.home);
+        connection = await (await import('./node-connection.ts')).connectToNode(options.home);
       return connection;
     },
     failureOf(error) {
@@ -134,8 +143,8 @@ export function createContext(world: Surroundings, options: ContextOptions): Cli
   return context;
 }
 
-/** A number that is not the swarm's present word is never shown without saying so. */
-export function noteProvenance(context: CliContext, frame: ViewFrame<unknown>): void {
+/** Warns if a frame is stale, so that old data is never presented as the swarm's current state. */
+export function warnIfStale(context: CliContext, frame: ViewFrame<unknown>): void {
   const { consistency, ageMs } = frame.provenance;
   if (consistency !== 'stale') return;
   context.note(
@@ -143,8 +152,8 @@ export function noteProvenance(context: CliContext, frame: ViewFrame<unknown>): 
   );
 }
 
-/** Writes and waits until the reader has taken it. */
-export const pour = (stream: OutputStream, data: string | Uint8Array): Promise<void> =>
+/** Writes `data` and waits until it has been flushed to the reader. */
+export const writeAndFlush = (stream: OutputStream, data: string | Uint8Array): Promise<void> =>
   new Promise((resolve) => stream.write(data, () => resolve()));
 
-export { usage } from '../../../shared/domain/failure.ts';
+export { usageError as usage } from '../../../shared/domain/failure.ts';

@@ -1,8 +1,8 @@
 import { fstatSync, writeFileSync } from 'node:fs';
-import { visibleText } from '../../../shared/domain/visible-text.ts';
+import { escapeControls } from '../../../shared/domain/escape-controls.ts';
 import type { CliContext, OutputStream } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
-import { documentOf } from './json-output.ts';
+import { formatJsonDocument } from './json-output.ts';
 
 /** Standard output for commands that must not confirm a message until it has been written. */
 export interface ConfirmedOutput {
@@ -10,13 +10,13 @@ export interface ConfirmedOutput {
   readonly signal: AbortSignal;
   /** True once the operating system has all of `data`; false if that failed, or `signal` aborted first. */
   write(data: string | Uint8Array): Promise<boolean>;
-  /** Writes the JSON document where that is wanted, and otherwise `text` as a line. */
+  /** Writes a JSON document if the output format is JSON, otherwise `text` as a line. */
   print(kind: string, fields: object, text: string): Promise<boolean>;
 }
 
 /**
- * Runs `work` and returns its exit code. If it has none because `signal` stopped it, the code says why: Ctrl+C, a reader that left
- * (which is no error, as with `| head`), or output that cannot be written.
+ * Runs `work` and returns its exit code. If `signal` stopped it before it produced one, the exit code reflects the
+ * cause: Ctrl+C, a closed pipe (not an error, as with `| head`), or output that cannot be written.
  */
 export async function withConfirmedOutput(
   context: CliContext,
@@ -32,12 +32,12 @@ export async function withConfirmedOutput(
     stopping.abort();
     for (const resolve of waiting) resolve(false);
   };
-  const file = fileOf(world.stdout);
+  const file = regularFileDescriptor(world.stdout);
   const write = (data: string | Uint8Array): Promise<boolean> =>
     new Promise((resolve) => {
       if (file !== null) {
         try {
-          // The stream takes a short write to a nearly full disk for a success.
+          // Bypass the stream, which reports a short write to a nearly full disk as a success.
           writeFileSync(file, data);
           return resolve(true);
         } catch (error) {
@@ -48,7 +48,7 @@ export async function withConfirmedOutput(
       }
       waiting.add(resolve);
       world.stdout.write(data, (error?: Error | null) => {
-        // The stream's error event, which follows, reports any error but a closed pipe and sets the exit code.
+        // The stream's subsequent error event reports any error other than a closed pipe and sets the exit code.
         if (error) return void setImmediate(stop, exitCodes.done);
         waiting.delete(resolve);
         resolve(true);
@@ -56,8 +56,8 @@ export async function withConfirmedOutput(
       if (signal.aborted) resolve(false);
     });
   const print = (kind: string, fields: object, text: string): Promise<boolean> => {
-    if (context.format === 'json') return write(`${documentOf(kind, fields)}\n`);
-    return write(`${world.stdout.isTTY === true ? visibleText(text, '\n\t') : text}\n`);
+    if (context.format === 'json') return write(`${formatJsonDocument(kind, fields)}\n`);
+    return write(`${world.stdout.isTTY === true ? escapeControls(text, '\n\t') : text}\n`);
   };
   const unhooks = [
     world.onInterrupt(() => stop(exitCodes.interrupted)),
@@ -74,6 +74,6 @@ export async function withConfirmedOutput(
   }
 }
 
-/** The descriptor of a stream that goes to a regular file. */
-const fileOf = (stream: OutputStream): number | null =>
+/** The stream's file descriptor if it writes to a regular file, otherwise null. */
+const regularFileDescriptor = (stream: OutputStream): number | null =>
   'fd' in stream && typeof stream.fd === 'number' && fstatSync(stream.fd).isFile() ? stream.fd : null;

@@ -1,9 +1,9 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
-import { readableName } from '../../../shared/domain/file-names.ts';
+import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
-import { bytesWords, commandWords, countWords } from './words.ts';
+import { formatBinarySize, formatArgv, formatCountOf } from './format.ts';
 
 type DryRun = Awaited<ReturnType<SkeinClient['tasks']['dryRun']>>;
 
@@ -13,17 +13,17 @@ interface Step {
   readonly after: readonly string[];
 }
 
-/** Lists the tasks, commands and files of a job or of several steps, and submits nothing. */
+/** Lists the tasks, commands and files of a job or workflow without submitting anything. */
 export async function dryRun(context: CliContext, steps: readonly Step[]): Promise<number> {
   const listed = [];
-  for (const step of steps) listed.push({ step, job: await tasksOf(context, step) });
+  for (const step of steps) listed.push({ step, job: await previewStep(context, step) });
   const jobs = listed.map(({ step, job }) => ({ name: step.name, argv: step.submission.argv, ...job }));
   if (context.outJson('DryRun', { jobs })) return exitCodes.done;
   for (const { step, job } of listed) {
     if (step.name !== '') context.out(`Step ${step.name}`);
     if (job !== null) print(context, job);
     else {
-      context.out(commandWords(step.submission.argv));
+      context.out(formatArgv(step.submission.argv));
       context.note(`Its tasks and files depend on ${predecessorsOf(step).join(', ')}.`);
     }
   }
@@ -33,8 +33,8 @@ export async function dryRun(context: CliContext, steps: readonly Step[]): Promi
 
 const predecessorsOf = ({ after, submission }: Step): readonly string[] => [...after, ...(submission.gather ?? [])];
 
-/** Null for a step that needs what earlier ones have yet to make. */
-async function tasksOf(context: CliContext, step: Step): Promise<DryRun | null> {
+/** Returns null for a step that depends on results that earlier steps have not produced yet. */
+async function previewStep(context: CliContext, step: Step): Promise<DryRun | null> {
   const { client } = await context.node();
   try {
     return await client.tasks.dryRun(step.submission);
@@ -42,8 +42,9 @@ async function tasksOf(context: CliContext, step: Step): Promise<DryRun | null> 
     const { code, message } = context.failureOf(error);
     if (code === 'already-exists' && step.submission.newOnly === true)
       return { taskCount: 0, inputBytes: 0, warnings: [message], files: [], tasks: [], resultsFolder: null };
-    const isEarly = code === 'not-found' || code === 'precondition-failed' || step.submission.gather !== undefined;
-    if (isEarly && predecessorsOf(step).length > 0) return null;
+    const needsEarlierResults =
+      code === 'not-found' || code === 'precondition-failed' || step.submission.gather !== undefined;
+    if (needsEarlierResults && predecessorsOf(step).length > 0) return null;
     throw error;
   }
 }
@@ -51,11 +52,11 @@ async function tasksOf(context: CliContext, step: Step): Promise<DryRun | null> 
 function print(context: CliContext, { taskCount, inputBytes, warnings, files, tasks, resultsFolder }: DryRun): void {
   const printFiles = (sent: DryRun['files']): void => {
     for (const { path, bytes } of sent)
-      context.out(`  ${readableName(path)} ${context.paint('quiet', `(${bytesWords(bytes)})`)}`);
+      context.out(`  ${readableName(path)} ${context.paint('quiet', `(${formatBinarySize(bytes)})`)}`);
   };
   const isOne = taskCount === 1;
   for (const task of tasks) {
-    context.out(commandWords(task.argv));
+    context.out(formatArgv(task.argv));
     printFiles(isOne ? [...task.files, ...files] : task.files);
   }
   if (tasks.length < taskCount) context.out(`… and ${taskCount - tasks.length} more`);
@@ -65,5 +66,6 @@ function print(context: CliContext, { taskCount, inputBytes, warnings, files, ta
   }
   for (const warning of warnings) context.note(context.paint('warn', warning));
   const results = resultsFolder === null ? 'No files would come back.' : `Results would go to ${resultsFolder}.`;
-  if (taskCount > 0) context.note(`${countWords(taskCount, 'task')}, ${bytesWords(inputBytes)} of input. ${results}`);
+  if (taskCount > 0)
+    context.note(`${formatCountOf(taskCount, 'task')}, ${formatBinarySize(inputBytes)} of input. ${results}`);
 }

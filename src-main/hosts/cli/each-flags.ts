@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** Flags that make many tasks out of one command. */
+/** Adds the `--each-*` and `--array` flags, which expand one command into many tasks. */
 export function addEachFlags(command: Command): Command {
   return command
     .option(

@@ -1,11 +1,11 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
-import { visibleJson } from '../../../shared/domain/visible-text.ts';
-import type { Surroundings } from './cli-context.ts';
+import { escapeJsonControls } from '../../../shared/domain/escape-controls.ts';
+import type { CliEnvironment } from './cli-context.ts';
 import { isRetryable } from './exit-codes.ts';
-import { printable } from './visible-text.ts';
+import { sanitizeForTerminal } from './sanitize-output.ts';
 
-/** What happened, with what, and the next step: as text or as one object, always on standard error. */
-export function printFailure(world: Surroundings, failure: Failure, json: boolean): void {
+/** Prints a failure and its hint to standard error, as text or as one JSON object. */
+export function printFailure(world: CliEnvironment, failure: Failure, json: boolean): void {
   const { code, message, hint } = failure;
   if (json) {
     const error = {
@@ -14,9 +14,9 @@ export function printFailure(world: Surroundings, failure: Failure, json: boolea
       ...(hint === undefined ? {} : { hint }),
       retryable: isRetryable(failure),
     };
-    world.stderr.write(`${visibleJson(JSON.stringify({ error }))}\n`);
+    world.stderr.write(`${escapeJsonControls(JSON.stringify({ error }))}\n`);
     return;
   }
-  world.stderr.write(`skein: ${printable(message)}\n`);
-  if (hint !== undefined && hint !== '') world.stderr.write(`  ${printable(hint)}\n`);
+  world.stderr.write(`skein: ${sanitizeForTerminal(message)}\n`);
+  if (hint !== undefined && hint !== '') world.stderr.write(`  ${sanitizeForTerminal(hint)}\n`);
 }

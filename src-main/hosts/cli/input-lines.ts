@@ -8,8 +8,8 @@ import { readingStdin } from './unfinished-files.ts';
 const newline = 0x0a;
 const hintAfterMs = 3_000;
 
-interface Line {
-  /** From 1, counting empty lines too. */
+interface InputLine {
+  /** The 1-based line number, counting empty lines. */
   readonly number: number;
   readonly text: string;
 }
@@ -18,32 +18,32 @@ type Send = (client: SkeinClient, texts: readonly string[]) => Promise<void>;
 
 interface LineLimits {
   readonly lineBytesMax: number;
-  /** Of one batch; a single line may exceed `batchBytesMax`. */
+  /** Limits per batch; a single line may exceed `batchBytesMax`. */
   readonly batchLinesMax?: number;
   readonly batchBytesMax?: number;
 }
 
 /**
- * Sends each non-empty line of `typed`, or of standard input for `-`, as soon as it is complete. Lines that are ready together go in
- * one batch, and no more is read until that is sent. A batch that a restart of the node cut off is sent again.
+ * Sends each non-empty line of `argument`, or of standard input for `-`, as soon as it is complete. Lines that arrive
+ * together form one batch, and reading pauses until the batch is sent. A batch interrupted by a node restart is resent.
  */
-export function sendLines(context: CliContext, typed: string, limits: LineLimits, send: Send): Promise<void> {
-  if (typed !== '-') return sendBatches(context, lineBatches([typed], limits), send);
+export function sendLines(context: CliContext, argument: string, limits: LineLimits, send: Send): Promise<void> {
+  if (argument !== '-') return sendBatches(context, lineBatches([argument], limits), send);
   const input = context.world.stdin as AsyncIterable<Buffer | string>;
   return readingStdin(context, () => sendBatches(context, lineBatches(input, limits), send));
 }
 
 async function sendBatches(
   context: CliContext,
-  batches: AsyncGenerator<readonly Line[], undefined>,
+  batches: AsyncGenerator<readonly InputLine[], undefined>,
   send: Send,
 ): Promise<void> {
-  let batch: readonly Line[] | undefined;
+  let batch: readonly InputLine[] | undefined;
   let sentThrough = 0;
-  const next = (): Promise<IteratorResult<readonly Line[], undefined> | Error> =>
+  const next = (): Promise<IteratorResult<readonly InputLine[], undefined> | Error> =>
     batches.next().catch((error: unknown) => error as Error);
   try {
-    // An error of the input is returned, not thrown: it must end the command even while the node is away.
+    // Input errors are returned rather than thrown, because they must end the command even while the node is down.
     const end = await acrossRestarts(context, new AbortController().signal, async (client, lost) => {
       for (;;) {
         if (batch === undefined) {
@@ -74,13 +74,13 @@ async function sendBatches(
 async function* lineBatches(
   input: AsyncIterable<Buffer | string> | Iterable<string>,
   { lineBytesMax, batchLinesMax = 1, batchBytesMax = Infinity }: LineLimits,
-): AsyncGenerator<readonly Line[], undefined> {
+): AsyncGenerator<readonly InputLine[], undefined> {
   let number = 0;
   let rest = Buffer.alloc(0);
   const tooLong = () => usage(`line ${number + 1} is too long`, `A line may have ${lineBytesMax} bytes.`);
   // Checks a whole chunk before any of it is sent, so that a short input with a bad line sends nothing.
-  const batchesOf = (chunk: Buffer): Line[][] => {
-    const batches: Line[][] = [];
+  const batchesOf = (chunk: Buffer): InputLine[][] => {
+    const batches: InputLine[][] = [];
     let bytes = 0;
     rest = Buffer.concat([rest, chunk]);
     for (let end = rest.indexOf(newline); end >= 0; end = rest.indexOf(newline)) {
@@ -98,7 +98,7 @@ async function* lineBatches(
       }
       batches.at(-1)?.push({ number, text: line.toString('utf8') });
     }
-    // One more byte may be the carriage return of its line ending.
+    // Allow one extra byte for the carriage return of a CRLF line ending.
     if (rest.length > lineBytesMax + 1) throw tooLong();
     return batches;
   };
@@ -108,7 +108,7 @@ async function* lineBatches(
 }
 
 /** Runs `read`, which waits for the end of standard input, and suggests `--each-line` if a pipe stays open, as from `tail -f`. */
-export async function suggestingEachLine<Value>(context: CliContext, read: (ended: () => void) => Promise<Value>) {
+export async function withEachLineHint<Value>(context: CliContext, read: (ended: () => void) => Promise<Value>) {
   const hint = 'Waiting for the end of the input, to send all of it as one. To send each line as it comes: --each-line';
   const isPipe = context.world.stdinKind === 'pipe' || context.world.stdinKind === 'socket';
   const timer = isPipe ? setTimeout(() => context.note(hint), hintAfterMs) : undefined;

@@ -2,12 +2,12 @@ import type { JobDetail } from '../../../shared/contract/tasks.ts';
 import { finalTaskStates, type TaskState } from '../../../shared/domain/task.ts';
 import { exitCodes } from './exit-codes.ts';
 
-/** True when nothing of what was selected will run again by itself. */
+/** Whether the selected job or task has reached a final state. */
 export function isOver(detail: JobDetail, oneTask: boolean): boolean {
   return finalTaskStates.has(selectedState(detail, oneTask));
 }
 
-/** True while outputs are still on their way into their folder on this machine. */
+/** Whether result files are still being downloaded to this machine. */
 export function isDelivering(detail: JobDetail): boolean {
   const { delivery } = detail.job;
   return delivery !== null && delivery.pending > 0 && delivery.error === '';

@@ -1,12 +1,15 @@
-import { visibleJson } from '../../../shared/domain/visible-text.ts';
+import { escapeJsonControls } from '../../../shared/domain/escape-controls.ts';
 
-/** What the JSON of the command line looks like: durations in seconds, times as RFC 3339 in UTC, sizes in bytes. */
+/**
+ * Timestamp fields whose names do not end in `At`. The CLI's JSON has times as RFC 3339 in UTC, durations in seconds
+ * and sizes in bytes.
+ */
 
-const momentNames = new Set(['at', 'since', 'lastSeen']);
+const timestampFields = new Set(['at', 'since', 'lastSeen']);
 
-/** A document of a given kind: `{"v":1,"kind":…}` and its fields. */
-export const documentOf = (kind: string, fields: object): string =>
-  visibleJson(JSON.stringify({ v: 1, kind, ...(converted(fields) as object) }));
+/** Serialises `fields` as a versioned document: `{"v":1,"kind":…}`. */
+export const formatJsonDocument = (kind: string, fields: object): string =>
+  escapeJsonControls(JSON.stringify({ v: 1, kind, ...(convertUnits(fields) as object) }));
 
 interface Frame<View> {
   readonly sequence: number;
@@ -14,26 +17,26 @@ interface Frame<View> {
   readonly view: View;
 }
 
-/** Says where a view comes from and when it was true. */
+/** The JSON fields that state a view's consistency level, time and log slot. */
 export function provenanceFields(frame: Frame<unknown>, now: number): object {
   const { consistency, ageMs, slot } = frame.provenance;
   return { consistency, asOf: new Date(now - ageMs).toISOString(), slot };
 }
 
-function converted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(converted);
+function convertUnits(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(convertUnits);
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, field]) => convertedField(name, field)));
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => convertField(name, field)));
 }
 
-function convertedField(name: string, field: unknown): [string, unknown] {
-  // Named by people, not by us: their names mean nothing here.
+function convertField(name: string, field: unknown): [string, unknown] {
+  // Environment variable names are chosen by users, so their suffixes imply no unit.
   if (name === 'env') return [name, field];
-  const isSpan = name.endsWith('Ms');
-  if (isSpan && (typeof field === 'number' || field === null)) {
+  const isDuration = name.endsWith('Ms');
+  if (isDuration && (typeof field === 'number' || field === null)) {
     return [`${name.slice(0, -2)}Seconds`, field === null ? null : field / 1_000];
   }
-  const isMoment = momentNames.has(name) || name.endsWith('At');
-  if (isMoment && typeof field === 'number') return [name, new Date(field).toISOString()];
-  return [name, converted(field)];
+  const isTimestamp = timestampFields.has(name) || name.endsWith('At');
+  if (isTimestamp && typeof field === 'number') return [name, new Date(field).toISOString()];
+  return [name, convertUnits(field)];
 }

@@ -1,9 +1,9 @@
-import { usage } from '../../../shared/domain/failure.ts';
-import { wholeNumber } from '../../../shared/domain/whole-number.ts';
+import { usageError } from '../../../shared/domain/failure.ts';
+import { parseIntegerOption } from '../../../shared/domain/parse-integer.ts';
 
 export interface LocalAddress {
   readonly port: number;
-  /** Left out where either loopback address will do. */
+  /** Omitted if either loopback address works. */
   readonly host?: '127.0.0.1' | '::1';
 }
 
@@ -18,12 +18,12 @@ const hosts = new Map<string, LocalAddress['host']>([
 ]);
 
 /** Parses PORT, HOST:PORT or the URL of a server on this machine. */
-export function parseLocalAddress(flag: '--http' | '--tcp', typed: string): LocalAddress {
-  const refuse = (reason: string, hint: string): Error => usage(`${flag} cannot be “${typed}”: ${reason}`, hint);
-  const portIn = (text: string): number => wholeNumber(flag, text, 1, 65_535) ?? 0;
-  if (!typed.includes(':')) return { port: portIn(typed) };
+export function parseLocalAddress(flag: '--http' | '--tcp', input: string): LocalAddress {
+  const refuse = (reason: string, hint: string): Error => usageError(`${flag} cannot be “${input}”: ${reason}`, hint);
+  const parsePort = (text: string): number => parseIntegerOption(flag, text, 1, 65_535) ?? 0;
+  if (!input.includes(':')) return { port: parsePort(input) };
   const [, scheme, name = '', port, path = ''] =
-    /^(?:([a-z]+):\/\/)?(\[[^\]]*\]|[^:/]*)(?::(\d+))?(\/.*)?$/.exec(typed.toLowerCase()) ?? [];
+    /^(?:([a-z]+):\/\/)?(\[[^\]]*\]|[^:/]*)(?::(\d+))?(\/.*)?$/.exec(input.toLowerCase()) ?? [];
   if (flag === '--http' && scheme !== undefined && scheme !== 'http')
     throw refuse(
       'only plain HTTP can be called',
@@ -37,5 +37,5 @@ export function parseLocalAddress(flag: '--http' | '--tcp', typed: string): Loca
     );
   if (path.length > 1) throw refuse('a server is offered as a whole', 'Leave out the path: callers give it.');
   const host = hosts.get(name);
-  return { port: portIn(port ?? '80'), ...(host === undefined ? {} : { host }) };
+  return { port: parsePort(port ?? '80'), ...(host === undefined ? {} : { host }) };
 }

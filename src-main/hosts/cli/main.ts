@@ -1,10 +1,10 @@
 import { constants, fstatSync } from 'node:fs';
 import { exitCodes } from './exit-codes.ts';
-import type { Surroundings } from './cli-context.ts';
-import { runCli } from './program.ts';
-import { givenFolder, givenWords } from './raw-words.ts';
+import type { CliEnvironment } from './cli-context.ts';
+import { runCli } from './run-cli.ts';
+import { rawCwd, rawArgv } from './raw-argv.ts';
 
-/** Ctrl+C, a request to end and a closed terminal are one thing to a command: it should stop. */
+/** Ctrl+C, a termination request and a closed terminal all mean that the command should stop. */
 const interrupts = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 function onInterrupt(listener: () => void): () => void {
@@ -14,21 +14,21 @@ function onInterrupt(listener: () => void): () => void {
   };
 }
 
-const readerGone = new Set<() => void>();
-/** Most commands are over before anybody would look. */
+const readerGoneListeners = new Set<() => void>();
+/** The delay before watching for a closed pipe; most commands finish sooner and never need the watcher. */
 const watchAfterMs = 1_000;
 
 function onReaderGone(listener: () => void): () => void {
-  readerGone.add(listener);
+  readerGoneListeners.add(listener);
   let unwatch = (): void => undefined;
   const watch = async (): Promise<void> => {
-    const { watchReader } = await import('./reader-watch.ts');
-    if (readerGone.has(listener)) unwatch = watchReader(process.stdout.fd, listener);
+    const { watchForClosedPipe: watchReader } = await import('./closed-pipe-watcher.ts');
+    if (readerGoneListeners.has(listener)) unwatch = watchReader(process.stdout.fd, listener);
   };
   const isPipe = process.platform === 'linux' && fstatSync(process.stdout.fd).isFIFO();
   const later = isPipe ? setTimeout(() => void watch(), watchAfterMs).unref() : undefined;
   return () => {
-    readerGone.delete(listener);
+    readerGoneListeners.delete(listener);
     clearTimeout(later);
     unwatch();
   };
@@ -43,30 +43,30 @@ for (const stream of [process.stdout, process.stderr]) {
       isUnwritable = true;
       if (stream === process.stdout) process.stderr.write(`skein: the output cannot be written: ${error.message}\n`);
     }
-    if (readerGone.size === 0) process.exit(isUnwritable ? exitCodes.runBroken : 0);
-    for (const listener of readerGone) listener();
+    if (readerGoneListeners.size === 0) process.exit(isUnwritable ? exitCodes.runBroken : 0);
+    for (const listener of readerGoneListeners) listener();
   });
 }
 
-function stdinKind(): Surroundings['stdinKind'] {
+function stdinKind(): CliEnvironment['stdinKind'] {
   try {
     const input = fstatSync(0);
     // `isFIFO` is always false on Windows.
     if ((input.mode & constants.S_IFMT) === constants.S_IFIFO) return 'pipe';
     return input.isSocket() ? 'socket' : input.isFile() ? 'file' : 'none';
   } catch {
-    return 'none'; // It was closed by whoever started us.
+    return 'none'; // The parent process closed standard input.
   }
 }
 
 void runCli({
-  argv: givenWords(),
+  argv: rawArgv(),
   env: process.env,
   // Lazy, so that commands without paths also work in a deleted folder.
   get cwd() {
-    return givenFolder();
+    return rawCwd();
   },
-  // Only a command that reads it opens it.
+  // Lazy, so that standard input is opened only by commands that read it.
   get stdin() {
     return process.stdin;
   },

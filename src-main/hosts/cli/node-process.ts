@@ -3,31 +3,31 @@ import { existsSync } from 'node:fs';
 import { open, readFile, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { timeZoneFailure } from '../../local-zone.ts';
+import { timeZoneFailure } from '../../os/local-time-zone.ts';
 import { homeFiles } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
 import { rootFolder } from '../working-folder.ts';
 import type { CliContext } from './cli-context.ts';
-import { askControl } from './control.ts';
+import { controlRequest } from './control-request.ts';
 import { ownPackage } from './own-package.ts';
 
-const startWithinMs = 30_000;
-const stopWithinMs = 20_000;
+const startTimeoutMs = 30_000;
+const stopTimeoutMs = 20_000;
 const pollEveryMs = 50;
 const logTailBytes = 2_000;
-/** A disk with less room than this takes no log either. */
-const roomBytes = 64 * 1_024;
+/** With less free disk space than this, the node cannot even write its log. */
+const freeBytesMin = 64 * 1_024;
 
-/** The program of the node: in a clone its source, so that no old build is in the way, otherwise the built one. */
-export function nodeProgram(): string {
+/** The node's entry point: the source file in a checkout, so that a stale build is never used, otherwise the built file. */
+export function nodeEntryPoint(): string {
   const { folder } = ownPackage() ?? { folder: import.meta.dirname };
-  const places = ['src-main/hosts/node/main.ts', 'out/node/main.js'].map((place) => join(folder, place));
-  const found = places.find((place) => existsSync(place));
+  const candidates = ['src-main/hosts/node/main.ts', 'out/node/main.js'].map((path) => join(folder, path));
+  const found = candidates.find((path) => existsSync(path));
   if (found === undefined) {
     throw new FailureError({
       code: 'not-found',
-      message: `the program of the node is not where it should be: ${places[1] ?? ''}`,
+      message: `the program of the node is not where it should be: ${candidates[1] ?? ''}`,
       hint: 'Install Skein again.',
     });
   }
@@ -39,16 +39,17 @@ function warnOfTimeZone(context: CliContext): void {
   if (failure !== null) context.note(context.paint('warn', `The node uses UTC: ${failure.message}. ${failure.hint}`));
 }
 
-/** Runs the node in the foreground with our streams and answers with its exit code. Ctrl+C reaches it by itself. */
+/** Runs the node in the foreground with inherited stdio and returns its exit code. Ctrl+C reaches it directly. */
 export function runNode(context: CliContext, args: readonly string[]): Promise<number> {
   warnOfTimeZone(context);
   const json = context.format === 'json' ? ['--json'] : [];
-  const child = spawn(process.execPath, [nodeProgram(), ...args, ...json], {
+  const child = spawn(process.execPath, [nodeEntryPoint(), ...args, ...json], {
     cwd: rootFolder(),
     stdio: 'inherit',
     env: context.world.env,
   });
-  // A terminal sends Ctrl+C to both; we wait for the node to end in its own time. Other signals are passed on.
+  // A terminal sends Ctrl+C to both processes, so just wait for the node to exit. Without a terminal, forward the
+  // signal.
   const unhook = context.world.onInterrupt(() => {
     if (context.world.stdin.isTTY !== true) child.kill('SIGTERM');
   });
@@ -63,13 +64,13 @@ export function runNode(context: CliContext, args: readonly string[]): Promise<n
 
 export interface StartedNode {
   readonly pid: number;
-  /** Signs in the one browser that opens it first. */
+  /** A one-time URL that signs in the first browser to open it. */
   readonly address: string;
 }
 
-/** Starts the node so that it outlives this process, and waits until it answers. Throws with the end of its log when it does not. */
+/** Starts the node as a detached process and waits until it responds. If it does not, throws with the tail of its log. */
 export async function startNodeInBackground(context: CliContext, args: readonly string[]): Promise<StartedNode> {
-  const running = await askControl(context.home, 'GET', '/control/status').catch(() => null);
+  const running = await controlRequest(context.home, 'GET', '/control/status').catch(() => null);
   if (running !== null) {
     throw new FailureError({
       code: 'already-exists',
@@ -82,7 +83,7 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
   const logPath = join(context.home, homeFiles.log);
   const log = await open(logPath, 'a', 0o600);
   const logStart = (await log.stat()).size;
-  const child = spawn(process.execPath, [nodeProgram(), ...args], {
+  const child = spawn(process.execPath, [nodeEntryPoint(), ...args], {
     cwd: rootFolder(),
     detached: true,
     windowsHide: true,
@@ -105,25 +106,28 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
     await log.close();
     child.unref();
   }
-  const { address } = await askControl(context.home, 'POST', '/control/ui-address');
+  const { address } = await controlRequest(context.home, 'POST', '/control/ui-address');
   return { pid: child.pid ?? 0, address: String(address) };
 }
 
 type NodeStatus = Readonly<Record<string, unknown>>;
 
-/** Waits until the node that is meant, or any, answers at the control socket; answers with what is wrong, or null. */
+/**
+ * Waits until a node accepted by `isExpected` responds on the control socket. Returns null on success, otherwise a
+ * description of the problem.
+ */
 export async function waitUntilReady(
   home: string,
-  isMeant: (status: NodeStatus) => boolean = () => true,
+  isExpected: (status: NodeStatus) => boolean = () => true,
   settled?: AbortSignal,
 ): Promise<string | null> {
-  const deadline = performance.now() + startWithinMs;
+  const deadline = performance.now() + startTimeoutMs;
   while (performance.now() < deadline && settled?.aborted !== true) {
-    const status = await askControl(home, 'GET', '/control/status').catch(() => null);
-    if (status !== null && isMeant(status)) return null;
+    const status = await controlRequest(home, 'GET', '/control/status').catch(() => null);
+    if (status !== null && isExpected(status)) return null;
     await pause();
   }
-  return `it did not answer within ${startWithinMs / 1_000} s`;
+  return `it did not answer within ${startTimeoutMs / 1_000} s`;
 }
 
 async function startFailure(problem: string, logPath: string, logStart: number): Promise<FailureError> {
@@ -145,12 +149,12 @@ async function startFailure(problem: string, logPath: string, logStart: number):
 
 async function isFull(folder: string): Promise<boolean> {
   const disk = await statfs(folder).catch(() => null);
-  return disk !== null && disk.bavail * disk.bsize < roomBytes;
+  return disk !== null && disk.bavail * disk.bsize < freeBytesMin;
 }
 
-/** Waits until the node has given up its home, which is the last thing it does. Throws `timed-out`. */
+/** Waits until the node has released its home's lock file, which is its last action. Throws `timed-out`. */
 export async function waitUntilStopped(home: string, pid: number): Promise<void> {
-  const deadline = performance.now() + stopWithinMs;
+  const deadline = performance.now() + stopTimeoutMs;
   while (performance.now() < deadline) {
     const claimed = await stat(join(home, homeFiles.lock)).catch(() => null);
     if (claimed === null || !isProcessAlive(pid)) return;
@@ -158,7 +162,7 @@ export async function waitUntilStopped(home: string, pid: number): Promise<void>
   }
   throw new FailureError({
     code: 'timed-out',
-    message: `the node (process ${pid}) did not stop within ${stopWithinMs / 1_000} s`,
+    message: `the node (process ${pid}) did not stop within ${stopTimeoutMs / 1_000} s`,
     hint: 'See its log, or end that process.',
   });
 }

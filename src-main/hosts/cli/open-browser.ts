@@ -2,24 +2,24 @@ import { spawn } from 'node:child_process';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Those on Linux that show a page in a window of its own, without tabs and address. */
-const windowedBrowsers = ['google-chrome', 'chromium', 'microsoft-edge', 'brave-browser', 'vivaldi'];
+/** Linux browsers that can show a page in its own window, without tabs or an address bar. */
+const appModeBrowsers = ['google-chrome', 'chromium', 'microsoft-edge', 'brave-browser', 'vivaldi'];
 
 /** Whether there is a desktop to show a browser on. */
 export const hasDesktop = (env: Environment): boolean =>
   process.platform === 'darwin' || process.platform === 'win32' || Boolean(env['DISPLAY'] ?? env['WAYLAND_DISPLAY']);
 
-/** Hands a page to the system's browser; all users of this machine can read its address. Resolves with false where that fails. */
+/** Opens a page in the system browser. The URL is visible to all users of this machine. Resolves with false on failure. */
 export function openInBrowser(page: string, env: Environment): Promise<boolean> {
   if (process.platform === 'darwin') return start('open', [page], env);
   if (process.platform === 'win32') return start('rundll32', ['url.dll,FileProtocolHandler', page], env);
   return start('xdg-open', [page], env);
 }
 
-/** Like {@link openInBrowser}, but in a window of its own where there is a browser that has one. */
+/** Like {@link openInBrowser}, but in a separate app window if an installed browser supports that. */
 export async function openInWindow(page: string, env: Environment): Promise<boolean> {
   if (process.platform === 'linux') {
-    for (const browser of windowedBrowsers) if (await start(browser, [`--app=${page}`], env)) return true;
+    for (const browser of appModeBrowsers) if (await start(browser, [`--app=${page}`], env)) return true;
   }
   return openInBrowser(page, env);
 }

@@ -3,24 +3,24 @@ import { dirname, join } from 'node:path';
 
 const parentsMax = 6;
 
-/** What this program belongs to: the nearest folder above it whose package.json is Skein's. */
+/** The package that this executable belongs to: the nearest ancestor folder with Skein's package.json. */
 export interface OwnPackage {
   readonly folder: string;
   readonly version: string;
 }
 
-/** Null where this program lies alone. */
+/** Returns null if the executable is not inside a Skein package. */
 export function ownPackage(): OwnPackage | null {
   let folder = import.meta.dirname;
   for (let level = 0; level < parentsMax; level += 1) {
-    const version = versionIn(join(folder, 'package.json'));
+    const version = readSkeinVersion(join(folder, 'package.json'));
     if (version !== null) return { folder, version };
     folder = dirname(folder);
   }
   return null;
 }
 
-function versionIn(path: string): string | null {
+function readSkeinVersion(path: string): string | null {
   try {
     const parsed: unknown = JSON.parse(readFileSync(path, 'utf8'));
     if (
@@ -32,7 +32,7 @@ function versionIn(path: string): string | null {
     )
       return String(parsed.version);
   } catch {
-    return null; // Not here: looked for further up.
+    return null; // No readable package.json here; the caller tries the parent folder.
   }
   return null;
 }

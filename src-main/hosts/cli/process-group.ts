@@ -6,29 +6,32 @@ import { exitCodes } from './exit-codes.ts';
 import { hasTerminal, shareTerminal } from './terminal-sharing.ts';
 import { withMarkDescriptor } from '../../adapters/process/tracked-tree.ts';
 import { containTree, killedExitCode, killTree } from '../../windows/job-object.ts';
-import { launchOf } from '../../windows/launch.ts';
+import { resolveSpawnArguments } from '../../windows/resolve-command.ts';
 
 export interface GroupExit {
   readonly code: number;
-  /** True when a signal ended it, whoever sent it. */
+  /** True if the process was killed by a signal, whoever sent it. */
   readonly signalled: boolean;
-  /** Why it could not start; empty when it did. */
+  /** Why the process could not start; empty if it started. */
   readonly problem: string;
 }
 
-/** A program with everything it starts, so that all of it can be stopped. */
+/** A process and all its descendants, which can be stopped together. */
 export interface ProcessGroup {
-  /** Number of its first process. On POSIX systems that is also the group's, unless it shares the terminal. */
+  /** The pid of the first process. On POSIX systems it is also the group id, unless the process shares the terminal. */
   readonly pid: number | undefined;
-  /** The exit code as a shell would give it: 128 and the signal for one that was killed, 126 or 127 for one that cannot start. */
+  /**
+   * The exit code as a shell reports it: 128 plus the signal number if killed, 126 or 127 if the process could not
+   * start.
+   */
   readonly exit: Promise<GroupExit>;
-  /** Null unless they are piped. */
+  /** The process's stdin and stdout; null unless `isPiped` was set. */
   readonly input: Writable | null;
   readonly output: Readable | null;
   signal(signal: NodeJS.Signals): void;
-  /** Passes on an interrupt that this process received, unless the program received it too, as with Ctrl+C. */
+  /** Forwards an interrupt that this process received, unless the child received it too, as with Ctrl+C. */
   interrupt(): void;
-  /** Asks the whole group to end and kills it after `graceMs`. */
+  /** Sends SIGTERM to the whole group, then SIGKILL after `graceMs`. */
   stop(graceMs: number): void;
 }
 
@@ -36,29 +39,31 @@ export interface GroupRequest {
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Its input and output are the caller's, not those of this process. */
+  /** Whether stdin and stdout are piped to the caller instead of inherited. */
   readonly isPiped?: boolean;
-  /** The mark by which the node knows the program's tree, and on Windows finds its job object. */
+  /** The marker by which the node identifies the process tree and, on Windows, finds its job object. */
   readonly mark?: string | undefined;
 }
 
 /**
- * Starts a program in a group of its own, which on Windows is a job object. A program that is not piped stays in this process's
- * group if there is a terminal: Node can start a group only together with a session, and a new session has no /dev/tty.
+ * Starts a process in its own group (a job object on Windows). If there is a terminal, a process that is not piped
+ * stays in this process's group: Node can create a group only together with a session, and a new session has no
+ * /dev/tty.
  */
 export function startGroup(request: GroupRequest): ProcessGroup {
   const sharesTerminal = request.isPiped !== true && hasTerminal();
   const mark = request.mark ?? randomUUID();
   let child: ChildProcess;
   try {
-    const { file, args, ...quoting } = launchOf(request.argv, request.cwd, request.env);
+    const { file, args, ...quoting } = resolveSpawnArguments(request.argv, request.cwd, request.env);
     const start = (stdio: StdioOptions): ChildProcess =>
       spawn(file, args, {
         ...quoting,
         cwd: request.cwd,
         env: request.env,
         stdio,
-        // A server may have no console to share. Under a lock, the program may be one whose windows are wanted.
+        // Hide windows only for piped commands: a server may have no console to share, while a command run under a lock
+        // may need its windows.
         windowsHide: request.isPiped === true,
         detached: process.platform !== 'win32' && !sharesTerminal,
       });
@@ -71,14 +76,14 @@ export function startGroup(request: GroupRequest): ProcessGroup {
   }
   const tree = child.pid === undefined ? null : { pid: child.pid, mark };
   const closeJob = tree === null ? null : containTree(tree);
-  let over = false;
+  let hasExited = false;
   const exit = new Promise<GroupExit>((resolve) => {
     child.once('error', (error: NodeJS.ErrnoException) => {
-      over = true;
+      hasExited = true;
       resolve(notStarted(request, error));
     });
     child.once('exit', (code, signal) => {
-      over = true;
+      hasExited = true;
       closeJob?.();
       resolve({
         code: code ?? 128 + (signal === null ? 0 : constants.signals[signal]),
@@ -91,7 +96,7 @@ export function startGroup(request: GroupRequest): ProcessGroup {
   const signal = (name: NodeJS.Signals): void => {
     if (shared !== null) shared.signal(name);
     else if (process.platform !== 'win32') signalGroup(child, name);
-    else if (tree !== null && !over) killTree(tree);
+    else if (tree !== null && !hasExited) killTree(tree);
   };
   return {
     pid: child.pid,
@@ -102,8 +107,8 @@ export function startGroup(request: GroupRequest): ProcessGroup {
     interrupt: shared?.interrupt ?? (() => signal('SIGINT')),
     stop(graceMs) {
       signal('SIGTERM');
-      // The first process may end while others of its group go on, so the last word goes to the group in any case.
-      const timer = setTimeout(() => signal('SIGKILL'), over ? 0 : graceMs);
+      // The first process may exit while others in its group keep running, so the group always gets a final SIGKILL.
+      const timer = setTimeout(() => signal('SIGKILL'), hasExited ? 0 : graceMs);
       void exit.then(() => {
         clearTimeout(timer);
         signal('SIGKILL');
@@ -123,6 +128,6 @@ function signalGroup(child: ChildProcess, signal: NodeJS.Signals): void {
   try {
     process.kill(-child.pid, signal);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') child.kill(signal); // ESRCH: nothing of the group is left.
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') child.kill(signal); // ESRCH means that no process of the group is left.
   }
 }

@@ -1,9 +1,9 @@
 import type { Job } from '../../../shared/contract/tasks.ts';
 import type { CliContext } from './cli-context.ts';
-import { printable } from './visible-text.ts';
-import { bytesWords, spanWords } from './words.ts';
+import { sanitizeForTerminal } from './sanitize-output.ts';
+import { formatBinarySize, formatTimeSpan } from './format.ts';
 
-/** One line that is written over; only where somebody watches. */
+/** A status line that is overwritten in place. It is shown only if standard error is a terminal. */
 export class ProgressLine {
   readonly #context: CliContext;
   #shown = '';
@@ -12,12 +12,11 @@ export class ProgressLine {
     this.#context = context;
   }
 
-  /** Whether anybody would see it. */
-  get seen(): boolean {
+  get isVisible(): boolean {
     return this.#context.world.stderr.isTTY === true;
   }
 
-  /** Prints a line that stays, above this one. */
+  /** Prints a permanent line above the progress line. */
   note(text: string): void {
     const shown = this.#shown;
     this.show('');
@@ -25,18 +24,18 @@ export class ProgressLine {
     this.show(shown);
   }
 
-  /** An empty text clears it. */
+  /** Replaces the progress line; an empty text clears it. */
   show(text: string): void {
-    if (!this.seen || text === this.#shown) return;
+    if (!this.isVisible || text === this.#shown) return;
     this.#shown = text;
-    this.#context.world.stderr.write(`\r\u001B[K${printable(text)}`);
+    this.#context.world.stderr.write(`\r\u001B[K${sanitizeForTerminal(text)}`);
   }
 }
 
-/** How far files are on their way, as in “1.2 GiB of 3.0 GiB, 30.1 MiB/s, 1m left”. */
-export function transferWords({ bytes, total, bytesPerSecond }: NonNullable<Job['transfer']>): string {
-  const far = `${bytesWords(bytes)} of ${bytesWords(total)}`;
-  if (bytesPerSecond === 0) return far;
+/** Formats a transfer's progress, such as "1.2 GiB of 3.0 GiB, 30.1 MiB/s, 1m left". */
+export function formatTransferProgress({ bytes, total, bytesPerSecond }: NonNullable<Job['transfer']>): string {
+  const progress = `${formatBinarySize(bytes)} of ${formatBinarySize(total)}`;
+  if (bytesPerSecond === 0) return progress;
   const leftMs = (1_000 * (total - bytes)) / bytesPerSecond;
-  return `${far}, ${bytesWords(Math.round(bytesPerSecond))}/s, ${spanWords(leftMs)} left`;
+  return `${progress}, ${formatBinarySize(Math.round(bytesPerSecond))}/s, ${formatTimeSpan(leftMs)} left`;
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { CliContext } from './cli-context.ts';
-import type { NodeConnection } from './connection.ts';
+import type { NodeConnection } from './node-connection.ts';
 import { untilInterrupted } from './until-interrupted.ts';
 
 const retryMs = 200;
@@ -49,7 +49,7 @@ export function followUntilInterrupted(
   return untilInterrupted(context, (interrupted) => acrossRestarts(context, interrupted, work));
 }
 
-/** Waits for the node to come back. Null if `signal` aborts first. */
+/** Waits for the node to come back. Returns null if `signal` aborts first. */
 async function reconnect(context: Context, signal: AbortSignal): Promise<NodeConnection | null> {
   context.note('The node has stopped. Waiting for it to start again (skein daemon start). Ctrl+C ends the wait.');
   while (await pause(signal)) {
@@ -65,5 +65,5 @@ async function reconnect(context: Context, signal: AbortSignal): Promise<NodeCon
   return null;
 }
 
-/** False if `signal` cut the pause short. */
+/** Sleeps for the retry interval. Resolves with false if `signal` aborted the sleep. */
 const pause = (signal: AbortSignal): Promise<boolean> => sleep(retryMs, true, { signal }).catch(() => false);

@@ -8,20 +8,20 @@ import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
-import { textCharsMax } from '../../../shared/domain/parcel.ts';
-import { usage, type CliContext, type Surroundings } from './cli-context.ts';
+import { transferTextCharsMax } from '../../../shared/domain/user-transfer.ts';
+import { usage, type CliContext, type CliEnvironment } from './cli-context.ts';
 import { readingStdin } from './unfinished-files.ts';
 import { isStdinFromNode } from '../../windows/stdin-pipe.ts';
 
-/** Bytes of input in one message to the node. */
+/** The most input bytes sent to the node in one message. */
 const partBytesMax = 1_048_576;
-/** A person who forgot that the command waits for its input is told after this long. */
-const silentMs = 1_000;
+/** After this long the command says that it is reading standard input, in case the user did not expect that. */
+const readingNoticeAfterMs = 1_000;
 /** Windows reads a pipe on another thread, which may take a while to be scheduled. */
-const beginMs = process.platform === 'win32' ? 1_000 : 100;
+const firstByteTimeoutMs = process.platform === 'win32' ? 1_000 : 100;
 
-/** All of standard input. Throws `bad-input`, naming what it was for, beyond `bytesMax`. */
-export const readBytes = (context: CliContext, what: string, bytesMax: number): Promise<Buffer> =>
+/** Reads all of standard input. Throws `bad-input`, mentioning `what`, if it exceeds `bytesMax`. */
+export const readStdinBytes = (context: CliContext, what: string, bytesMax: number): Promise<Buffer> =>
   readingStdin(context, () => readAll(context, what, bytesMax));
 
 async function readAll(context: CliContext, what: string, bytesMax: number): Promise<Buffer> {
@@ -36,22 +36,22 @@ async function readAll(context: CliContext, what: string, bytesMax: number): Pro
   return Buffer.concat(parts);
 }
 
-/** All of standard input as text. Throws `bad-input` as `readBytes`, and when it is no text. */
+/** Reads all of standard input as text. Throws `bad-input` if it exceeds `bytesMax` or is not UTF-8. */
 export async function readStdin(context: CliContext, what: string, bytesMax: number): Promise<string> {
-  const all = await readBytes(context, what, bytesMax);
+  const all = await readStdinBytes(context, what, bytesMax);
   if (!isUtf8(all)) throw usage(`${what}: standard input is not UTF-8 text`, 'Encode it first, such as with base64.');
   return all.toString('utf8');
 }
 
-/** Standard input as programs are to get it; null for a terminal and for nothing. */
-export function givenInput({ stdin, stdinKind }: Surroundings): Readable | null {
+/** Standard input as a stream to forward; null if it is a terminal or absent. */
+export function forwardableStdin({ stdin, stdinKind }: CliEnvironment): Readable | null {
   if (stdinKind === 'pipe' || stdinKind === 'socket') return stdin as Readable;
-  // Read by position: the place in the file, which a loop around us may share, stays where it is.
-  return stdinKind === 'file' ? createReadStream('', { fd: 0, autoClose: false, start: placeInFile() }) : null;
+  // Use positional reads so that the file offset, which an enclosing shell loop may share, does not move.
+  return stdinKind === 'file' ? createReadStream('', { fd: 0, autoClose: false, start: stdinFileOffset() }) : null;
 }
 
-/** Where standard input stands in its file. Systems that do not tell count as its beginning. */
-function placeInFile(): number {
+/** The current file offset of standard input; 0 on systems that do not expose it. */
+function stdinFileOffset(): number {
   try {
     return Number(/^pos:\s*(\d+)/m.exec(readFileSync('/proc/self/fdinfo/0', 'utf8'))?.[1] ?? 0);
   } catch {
@@ -59,15 +59,18 @@ function placeInFile(): number {
   }
 }
 
-/** The same bytes in larger parts: what comes while one of them travels is in the next. */
-function gather(input: Readable): AsyncIterable<Buffer> {
+/** Merges small chunks: input that arrives while one chunk is being sent goes into the next. */
+function coalesceChunks(input: Readable): AsyncIterable<Buffer> {
   const gathered = new PassThrough({ highWaterMark: partBytesMax });
-  // A failure of one is thrown to whoever reads the other.
+  // An error in the pipeline is thrown to the reader of `gathered`.
   pipeline(input, gathered).catch(() => undefined);
   return gathered;
 }
 
-/** Gives the job what comes in, part by part, as its program takes it. Ends with the input, or when `signal` aborts. */
+/**
+ * Streams standard input to a job as fast as its task consumes it. Stops at the end of the input or when `signal`
+ * aborts.
+ */
 export const feedInput = (context: CliContext, job: number, signal: AbortSignal): Promise<void> =>
   readingStdin(context, () => feedAll(context, job, signal));
 
@@ -76,15 +79,15 @@ async function feedAll(context: CliContext, job: number, signal: AbortSignal): P
   signal.throwIfAborted();
   const { client } = await context.node();
   let parts: AsyncIterator<Buffer> | null = null;
-  const input = givenInput(context.world);
+  const input = forwardableStdin(context.world);
   if (input === null) return;
-  // Whoever waits for more of an input that nobody needs any more would never end.
+  // Destroy the input on abort, or a pending read could keep this process alive forever.
   signal.addEventListener('abort', () => input.destroy(), { once: true });
   let rest = Buffer.alloc(0);
   let offset = 0;
   for await (const _wanted of await client.tasks.inputWanted({ job }, { signal })) {
-    // Not touched before the program runs: a command that fails leaves its input to the next one.
-    parts ??= gather(input)[Symbol.asyncIterator]();
+    // Do not read before the task runs, so that a command that fails leaves its input for the next command.
+    parts ??= coalesceChunks(input)[Symbol.asyncIterator]();
     if (rest.length === 0) {
       const next = await parts.next();
       if (next.done === true) {
@@ -101,30 +104,33 @@ async function feedAll(context: CliContext, job: number, signal: AbortSignal): P
 }
 
 /**
- * Node programs give each command an input that nobody ends unless it is used; one that is used has its first bytes there
- * before the command looks.
+ * Whether input arrives promptly. A Node.js parent gives every child a stdin that stays open even when unused; if it is
+ * used, the first bytes are already there.
  */
-async function hasBegun(input: Readable): Promise<boolean> {
+async function hasData(input: Readable): Promise<boolean> {
   const begun = await Promise.race([
     once(input, 'readable').then(() => true),
-    new Promise<false>((resolve) => setTimeout(() => resolve(false), beginMs)),
+    new Promise<false>((resolve) => setTimeout(() => resolve(false), firstByteTimeoutMs)),
   ]);
   if (!begun) input.destroy();
   return begun;
 }
 
-/** Runs `work` with all of standard input in a file that the node can read; without one where there is none. */
+/**
+ * Runs `work` with all of standard input saved to a temporary file that the node can read, or with undefined if there
+ * is no input.
+ */
 export async function withInputFile<Value>(
   context: CliContext,
   work: (stdin: Submission['stdin']) => Promise<Value>,
 ): Promise<Value> {
-  const input = givenInput(context.world);
+  const input = forwardableStdin(context.world);
   const isFromNode = context.world.stdinKind === 'socket' || (input !== null && isStdinFromNode());
-  if (input === null || (isFromNode && !(await hasBegun(input)))) return work(undefined);
+  if (input === null || (isFromNode && !(await hasData(input)))) return work(undefined);
   const folder = await mkdtemp(join(tmpdir(), 'skein-stdin-'));
   const timer = setTimeout(
     () => context.note('Reading standard input, which every task will get. To leave it alone: skein submit -n'),
-    silentMs,
+    readingNoticeAfterMs,
   );
   try {
     const path = join(folder, 'stdin');
@@ -137,7 +143,7 @@ export async function withInputFile<Value>(
   }
 }
 
-/** Runs `work` with all of standard input in a file, also when it is typed. */
+/** Runs `work` with all of standard input saved to a temporary file, even if the input is a terminal. */
 export async function withStdinFile<Value>(
   context: CliContext,
   work: (file: { readonly folder: string; readonly path: string; readonly bytes: number }) => Promise<Value>,
@@ -145,7 +151,7 @@ export async function withStdinFile<Value>(
   const folder = await mkdtemp(join(tmpdir(), 'skein-stdin-'));
   try {
     const path = join(folder, 'stdin');
-    const input = givenInput(context.world) ?? context.world.stdin;
+    const input = forwardableStdin(context.world) ?? context.world.stdin;
     await readingStdin(context, () => pipeline(input, createWriteStream(path, { mode: 0o600 })));
     return await work({ folder, path, bytes: (await stat(path)).size });
   } finally {
@@ -154,8 +160,8 @@ export async function withStdinFile<Value>(
 }
 
 /**
- * Runs `work` with standard input as it is sent: a text where it is a short one, otherwise a file, which always is one when
- * it has a name.
+ * Runs `work` with standard input as the content of `skein send`: short text is sent as text; anything else, or input
+ * given a `name`, as a file.
  */
 export async function withInputToSend<Value>(
   context: CliContext,
@@ -164,13 +170,13 @@ export async function withInputToSend<Value>(
 ): Promise<Value> {
   return withStdinFile(context, async ({ folder, path, bytes: size }) => {
     if (size === 0) throw usage('standard input is empty', 'There is nothing to send.');
-    const bytes = name === undefined && size <= textCharsMax ? await readFile(path) : null;
+    const bytes = name === undefined && size <= transferTextCharsMax ? await readFile(path) : null;
     if (bytes !== null && isUtf8(bytes) && !bytes.includes(0))
       return work({ type: 'text', text: bytes.toString('utf8').replace(/\n$/, '') });
     return work({ type: 'files', cwd: folder, paths: ['stdin'], name: name ?? 'standard input' });
   });
 }
 
-/** Said where the swarm could not take an input that was there. */
-export const inputLeftWords =
+/** Shown when there was input but the swarm's feature level does not support forwarding it. */
+export const stdinUnsupportedMessage =
   'Standard input is not passed on until Skein is updated on all machines of the swarm: skein status names them.';

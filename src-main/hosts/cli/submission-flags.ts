@@ -1,40 +1,40 @@
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { Submission } from '../../../shared/contract/tasks.ts';
-import { eachOf, type EachTyped, type TypedList } from '../../../shared/contract/typed-each.ts';
-import { hasRawBytes, readableName } from '../../../shared/domain/file-names.ts';
-import { fileDefaults, flagOf, jobFields, type FieldKind, type JobField } from '../../../shared/domain/job-fields.ts';
-import type { LaterTyped } from '../../../shared/domain/plan.ts';
-import { commandWordsMax } from '../../../shared/domain/task.ts';
-import { fieldValue } from '../../../shared/domain/typed-fields.ts';
-import { listBytesMax, listText, readListFile } from '../../list-file.ts';
+import { parseEachOptions, type EachOptions, type ListSource } from '../../../shared/contract/each-options.ts';
+import { hasRawBytes, readableName } from '../../../shared/domain/file-name-encoding.ts';
+import { fileDefaults, flagName, jobFields, type FieldKind, type JobField } from '../../../shared/domain/job-fields.ts';
+import type { ScheduleOptions } from '../../../shared/domain/plan.ts';
+import { argvLengthMax } from '../../../shared/domain/task.ts';
+import { parseFieldValue } from '../../../shared/domain/job-field-values.ts';
+import { listBytesMax, decodeListFile, readListFile } from '../../os/read-list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { deferredList } from './deferred-list.ts';
-import { readBytes } from './standard-input.ts';
+import { readStdinBytes } from './standard-input.ts';
 
-/** The flags of `submit` and `run`, as commander hands them over. */
-export interface SubmissionFlags extends EachTyped, LaterTyped {
+/** The flags of `submit` and `run`, as parsed by commander. */
+export interface SubmissionFlags extends EachOptions, ScheduleOptions {
   readonly [flag: string]: unknown;
-  /** A job as a text; “-” for standard input. */
+  /** The path of a job file; `-` for standard input. */
   readonly file?: string;
-  /** The name of one that the swarm keeps. */
+  /** The name of a saved job. */
   readonly saved?: string;
-  /** Not to be asked about that. */
+  /** Skips the confirmation for a job saved by another machine. */
   readonly yes?: boolean;
   readonly dryRun?: boolean;
   /** False with `-n`. */
   readonly stdin?: boolean;
 }
 
-const gather = (value: string, before: readonly string[] | undefined): readonly string[] => [...(before ?? []), value];
+const collect = (value: string, before: readonly string[] | undefined): readonly string[] => [...(before ?? []), value];
 
-const repeated: ReadonlySet<string> = new Set(['texts', 'machines', 'variables'] satisfies FieldKind['type'][]);
+const repeatableKinds: ReadonlySet<string> = new Set(['texts', 'machines', 'variables'] satisfies FieldKind['type'][]);
 
-/** Flags that say what one task needs. */
+/** Adds the flags that describe a single task's requirements and options. */
 export function addTaskFlags(command: Command): Command {
   for (const { flag, help, kind } of Object.values<JobField>(jobFields)) {
-    if (repeated.has(kind.type)) command.option(flag, help, gather);
-    // Commander would take --no-output for the negation of --output.
+    if (repeatableKinds.has(kind.type)) command.option(flag, help, collect);
+    // Commander would otherwise treat --no-output as the negation of --output.
     else if (kind.type === 'switch') command.addOption(Object.assign(new Option(flag, help), { negate: false }));
     else command.option(flag, kind.type === 'choice' ? `${help}: ${kind.words.join(', ')}` : help);
   }
@@ -43,68 +43,74 @@ export function addTaskFlags(command: Command): Command {
     .option('-n, --no-stdin', 'do not pass on standard input');
 }
 
-/** Whether the tasks get what is piped into this command: not where a list is read from it. */
+/** Whether standard input is forwarded to the tasks. It is not if a list or job file is read from it. */
 export const passesInput = (flags: SubmissionFlags): boolean =>
   flags.stdin !== false &&
   flags.eachMessage === undefined &&
   ![flags.eachLine, flags.eachRow, flags.file].includes('-');
 
-/** What the flags ask for, as the contract takes it. Throws `bad-input` and names the flag. */
-export async function submissionOf(context: CliContext, flags: SubmissionFlags): Promise<Submission> {
-  const argv = typedCommand(context);
+/** Builds the API submission that the flags describe. Throws `bad-input`, naming the offending flag. */
+export async function buildSubmission(context: CliContext, flags: SubmissionFlags): Promise<Submission> {
+  const argv = commandArgv(context);
   if (argv === null) throw usage('there is no command to run', 'Put it after “--”, such as: skein run -- echo hello');
-  return { argv, cwd: context.world.cwd, ...cliDefaults(), ...(await saidBy(context, flags)) };
+  return { argv, cwd: context.world.cwd, ...cliDefaults(), ...(await parseSubmissionFlags(context, flags)) };
 }
 
-/** What every submission from the command line has. Results get the umask of this shell, not that of the node process. */
+/** The defaults of every CLI submission. Results get this shell's umask, not the node process's. */
 export const cliDefaults = (): Partial<Submission> => ({ ...fileDefaults, umask: process.umask() });
 
-/** What stands after “--”; null for nothing. Throws `bad-input` for what cannot be the command of a job. */
-export function typedCommand({ command: argv }: CliContext): string[] | null {
+/** The arguments after `--`, or null if there are none. Throws `bad-input` if they cannot be a job's command. */
+export function commandArgv({ command: argv }: CliContext): string[] | null {
   if (argv === null || argv.length === 0) return null;
-  if (argv.length > commandWordsMax)
+  if (argv.length > argvLengthMax)
     throw usage(
-      `the command has ${argv.length} words, more than ${commandWordsMax}`,
+      `the command has ${argv.length} words, more than ${argvLengthMax}`,
       'Write them into a file: --each-line FILE makes a task of each, --input FILE sends it along',
     );
-  const odd = argv.find(hasRawBytes);
-  if (odd !== undefined)
+  const nonUtf8 = argv.find(hasRawBytes);
+  if (nonUtf8 !== undefined)
     throw usage(
-      `the name ${readableName(odd)} is no text, and commands are`,
+      `the name ${readableName(nonUtf8)} is no text, and commands are`,
       'Name the file with --each-file and put {} in its place: skein submit --each-file FILE -- cat {}',
     );
   return [...argv];
 }
 
-/** Only what was typed: what holds anyway is there as undefined. */
-export async function saidBy(context: CliContext, flags: SubmissionFlags): Promise<Partial<Submission>> {
+/** Returns only the submission fields that flags set explicitly; defaults are left undefined. */
+export async function parseSubmissionFlags(context: CliContext, flags: SubmissionFlags): Promise<Partial<Submission>> {
   const { world } = context;
-  const readList = async (list: TypedList): Promise<string> =>
+  const readList = async (list: ListSource): Promise<string> =>
     list.source === '-'
-      ? listText(await readBytes(context, list.name, listBytesMax), list)
+      ? decodeListFile(await readStdinBytes(context, list.name, listBytesMax), list)
       : readListFile(resolve(world.cwd, list.source), list, (warning) => context.note(warning));
   const list = await deferredList(flags, world.cwd);
-  const each = list === undefined ? await eachOf(flags, { dashes: '--', readList }) : undefined;
-  const said = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
-    const typed = flags[keyOf(field)];
+  const each = list === undefined ? await parseEachOptions(flags, { dashes: '--', readList }) : undefined;
+  const fields = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
+    const input = flags[commanderKey(field)];
     const typing = {
-      name: flagOf(field),
+      name: flagName(field),
       folder: (path: string) => resolve(world.cwd, path),
       variable: (variable: string) => world.env[variable],
     };
-    return typed === undefined ? [] : [[name, fieldValue(field.kind, typed, typing)]];
+    return input === undefined ? [] : [[name, parseFieldValue(field.kind, input, typing)]];
   });
-  return { ...(each && { each }), ...(list && { list }), ...(Object.fromEntries(said) as Partial<Submission>) };
+  return { ...(each && { each }), ...(list && { list }), ...(Object.fromEntries(fields) as Partial<Submission>) };
 }
 
-/** Under which commander hands over what was typed. */
-const keyOf = (field: JobField): string =>
-  flagOf(field)
+/** The camel-case key under which commander stores a flag's value. */
+const commanderKey = (field: JobField): string =>
+  flagName(field)
     .slice(2)
     .replace(/-./g, (dashed) => dashed.slice(1).toUpperCase());
 
-/** A node from before an update ignores fields that it does not know, and would send the excluded files. It has no dry run either. */
-export async function requireFilters(context: CliContext, { exclude, gitignore, cwd }: Submission): Promise<void> {
+/**
+ * Fails if the job uses file filters and the node is too old for them: it would ignore the unknown fields and send the
+ * excluded files. Such a node also lacks `dryRun`, which serves as the probe.
+ */
+export async function requireFilterSupport(
+  context: CliContext,
+  { exclude, gitignore, cwd }: Submission,
+): Promise<void> {
   if (exclude === undefined && gitignore !== true) return;
   const { client } = await context.node();
   await client.tasks.dryRun({ argv: ['true'], cwd });

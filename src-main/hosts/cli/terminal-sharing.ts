@@ -41,7 +41,7 @@ export function shareTerminal(
   return {
     signal(name) {
       isStopped ||= !isOver;
-      // A command that ended by itself may leave a daemon behind, which has a process group of its own.
+      // A command that exited by itself may leave a daemon behind, which has its own process group.
       const group = isStopped ? undefined : ownGroup();
       if (name === 'SIGKILL') tracked.kill(group);
       else tracked.signal(name, group);
@@ -68,7 +68,7 @@ function startWitness(): { end(): Promise<boolean> } {
     shell.once('exit', (code) => resolve(code === null || code > 128));
   });
   return {
-    /** Resolves with whether a signal had ended it before. */
+    /** Stops the shell and resolves with whether a signal had already killed it. */
     end() {
       shell.stdin.destroy();
       return ended;

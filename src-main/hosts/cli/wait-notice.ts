@@ -3,46 +3,46 @@ import type { CliContext } from './cli-context.ts';
 
 const noticeAfterMs = 2_000;
 
-/** Says what a command waits for: after two seconds, and again whenever there is a new reason. */
+/** Reports what a command is waiting for: after two seconds, and again whenever the reason changes. */
 export class WaitNotice {
-  readonly #say: (text: string) => void;
-  readonly #said = new Set<string>();
+  readonly #print: (text: string) => void;
+  readonly #shownReasons = new Set<string>();
   #text = '';
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(say: (text: string) => void) {
-    this.#say = say;
+  constructor(print: (text: string) => void) {
+    this.#print = print;
   }
 
-  get hasSpoken(): boolean {
-    return this.#said.size > 0;
+  get wasShown(): boolean {
+    return this.#shownReasons.size > 0;
   }
 
-  /** An empty text: it does not wait any more. */
+  /** Sets the current reason for waiting; an empty text means that the wait is over. */
   update(text: string): void {
     this.#text = text;
     if (text === '') {
       clearTimeout(this.#timer);
       this.#timer = undefined;
-    } else this.#timer ??= setTimeout(() => this.#speak(), noticeAfterMs);
+    } else this.#timer ??= setTimeout(() => this.#show(), noticeAfterMs);
   }
 
-  #speak(): void {
+  #show(): void {
     this.#timer = undefined;
-    // A count or a time that changes is no new reason.
+    // Ignore numbers, so that a changing count or time does not count as a new reason.
     const reason = this.#text.replace(/\b\d[\d.]*( ?\w+)?/g, '');
-    if (!this.#said.has(reason)) this.#say(this.#text);
-    this.#said.add(reason);
+    if (!this.#shownReasons.has(reason)) this.#print(this.#text);
+    this.#shownReasons.add(reason);
   }
 }
 
-/** Passes items on, and says `text` if the first takes more than two seconds. */
-export async function* notingWait<Item>(
+/** Yields `items` unchanged, printing `text` if the first one takes more than two seconds. */
+export async function* withWaitNotice<Item>(
   context: CliContext,
   text: string,
   items: AsyncIterable<Item>,
 ): AsyncGenerator<Item> {
-  const notice = new WaitNotice((words) => context.note(words));
+  const notice = new WaitNotice((message) => context.note(message));
   notice.update(text);
   try {
     for await (const item of items) {
@@ -54,11 +54,11 @@ export async function* notingWait<Item>(
   }
 }
 
-export const jobWaitWords = ({ id, reason, hint, delivery }: Job): string =>
+export const formatJobWait = ({ id, reason, hint, delivery }: Job): string =>
   `Waiting for job ${id}: ${(delivery?.error || reason).replace(/\.$/, '')}. ${hint ?? `More: skein explain ${id}`}`;
 
-/** For a command that needs a majority: says once that there is none, from two seconds on. Returns the function that ends this. */
-export function watchMajority(context: CliContext): () => void {
+/** Warns once if the swarm has no majority, checking every two seconds. Returns a function that stops checking. */
+export function warnIfNoMajority(context: CliContext): () => void {
   let isOver = false;
   const check = async (): Promise<void> => {
     const { view } = await (await context.node()).client.swarm.overview();
@@ -71,7 +71,7 @@ export function watchMajority(context: CliContext): () => void {
         : `Waiting for a majority of the voters. Turn on ${missing.join(' or ')}; if gone for good: skein recover`,
     );
   };
-  // If the node cannot be asked, the command itself fails and says so.
+  // If the node is unreachable, the command itself fails and reports that.
   const timer = setTimeout(() => void check().catch(() => undefined), noticeAfterMs).unref();
   return () => {
     isOver = true;

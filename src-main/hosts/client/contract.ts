@@ -1,6 +1,7 @@
 /**
- * The contract as programs see it: each procedure takes its input and a signal. `scripts/client-types.ts` writes these types out,
- * with all they are made of, so that a program needs no library to read them.
+ * The node's API as seen by client programs: each procedure takes its input and an optional abort signal.
+ * `scripts/client-types.ts` expands these types into self-contained declarations, so that using them requires no other
+ * library.
  */
 import type { ContractProcedure, InferSchemaInput, InferSchemaOutput } from '@orpc/contract';
 import type { SkeinContract } from '../../../shared/contract/contract.ts';
@@ -15,7 +16,7 @@ export type { Job, JobDetail, Submission, Task } from '../../../shared/contract/
 
 type Answer<Output> = Output extends AsyncIterator<infer Frame, unknown, void> ? AsyncIterableIterator<Frame> : Output;
 
-/** Aborting ends the call, or the subscription. */
+/** Options accepted by every call. Aborting `signal` cancels the call or ends the subscription. */
 export interface Cancellable {
   readonly signal?: AbortSignal | undefined;
 }

@@ -4,17 +4,17 @@ import { assert } from '../../../shared/assert.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { isDelivering, isOver, selectedState } from '../cli/job-outcome.ts';
 import type { Cancellable, Contract, Failure, Job, Task } from './contract.ts';
-import { lasting, read, type NodeLink } from './node-link.ts';
+import { resubscribing, retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { Skein, SubmittedJob, TaskResult } from './skein.ts';
 import { decodeOutput } from '../../windows/code-page.ts';
 
-/** Tasks that are looked at together. */
-const pageTasks = 100;
+/** The number of tasks watched in one subscription. */
+const tasksPerPage = 100;
 const partBytesMax = 1_048_576;
-/** What a task wrote is asked for again while its machine cannot be asked, for so long. */
-const outputAgainMs = 500;
-const outputWithinMs = 30_000;
+/** The retry interval and timeout for reading a task's output while its machine is unreachable. */
+const outputRetryMs = 500;
+const outputTimeoutMs = 30_000;
 
 export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' | 'job'> => ({
   async submit(command, { files, lines, cwd = '.', outputFolder, signal, ...more } = {}) {
@@ -43,9 +43,9 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
 function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly string[]): SubmittedJob {
   const selector = String(id);
   async function* follow({ signal }: Cancellable = {}): AsyncGenerator<Job, void, void> {
-    const until = link.until(signal);
+    const until = link.withCloseSignal(signal);
     const subscribe = () => api.tasks.watchOne({ selector, limit: 1 }, { signal: until });
-    for await (const { view } of lasting(subscribe, until)) {
+    for await (const { view } of resubscribing(subscribe, until)) {
       yield { ...view.job, state: selectedState(view, false) };
       if (isOver(view, false) && !isDelivering(view)) return;
     }
@@ -57,11 +57,11 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
     async done(options) {
       let latest: Job | null = null;
       for await (const job of follow(options)) latest = job;
-      link.until(options?.signal).throwIfAborted();
+      link.withCloseSignal(options?.signal).throwIfAborted();
       assert(latest !== null, 'a job is shown at least once');
       return latest;
     },
-    results: ({ signal } = {}) => results(api, selector, link.until(signal)),
+    results: ({ signal } = {}) => results(api, selector, link.withCloseSignal(signal)),
     async cancel(reason = '') {
       await api.tasks.cancel({ selector, reason });
     },
@@ -69,16 +69,16 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
 }
 
 async function* results(api: Contract, selector: string, signal: AbortSignal): AsyncGenerator<TaskResult, void, void> {
-  let told = 0;
-  for (let total = Infinity; told < total && !signal.aborted;) {
-    const offset = told;
-    const subscribe = () => api.tasks.watchOne({ selector, offset, limit: pageTasks }, { signal });
-    for await (const { view } of lasting(subscribe, signal)) {
+  let yielded = 0;
+  for (let total = Infinity; yielded < total && !signal.aborted;) {
+    const offset = yielded;
+    const subscribe = () => api.tasks.watchOne({ selector, offset, limit: tasksPerPage }, { signal });
+    for await (const { view } of resubscribing(subscribe, signal)) {
       total = view.tasksTotal;
-      const over = view.tasks.slice(told - offset);
-      const running = over.findIndex(({ state }) => !finalTaskStates.has(state));
-      for (const task of running < 0 ? over : over.slice(0, running)) {
-        told += 1;
+      const remaining = view.tasks.slice(yielded - offset);
+      const running = remaining.findIndex(({ state }) => !finalTaskStates.has(state));
+      for (const task of running < 0 ? remaining : remaining.slice(0, running)) {
+        yielded += 1;
         yield resultOf(api, task, signal);
       }
       if (running < 0) break;
@@ -94,9 +94,11 @@ function resultOf(api: Contract, { job, index, label, state, attempts }: Task, s
     state,
     exitCode: last?.exitCode ?? null,
     machine: last?.node.name ?? null,
-    // Cancelled before it had begun, it has written nothing.
+    // A task that was cancelled before it started has no output.
     text: async (stream = 'stdout') =>
-      last === undefined ? '' : textOf(api, { selector: `${job}.${index}`, attempt: last.number, stream }, signal),
+      last === undefined
+        ? ''
+        : readOutputText(api, { selector: `${job}.${index}`, attempt: last.number, stream }, signal),
   };
 }
 
@@ -106,17 +108,17 @@ interface Output {
   readonly stream: 'stdout' | 'stderr';
 }
 
-/** All that a task wrote; throws where a part of it is not kept, or out of reach. */
-async function textOf(api: Contract, output: Output, signal: AbortSignal): Promise<string> {
-  const giveUpAt = performance.now() + outputWithinMs;
+/** Reads a task's complete output. Throws if part of it was not retained or is unreachable. */
+async function readOutputText(api: Contract, output: Output, signal: AbortSignal): Promise<string> {
+  const giveUpAt = performance.now() + outputTimeoutMs;
   const parts: Buffer[] = [];
   for (let offset = 0; ;) {
-    const asked = { ...output, offset, bytesMax: partBytesMax, encoding: 'base64' as const };
-    const part = await read(() => api.tasks.readLog(asked, { signal }));
-    if (part.missingBytes > 0 || part.droppedBytes > 0) throw new SkeinError(notKept(output));
+    const request = { ...output, offset, bytesMax: partBytesMax, encoding: 'base64' as const };
+    const part = await retryIdempotent(() => api.tasks.readLog(request, { signal }));
+    if (part.missingBytes > 0 || part.droppedBytes > 0) throw new SkeinError(outputNotRetained(output));
     if (part.source === 'none') {
-      if (performance.now() > giveUpAt) throw new SkeinError(outOfReach(output));
-      await pause(outputAgainMs, undefined, { signal });
+      if (performance.now() > giveUpAt) throw new SkeinError(outputUnreachable(output));
+      await pause(outputRetryMs, undefined, { signal });
       continue;
     }
     parts.push(Buffer.from(part.base64 ?? part.text, part.base64 === undefined ? 'utf8' : 'base64'));
@@ -125,13 +127,13 @@ async function textOf(api: Contract, output: Output, signal: AbortSignal): Promi
   }
 }
 
-const notKept = ({ selector, stream }: Output): Failure => ({
+const outputNotRetained = ({ selector, stream }: Output): Failure => ({
   code: 'limit-reached',
   message: `task ${selector} wrote more to ${stream} than is kept`,
   hint: 'Have it write a file and name that in outputs; api.tasks.readLog reads what there is.',
 });
 
-const outOfReach = ({ selector, stream }: Output): Failure => ({
+const outputUnreachable = ({ selector, stream }: Output): Failure => ({
   code: 'peer-unreachable',
   message: `the ${stream} of task ${selector} is on a machine that cannot be asked`,
   hint: 'Ask again when that machine is back.',

@@ -1,41 +1,41 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Contract } from './contract.ts';
-import { BrokenOff, lastWord, type NodeLink } from './node-link.ts';
+import { ConnectionLostError, awaitCleanup, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { Skein } from './skein.ts';
 
 type HoldInput = Parameters<Contract['locks']['hold']>[0];
 type HoldEvents = Awaited<ReturnType<Contract['locks']['hold']>>;
 
-interface Taken {
+interface AcquiredLock {
   readonly token: number;
   readonly leaseMs: number;
   readonly events: HoldEvents;
-  /** Ends the call, which gives the lock back. */
+  /** Ends the call, which releases the lock. */
   readonly leave: () => void;
 }
 
-const askAgainMs = 100;
-/** Of a lease: how often the node is asked for a sign of life, and how long it may keep silent. */
-const askedEvery = 1 / 20;
-const silentFor = 1 / 3;
+const retryMs = 100;
+/** The interval and timeout of heartbeats to the node, as fractions of the lease. */
+const heartbeatInterval = 1 / 20;
+const heartbeatTimeout = 1 / 3;
 
 export const createLocks = (api: Contract, link: NodeLink): Pick<Skein, 'lock'> => ({
-  async lock(name, work, { signal, ...wish } = {}) {
-    const taken = await take(api, { ...wish, name }, link.until(signal));
+  async lock(name, work, { signal, ...request } = {}) {
+    const acquired = await acquire(api, { ...request, name }, link.withCloseSignal(signal));
     const lost = new AbortController();
     let isOver = false;
     const lose = (reason: string): void => {
       if (!isOver) lost.abort(lostError(name, reason));
     };
-    const ended = attend(taken.events, lose);
+    const ended = watchForLoss(acquired.events, lose);
     let isSilent = false;
-    const stopListening = listenForLife(api, taken.leaseMs, () => {
+    const stopHeartbeat = startHeartbeat(api, acquired.leaseMs, () => {
       isSilent = true;
       lose('the node does not answer');
     });
     try {
-      const result = await work({ name, token: taken.token, signal: lost.signal });
+      const result = await work({ name, token: acquired.token, signal: lost.signal });
       lost.signal.throwIfAborted();
       return result;
     } catch (error) {
@@ -44,63 +44,67 @@ export const createLocks = (api: Contract, link: NodeLink): Pick<Skein, 'lock'> 
       throw error;
     } finally {
       isOver = true;
-      stopListening();
-      taken.leave();
-      if (!isSilent) await lastWord(ended);
+      stopHeartbeat();
+      acquired.leave();
+      if (!isSilent) await awaitCleanup(ended);
     }
   },
 });
 
-/** Waits for the lock, in a new line where the node was started again meanwhile. */
-async function take(api: Contract, wish: HoldInput, signal: AbortSignal): Promise<Taken> {
-  const giveUpAt = performance.now() + (wish.waitMs ?? Infinity);
+/** Waits for the lock, rejoining the wait queue if the node restarts meanwhile. */
+async function acquire(api: Contract, request: HoldInput, signal: AbortSignal): Promise<AcquiredLock> {
+  const giveUpAt = performance.now() + (request.waitMs ?? Infinity);
   for (;;) {
     signal.throwIfAborted();
-    const leaving = new AbortController();
-    const leave = (): void => leaving.abort(signal.reason);
+    const cancellation = new AbortController();
+    const leave = (): void => cancellation.abort(signal.reason);
     signal.addEventListener('abort', leave, { once: true });
     try {
-      const waitMs = wish.waitMs === undefined ? {} : { waitMs: Math.max(0, Math.ceil(giveUpAt - performance.now())) };
-      const events = await api.locks.hold({ ...wish, ...waitMs }, { signal: leaving.signal });
+      const waitMs =
+        request.waitMs === undefined ? {} : { waitMs: Math.max(0, Math.ceil(giveUpAt - performance.now())) };
+      const events = await api.locks.hold({ ...request, ...waitMs }, { signal: cancellation.signal });
       for (let next = await events.next(); next.done !== true; next = await events.next())
         if (next.value.type === 'granted') {
           const { token, leaseMs } = next.value;
-          return { token, leaseMs, events, leave: () => leaving.abort() };
+          return { token, leaseMs, events, leave: () => cancellation.abort() };
         }
     } catch (error) {
-      if (!(error instanceof BrokenOff)) throw error;
+      if (!(error instanceof ConnectionLostError)) throw error;
     } finally {
       signal.removeEventListener('abort', leave);
     }
-    await pause(askAgainMs);
+    await pause(retryMs);
   }
 }
 
-/** Tells of the loss of a lock, and resolves when the node has said its last word on it. */
-async function attend(events: HoldEvents, lose: (reason: string) => void): Promise<void> {
+/** Calls `lose` when the lock is lost, and resolves when the node has ended the subscription. */
+async function watchForLoss(events: HoldEvents, lose: (reason: string) => void): Promise<void> {
   try {
     for await (const event of events) if (event.type === 'lost') lose(event.reason);
     lose('the node stopped');
   } catch {
-    lose('the node stopped or is gone'); // Whatever broke the line, nobody says any more whether the lease is renewed.
+    lose('the node stopped or is gone'); // Whatever broke the connection, lease renewal can no longer be confirmed.
   }
 }
 
-/** A node that hangs renews no lease and cannot say so: it is asked for a sign of life. Answers with the end of that. */
-function listenForLife(api: Contract, leaseMs: number, onSilence: () => void): () => void {
-  let askedAt: number | null = null;
-  const heard = (): void => {
-    askedAt = null;
+/**
+ * Sends heartbeats to detect a hung node, which neither renews the lease nor reports its loss. Returns a function that
+ * stops them.
+ */
+function startHeartbeat(api: Contract, leaseMs: number, onSilence: () => void): () => void {
+  let sentAt: number | null = null;
+  const onResponse = (): void => {
+    sentAt = null;
   };
-  const judge = (): void => {
-    if (askedAt !== null && performance.now() - askedAt > leaseMs * silentFor) onSilence();
+  const checkTimeout = (): void => {
+    if (sentAt !== null && performance.now() - sentAt > leaseMs * heartbeatTimeout) onSilence();
   };
   const timer = setInterval(() => {
-    // What has come while this program was busy is read before that.
-    if (askedAt !== null) return void setImmediate(judge);
-    askedAt = performance.now();
-    api.policy.get().then(heard, heard);
-  }, leaseMs * askedEvery);
+    // Defer the check so that a response that arrived while this process was busy is read first.
+    if (sentAt !== null) return void setImmediate(checkTimeout);
+    sentAt = performance.now();
+    api.policy.get().then(onResponse, onResponse);
+  }, leaseMs * heartbeatInterval);
   return () => clearInterval(timer);
 }
 

@@ -1,25 +1,25 @@
 import { randomUUID } from 'node:crypto';
 import type { Contract } from './contract.ts';
-import { lasting, read, type NodeLink } from './node-link.ts';
+import { resubscribing, retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { MailReceipt, ReceivedMessage, Skein } from './skein.ts';
 
 export const createMail = (api: Contract, link: NodeLink): Pick<Skein, 'send' | 'receive'> => ({
   send(machine, box, body, { wait, signal } = {}): Promise<MailReceipt> {
-    // By its key the message is the same one, however often the node has to be asked.
+    // The idempotency key makes retries deliver the message only once.
     const message = { to: machine, box, body, wait, key: randomUUID() };
-    return read(() => api.mail.send(message, { signal }));
+    return retryIdempotent(() => api.mail.send(message, { signal }));
   },
-  receive: (box, { signal } = {}) => receive(api, box, link.until(signal)),
+  receive: (box, { signal } = {}) => receive(api, box, link.withCloseSignal(signal)),
 });
 
 async function* receive(api: Contract, box: string, signal: AbortSignal): AsyncGenerator<ReceivedMessage, void, void> {
-  for await (const next of lasting(() => api.mail.read({ box }, { signal }), signal)) {
+  for await (const next of resubscribing(() => api.mail.read({ box }, { signal }), signal)) {
     if (next.type !== 'message') continue;
     const { id, from, at, body } = next;
     let isConfirmed = false;
     const confirm = async (): Promise<void> => {
-      await read(() => api.mail.confirm({ id }));
+      await retryIdempotent(() => api.mail.confirm({ id }));
       isConfirmed = true;
     };
     yield { id, from: from.name, at: new Date(at), body, confirm };

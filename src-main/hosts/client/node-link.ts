@@ -3,98 +3,103 @@ import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
-import { controlPath, notRunning } from '../cli/control-path.ts';
-import { openTextLine, type Line } from '../cli/text-line.ts';
+import { controlPath, notRunning } from '../cli/control-socket-path.ts';
+import { openTextChannel, type NodeChannel } from '../cli/text-channel.ts';
 import type { Cancellable } from './contract.ts';
 import { SkeinError } from './skein-error.ts';
 
 const framesMax = 1_000;
-const dialAgainMs = 100;
-const lastWordWithinMs = 5_000;
-/** A read that broke off is made again this often. */
-const readsMax = 5;
+const redialMs = 100;
+const cleanupTimeoutMs = 5_000;
+/** The maximum number of tries for an idempotent call that loses its connection. */
+const idempotentTriesMax = 5;
 
-/** The line broke under a call. Nothing else may be taken for it: only then is it right to ask again. */
-export class BrokenOff extends SkeinError {}
+/**
+ * The connection was lost during a call. Use this error for nothing else, since it is the only one that justifies a
+ * retry.
+ */
+export class ConnectionLostError extends SkeinError {}
 
-/** A link to the node of a home that outlives the node: each call opens a new line where there is none. */
+/** A link to a home's node that survives node restarts: each call reconnects if necessary. */
 export class NodeLink implements ClientLink<ClientContext> {
   readonly home: string;
   readonly #waitMs: number;
   readonly #closing = new AbortController();
-  #line: Promise<Line> | null = null;
+  #channel: Promise<NodeChannel> | null = null;
 
   constructor(home: string, waitMs: number) {
     this.home = home;
     this.#waitMs = waitMs;
   }
 
-  /** Aborts when the program has closed the link. */
+  /** Aborts when the client closes the link. */
   get closed(): AbortSignal {
     return this.#closing.signal;
   }
 
-  /** Aborts with the signal of a caller, too. */
-  until(signal: AbortSignal | undefined): AbortSignal {
+  /** Returns a signal that aborts when `signal` aborts or the link is closed. */
+  withCloseSignal(signal: AbortSignal | undefined): AbortSignal {
     return signal === undefined ? this.closed : AbortSignal.any([signal, this.closed]);
   }
 
-  /** Resolves when the line is gone, and what was open on it has ended. */
+  /** Resolves when the connection is closed and its pending calls have ended. */
   async close(): Promise<void> {
     this.#closing.abort(closed);
-    const line = await this.#line?.catch(() => null);
-    line?.close();
-    await line?.closed;
+    const channel = await this.#channel?.catch(() => null);
+    channel?.close();
+    await channel?.closed;
   }
 
-  /** Resolves when there is a line. A node that is not there is waited for `waitMs`: until then nothing has left. */
-  async open(signal?: AbortSignal, waitMs = this.#waitMs): Promise<Line> {
+  /** Resolves with an open channel, waiting up to `waitMs` for a node that is not running. Nothing is sent until then. */
+  async open(signal?: AbortSignal, waitMs = this.#waitMs): Promise<NodeChannel> {
     const giveUpAt = performance.now() + waitMs;
     for (;;) {
       this.closed.throwIfAborted();
-      this.#line ??= this.#dial();
+      this.#channel ??= this.#dial();
       try {
-        return await unlessAborted(this.#line, signal);
+        return await unlessAborted(this.#channel, signal);
       } catch (error) {
-        const isAway = error instanceof SkeinError && error.code === 'not-running';
-        if (!isAway || performance.now() + dialAgainMs > giveUpAt) throw error;
+        const isNotRunning = error instanceof SkeinError && error.code === 'not-running';
+        if (!isNotRunning || performance.now() + redialMs > giveUpAt) throw error;
       }
-      await pause(dialAgainMs);
+      await pause(redialMs);
     }
   }
 
   async call(path: readonly string[], input: unknown, { signal }: Cancellable): Promise<unknown> {
-    const line = await this.open(signal);
+    const channel = await this.open(signal);
     try {
-      const answer = await line.link.call(path, input, { context: {}, ...(signal === undefined ? {} : { signal }) });
-      return isFrames(answer) ? new Frames(answer, (error) => errorOf(error, subscriptionBroke(path), signal)) : answer;
+      const answer = await channel.link.call(path, input, { context: {}, ...(signal === undefined ? {} : { signal }) });
+      return isFrames(answer)
+        ? new Frames(answer, (error) => errorOf(error, subscriptionInterrupted(path), signal))
+        : answer;
     } catch (error) {
-      throw errorOf(error, callBroke(path), signal);
+      throw errorOf(error, callInterrupted(path), signal);
     }
   }
 
-  /** One attempt, which all calls share that wait for a line. */
-  async #dial(): Promise<Line> {
+  /** Makes one connection attempt, shared by all calls that wait for a channel. */
+  async #dial(): Promise<NodeChannel> {
     try {
-      const line = await openLine(this.home);
-      void line.closed.then(() => (this.#line = null));
-      return line;
+      const channel = await openChannel(this.home);
+      void channel.closed.then(() => (this.#channel = null));
+      return channel;
     } catch (error) {
-      this.#line = null;
+      this.#channel = null;
       throw error;
     }
   }
 }
 
-async function openLine(home: string): Promise<Line> {
-  let line: Line | null;
+async function openChannel(home: string): Promise<NodeChannel> {
+  let channel: NodeChannel | null;
   try {
-    line = await openTextLine(await controlPath(home), { letsExit: true, framesMax });
+    channel = await openTextChannel(await controlPath(home), { letsExit: true, framesMax });
   } catch (error) {
     throw new SkeinError(notRunning(home, error).failure, { cause: error });
   }
-  if (line !== null && line.contract === contractVersion) return line;
-  line?.close();
+  if (channel !== null && channel.contract === contractVersion) return channel;
+  channel?.close();
   throw new SkeinError({
     code: 'unsupported-version',
     message: `the node of ${home} and this program have different versions of Skein`,
@@ -102,7 +107,7 @@ async function openLine(home: string): Promise<Line> {
   });
 }
 
-/** Frames of a subscription, with errors as programs know them. */
+/** Wraps a subscription's frames, converting errors to the client library's error types. */
 class Frames implements AsyncIterableIterator<unknown> {
   readonly #frames: AsyncIterator<unknown>;
   readonly #errorOf: (error: unknown) => Error;
@@ -121,7 +126,7 @@ class Frames implements AsyncIterableIterator<unknown> {
   }
 
   async return(): Promise<IteratorResult<unknown>> {
-    await lastWord(this.#frames.return?.());
+    await awaitCleanup(this.#frames.return?.());
     return { done: true, value: undefined };
   }
 
@@ -136,16 +141,16 @@ const isFrames = (answer: unknown): answer is AsyncIterableIterator<unknown> =>
 function errorOf(error: unknown, broken: Failure, signal: AbortSignal | undefined): Error {
   if (signal?.aborted === true && signal.reason instanceof Error) return signal.reason;
   if (error instanceof ORPCError || error instanceof FailureError) return new SkeinError(failureOf(error));
-  return new BrokenOff(broken, { cause: error });
+  return new ConnectionLostError(broken, { cause: error });
 }
 
-const callBroke = (path: readonly string[]): Failure => ({
+const callInterrupted = (path: readonly string[]): Failure => ({
   code: 'unknown-outcome',
   message: `the node stopped while it was asked for ${path.join('.')}, which may have taken effect`,
   hint: 'Look whether it has before you ask again.',
 });
 
-const subscriptionBroke = (path: readonly string[]): Failure => ({
+const subscriptionInterrupted = (path: readonly string[]): Failure => ({
   code: 'not-running',
   message: `the node stopped, and ${path.join('.')} with it`,
   hint: 'Subscribe again: the next call waits until the node is back.',
@@ -157,21 +162,24 @@ const closed = new SkeinError({
   hint: 'Connect again.',
 });
 
-/** The result, or the reason of the signal, whichever comes first. */
+/** Settles like `result`, or rejects with the signal's reason if it aborts first. */
 export function unlessAborted<Result>(result: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
   if (signal === undefined) return result;
   return new Promise((resolve, reject) => {
-    const leave = (): void => reject(signal.reason as Error);
-    if (signal.aborted) leave();
-    signal.addEventListener('abort', leave, { once: true });
-    void result.then(resolve, reject).finally(() => signal.removeEventListener('abort', leave));
+    const onAbort = (): void => reject(signal.reason as Error);
+    if (signal.aborted) onAbort();
+    signal.addEventListener('abort', onAbort, { once: true });
+    void result.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
   });
 }
 
 const connectTriesMax = 5;
 
-/** Connects to the node: until that is done nothing has left this program, so a node that is started again is waited for. */
-export async function reach<Connection>(
+/**
+ * Opens a further connection to the node, waiting for a restarting node. Retrying is safe because nothing has been sent
+ * yet.
+ */
+export async function connectWithRetry<Connection>(
   link: NodeLink,
   signal: AbortSignal | undefined,
   connect: () => Promise<Connection>,
@@ -187,43 +195,43 @@ export async function reach<Connection>(
   }
 }
 
-/** Waits for what the node does at the end of a subscription, but not for ever: it does it also where nobody waits. */
-export async function lastWord(ended: Promise<unknown> | undefined): Promise<void> {
-  await Promise.race([ended, pause(lastWordWithinMs, undefined, { ref: false })]);
+/** Waits briefly for the node to clean up after a subscription. The node cleans up even if nobody waits. */
+export async function awaitCleanup(ended: Promise<unknown> | undefined): Promise<void> {
+  await Promise.race([ended, pause(cleanupTimeoutMs, undefined, { ref: false })]);
 }
 
-/** For calls that change nothing: one that broke off is made again. */
-export async function read<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+/** Retries an idempotent call if the connection was lost during it. */
+export async function retryIdempotent<Answer>(call: () => Promise<Answer>): Promise<Answer> {
   for (let tries = 1; ; tries++) {
     try {
-      return await ask();
+      return await call();
     } catch (error) {
-      if (!(error instanceof BrokenOff) || tries === readsMax) throw error;
+      if (!(error instanceof ConnectionLostError) || tries === idempotentTriesMax) throw error;
     }
   }
 }
 
 /**
- * Frames of a subscription that is made again whenever the node stops, or the reader was too slow for it. It ends when the signal
- * aborts, without an error.
+ * Yields a subscription's frames, resubscribing whenever the node restarts or the reader falls too far behind. Ends
+ * without an error when `signal` aborts.
  */
-export async function* lasting<Frame>(
+export async function* resubscribing<Frame>(
   subscribe: () => Promise<AsyncIterable<Frame>>,
   signal: AbortSignal,
 ): AsyncGenerator<Frame, void, void> {
   while (!signal.aborted) {
-    let hasBegun = false;
+    let hasReceived = false;
     try {
       for await (const frame of await subscribe()) {
-        hasBegun = true;
+        hasReceived = true;
         yield frame;
       }
     } catch (error) {
       if (signal.aborted) return;
-      const wasSlow = hasBegun && error instanceof SkeinError && error.code === 'limit-reached';
-      if (!wasSlow && !(error instanceof BrokenOff)) throw error;
+      const wasSlow = hasReceived && error instanceof SkeinError && error.code === 'limit-reached';
+      if (!wasSlow && !(error instanceof ConnectionLostError)) throw error;
     }
-    // A node that is about to stop still takes subscriptions, and ends them at once.
-    await pause(dialAgainMs);
+    // Pause, because a node that is shutting down still accepts subscriptions and ends them immediately.
+    await pause(redialMs);
   }
 }

@@ -1,5 +1,5 @@
 import type { Contract } from './contract.ts';
-import { lasting, type NodeLink } from './node-link.ts';
+import { resubscribing, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { Skein } from './skein.ts';
 
@@ -9,32 +9,33 @@ const reasonCharsMax = 400;
 
 export const createQueues = (api: Contract, link: NodeLink): Pick<Skein, 'take'> => ({
   async take(queue, work, { signal } = {}) {
-    const until = link.until(signal);
-    const leaving = new AbortController();
+    const until = link.withCloseSignal(signal);
+    const subscription = new AbortController();
     let isWorking = false;
-    // A message that is worked on is finished first: given back now, it would be done twice.
-    const leave = (): void => {
-      if (!isWorking) leaving.abort();
+    // Finish the current message first: returning it now would have it processed twice.
+    const unsubscribe = (): void => {
+      if (!isWorking) subscription.abort();
     };
-    until.addEventListener('abort', leave, { once: true });
-    if (until.aborted) leave();
+    until.addEventListener('abort', unsubscribe, { once: true });
+    if (until.aborted) unsubscribe();
     try {
-      const subscribe = () => api.queues.take({ queue, callsBegin: true }, { signal: leaving.signal });
-      for await (const message of lasting(subscribe, leaving.signal)) {
-        // One that came at the very last has gone back with the subscription.
-        if (leaving.signal.aborted) return;
+      const subscribe = () => api.queues.take({ queue, callsBegin: true }, { signal: subscription.signal });
+      for await (const message of resubscribing(subscribe, subscription.signal)) {
+        // A message that arrived just as the subscription ended has already been returned to the queue.
+        if (subscription.signal.aborted) return;
         isWorking = true;
         const delivery = { queue, id: message.id, token: message.token };
-        // From `begin` on, a message that brings down this process uses up a try. Older nodes have no `begin`, and send no mark.
-        if (message.mark === undefined || (await api.queues.begin(delivery).then(() => true, unlessTaken))) {
+        // After `begin`, a message that crashes this process uses up a try. Older nodes have no `begin` and send no
+        // mark.
+        if (message.mark === undefined || (await api.queues.begin(delivery).then(() => true, ignoreIfReassigned))) {
           const outcome = await outcomeOf(async () => work(message));
-          await api.queues.settle({ ...delivery, outcome }).catch(unlessTaken);
+          await api.queues.settle({ ...delivery, outcome }).catch(ignoreIfReassigned);
         }
         isWorking = false;
         if (until.aborted) return;
       }
     } finally {
-      until.removeEventListener('abort', leave);
+      until.removeEventListener('abort', unsubscribe);
     }
   },
 });
@@ -49,10 +50,10 @@ async function outcomeOf(work: () => Promise<unknown>): Promise<Outcome> {
   }
 }
 
-/** After a restart of the node somebody else may have the message, whose word counts. */
-function unlessTaken(error: unknown): false {
-  const isTaken =
+/** After a node restart the message may belong to another consumer, whose outcome counts. Rethrows any other error. */
+function ignoreIfReassigned(error: unknown): false {
+  const isReassigned =
     error instanceof SkeinError && (error.code === 'precondition-failed' || error.code === 'unknown-outcome');
-  if (!isTaken) throw error;
+  if (!isReassigned) throw error;
   return false;
 }

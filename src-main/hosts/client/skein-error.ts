@@ -1,6 +1,9 @@
 import type { Failure, FailureCode } from './contract.ts';
 
-/** What went wrong. Compare `code`; show `message` and `hint`, the next step. */
+/**
+ * The error thrown by the client library. Compare `code` in programs; show users `message` and `hint`, which suggests a
+ * next step.
+ */
 export class SkeinError extends Error {
   override readonly name = 'SkeinError';
   readonly code: FailureCode;

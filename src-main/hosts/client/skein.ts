@@ -1,116 +1,140 @@
 import type { Cancellable, Contract, Job, KvChange, Submission, Task } from './contract.ts';
 
 export interface ConnectOptions {
-  /** The home folder of the node; by default that of the command line: `SKEIN_HOME`, or the data folder of this user. */
+  /** The node's home folder. Defaults to the same one as the command line: `SKEIN_HOME`, or the user's data folder. */
   readonly home?: string | undefined;
-  /** How long a call waits for a node that has stopped and may come back; 30 seconds by default. */
+  /** How long a call waits for a stopped node to restart, in milliseconds. Defaults to 30 seconds. */
   readonly waitMs?: number | undefined;
 }
 
 export interface PutOptions extends Cancellable {
-  /** Written only while this lock is held; otherwise it fails with `precondition-failed`. */
+  /** Writes only if this lock is still held with this token; otherwise the call fails with `precondition-failed`. */
   readonly lock?: Pick<HeldLock, 'name' | 'token'> | undefined;
-  /** The key is removed when the node of this machine ends. */
+  /** Ties the key to this machine's session: the key is deleted when the node stops or is lost. */
   readonly withSession?: boolean | undefined;
 }
 
 export interface ChangesOptions extends Cancellable {
   readonly key?: string | undefined;
-  /** Keys that begin with this. */
+  /** Watches all keys that start with this prefix. */
   readonly prefix?: string | undefined;
-  /** The first revision to tell; by default the next one. */
+  /** The first revision to report. By default only future changes are reported. */
   readonly fromRevision?: number | undefined;
 }
 
 export interface HeldLock {
   readonly name: string;
-  /** Grows from holder to holder: whatever remembers the largest one it saw can refuse who came too late. */
+  /**
+   * The fencing token, which increases with each new holder. A resource that remembers the highest token it has seen
+   * can reject requests from earlier holders.
+   */
   readonly token: number;
-  /** Aborts as soon as the lock can no longer be relied on: stop at once, another machine may have it soon. */
+  /**
+   * Aborts as soon as the lock can no longer be relied on. Stop working immediately, because another machine may soon
+   * acquire it.
+   */
   readonly signal: AbortSignal;
 }
 
-/** `signal` ends the waiting, not the holding. */
+/**
+ * Options for `Skein.lock`. Aborting `signal` cancels the wait for the lock, but does not release a lock that is
+ * already held.
+ */
 export type LockOptions = Cancellable & Omit<Parameters<Contract['locks']['hold']>[0], 'name'>;
 
 type JobFields = Omit<Submission, 'argv' | 'cwd' | 'isFollowed' | 'ticket'>;
 
 export interface JobOptions extends JobFields, Cancellable {
-  /** Patterns such as `*.txt`: one task for each file, which is `{file}` in the command. */
+  /**
+   * Glob patterns such as `*.txt`. Creates one task per matching file; `{file}` in the command is replaced with its
+   * name.
+   */
   readonly files?: string | readonly string[] | undefined;
-  /** One task for each of them, which is `{line}` in the command. */
+  /** Creates one task per string; `{line}` in the command is replaced with it. */
   readonly lines?: readonly string[] | undefined;
-  /** The folder that paths are read against; by default that of this process. */
+  /** The folder against which relative paths are resolved. Defaults to this process's working directory. */
   readonly cwd?: string | undefined;
 }
 
 export interface SubmittedJob {
   readonly id: number;
-  /** What is left out of its files, or may surprise, in sentences. */
+  /** Human-readable warnings about the submission, such as input files that were left out. */
   readonly warnings: readonly string[];
-  /** How it stands, now and after each change, until it is over and its files are back. */
+  /** Yields the job's status now and after every change, until the job has finished and its result files are delivered. */
   follow(options?: Cancellable): AsyncIterable<Job>;
-  /** Waits until it is over and its files are back. One failed task makes its `state` `failed`, which throws nothing. */
+  /**
+   * Waits until the job has finished and its result files are delivered. A failed task does not throw; it sets the
+   * job's `state` to `failed`.
+   */
   done(options?: Cancellable): Promise<Job>;
-  /** Its tasks in their order, each as soon as it is over. */
+  /** Yields the task results in task order, each as soon as that task has finished. */
   results(options?: Cancellable): AsyncIterable<TaskResult>;
   cancel(reason?: string): Promise<void>;
 }
 
 export interface TaskResult {
   readonly index: number;
-  /** Its file or line. */
+  /** The file or line that the task was created for, if any. */
   readonly label: string | null;
   readonly state: Task['state'];
   readonly exitCode: number | null;
-  /** Where it ran last. */
+  /** The name of the machine that ran the last attempt; null if there was no attempt. */
   readonly machine: string | null;
-  /** What its program wrote to standard output, or to standard error. */
+  /**
+   * Returns the task's standard output (the default) or standard error. Throws if part of it was not retained or its
+   * machine is unreachable.
+   */
   text(stream?: 'stdout' | 'stderr'): Promise<string>;
 }
 
 export interface TakenMessage {
   readonly id: number;
   readonly body: string;
-  /** Where all of it lies meanwhile, to be read only, if it is above 1 MiB or no text: then `body` is its first line. */
+  /**
+   * For a message that is larger than 1 MiB or is not text, the path of a file with its full content; `body` then holds
+   * only the first line. Do not modify the file, and use it only while handling the message.
+   */
   readonly file?: string | undefined;
-  /** How often it was begun, this time included. */
+  /** How many times processing of this message has started, including this time. */
   readonly tries: number;
 }
 
 export interface SendOptions extends Cancellable {
-  /** Answer only when it has arrived, also while that machine is away. */
+  /** Resolves only once the message has arrived, even if the recipient is currently offline. */
   readonly wait?: boolean | undefined;
 }
 
 export interface MailReceipt {
   readonly id: number;
-  /** It is on the disk of the other machine. Otherwise it waits on this one, for up to a week, and goes by itself. */
+  /**
+   * True if the message is on the recipient's disk. Otherwise it is queued on this machine for up to a week and
+   * delivered automatically.
+   */
   readonly arrived: boolean;
-  /** Why it has not arrived. */
+  /** Why the message has not arrived yet. */
   readonly reason: string;
 }
 
 export interface ReceivedMessage {
   readonly id: number;
-  /** The machine that sent it. */
+  /** The name of the sending machine. */
   readonly from: string;
   readonly at: Date;
   readonly body: string;
-  /** Has dealt with it: it goes, and the next one comes. */
+  /** Acknowledges the message, which removes it from the mailbox. Await this before reading the next message. */
   confirm(): Promise<void>;
 }
 
 export interface CallOptions extends Cancellable {
-  /** `/` by default. */
+  /** The request path, including any query string. Defaults to `/`. */
   readonly path?: string | undefined;
-  /** `POST` where there is a body, else `GET`. */
+  /** The HTTP method. Defaults to `POST` if there is a body, otherwise `GET`. */
   readonly method?: string | undefined;
   readonly headers?: RequestInit['headers'] | undefined;
   readonly body?: RequestInit['body'] | AsyncIterable<Uint8Array> | undefined;
-  /** The call is given up after this long, also where it is answered. */
+  /** Aborts the call after this many milliseconds, even if the response has already started. */
   readonly timeoutMs?: number | undefined;
-  /** Name or id of the one machine to use. */
+  /** Sends the call only to the machine with this name or id. */
   readonly on?: string | undefined;
   readonly policy?: Parameters<Contract['services']['forward']>[0]['policy'];
 }
@@ -118,40 +142,49 @@ export interface CallOptions extends Cancellable {
 type OfferFields = Omit<Parameters<Contract['services']['offer']>[0], 'name' | 'target' | 'speaks' | 'checkPath'>;
 
 export interface OfferOptions extends OfferFields {
-  /** Calls at a time; more go to other machines, or wait their turn. 256 by default. */
+  /** The maximum number of concurrent calls; further calls go to other machines or are queued. Defaults to 256. */
   readonly slots?: number | undefined;
-  /** Told what the handler threw; its caller hears only that it failed. By default it is written to standard error. */
+  /**
+   * Called with errors thrown by the handler; the caller only learns that the call failed. By default errors are
+   * written to standard error.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
 export interface Offer {
-  /** Takes the offer back; calls under way are cut off. */
+  /** Unregisters the service. Calls in progress are aborted. */
   close(): Promise<void>;
 }
 
-/** The swarm, as a program of one of its machines uses it. What goes wrong is thrown as `SkeinError`. */
+/** A client for the swarm, connected through this machine's node. Failures are thrown as `SkeinError`. */
 export interface Skein {
-  /** All that a node can be asked, procedure by procedure: what is missing below is here. */
+  /** The node's complete low-level API, for anything that the methods below do not cover. */
   readonly api: Contract;
 
-  /** The value of a key; null where there is none. Everything that was written before counts. */
+  /** Returns a key's value, or null if the key does not exist. The read reflects every write that completed before it. */
   get(key: string, options?: Cancellable): Promise<string | null>;
   put(key: string, value: string, options?: PutOptions): Promise<void>;
-  /** Writes only if the key still has the value `before` (null: does not exist), and answers whether it had. */
+  /**
+   * Sets the key only if its current value is `before` (null: the key does not exist). Returns whether the write
+   * happened.
+   */
   compareAndSet(key: string, before: string | null, value: string, options?: Cancellable): Promise<boolean>;
-  /** Answers whether there was such a key. */
+  /** Deletes a key. Returns whether it existed. */
   delete(key: string, options?: Cancellable): Promise<boolean>;
-  /** The value of a key, now and whenever it changes. Of changes that come faster than they are read the last is always told. */
+  /**
+   * Yields a key's value (null if absent) now and whenever it changes. A slow reader may miss intermediate values, but
+   * always gets the latest.
+   */
   watch(key: string, options?: Cancellable): AsyncIterable<string | null>;
   /**
-   * Every change of a key, of a prefix or of all keys. Fails with `precondition-failed` where changes since the last one that
-   * was read are no longer kept, as after a long absence.
+   * Yields every change to one key, to keys with a prefix, or to all keys. Fails with `precondition-failed` if the
+   * changes since the last one read are no longer retained, for example after a long disconnection.
    */
   changes(options?: ChangesOptions): AsyncIterable<KvChange>;
 
   /**
-   * Waits for the lock, runs `work` and gives the lock back. Fails with `unknown-outcome` where the lock was lost before `work` had
-   * ended.
+   * Acquires the lock, runs `work`, releases the lock and returns the result of `work`. Fails with `unknown-outcome` if
+   * the lock was lost before `work` finished.
    */
   lock<Result>(
     name: string,
@@ -159,31 +192,40 @@ export interface Skein {
     options?: LockOptions,
   ): Promise<Result>;
 
-  /** Runs a command on the machines of the swarm: once, or for each file or line. */
+  /** Submits a job that runs a command in the swarm: once, or once per file or line. Resolves when the job is accepted. */
   submit(command: readonly string[], options?: JobOptions): Promise<SubmittedJob>;
-  /** A job that was submitted before, by its number. */
+  /** Returns a handle for a previously submitted job. */
   job(id: number): SubmittedJob;
 
   /**
-   * Works on the messages of a queue, one after the other. A message is done when `work` returns; where that throws, it has another
-   * turn later. Aborting ends it after the message at hand.
+   * Consumes a queue's messages one at a time. A message is acknowledged when `work` returns, and retried later if
+   * `work` throws. Aborting `signal` stops after the current message.
    */
   take(queue: string, work: (message: TakenMessage) => unknown, options?: Cancellable): Promise<void>;
 
-  /** Sends a message to a box of one machine. Fails where that machine has no room for it. */
+  /** Sends a message to a mailbox on one machine. Fails if that machine has no capacity for it. */
   send(machine: string, box: string, body: string, options?: SendOptions): Promise<MailReceipt>;
-  /** The messages in a box of this machine, and those that come, each when the one before is confirmed. */
+  /**
+   * Yields the messages in one of this machine's mailboxes, including future ones. Each must be confirmed before the
+   * next is delivered.
+   */
   receive(box: string, options?: Cancellable): AsyncIterable<ReceivedMessage>;
 
-  /** Asks a service, wherever it runs. Answers of the program behind it, also those of status 400 and above, are returned. */
+  /**
+   * Calls a service on whichever machine provides it. As with `fetch`, responses with status 400 and above are
+   * returned, not thrown.
+   */
   call(service: string, options?: CallOptions): Promise<Response>;
-  /** Answers the calls of all machines in this program, until the offer is closed or the program ends. */
+  /** Provides a service to the swarm, handling its calls in this process until the offer is closed or the process exits. */
   offer(
     service: string,
     handler: (request: Request) => Response | PromiseLike<Response>,
     options?: OfferOptions,
   ): Promise<Offer>;
 
-  /** Ends everything that is open. A program that only asks need not: it ends by itself when its calls are over. */
+  /**
+   * Closes the connection and ends all open calls, subscriptions and offers. This is optional for a program that only
+   * makes calls: an idle client does not keep the process alive.
+   */
   close(): Promise<void>;
 }

@@ -1,27 +1,27 @@
-/** Of one body, so much may be on its way or lie unread. */
+/** The flow-control window: how many bytes of one body may be in flight or unread. */
 const windowBytes = 512 * 1_024;
 
 export interface BodySource {
-  /** Asks for so many more bytes. */
+  /** Grants the sender credit for this many more bytes. */
   readonly grant: (bytes: number) => void;
-  /** Whoever read it wants no more. */
+  /** Called when the reader cancels the stream. */
   readonly cancel: () => void;
 }
 
-/** A body that comes in parts, as its reader asks for them. */
+/** A response body that arrives in chunks under credit-based flow control. */
 export class StreamedBody {
   readonly stream: ReadableStream<Uint8Array>;
   #controller: ReadableStreamDefaultController<Uint8Array> | null = null;
-  #asked = 0;
+  #credit = 0;
 
   constructor({ grant, cancel }: BodySource) {
     this.stream = new ReadableStream<Uint8Array>(
       {
         start: (controller) => void (this.#controller = controller),
         pull: ({ desiredSize }) => {
-          const more = (desiredSize ?? 0) - this.#asked;
+          const more = (desiredSize ?? 0) - this.#credit;
           if (more < windowBytes / 2) return;
-          this.#asked += more;
+          this.#credit += more;
           grant(more);
         },
         cancel,
@@ -30,8 +30,8 @@ export class StreamedBody {
     );
   }
 
-  take(bytes: Uint8Array): void {
-    this.#asked -= bytes.length;
+  push(bytes: Uint8Array): void {
+    this.#credit -= bytes.length;
     this.#controller?.enqueue(bytes);
   }
 

@@ -11,9 +11,12 @@ export interface MenuActions {
 
 const isMac = process.platform === 'darwin';
 
-/** Sets the menu of the app, from which macOS takes its shortcuts. Every entry has a label, because Electron's own are English. */
+/**
+ * Sets the application menu, from which macOS takes its shortcuts. Every entry has a label, because Electron's built-in
+ * labels are English only.
+ */
 export function setAppMenu(actions: MenuActions): void {
-  Menu.setApplicationMenu(Menu.buildFromTemplate([ownMenu(actions), editMenu(), viewMenu(), windowMenu()]));
+  Menu.setApplicationMenu(Menu.buildFromTemplate([skeinMenu(actions), editMenu(), viewMenu(), windowMenu()]));
 }
 
 /** Electron has no context menu of its own, not even for pasting into a field. */
@@ -28,17 +31,17 @@ export function showContextMenu({ isEditable, editFlags, selectionText }: Contex
   Menu.buildFromTemplate(entries).popup();
 }
 
-const line: MenuItemConstructorOptions = { type: 'separator' };
+const separator: MenuItemConstructorOptions = { type: 'separator' };
 const entry = (role: Role, label: string): MenuItemConstructorOptions => ({ role, label });
 
-const ownMenu = (actions: MenuActions): MenuItemConstructorOptions => ({
+const skeinMenu = (actions: MenuActions): MenuItemConstructorOptions => ({
   label: 'Skein',
   submenu: [
     entry('about', t`About Skein`),
-    line,
+    separator,
     { label: t`Settings`, accelerator: 'CmdOrCtrl+,', click: actions.settings },
     { label: t`Install the command line`, click: actions.installCommand },
-    line,
+    separator,
     ...(isMac ? macEntries() : []),
     { label: t`Quit Skein`, accelerator: 'CmdOrCtrl+Q', click: actions.quit },
   ],
@@ -46,11 +49,11 @@ const ownMenu = (actions: MenuActions): MenuItemConstructorOptions => ({
 
 const macEntries = (): MenuItemConstructorOptions[] => [
   { ...entry('services', t`Services`), submenu: [] },
-  line,
+  separator,
   entry('hide', t`Hide Skein`),
   entry('hideOthers', t`Hide others`),
   entry('unhide', t`Show all`),
-  line,
+  separator,
 ];
 
 const editMenu = (): MenuItemConstructorOptions => ({
@@ -58,14 +61,14 @@ const editMenu = (): MenuItemConstructorOptions => ({
   submenu: [
     entry('undo', t`Undo`),
     entry('redo', t`Redo`),
-    line,
+    separator,
     entry('cut', t`Cut`),
     entry('copy', t`Copy`),
     entry('paste', t`Paste`),
     ...(isMac ? [entry('pasteAndMatchStyle', t`Paste and match style`)] : []),
     entry('delete', t`Delete`),
     entry('selectAll', t`Select all`),
-    ...(isMac ? [line, substitutionsMenu(), speechMenu()] : []),
+    ...(isMac ? [separator, substitutionsMenu(), speechMenu()] : []),
   ],
 });
 
@@ -73,7 +76,7 @@ const substitutionsMenu = (): MenuItemConstructorOptions => ({
   label: t`Substitutions`,
   submenu: [
     entry('showSubstitutions', t`Show substitutions`),
-    line,
+    separator,
     entry('toggleSmartQuotes', t`Smart quotes`),
     entry('toggleSmartDashes', t`Smart dashes`),
     entry('toggleTextReplacement', t`Text replacement`),
@@ -81,7 +84,7 @@ const substitutionsMenu = (): MenuItemConstructorOptions => ({
 });
 
 const speechMenu = (): MenuItemConstructorOptions => ({
-  label: t`Speech`,
+  label: t`ServiceProtocol`,
   submenu: [entry('startSpeaking', t`Start speaking`), entry('stopSpeaking', t`Stop speaking`)],
 });
 
@@ -91,19 +94,19 @@ const viewMenu = (): MenuItemConstructorOptions => ({
     entry('resetZoom', t`Actual size`),
     entry('zoomIn', t`Zoom in`),
     entry('zoomOut', t`Zoom out`),
-    line,
+    separator,
     entry('togglefullscreen', t`Full screen`),
     ...(app.isPackaged ? [] : [entry('toggleDevTools', t`Developer tools`)]),
   ],
 });
 
-/** With the role, macOS adds the windows that are open. */
+/** The `windowMenu` role makes macOS list the open windows. */
 const windowMenu = (): MenuItemConstructorOptions => ({
   role: 'windowMenu',
   label: t`Window`,
   submenu: [
     entry('minimize', t`Minimise`),
     entry('close', t`Close`),
-    ...(isMac ? [entry('zoom', t`Zoom`), line, entry('front', t`Bring all to front`)] : []),
+    ...(isMac ? [entry('zoom', t`Zoom`), separator, entry('front', t`Bring all to front`)] : []),
   ],
 });

@@ -1,12 +1,12 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { extname, join, sep } from 'node:path';
 import { protocol, type Session } from 'electron';
-import { pageOrigin } from '../../../shared/contract/desktop.ts';
+import { pageOrigin } from '../../../shared/contract/desktop-bridge.ts';
 
 const scheme = 'app';
 
-/** A page reaches the node process through its port alone, so it may connect to nothing at all. */
-export const contentPolicy = [
+/** The page reaches the node only through its MessagePort, so all network connections are forbidden. */
+export const contentSecurityPolicy = [
   "default-src 'none'",
   "script-src 'self'",
   "style-src 'self'",
@@ -29,8 +29,8 @@ const contentTypes: Readonly<Record<string, string>> = {
   '.json': 'application/json; charset=utf-8',
 };
 
-const headersForAll: Readonly<Record<string, string>> = {
-  'content-security-policy': contentPolicy,
+const commonHeaders: Readonly<Record<string, string>> = {
+  'content-security-policy': contentSecurityPolicy,
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
   'cross-origin-opener-policy': 'same-origin',
@@ -38,7 +38,7 @@ const headersForAll: Readonly<Record<string, string>> = {
   'cache-control': 'no-store',
 };
 
-/** Must run before the app is ready: later the scheme would be an opaque one without an origin. */
+/** Must run before the app is ready; otherwise the scheme would be opaque, without an origin. */
 export function declareAppScheme(): void {
   protocol.registerSchemesAsPrivileged([
     { scheme, privileges: { standard: true, secure: true, supportFetchAPI: true } },
@@ -47,33 +47,33 @@ export function declareAppScheme(): void {
 
 /** Serves `folder` as `app://skein/` in this session, and nothing outside it. */
 export function serveApp(session: Session, folder: string): void {
-  session.protocol.handle(scheme, (request) => answer(request.method, request.url, folder));
+  session.protocol.handle(scheme, (request) => serveAppFile(request.method, request.url, folder));
 }
 
-/** The file behind an `app://skein/…` address, or the refusal. Exported for tests of its path checks. */
-export async function answer(method: string, address: string, folder: string): Promise<Response> {
+/** Responds with the file for an `app://skein/…` URL, or with an error. Exported so that its path checks can be tested. */
+export async function serveAppFile(method: string, address: string, folder: string): Promise<Response> {
   if (method !== 'GET' && method !== 'HEAD') return refuse(405, 'only GET and HEAD are answered');
-  const path = pathOf(address);
+  const path = resolveAppPath(address);
   if (path === null) return refuse(400, 'this is no address of the app');
   const type = contentTypes[extname(path)];
   if (type === undefined) return refuse(404, 'there is no such page');
   try {
     const root = await realpath(folder);
     const file = await realpath(join(root, path));
-    // A link inside the folder must not lead out of it either.
+    // Also reject symbolic links that lead out of the folder.
     if (!file.startsWith(root + sep)) return refuse(404, 'there is no such page');
     const content = await readFile(file);
     return new Response(method === 'HEAD' ? null : content, {
       status: 200,
-      headers: { ...headersForAll, 'content-type': type },
+      headers: { ...commonHeaders, 'content-type': type },
     });
   } catch {
     return refuse(404, 'there is no such page');
   }
 }
 
-/** The relative path an address names; null for any other origin and for paths that could climb or hide. */
-function pathOf(address: string): string | null {
+/** Returns the relative path that a URL names; null for any other origin, for path traversal and for hidden files. */
+function resolveAppPath(address: string): string | null {
   if (!address.startsWith(`${pageOrigin}/`)) return null;
   const raw = address.slice(pageOrigin.length + 1).split(/[?#]/, 1)[0] ?? '';
   let path: string;
@@ -89,5 +89,5 @@ function pathOf(address: string): string | null {
 }
 
 function refuse(status: number, message: string): Response {
-  return new Response(message, { status, headers: { ...headersForAll, 'content-type': 'text/plain; charset=utf-8' } });
+  return new Response(message, { status, headers: { ...commonHeaders, 'content-type': 'text/plain; charset=utf-8' } });
 }

@@ -1,20 +1,20 @@
-/** Longest invitation link that is passed on; the node process judges what is in it. */
+/** The longest invitation link that is passed on. The node validates its content. */
 const linkCharsMax = 4_096;
 const invitationShape = /^skein:\/\/join\/[\w\-.~%+=,:@/?&#]+$/i;
 
-/** The scheme that invitation links have. */
+/** The URL scheme of invitation links. */
 export const linkScheme = 'skein';
 
 /**
- * The invitation among the arguments a second start was given, or in a link the system opened; null when there is none.
- * A link only fills in the join screen: whoever clicks on one has not joined anything yet.
+ * Finds an invitation link in the arguments of a second instance, or in a URL that the system opened; null if there is
+ * none. A link only fills in the join screen, so clicking one never joins a swarm by itself.
  */
-export function invitationIn(candidates: readonly string[]): string | null {
+export function findInvitationLink(candidates: readonly string[]): string | null {
   for (const candidate of candidates) {
     if (candidate.length <= linkCharsMax && invitationShape.test(candidate)) return candidate;
   }
   return null;
 }
 
-/** The place in the window that shows the join screen with this link filled in. */
-export const joinPlace = (invitation: string): string => `#/overview?invitation=${encodeURIComponent(invitation)}`;
+/** Returns the route of the join screen with this link filled in. */
+export const joinRoute = (invitation: string): string => `#/overview?invitation=${encodeURIComponent(invitation)}`;

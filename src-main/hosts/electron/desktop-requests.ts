@@ -6,8 +6,8 @@ import {
   parseDesktopRequest,
   portMessage,
   type DesktopRequest,
-} from '../../../shared/contract/desktop.ts';
-import { safeTypeOf } from '../../../shared/domain/file-kinds.ts';
+} from '../../../shared/contract/desktop-bridge.ts';
+import { safeMediaType } from '../../../shared/domain/media-types.ts';
 import type { Reading } from '../../../shared/language/languages.ts';
 import { t } from '../../../shared/language/words.ts';
 import { reportFailure } from './dialogs.ts';
@@ -15,9 +15,9 @@ import type { LoginItem } from './login-item.ts';
 import type { PagePorts } from './page-ports.ts';
 import { isOwnTopFrame } from './security.ts';
 
-/** Requests a window may make within one second; a page that asks more often is not ours, or broken. */
+/** Rate limit for the window's requests. A page that exceeds it is broken or not ours. */
 const requestsPerSecondMax = 20;
-/** Paths given back at once; a folder names any number of files. */
+/** The maximum number of paths that a file picker returns; a folder can hold any number of files. */
 const pathsMax = 10_000;
 const notificationsMax = 50;
 
@@ -27,15 +27,15 @@ const notifications: Notification[] = [];
 export interface DesktopRequestsOptions {
   readonly ports: PagePorts;
   readonly window: () => BrowserWindow | null;
-  readonly show: (place: string) => void;
+  readonly show: (route: string) => void;
   readonly speak: (reading: Reading) => void;
   readonly startNode: () => void;
   readonly loginItem: LoginItem | null;
   readonly installCommand: () => Promise<void>;
 }
 
-/** Answers the page, on the one channel there is. Whatever comes from anywhere but our own top frame is refused. */
-export function answerPage(options: DesktopRequestsOptions): void {
+/** Handles the page's requests on the only IPC channel. Requests from anywhere but the app's own top frame are refused. */
+export function handlePageRequests(options: DesktopRequestsOptions): void {
   const recent: number[] = [];
   ipcMain.handle(desktopChannel, async (event: IpcMainInvokeEvent, input: unknown) => {
     if (!isOwnTopFrame(event, options.window())) throw new Error('only the window of Skein may ask this');
@@ -45,11 +45,11 @@ export function answerPage(options: DesktopRequestsOptions): void {
     recent.push(now);
     const request = parseDesktopRequest(input);
     if (!request.ok) throw new Error(request.failure.message);
-    return carryOut(request.value, event, options);
+    return executeRequest(request.value, event, options);
   });
 }
 
-async function carryOut(
+async function executeRequest(
   request: DesktopRequest,
   event: IpcMainInvokeEvent,
   options: DesktopRequestsOptions,
@@ -58,7 +58,7 @@ async function carryOut(
   if (window === null) return null;
   if (request.verb === 'request-port') {
     options.ports.request((port) => {
-      // The page may have gone while the node started; its port must not reach whoever is there now.
+      // The page may have been replaced while the node started, and the port must not reach its replacement.
       if (isOwnTopFrame(event, options.window())) event.sender.postMessage(portMessage, null, [port]);
       else port.close();
     });
@@ -80,7 +80,7 @@ async function carryOut(
   if (request.verb === 'login-item') {
     const { loginItem } = options;
     if (loginItem !== null && request.on !== null)
-      await reportFailure(t`Starting at login could not be changed`, loginItem.turn(request.on));
+      await reportFailure(t`Starting at login could not be changed`, loginItem.setEnabled(request.on));
     return loginItem?.isOn() ?? null;
   }
   if (window.isFocused() || !Notification.isSupported()) return false;
@@ -91,11 +91,11 @@ async function carryOut(
   return true;
 }
 
-/** Files that other machines made: whatever could run is only shown. */
+/** The file may come from another machine, so anything that could execute is only revealed in its folder, never opened. */
 async function showFile(path: string, open: boolean): Promise<boolean> {
   const found = isAbsolute(path) ? await stat(path).catch(() => null) : null;
   if (found?.isFile() !== true) return false;
-  if (open && safeTypeOf(path) !== null) return (await shell.openPath(path)) === '';
+  if (open && safeMediaType(path) !== null) return (await shell.openPath(path)) === '';
   shell.showItemInFolder(path);
   return true;
 }

@@ -4,8 +4,9 @@ import type { Failure } from '../../../shared/domain/failure.ts';
 import { t, translated } from '../../../shared/language/words.ts';
 
 /**
- * Shows a message box and returns the chosen key of `answers`: the first is the default, the last is Escape. It belongs to the
- * window if that is visible, because on macOS a box without a parent blocks the process, and with it the page's connection.
+ * Shows a message box and returns the chosen key of `answers`: the first is the default, the last is Escape. The box is
+ * attached to the window if that is visible, because on macOS a box without a parent blocks the process, and with it
+ * the page's connection.
  */
 async function ask<Answer extends string>(
   options: Pick<MessageBoxOptions, 'type' | 'message' | 'detail'>,
@@ -18,20 +19,20 @@ async function ask<Answer extends string>(
   return Object.keys(answers)[response] as Answer;
 }
 
-export const inform = (message: string, detail: string, type: 'info' | 'error' = 'info'): Promise<unknown> =>
+export const showMessage = (message: string, detail: string, type: 'info' | 'error' = 'info'): Promise<unknown> =>
   ask({ type, message, detail }, { ok: t`OK` });
 
 const detailOf = ({ message, hint = '' }: Failure): string => [message, hint].map(translated).join('\n\n').trim();
 
 /** Waits for something that the user asked for, and shows its failure under `title`. */
 export async function reportFailure(title: string, action: Promise<unknown>): Promise<void> {
-  await action.catch((error: unknown) => inform(title, detailOf(failureOf(error)), 'error'));
+  await action.catch((error: unknown) => showMessage(title, detailOf(failureOf(error)), 'error'));
 }
 
 export const askAfterFailure = (failure: Failure) =>
   ask(
     { type: 'error', message: t`Skein cannot run on this machine now`, detail: detailOf(failure) },
-    { retry: t`Try again`, quit: t`Quit`, later: t`Later` },
+    { retry: t`Try again`, quit: t`Quit`, later: t`JobSchedule` },
   );
 
 const runningText = (running: number): string =>
@@ -55,7 +56,7 @@ export const askBeforeRestart = (running: number) =>
       message: t`An older version of Skein is running in the background`,
       detail: `${runningText(running)} ${t`Restart it to finish the update. Interrupted tasks start again.`}`.trim(),
     },
-    { restart: t`Restart`, later: t`Later` },
+    { restart: t`Restart`, later: t`JobSchedule` },
   );
 
 export const askBeforeOpening = (url: URL) =>

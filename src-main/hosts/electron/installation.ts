@@ -3,17 +3,20 @@ import { cp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { app } from 'electron';
 import { fileStamp } from '../file-stamp.ts';
-import { defaultHome } from './launch.ts';
+import { defaultHome } from './launch-options.ts';
 
 const isWindows = process.platform === 'win32';
 
-/** What starts this app. An AppImage runs from a mount whose path differs at each start. */
+/**
+ * The executable that starts this app. For an AppImage this is the image itself, because its mount path differs at each
+ * start.
+ */
 export const appExecutable = process.env['APPIMAGE'] ?? process.execPath;
-/** Differs between any two installations, and after an update. */
+/** Identifies this build: it differs between any two installations, and after an update. */
 export const appBuild = `${appExecutable} ${fileStamp(appExecutable)}`;
 
 export interface HeadlessPackage {
-  /** The program and arguments that run the command line. */
+  /** The executable and arguments that run the CLI. */
   readonly command: readonly [string, ...string[]];
   /** The `skein` launcher for terminals; null in a checkout. */
   readonly launcher: string | null;
@@ -22,7 +25,7 @@ export interface HeadlessPackage {
 export async function headlessPackage(): Promise<HeadlessPackage> {
   if (!app.isPackaged) return { command: ['node', join(app.getAppPath(), 'scripts', 'skein.cjs')], launcher: null };
   const bundled = join(process.resourcesPath, 'skein');
-  const folder = isOnTemporaryMount() ? await lastingCopy(bundled) : bundled;
+  const folder = isOnTemporaryMount() ? await ensurePermanentCopy(bundled) : bundled;
   return {
     command: [join(folder, 'lib', isWindows ? 'node.exe' : 'node'), join(folder, 'lib', 'out', 'cli', 'main.cjs')],
     launcher: join(folder, isWindows ? 'skein.cmd' : 'skein'),
@@ -34,7 +37,7 @@ const isOnTemporaryMount = (): boolean =>
   process.env['APPIMAGE'] !== undefined || (process.platform === 'darwin' && !app.isInApplicationsFolder());
 
 /** The path stays the same across updates, so links to the launcher and the login service keep working. */
-async function lastingCopy(bundled: string): Promise<string> {
+async function ensurePermanentCopy(bundled: string): Promise<string> {
   const folder = join(dirname(defaultHome(process.env)), 'skein-runtime');
   if ((await readFile(join(folder, 'source'), 'utf8').catch(() => '')) === appBuild) return folder;
   const draft = `${folder}.new`;

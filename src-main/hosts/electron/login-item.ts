@@ -7,7 +7,7 @@ import { appExecutable } from './installation.ts';
 /** Starts the app at login with only its tray icon. The app then starts the node. */
 export interface LoginItem {
   isOn(): Promise<boolean>;
-  turn(on: boolean): Promise<void>;
+  setEnabled(on: boolean): Promise<void>;
 }
 
 /** Electron has login items for Windows and macOS; Linux desktops follow the XDG autostart specification. */
@@ -25,10 +25,10 @@ function systemLoginItem(): LoginItem {
       : app.getLoginItemSettings().openAtLogin;
   return {
     isOn,
-    async turn(on) {
+    async setEnabled(on) {
       // `skein service on` uses the same name on Windows, so only one of the two starts the node.
       app.setLoginItemSettings({ openAtLogin: on, name: 'Skein', args: ['--hidden'] });
-      // Electron reports no error.
+      // Electron reports no error, so read the setting back.
       if ((await isOn()) !== on) throw new Error(t`Change it in the system’s settings for login items.`);
     },
   };
@@ -41,7 +41,7 @@ function autostartEntry(): LoginItem {
       const entry = await readFile(file, 'utf8').catch(() => null);
       return entry !== null && !/^(Hidden=true|X-GNOME-Autostart-enabled=false)/m.test(entry);
     },
-    async turn(on) {
+    async setEnabled(on) {
       if (!on) return rm(file, { force: true });
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, desktopEntry(appExecutable));

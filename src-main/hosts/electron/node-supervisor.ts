@@ -4,13 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { t } from '../../../shared/language/words.ts';
-import { connectToNode, type NodeConnection } from '../cli/connection.ts';
+import { connectToNode, type NodeConnection } from '../cli/node-connection.ts';
 import { homeFiles } from '../home-folder.ts';
-import { nodeFlagsIn } from '../node-flags.ts';
+import { extractNodeFlags } from '../node-flags.ts';
 import { isProcessAlive } from '../process-alive.ts';
-import type { CommandLine } from './command-line.ts';
+import type { BundledCli } from './bundled-cli.ts';
 
-/** How often to look for a node that someone else starts. */
+/** How often to poll for a node that someone else starts. */
 const pollMs = 1_000;
 const firstBackoffMs = 500;
 const crashesMax = 6;
@@ -30,7 +30,7 @@ export type NodeState =
 export interface NodeSupervisorOptions {
   readonly home: string;
   readonly flags: readonly string[];
-  readonly commandLine: Pick<CommandLine, 'run'>;
+  readonly commandLine: Pick<BundledCli, 'run'>;
   readonly onState: (state: NodeState) => void;
 }
 
@@ -66,7 +66,7 @@ export class NodeSupervisor {
   async supervise(): Promise<void> {
     while (!this.#isDetached) {
       const connection = await this.#connect().catch((error: unknown) => this.#fail(failureOf(error)));
-      await (connection === null ? sleep(pollMs) : this.#follow(connection));
+      await (connection === null ? sleep(pollMs) : this.#monitor(connection));
     }
   }
 
@@ -74,7 +74,7 @@ export class NodeSupervisor {
   start(): void {
     if (this.#state.kind !== 'stopped' && this.#state.kind !== 'failed') return;
     [this.#shouldStart, this.#crashes, this.#contestedStarts] = [true, 0, 0];
-    this.#become({ kind: 'starting' });
+    this.#setState({ kind: 'starting' });
   }
 
   async stop(): Promise<void> {
@@ -102,22 +102,22 @@ export class NodeSupervisor {
     try {
       await commandLine.run('daemon', 'start', ...this.#flags);
     } catch (error) {
-      if (isClaimed(home) && ++this.#contestedStarts <= contestedStartsMax) return null;
+      if (isHomeLocked(home) && ++this.#contestedStarts <= contestedStartsMax) return null;
       throw error;
     }
     this.#hasStartedNode = true;
     return connectToNode(home);
   }
 
-  async #follow(connection: NodeConnection): Promise<void> {
+  async #monitor(connection: NodeConnection): Promise<void> {
     const { client } = connection;
     const since = performance.now();
     [this.#connection, this.#shouldStart, this.#contestedStarts] = [connection, false, 0];
     try {
       const process = await processInfo(client);
       // A restart keeps the flags of the node that it replaces.
-      if (process !== null) this.#flags = nodeFlagsIn(process.args);
-      this.#become({ kind: 'running', client, process });
+      if (process !== null) this.#flags = extractNodeFlags(process.args);
+      this.#setState({ kind: 'running', client, process });
     } catch (error) {
       console.warn('the node did not answer:', error);
       connection.close();
@@ -125,25 +125,25 @@ export class NodeSupervisor {
     await connection.closed;
     this.#connection = null;
     if (this.#isDetached) return;
-    // An orderly stop removes this file before it closes connections.
-    if (!existsSync(join(this.#options.home, homeFiles.control))) return this.#become({ kind: 'stopped' });
+    // An orderly stop removes the control file before it closes connections.
+    if (!existsSync(join(this.#options.home, homeFiles.control))) return this.#setState({ kind: 'stopped' });
     this.#crashes = performance.now() - since >= stableMs ? 1 : this.#crashes + 1;
     if (this.#crashes >= crashesMax) {
       const hint = t`Its log is ${join(this.#options.home, homeFiles.log)}.`;
       return void this.#fail({ code: 'internal', message: t`Skein has crashed ${crashesMax} times in a row.`, hint });
     }
     this.#shouldStart = true;
-    this.#become({ kind: 'restarting' });
+    this.#setState({ kind: 'restarting' });
     await sleep(firstBackoffMs * 2 ** (this.#crashes - 1));
   }
 
   #fail(failure: Failure): null {
     this.#shouldStart = false;
-    if (this.#state.kind !== 'failed') this.#become({ kind: 'failed', failure });
+    if (this.#state.kind !== 'failed') this.#setState({ kind: 'failed', failure });
     return null;
   }
 
-  #become(state: NodeState): void {
+  #setState(state: NodeState): void {
     this.#state = state;
     if (!this.#isDetached) this.#options.onState(state);
   }
@@ -151,12 +151,12 @@ export class NodeSupervisor {
 
 const processInfo = (client: SkeinClient): Promise<NodeProcessInfo> =>
   client.host.process().catch((error: unknown) => {
-    // How released versions answer an unknown procedure, depending on the transport.
+    // Released versions return one of these codes for an unknown procedure, depending on the transport.
     if (['not-found', 'unsupported-version'].includes(failureOf(error).code)) return null;
     throw error;
   });
 
-function isClaimed(home: string): boolean {
+function isHomeLocked(home: string): boolean {
   try {
     return isProcessAlive(Number.parseInt(readFileSync(join(home, homeFiles.lock), 'utf8'), 10));
   } catch {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { MessageChannelMain, type MessagePortMain } from 'electron';
-import { controlPath } from '../cli/control-path.ts';
-import { dialWebSocket } from '../cli/web-socket-line.ts';
+import { controlPath } from '../cli/control-socket-path.ts';
+import { dialWebSocket } from '../cli/web-socket-channel.ts';
 
 /** Connects the page to the node. */
 export class PagePorts {
@@ -17,7 +17,7 @@ export class PagePorts {
   /** Calls `deliver` with a new port, as soon as the node runs. */
   request(deliver: (port: MessagePortMain) => void): void {
     this.#waiting = this.#isRunning ? null : deliver;
-    // If the node has just gone, the request waits for the next one.
+    // If the node has just stopped, the request waits for the next one.
     if (this.#isRunning) openPort(this.#home).then(deliver, () => (this.#waiting ??= deliver));
   }
 

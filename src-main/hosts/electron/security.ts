@@ -1,16 +1,14 @@
 import { shell, type App, type BrowserWindow, type Event, type Session, type WebContents } from 'electron';
-import { pageOrigin } from '../../../shared/contract/desktop.ts';
+import { pageOrigin } from '../../../shared/contract/desktop-bridge.ts';
 import { askBeforeOpening } from './dialogs.ts';
 
-/** Sites that a link in the window may open in the person's browser, after a question. */
-const outsideHosts: ReadonlySet<string> = new Set(['github.com', 'www.electronjs.org', 'libp2p.io', 'docs.libp2p.io']);
+/** Sites that a link in the window may open in the user's browser, after confirmation. */
+const externalHosts: ReadonlySet<string> = new Set(['github.com', 'www.electronjs.org', 'libp2p.io', 'docs.libp2p.io']);
 
-/**
- * The one permission a page has: to put text on the clipboard when a person presses Copy. It cannot read it.
- */
+/** The page's only permission: writing text to the clipboard when the user presses Copy. It cannot read the clipboard. */
 const grantedPermission = 'clipboard-sanitized-write';
 
-/** What every window's page runs with. Tests hold these three against the built program. */
+/** The web preferences of every window. Tests check the first three against the built app. */
 export const pagePreferences = {
   sandbox: true,
   contextIsolation: true,
@@ -25,13 +23,16 @@ export const pagePreferences = {
   spellcheck: false,
 } as const;
 
-/** Denies what no page of ours needs: permissions, devices, downloads and every request that leaves the app. */
-export function lockSession(session: Session): void {
+/**
+ * Denies everything that the app's pages do not need: permissions, devices, downloads and all requests that leave the
+ * app.
+ */
+export function hardenSession(session: Session): void {
   session.setPermissionRequestHandler((_contents, permission, decide, details) => {
-    decide(permission === grantedPermission && details.isMainFrame && isOwnAddress(details.requestingUrl));
+    decide(permission === grantedPermission && details.isMainFrame && isAppUrl(details.requestingUrl));
   });
   session.setPermissionCheckHandler(
-    (_contents, permission, origin) => permission === grantedPermission && isOwnAddress(`${origin}/`),
+    (_contents, permission, origin) => permission === grantedPermission && isAppUrl(`${origin}/`),
   );
   session.setDevicePermissionHandler(() => false);
   session.setBluetoothPairingHandler((_details, answer) => answer({ confirmed: false }));
@@ -39,51 +40,51 @@ export function lockSession(session: Session): void {
   session.webRequest.onBeforeRequest((details, answer) => answer({ cancel: !mayLoad(details.url) }));
 }
 
-/** Locks every page there will ever be, also those that some library might open. */
-export function lockPages(app: App): void {
-  app.on('web-contents-created', (_event, contents) => lockPage(contents));
+/** Hardens every page that is ever created, including any that a library might open. */
+export function hardenAllPages(app: App): void {
+  app.on('web-contents-created', (_event, contents) => hardenPage(contents));
 }
 
-function lockPage(contents: WebContents): void {
+function hardenPage(contents: WebContents): void {
   // `location.reload()`, by which the page changes its language, counts as a navigation.
   const stayInApp = (details: Event<{ url: string; isMainFrame: boolean }>): void => {
-    if (!details.isMainFrame || !isOwnAddress(details.url)) details.preventDefault();
+    if (!details.isMainFrame || !isAppUrl(details.url)) details.preventDefault();
   };
   contents.on('will-navigate', stayInApp);
   contents.on('will-frame-navigate', stayInApp);
   contents.on('will-redirect', (details) => details.preventDefault());
   contents.on('will-attach-webview', (event) => event.preventDefault());
   contents.setWindowOpenHandler(({ url }) => {
-    offerOutside(url).catch((error: unknown) => console.error('a link could not be opened:', error));
+    confirmAndOpenExternal(url).catch((error: unknown) => console.error('a link could not be opened:', error));
     return { action: 'deny' };
   });
 }
 
-/** Opens a link of the allow-list or to this machine in the browser, when the person says so. Answers whether it was opened. */
-export async function offerOutside(address: string): Promise<boolean> {
-  // A port of this machine that leads to a service.
-  const url = isLoopbackAddress(address) ? new URL(address) : outsideAddress(address);
+/** Opens an allowlisted or loopback URL in the browser if the user confirms. Returns whether it was opened. */
+export async function confirmAndOpenExternal(address: string): Promise<boolean> {
+  // Loopback URLs are local ports that forward to a service.
+  const url = isLoopbackAddress(address) ? new URL(address) : parseAllowedExternalUrl(address);
   if (url === null || (await askBeforeOpening(url)) !== 'open') return false;
   await shell.openExternal(url.href);
   return true;
 }
 
-/** The address when it is https, carries no credentials and leads to a site of the allow-list. */
-export function outsideAddress(address: string): URL | null {
+/** Returns the URL if it uses https, has no credentials and points to an allowlisted site; otherwise null. */
+export function parseAllowedExternalUrl(address: string): URL | null {
   if (!URL.canParse(address)) return null;
   const url = new URL(address);
   const isPlain = url.protocol === 'https:' && url.username === '' && url.password === '' && url.port === '';
-  return isPlain && outsideHosts.has(url.hostname) ? url : null;
+  return isPlain && externalHosts.has(url.hostname) ? url : null;
 }
 
-/** True for the address that the node process of this machine said its own pages are at. */
+/** Whether the URL is plain http to 127.0.0.1, without credentials. */
 export function isLoopbackAddress(address: string): boolean {
   if (!URL.canParse(address)) return false;
   const url = new URL(address);
   return url.protocol === 'http:' && url.hostname === '127.0.0.1' && url.username === '' && url.password === '';
 }
 
-/** A request counts only from the top frame of our own window showing our own page. */
+/** Whether an IPC event comes from the top frame of the app's window while it shows the app's own page. */
 export function isOwnTopFrame(
   event: {
     readonly sender: WebContents;
@@ -93,10 +94,10 @@ export function isOwnTopFrame(
 ): boolean {
   const frame = event.senderFrame;
   if (window === null || window.isDestroyed() || frame === null) return false;
-  return event.sender === window.webContents && frame.parent === null && isOwnAddress(frame.url);
+  return event.sender === window.webContents && frame.parent === null && isAppUrl(frame.url);
 }
 
-const isOwnAddress = (address: string): boolean => address.startsWith(`${pageOrigin}/`);
+const isAppUrl = (address: string): boolean => address.startsWith(`${pageOrigin}/`);
 
 const mayLoad = (address: string): boolean =>
-  isOwnAddress(address) || address.startsWith('data:image/') || address.startsWith('devtools:');
+  isAppUrl(address) || address.startsWith('data:image/') || address.startsWith('devtools:');

@@ -1,12 +1,12 @@
 import type { MenuItemConstructorOptions } from 'electron';
 import { t, translated } from '../../../shared/language/words.ts';
-import { trayStatus, type SwarmGlance, type TrayModel } from './tray-model.ts';
+import { trayStatus, type TraySnapshot, type TrayModel } from './tray-model.ts';
 
-/** What the entries of the menu do. */
+/** The actions behind the tray menu's entries. */
 export interface TrayActions {
-  readonly open: (place: string) => void;
+  readonly open: (route: string) => void;
   readonly openWeb: () => void;
-  /** Minutes, or null until somebody says so. */
+  /** Pauses for this many minutes; null pauses until the user resumes. */
   readonly pause: (minutes: number | null) => void;
   readonly resume: () => void;
   readonly copy: (text: string) => void;
@@ -20,12 +20,10 @@ const recentJobsMax = 5;
 const machinesMax = 20;
 const labelCharsMax = 48;
 
-/**
- * The whole menu of the tray. It holds everything, because on Linux a click on the icon may never reach us.
- */
+/** Builds the tray menu. It offers every action, because on Linux a click on the icon may never reach the app. */
 export function trayMenu(model: TrayModel, actions: TrayActions, nowMs: number): MenuItemConstructorOptions[] {
-  const { glance } = model;
-  const inSwarm = glance !== null && glance.overview.swarm !== null;
+  const { glance: snapshot } = model;
+  const inSwarm = snapshot !== null && snapshot.overview.swarm !== null;
   return [
     { label: trayStatus(model, nowMs), enabled: false },
     ...(model.node.kind === 'failed' ? [{ label: t`Try again`, click: actions.start }] : []),
@@ -33,11 +31,11 @@ export function trayMenu(model: TrayModel, actions: TrayActions, nowMs: number):
     { type: 'separator' },
     { label: t`Open Skein`, click: () => actions.open('') },
     { label: t`Submit files…`, enabled: inSwarm, click: () => actions.open('#/tasks/new') },
-    pauseEntry(glance, actions, inSwarm),
+    pauseEntry(snapshot, actions, inSwarm),
     { type: 'separator' },
-    { label: t`Running here`, enabled: inSwarm, submenu: runningHere(glance, actions) },
-    { label: t`My tasks`, enabled: inSwarm, submenu: myJobs(glance, actions) },
-    { label: t`Machines`, enabled: inSwarm, submenu: machines(glance, actions) },
+    { label: t`Running here`, enabled: inSwarm, submenu: runningHere(snapshot, actions) },
+    { label: t`My tasks`, enabled: inSwarm, submenu: myJobs(snapshot, actions) },
+    { label: t`Machines`, enabled: inSwarm, submenu: machines(snapshot, actions) },
     { type: 'separator' },
     { label: t`Copy join link`, enabled: inSwarm, click: actions.copyJoinLink },
     { label: t`Open in the browser`, enabled: model.node.kind === 'running', click: actions.openWeb },
@@ -47,8 +45,8 @@ export function trayMenu(model: TrayModel, actions: TrayActions, nowMs: number):
   ];
 }
 
-function pauseEntry(glance: SwarmGlance | null, actions: TrayActions, enabled: boolean): MenuItemConstructorOptions {
-  if (glance !== null && glance.paused !== null) return { label: t`Resume`, enabled, click: actions.resume };
+function pauseEntry(snapshot: TraySnapshot | null, actions: TrayActions, enabled: boolean): MenuItemConstructorOptions {
+  if (snapshot !== null && snapshot.paused !== null) return { label: t`Resume`, enabled, click: actions.resume };
   const times = [
     [15, t`For 15 minutes`],
     [60, t`For 1 hour`],
@@ -62,39 +60,39 @@ function pauseEntry(glance: SwarmGlance | null, actions: TrayActions, enabled: b
   };
 }
 
-function runningHere(glance: SwarmGlance | null, actions: TrayActions): MenuItemConstructorOptions[] {
-  const self = glance?.overview.self.id;
-  const jobs = (glance?.jobs ?? []).filter(
+function runningHere(snapshot: TraySnapshot | null, actions: TrayActions): MenuItemConstructorOptions[] {
+  const self = snapshot?.overview.self.id;
+  const jobs = (snapshot?.jobs ?? []).filter(
     (job) => job.counts.active > 0 && job.where.some((node) => node.id === self),
   );
   return orNone(
     jobs.slice(0, runningHereMax).map((job) => ({
-      label: short(t`${job.name} (from ${job.submitter.name})`),
+      label: toMenuLabel(t`${job.name} (from ${job.submitter.name})`),
       click: () => actions.open(`#/tasks/${String(job.id)}`),
     })),
     t`Nothing runs here`,
   );
 }
 
-function myJobs(glance: SwarmGlance | null, actions: TrayActions): MenuItemConstructorOptions[] {
-  const self = glance?.overview.self.id;
-  const jobs = (glance?.jobs ?? [])
+function myJobs(snapshot: TraySnapshot | null, actions: TrayActions): MenuItemConstructorOptions[] {
+  const self = snapshot?.overview.self.id;
+  const jobs = (snapshot?.jobs ?? [])
     .filter((job) => job.submitter.id === self)
     .toSorted((left, right) => right.submittedAt - left.submittedAt);
   return orNone(
     jobs.slice(0, recentJobsMax).map((job) => ({
-      label: short(`${job.name}: ${translated(job.state)}`),
+      label: toMenuLabel(`${job.name}: ${translated(job.state)}`),
       click: () => actions.open(`#/tasks/${String(job.id)}`),
     })),
     t`Nothing submitted from here yet`,
   );
 }
 
-function machines(glance: SwarmGlance | null, actions: TrayActions): MenuItemConstructorOptions[] {
-  const peers = glance?.peers ?? [];
+function machines(snapshot: TraySnapshot | null, actions: TrayActions): MenuItemConstructorOptions[] {
+  const peers = snapshot?.peers ?? [];
   return orNone(
     peers.slice(0, machinesMax).map((peer) => ({
-      label: short(`${peer.self ? t`${peer.name} (this machine)` : peer.name}: ${translated(peer.state)}`),
+      label: toMenuLabel(`${peer.self ? t`${peer.name} (this machine)` : peer.name}: ${translated(peer.state)}`),
       toolTip: t`Copies its address: ${peer.addresses[0] ?? peer.id}`,
       click: () => actions.copy(peer.addresses[0] ?? peer.id),
     })),
@@ -105,8 +103,8 @@ function machines(glance: SwarmGlance | null, actions: TrayActions): MenuItemCon
 const orNone = (entries: MenuItemConstructorOptions[], none: string): MenuItemConstructorOptions[] =>
   entries.length > 0 ? entries : [{ label: none, enabled: false }];
 
-/** Names come from other machines: cut to a length, and without characters that reorder or break a line. */
-function short(text: string): string {
+/** Names come from other machines, so truncate them and remove characters that reorder text or break lines. */
+function toMenuLabel(text: string): string {
   const plain = text.replace(/[\p{Cc}\p{Cf}]/gu, ' ').replaceAll('&', '&&');
   return plain.length <= labelCharsMax ? plain : `${plain.slice(0, labelCharsMax - 1)}…`;
 }

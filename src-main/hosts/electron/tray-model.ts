@@ -7,38 +7,38 @@ import type { NodeState } from './node-supervisor.ts';
 export const trayShapes = ['idle', 'working', 'paused', 'attention', 'offline'] as const;
 export type TrayShape = (typeof trayShapes)[number];
 
-/** What the tray knows of the swarm: the last answers of the node, or none while it does not run. */
-export interface SwarmGlance {
+/** The swarm state that the tray shows, from the node's latest responses. */
+export interface TraySnapshot {
   readonly overview: Overview;
   readonly jobs: readonly Job[];
   readonly peers: readonly Peer[];
-  /** This machine takes no tasks; until when in wall time, or null when until somebody says so. */
+  /** Set while this machine takes no tasks. `untilMs` is a wall time, or null if paused until the user resumes. */
   readonly paused: { readonly untilMs: number | null } | null;
 }
 
 export interface TrayModel {
   readonly node: NodeState;
-  readonly glance: SwarmGlance | null;
+  readonly glance: TraySnapshot | null;
 }
 
-/** Which shape the icon takes: states differ by shape, never by colour alone. */
-export function trayShape({ node, glance }: TrayModel): TrayShape {
+/** Chooses the icon's shape. States differ by shape, never by colour alone. */
+export function trayShape({ node, glance: snapshot }: TrayModel): TrayShape {
   if (node.kind === 'failed' || node.kind === 'restarting') return 'attention';
-  if (node.kind !== 'running' || glance === null) return 'offline';
-  const { state } = glance.overview;
+  if (node.kind !== 'running' || snapshot === null) return 'offline';
+  const { state } = snapshot.overview;
   if (state === 'no-quorum') return 'attention';
   if (state === 'none') return 'offline';
-  if (glance.paused !== null) return 'paused';
-  return glance.overview.self.running > 0 ? 'working' : 'idle';
+  if (snapshot.paused !== null) return 'paused';
+  return snapshot.overview.self.running > 0 ? 'working' : 'idle';
 }
 
-/** One sentence about how things stand: the tooltip and the first line of the menu. */
-export function trayStatus({ node, glance }: TrayModel, nowMs: number): string {
+/** Returns a one-sentence status, for the tooltip and the first line of the menu. */
+export function trayStatus({ node, glance: snapshot }: TrayModel, nowMs: number): string {
   if (node.kind === 'failed') return t`Skein does not run: see the window`;
   if (node.kind === 'restarting') return t`Skein starts again after a crash`;
   if (node.kind === 'stopped') return t`Skein is stopped`;
-  if (node.kind === 'starting' || glance === null) return t`Skein is starting`;
-  const { overview, paused } = glance;
+  if (node.kind === 'starting' || snapshot === null) return t`Skein is starting`;
+  const { overview, paused } = snapshot;
   if (overview.swarm === null) return t`No swarm yet`;
   const here = overview.self.running;
   const { running } = overview.tasks;

@@ -5,7 +5,7 @@ import { trayShape, trayStatus, type TrayModel, type TrayShape } from './tray-mo
 
 const isMac = process.platform === 'darwin';
 
-/** The icon of the app beside the clock, and its menu. */
+/** The app's tray icon and its menu. */
 export class AppTray {
   readonly #tray: Tray;
   readonly #images: string;
@@ -27,14 +27,14 @@ export class AppTray {
     this.show(this.#model);
   }
 
-  /** Shows how things stand. Nothing is touched while it would look the same: an open menu must not close by itself. */
+  /** Updates the icon and menu, but only if they would change, because rebuilding closes an open menu. */
   show(model: TrayModel): void {
     this.#model = model;
     const nowMs = Date.now();
     const entries = trayMenu(model, this.#actions, nowMs);
-    const looks = JSON.stringify([trayShape(model), entries]);
-    if (looks === this.#shown || this.#tray.isDestroyed()) return;
-    this.#shown = looks;
+    const appearance = JSON.stringify([trayShape(model), entries]);
+    if (appearance === this.#shown || this.#tray.isDestroyed()) return;
+    this.#shown = appearance;
     this.#repaint();
     this.#tray.setToolTip(trayStatus(model, nowMs));
     this.#menu = Menu.buildFromTemplate(entries);
@@ -59,7 +59,7 @@ const isPanelDark = (): boolean =>
     ? nativeTheme.shouldUseDarkColorsForSystemIntegratedUI
     : nativeTheme.shouldUseDarkColors || /GNOME/i.test(process.env['XDG_CURRENT_DESKTOP'] ?? '');
 
-/** macOS tints a template image itself; the others get one for dark panels and one for light ones. */
+/** macOS tints a template image itself; other platforms get separate images for dark and light panels. */
 export function trayImageName(shape: TrayShape, platform: NodeJS.Platform, onDark: boolean): string {
   if (platform === 'darwin') return `${shape}Template.png`;
   return `${shape}-${onDark ? 'on-dark' : 'on-light'}.${platform === 'win32' ? 'ico' : 'png'}`;

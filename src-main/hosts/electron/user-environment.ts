@@ -28,7 +28,10 @@ function withoutAppImage(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(entries);
 }
 
-/** Empty if the shell gives none. Start-up files may print anything, so the value stands between two marks. */
+/**
+ * Returns the login shell's PATH, or an empty string. Start-up files may print anything, so the value is printed
+ * between two markers.
+ */
 function loginShellPath(env: NodeJS.ProcessEnv, timeoutMs: number): Promise<string> {
   const shell = env['SHELL'] ?? userInfo().shell ?? '/bin/sh';
   const mark = randomUUID();

@@ -1,11 +1,11 @@
 import { BrowserWindow, nativeTheme } from 'electron';
-import { pageOrigin } from '../../../shared/contract/desktop.ts';
+import { pageOrigin } from '../../../shared/contract/desktop-bridge.ts';
 import { t } from '../../../shared/language/words.ts';
 import { showContextMenu } from './app-menu.ts';
-import { inform } from './dialogs.ts';
+import { showMessage } from './dialogs.ts';
 import { pagePreferences } from './security.ts';
 
-/** The colours of the page behind its content, so that nothing flashes before it is painted. */
+/** The page's background colours, used for the window so that nothing flashes before the first paint. */
 const backgroundDark = '#0f1419';
 const backgroundLight = '#f7f8fa';
 const crashesPerMinuteMax = 3;
@@ -18,7 +18,7 @@ export interface WindowOptions {
   readonly onSessionEnd: () => void;
 }
 
-/** The app's only window. A `place` is a route of the page, such as `#/tasks`, or empty for where it is. */
+/** The app's only window. A `route` is a route of the page, such as `#/tasks`, or empty to keep the current one. */
 export class AppWindow {
   readonly #options: WindowOptions;
   #window: BrowserWindow | null = null;
@@ -32,15 +32,15 @@ export class AppWindow {
   }
 
   /** Loads the page without showing it. */
-  load(place: string): BrowserWindow {
+  load(route: string): BrowserWindow {
     const isNew = this.#window === null;
     const window = (this.#window ??= this.#create());
-    if (isNew || place !== '') navigate(window, place);
+    if (isNew || route !== '') navigate(window, route);
     return window;
   }
 
-  show(place: string): void {
-    const window = this.load(place);
+  show(route: string): void {
+    const window = this.load(route);
     if (window.isMinimized()) window.restore();
     window.show();
     window.focus();
@@ -82,11 +82,11 @@ function reloadAfterCrash(window: BrowserWindow): void {
     if (crashes.length <= crashesPerMinuteMax) return navigate(window, '');
     window.destroy();
     const hint = t`Your tasks go on. Open the window again from the icon beside the clock.`;
-    void inform(t`The window of Skein keeps crashing`, hint, 'error');
+    void showMessage(t`The window of Skein keeps crashing`, hint, 'error');
   });
 }
 
-function navigate(window: BrowserWindow, place: string): void {
-  const address = `${pageOrigin}/index.html${place}`;
+function navigate(window: BrowserWindow, route: string): void {
+  const address = `${pageOrigin}/index.html${route}`;
   window.loadURL(address).catch((error: unknown) => console.error(`${address} could not be shown:`, error));
 }

@@ -1,24 +1,24 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
-import type { BrowserPass } from '../../../shared/contract/browser-pass.ts';
+import type { BrowserPass } from '../../../shared/contract/browser-auth.ts';
 
-/** How long a browser stays signed in, and how long an address with a token in it can be opened. */
+/** How long a browser stays signed in. `tokenMs` is how long a sign-in URL stays valid. */
 const sessionMs = 7 * 24 * 3_600_000;
 const tokenMs = 12 * 3_600_000;
-/** Unused tokens kept; the oldest goes first. */
+/** The limit on unused tokens; the oldest is evicted first. */
 const tokensMax = 32;
 
 /**
- * Signs browsers in. A page is opened with a one-time token in the fragment of its address, which never reaches a server
- * by itself; the page exchanges it for a pass. Passes follow from a key of the home, so that they outlive a restart of the
- * node. What a page shows of its pass counts for one run and one port: whoever takes the port while the node is away, and
- * is asked by pages that are still open, can do nothing with what they say.
+ * Signs browsers in. A page is opened with a one-time token in the URL fragment, which browsers do not send to servers,
+ * and exchanges it for a pass. Passes are derived from the home's API token, so they survive a restart of the node. A
+ * page sends only a proof that is bound to one run and one port, so a process that takes over the port while the node
+ * is down cannot reuse what open pages send it.
  */
 export class BrowserSessions {
-  /** Names this run to the pages. */
+  /** Identifies this run of the node to the pages. */
   readonly run = randomBytes(16).toString('hex');
   readonly #key: Buffer;
   readonly #wall: () => number;
-  /** Hash of the token → when it ends. */
+  /** Maps each token's hash to its expiry time. */
   readonly #tokens = new Map<string, number>();
 
   constructor(apiToken: string, port: number, wall: () => number = Date.now) {
@@ -26,7 +26,7 @@ export class BrowserSessions {
     this.#wall = wall;
   }
 
-  /** A new one-time token for the fragment of an address. */
+  /** Issues a one-time token for a URL fragment. */
   issueToken(): string {
     const token = randomBytes(32).toString('base64url');
     while (this.#tokens.size >= tokensMax) {
@@ -38,23 +38,23 @@ export class BrowserSessions {
     return token;
   }
 
-  /** A pass for a token shown for the first time and in time; null for any other text. */
+  /** Exchanges an unused, unexpired token for a pass. Returns null for anything else. */
   exchange(token: string): BrowserPass | null {
-    // Looked up by hash: how long it takes says nothing about the tokens themselves.
+    // Look up by hash, so that the timing reveals nothing about the tokens.
     const hash = hashOf(token);
-    const endsAt = this.#tokens.get(hash);
+    const expiresAt = this.#tokens.get(hash);
     this.#tokens.delete(hash);
-    if (endsAt === undefined || endsAt < this.#wall()) return null;
+    if (expiresAt === undefined || expiresAt < this.#wall()) return null;
     const name = `${this.#wall() + sessionMs}.${randomBytes(16).toString('hex')}`;
     return { name, secret: this.#secretOf(name) };
   }
 
-  /** Whether `NAME.PROOF` is of a pass of ours that has not ended, shown to this run. */
-  isSignedIn(shown: string): boolean {
-    const at = shown.lastIndexOf('.');
-    const name = shown.slice(0, Math.max(at, 0));
+  /** Whether `NAME.PROOF` proves, for this run, possession of an unexpired pass issued by this node. */
+  isSignedIn(credential: string): boolean {
+    const at = credential.lastIndexOf('.');
+    const name = credential.slice(0, Math.max(at, 0));
     const proof = createHmac('sha256', this.#secretOf(name)).update(this.run).digest('hex');
-    return sameText(shown.slice(at + 1), proof) && Number(name.split('.', 1)[0]) > this.#wall();
+    return constantTimeEquals(credential.slice(at + 1), proof) && Number(name.split('.', 1)[0]) > this.#wall();
   }
 
   #secretOf(name: string): string {
@@ -62,8 +62,8 @@ export class BrowserSessions {
   }
 }
 
-/** Compares two texts in a time that does not depend on where they differ. */
-export function sameText(left: string, right: string): boolean {
+/** Compares two strings in a time that does not depend on where they differ. */
+export function constantTimeEquals(left: string, right: string): boolean {
   return timingSafeEqual(createHash('sha256').update(left).digest(), createHash('sha256').update(right).digest());
 }
 

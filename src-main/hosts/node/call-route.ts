@@ -1,44 +1,45 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { unescape } from 'node:querystring';
-import { callHeaders, callPath } from '../../../shared/contract/service-calls.ts';
+import { serviceCallHeaders, serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
-import type { ServiceCalls } from '../../api/services.ts';
+import type { ServiceCalls } from '../../api/service-interfaces.ts';
 import { abortResponse } from '../abort-response.ts';
-import { isPassedOn } from '../trunk.ts';
-import { callFailure, timeoutIn } from './call-failure.ts';
+import { isForwardedHeader } from '../call-mux.ts';
+import { callFailure, parseTimeoutHeader } from './call-failure.ts';
 import { failureStatus } from './failure-status.ts';
-import { firstAnswer } from './first-answer.ts';
-import type { LineAgent } from './line-agent.ts';
-import { answerTo, beginRequest, type HttpAnswer } from './line-request.ts';
-import { shortBody } from './short-body.ts';
+import { callWithFailover } from './call-failover.ts';
+import type { ServiceHttpAgent } from './service-http-agent.ts';
+import { sendAndAwaitResponse, openServiceRequest, type UpstreamHttpResponse } from './service-http-request.ts';
+import { bufferShortBody } from './short-body.ts';
 import { sendFailure } from './web-guard.ts';
 
 export type CallRoute = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
-/** Passes on an HTTP request to a program behind a service, wherever it runs, and its answer back, both as they come. */
-export function createCallRoute(calls: ServiceCalls, agent: LineAgent): CallRoute {
+/** Proxies an HTTP request to an instance of a service on any machine, streaming in both directions. */
+export function createCallRoute(calls: ServiceCalls, agent: ServiceHttpAgent): CallRoute {
   return async (request, response) => {
-    const gone = new AbortController();
+    const disconnected = new AbortController();
     response.once('close', () => {
-      if (!response.writableFinished) gone.abort();
+      if (!response.writableFinished) disconnected.abort();
     });
-    const timeoutMs = timeoutIn(request.headers[callHeaders.timeoutMs]);
-    const late = new AbortController();
-    const cancelDeadline = timeoutMs === null ? null : setLongTimeout(() => late.abort(), timeoutMs, { ref: false });
-    const signal = timeoutMs === null ? gone.signal : AbortSignal.any([gone.signal, late.signal]);
+    const timeoutMs = parseTimeoutHeader(request.headers[serviceCallHeaders.timeoutMs]);
+    const timedOut = new AbortController();
+    const cancelDeadline =
+      timeoutMs === null ? null : setLongTimeout(() => timedOut.abort(), timeoutMs, { ref: false });
+    const signal = timeoutMs === null ? disconnected.signal : AbortSignal.any([disconnected.signal, timedOut.signal]);
     try {
-      const answer = await answerOf({ agent, calls, request, signal, left: gone.signal });
-      if (!gone.signal.aborted) await passBack(answer, response, readsTrailers(request));
+      const answer = await forwardRequest({ agent, calls, request, signal, left: disconnected.signal });
+      if (!disconnected.signal.aborted) await forwardResponse(answer, response, readsTrailers(request));
       if (!request.complete) {
-        // Answered before the request has ended: only the connection still tells when its caller leaves.
-        const leave = (): void => gone.abort();
+        // The response finished before the request, so only the socket can still signal a disconnect.
+        const leave = (): void => disconnected.abort();
         request.socket.once('close', leave);
         request.once('end', () => request.socket.off('close', leave));
       }
     } catch (error) {
-      if (gone.signal.aborted) return;
-      const failure = callFailure(error, late.signal.aborted ? timeoutMs : null);
-      if (!response.headersSent) response.setHeader(callHeaders.failure, failure.code);
+      if (disconnected.signal.aborted) return;
+      const failure = callFailure(error, timedOut.signal.aborted ? timeoutMs : null);
+      if (!response.headersSent) response.setHeader(serviceCallHeaders.failure, failure.code);
       request.unpipe();
       sendFailure(response, failureStatus[failure.code], failure.code, failure.message, failure.hint);
     } finally {
@@ -48,29 +49,29 @@ export function createCallRoute(calls: ServiceCalls, agent: LineAgent): CallRout
 }
 
 interface Call {
-  readonly agent: LineAgent;
+  readonly agent: ServiceHttpAgent;
   readonly calls: ServiceCalls;
   readonly request: IncomingMessage;
   readonly signal: AbortSignal;
-  /** Whoever called has gone. */
+  /** Aborts when the caller disconnects. */
   readonly left: AbortSignal;
 }
 
-async function answerOf({ agent, calls, request, signal, left }: Call): Promise<IncomingMessage> {
+async function forwardRequest({ agent, calls, request, signal, left }: Call): Promise<IncomingMessage> {
   const url = new URL(request.url ?? '', 'http://localhost');
-  const [name = '', ...path] = url.pathname.slice(callPath.length).split('/');
-  const kept = await shortBody(request);
+  const [name = '', ...path] = url.pathname.slice(serviceCallPath.length).split('/');
+  const bufferedBody = await bufferShortBody(request);
   const { method = 'GET' } = request;
-  const { message } = await firstAnswer<HttpAnswer>(calls, {
+  const { message } = await callWithFailover<UpstreamHttpResponse>(calls, {
     service: unescape(name),
     headerOf: (header) => headerOf(request, header),
     method,
-    isKept: kept !== null,
-    async begin(line, mayWait) {
-      const headers = { ...passedOn(request.headers), ...framing(request, kept) };
-      const sent = { agent, line, method, path: `/${path.join('/')}${url.search}`, headers, mayWait, signal };
-      const outgoing = await beginRequest(sent);
-      return () => answerTo(outgoing, kept ?? request);
+    isKept: bufferedBody !== null,
+    async begin(route, mayWait) {
+      const headers = { ...forwardedHeaders(request.headers), ...framing(request, bufferedBody) };
+      const sent = { agent, line: route, method, path: `/${path.join('/')}${url.search}`, headers, mayWait, signal };
+      const outgoing = await openServiceRequest(sent);
+      return () => sendAndAwaitResponse(outgoing, bufferedBody ?? request);
     },
     hasLeft: () => left.aborted,
     isOver: () => signal.aborted,
@@ -80,22 +81,23 @@ async function answerOf({ agent, calls, request, signal, left }: Call): Promise<
 
 const readsTrailers = (request: IncomingMessage): boolean => /\btrailers\b/i.test(headerOf(request, 'te') ?? '');
 
-function passBack(answer: IncomingMessage, response: ServerResponse, isTrailerRead: boolean): Promise<void> {
+function forwardResponse(answer: IncomingMessage, response: ServerResponse, isTrailerRead: boolean): Promise<void> {
   return new Promise((resolve, reject) => {
-    // A short answer is here as a whole, and goes in one write when it ends.
+    // Cork the socket so that a short response, which has already arrived in full, goes out in one write.
     const { socket } = response;
     socket?.cork();
     setImmediate(() => socket?.uncork());
-    response.writeHead(answer.statusCode ?? 502, passedOn(answer.headers));
+    response.writeHead(answer.statusCode ?? 502, forwardedHeaders(answer.headers));
     response.flushHeaders();
     answer.on('end', () => {
       response.addTrailers(answer.trailers);
-      // Most clients ignore trailers, and would take the output of a failed command for a success.
-      if (isTrailerRead || (answer.trailers[callHeaders.exitCode] ?? '0') === '0') response.end();
+      // Most clients ignore trailers and would mistake a failed command's output for success, so abort the response for
+      // them.
+      if (isTrailerRead || (answer.trailers[serviceCallHeaders.exitCode] ?? '0') === '0') response.end();
       else abortResponse(response);
       resolve();
     });
-    // An answer that broke off must not look like a whole one.
+    // A truncated response must not look complete.
     answer.on('error', reject);
     answer.on('close', () => {
       if (!answer.complete) abortResponse(response);
@@ -105,14 +107,14 @@ function passBack(answer: IncomingMessage, response: ServerResponse, isTrailerRe
   });
 }
 
-/** Says how the body is delimited. By itself Node sends none of that with GET or DELETE. */
-function framing(request: IncomingMessage, kept: Buffer | null): IncomingMessage['headers'] {
+/** The header that delimits the body. Node does not add one by itself for GET or DELETE. */
+function framing(request: IncomingMessage, bufferedBody: Buffer | null): IncomingMessage['headers'] {
   if (request.headers['transfer-encoding'] === undefined) return {};
-  return kept === null ? { 'transfer-encoding': 'chunked' } : { 'content-length': String(kept.length) };
+  return bufferedBody === null ? { 'transfer-encoding': 'chunked' } : { 'content-length': String(bufferedBody.length) };
 }
 
-const passedOn = (headers: IncomingMessage['headers']): IncomingMessage['headers'] =>
-  Object.fromEntries(Object.entries(headers).filter(([name]) => isPassedOn(name)));
+const forwardedHeaders = (headers: IncomingMessage['headers']): IncomingMessage['headers'] =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => isForwardedHeader(name)));
 
 function headerOf(request: IncomingMessage, name: string): string | undefined {
   const value = request.headers[name];

@@ -1,67 +1,68 @@
 import type { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
-import { callTextProtocol } from '../../../shared/contract/call-frames.ts';
+import { callTextProtocol } from '../../../shared/contract/rpc-frames.ts';
 import { contractHeader, contractVersion } from '../../../shared/contract/version.ts';
-import { CallLineServer } from '../../api/call-line.ts';
-import type { Callable } from '../../api/call-table.ts';
+import { LightweightRpcServer } from '../../api/lightweight-rpc-server.ts';
+import type { BoundProcedure } from '../../api/procedure-table.ts';
 import { onLines } from '../text-lines.ts';
 import type { NodeLog } from './node-log.ts';
 import { requestBytesMax } from './rpc-socket.ts';
 
-/** Serves lean lines (see `shared/contract/call-frames.ts`). */
+/** Serves the lightweight RPC protocol (see `shared/contract/rpc-frames.ts`). */
 export interface CallSockets {
-  /** Over a connected WebSocket. */
+  /** Serves the protocol over a connected WebSocket. */
   serve(socket: WebSocket): void;
-  /** As lines of text, over a connection whose caller has asked to upgrade to them. */
+  /** Serves the protocol as newline-delimited text, on a connection that requested that upgrade. */
   serveText(socket: Duplex): void;
-  /** Says goodbye to callers that read lines of text; the function it answers cuts off those that have not left. */
+  /** Gracefully ends all text connections. Returns a function that destroys those still open. */
   endText(): () => void;
 }
 
 /** Status 1007 of RFC 6455: the message does not fit its type. */
 const malformedMessage = 1007;
 
-export function createCallSockets(table: ReadonlyMap<string, Callable>, log: NodeLog): CallSockets {
-  const readers = new Set<Duplex>();
+export function createCallSockets(table: ReadonlyMap<string, BoundProcedure>, log: NodeLog): CallSockets {
+  const textSockets = new Set<Duplex>();
   return {
     endText() {
-      for (const socket of readers) socket.end();
+      for (const socket of textSockets) socket.end();
       return () => {
-        for (const socket of readers) socket.destroy();
+        for (const socket of textSockets) socket.destroy();
       };
     },
     serveText(socket) {
       const send = (message: string): Promise<void> => writeAndFlush(socket, `${message}\n`);
-      const line = new CallLineServer({ table, log, send, shapesAnswers: true });
-      readers.add(socket);
+      const connection = new LightweightRpcServer({ table, log, send, parsesOutputs: true });
+      textSockets.add(socket);
       socket.on('end', () => socket.end());
       socket.on('close', () => {
-        readers.delete(socket);
-        line.close();
+        textSockets.delete(socket);
+        connection.close();
       });
       socket.write(
         `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${callTextProtocol}\r\n${contractHeader}: ${contractVersion}\r\n\r\n`,
       );
       onLines(socket, requestBytesMax, (message) => {
-        if (!line.receive(message)) socket.destroy();
+        if (!connection.receive(message)) socket.destroy();
       });
     },
     serve(socket) {
-      const line = new CallLineServer({ table, log, send: (message) => sendAndFlush(socket, message) });
+      const connection = new LightweightRpcServer({ table, log, send: (message) => sendAndFlush(socket, message) });
       socket.on('error', (error) => log.debug('a caller’s line failed', { error: error.message }));
-      socket.on('close', () => line.close());
+      socket.on('close', () => connection.close());
       socket.on('message', (data: Buffer, isBinary: boolean) => {
-        if (isBinary || !line.receive(data.toString('utf8'))) socket.close(malformedMessage, 'not a list of calls');
+        if (isBinary || !connection.receive(data.toString('utf8')))
+          socket.close(malformedMessage, 'not a list of calls');
       });
     },
   };
 }
 
 function sendAndFlush(socket: WebSocket, message: string): Promise<void> {
-  // A failed send means that the caller is gone; the close event ends what it had open.
+  // A failed send means that the caller is gone; the close event cancels its open calls.
   return new Promise((resolve) => socket.send(message, () => resolve()));
 }
 
-/** A source that always has more must leave the process time for others. */
+/** Yields to the event loop after each write, so that a source that always has more data cannot starve other work. */
 const writeAndFlush = (socket: Duplex, text: string): Promise<void> =>
   new Promise((resolve) => socket.write(text, () => setImmediate(resolve)));

@@ -5,19 +5,19 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
-import { callLinePath, callTextProtocol } from '../../../shared/contract/call-frames.ts';
-import { callPath } from '../../../shared/contract/service-calls.ts';
+import { lightweightRpcPath, callTextProtocol } from '../../../shared/contract/rpc-frames.ts';
+import { serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { contractHeader, contractVersion } from '../../../shared/contract/version.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { controlAddress, type ControlAddress } from '../control-address.ts';
 import { homeFiles } from '../home-folder.ts';
-import { writeOpeningPage } from '../opening-page.ts';
-import { trunkProtocol } from '../trunk.ts';
+import { writeSignInRedirectPage } from '../sign-in-redirect-page.ts';
+import { muxProtocol } from '../call-mux.ts';
 import type { CallRoute } from './call-route.ts';
 import type { CallSockets } from './call-socket.ts';
-import type { CallerTrunks } from './caller-trunks.ts';
-import { writeWhole } from './home-secrets.ts';
-import type { BulkOutput } from '../../api/services.ts';
+import type { CallerMuxServer } from './caller-mux-server.ts';
+import { writePrivateFileAtomically } from './web-state-files.ts';
+import type { BulkOutput } from '../../api/service-interfaces.ts';
 import { httpPaths, type HttpApi } from './http-api.ts';
 import type { NodeLog } from './node-log.ts';
 import { sendOutput } from './output-route.ts';
@@ -25,10 +25,10 @@ import { requestBytesMax, type RpcSockets } from './rpc-socket.ts';
 import { stopServer } from './stop-server.ts';
 import { sendFailure, sendJson } from './web-guard.ts';
 import { recordedControlPath } from '../control-record.ts';
-import { restrictToUser } from '../../windows/access.ts';
+import { restrictToUser } from '../../windows/access-control.ts';
 
 const connectionsMax = 256;
-const answerWithinMs = 1_000;
+const probeTimeoutMs = 1_000;
 /** libuv's flag for opening a file without sharing on Windows, which Node passes on but does not name. */
 const UV_FS_O_EXLOCK = 0x1000_0000;
 
@@ -38,15 +38,15 @@ export interface ControlSocketOptions {
   readonly callRoute: CallRoute;
   readonly rpcSockets: RpcSockets;
   readonly callSockets: CallSockets;
-  readonly callerTrunks: CallerTrunks;
+  readonly callerTrunks: CallerMuxServer;
   readonly bulkOutput: BulkOutput | undefined;
-  /** Where the web server is, without a token. */
+  /** The web server's origin, without a token. */
   readonly webOrigin: string;
-  /** When this node began: another time is another node, also in the same process. */
+  /** When this node started. It identifies a run, even across a restart within the same process. */
   readonly since: number;
-  /** A new address that signs in one browser. */
+  /** Returns a new URL that signs in one browser. */
   readonly newAddress: () => string;
-  /** Asks this process to end. */
+  /** Asks this process to exit. */
   readonly requestStop: () => void;
   readonly log: NodeLog;
 }
@@ -57,8 +57,8 @@ export interface ControlSocket {
 }
 
 /**
- * Serves the contract, and starting and stopping of this process, on a socket that only this user can open: who may
- * read the home folder may drive its node, and needs no token.
+ * Serves the API and the process control endpoints on a socket that only this user can open. Anyone who can read the
+ * home folder may control its node, so no token is needed.
  */
 export async function startControlSocket(options: ControlSocketOptions): Promise<ControlSocket> {
   const address = controlAddress(options.home);
@@ -70,7 +70,7 @@ export async function startControlSocket(options: ControlSocketOptions): Promise
   const webSockets = new WebSocketServer({ noServer: true, maxPayload: requestBytesMax, perMessageDeflate: false });
   webSockets.on('headers', (headers) => headers.push(`${contractHeader}: ${contractVersion}`));
   server.on('request', (request: IncomingMessage, response: ServerResponse) => {
-    answer(options, request, response).catch((error: unknown) => {
+    handleRequest(options, request, response).catch((error: unknown) => {
       options.log.debug('a control request failed', { error: String(error) });
       sendFailure(response, 500, 'internal', 'the request could not be answered');
     });
@@ -82,8 +82,8 @@ export async function startControlSocket(options: ControlSocketOptions): Promise
       options.callSockets.serveText(socket);
       return;
     }
-    if (request.headers.upgrade === trunkProtocol) return options.callerTrunks.serve(socket, head);
-    const served = request.url === callLinePath ? options.callSockets : options.rpcSockets;
+    if (request.headers.upgrade === muxProtocol) return options.callerTrunks.serve(socket, head);
+    const served = request.url === lightweightRpcPath ? options.callSockets : options.rpcSockets;
     webSockets.handleUpgrade(request, socket, head, (webSocket) => served.serve(webSocket));
   });
 
@@ -94,7 +94,7 @@ export async function startControlSocket(options: ControlSocketOptions): Promise
   // By default other users cannot write to a pipe, but they can connect to it and use up its connections.
   else if (!restrictToUser(address.path)) options.log.info('the control pipe keeps the default permissions of Windows');
   const locked = lock === null ? {} : { locked: true };
-  await writeWhole(
+  await writePrivateFileAtomically(
     recordPath,
     `${JSON.stringify({ v: 1, path: address.path, pid: process.pid, web: options.webOrigin, ...locked })}\n`,
   );
@@ -103,11 +103,11 @@ export async function startControlSocket(options: ControlSocketOptions): Promise
     async stop() {
       await rm(recordPath, { force: true });
       await lock?.close();
-      const cutReaders = options.callSockets.endText();
-      const cutCallers = options.callerTrunks.end();
+      const destroyTextSockets = options.callSockets.endText();
+      const destroyMuxes = options.callerTrunks.end();
       await stopServer(server, webSockets, () => {
-        cutReaders();
-        cutCallers();
+        destroyTextSockets();
+        destroyMuxes();
       });
     },
   };
@@ -118,7 +118,10 @@ export function isNodeAnswering(home: string): Promise<boolean> {
   return isListening((process.platform === 'win32' ? recordedControlPath(home) : null) ?? controlAddress(home).path);
 }
 
-/** Takes the lock that makes the next record valid (`control-record.ts`). The record of a killed node goes first, or it would be valid again. */
+/**
+ * Takes the lock that makes the next `control.json` valid (see `control-record.ts`). A killed node's record is deleted
+ * first, or it would become valid again.
+ */
 async function lockRecord(home: string): Promise<FileHandle> {
   const path = join(home, homeFiles.controlLock);
   await rm(join(home, homeFiles.control), { force: true });
@@ -126,13 +129,13 @@ async function lockRecord(home: string): Promise<FileHandle> {
   return open(path, constants.O_CREAT | constants.O_WRONLY | UV_FS_O_EXLOCK);
 }
 
-async function answer(
+async function handleRequest(
   options: ControlSocketOptions,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const asked = `${request.method ?? ''} ${(request.url ?? '').split('?', 1)[0] ?? ''}`;
-  if (asked === 'GET /control/status') {
+  const route = `${request.method ?? ''} ${(request.url ?? '').split('?', 1)[0] ?? ''}`;
+  if (route === 'GET /control/status') {
     sendJson(response, 200, {
       v: 1,
       pid: process.pid,
@@ -141,27 +144,30 @@ async function answer(
       contract: contractVersion,
       since: options.since,
     });
-  } else if (asked === 'POST /control/ui-address') {
+  } else if (route === 'POST /control/ui-address') {
     sendJson(response, 200, { v: 1, address: options.newAddress() });
-  } else if (asked === 'POST /control/ui-page') {
-    // Here, and not where it is asked for: a command is over before the browser has read the page.
-    sendJson(response, 200, { v: 1, page: await writeOpeningPage(options.newAddress()) });
-  } else if (asked === 'POST /control/stop') {
+  } else if (route === 'POST /control/ui-page') {
+    // The node writes the page, because the CLI command would exit and delete it before the browser had read it.
+    sendJson(response, 200, { v: 1, page: await writeSignInRedirectPage(options.newAddress()) });
+  } else if (route === 'POST /control/stop') {
     sendJson(response, 202, { v: 1, stopping: true });
     options.requestStop();
-  } else if (asked === `GET ${httpPaths.openApi}`) {
+  } else if (route === `GET ${httpPaths.openApi}`) {
     response.setHeader('content-type', 'application/json; charset=utf-8');
     response.end(await options.httpApi.document());
-  } else if (asked === 'GET /control/output') {
+  } else if (route === 'GET /control/output') {
     await sendOutput(options.bulkOutput, request, response);
-  } else if (request.url?.startsWith(callPath) === true) {
+  } else if (request.url?.startsWith(serviceCallPath) === true) {
     await options.callRoute(request, response);
   } else if (!(await options.httpApi.handle(request, response))) {
-    sendFailure(response, 404, 'not-found', `there is no ${asked.slice(0, 200)}`);
+    sendFailure(response, 404, 'not-found', `there is no ${route.slice(0, 200)}`);
   }
 }
 
-/** The folder for a socket outside the home must be ours alone: anybody may make folders among temporary files. */
+/**
+ * Checks that a socket folder outside the home is private to this user, since anyone can create folders in the
+ * temporary directory.
+ */
 async function prepareFolder(address: ControlAddress): Promise<void> {
   if (address.folder === null) return;
   await mkdir(address.folder, { mode: 0o700, recursive: true });
@@ -184,7 +190,7 @@ async function removeDeadSocket(path: string, home: string): Promise<void> {
       hint: `Use that one, or stop it with: skein daemon stop --home ${home}`,
     });
   }
-  // A pipe goes with its process.
+  // A Windows pipe disappears with its process.
   if (process.platform !== 'win32') await rm(path, { force: true });
 }
 
@@ -196,8 +202,8 @@ function isListening(path: string): Promise<boolean> {
       probe.destroy();
       resolve(listening);
     };
-    // Somebody who accepts but does not speak is still somebody.
-    const timer = setTimeout(() => settle(true), answerWithinMs);
+    // A probe that neither connects nor fails in time counts as a running node.
+    const timer = setTimeout(() => settle(true), probeTimeoutMs);
     probe.once('connect', () => settle(true));
     probe.once('error', () => settle(false));
   });

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** How long the status of a subscription is held back while there is neither a frame nor a failure. */
+/** How long a subscription's HTTP status is held back while waiting for its first frame or a failure. */
 const refusalWithinMs = 250;
 
 /**
- * Throws the failure of a subscription that is refused before its first frame, which would otherwise be an event after the
- * status 200. Every other output is returned with nothing missing.
+ * Throws if a subscription fails before its first frame; the failure would otherwise arrive as an event after status
+ * 200. Any other output is returned intact.
  */
 export async function throwEarlyFailure(output: unknown): Promise<unknown> {
   if (typeof output !== 'object' || output === null || !(Symbol.asyncIterator in output)) return output;

@@ -6,18 +6,18 @@ import { homeFiles } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
 
-/** A claim that is older, without anybody answering, was left by a crash: its process number went to another program. */
+/** A claim older than this, with no node answering, was left by a crash, and its pid has been reused. */
 const startupMs = 60_000;
 const claimAttemptsMax = 5;
 
-/** The right of one process to run on a home folder. */
+/** One process's exclusive right to run a node on a home folder. */
 export interface HomeClaim {
   release(): Promise<void>;
 }
 
 /**
- * Makes the home folder, for this user alone, and claims it. Throws `already-exists` while another node runs on it.
- * `isAnswering` asks whether a node answers on the home's control socket.
+ * Creates the home folder, private to this user, and claims it. Throws `already-exists` if another node runs on it.
+ * `isAnswering` checks whether a node answers on the home's control socket.
  */
 export async function claimHome(home: string, isAnswering: () => Promise<boolean>): Promise<HomeClaim> {
   await makeHome(home);
@@ -28,9 +28,9 @@ export async function claimHome(home: string, isAnswering: () => Promise<boolean
       return { release: () => releaseIfOurs(lockPath, mark) };
     }
     const found = await readFile(lockPath, 'utf8').catch(() => null);
-    if (found === null) continue; // Its owner gave it up in this moment.
+    if (found === null) continue; // Its owner has just released the claim.
     if (await isHeld(lockPath, found, isAnswering)) throw alreadyRunning(home, found);
-    await takeAway(lockPath, found);
+    await removeStaleClaim(lockPath, found);
   }
   throw alreadyRunning(home, '');
 }
@@ -49,16 +49,17 @@ async function createExclusively(path: string, content: string): Promise<boolean
 
 async function isHeld(path: string, content: string, isAnswering: () => Promise<boolean>): Promise<boolean> {
   const pid = Number.parseInt(content, 10);
-  if (pid === process.pid) return false; // Left by an earlier process that had our number.
+  if (pid === process.pid) return false; // Left by an earlier process with the same pid.
   if (await isAnswering()) return true;
   if (Number.isInteger(pid) && pid > 0 && !isProcessAlive(pid)) return false;
-  // Alive, or still being written: given time to start. A process number can also belong to another program by now.
+  // The process is alive or the file is still being written. Allow it time to start, but no more, since the pid may
+  // have been reused.
   const info = await stat(path).catch(() => null);
   return info !== null && Date.now() - info.mtimeMs < startupMs;
 }
 
-/** Removes a dead claim, but puts it back if another process replaced it in the meantime. */
-async function takeAway(path: string, expected: string): Promise<void> {
+/** Removes a stale claim, but restores it if another process replaced it in the meantime. */
+async function removeStaleClaim(path: string, expected: string): Promise<void> {
   const aside = `${path}.${process.pid}`;
   try {
     await rename(path, aside);

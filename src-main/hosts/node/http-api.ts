@@ -6,7 +6,7 @@ import { BodyLimitPlugin, RPCHandler } from '@orpc/server/node';
 import { ZodToJsonSchemaConverter } from '@orpc/zod/zod4';
 import * as z from 'zod/mini';
 import { newCaller, type ApiContext, type SkeinRouter } from '../../api/router.ts';
-import { failureSchema } from '../../../shared/contract/base.ts';
+import { failureSchema } from '../../../shared/contract/common-schemas.ts';
 import { contract } from '../../../shared/contract/contract.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
 import { isFailure } from '../../../shared/domain/failure.ts';
@@ -14,12 +14,15 @@ import { throwEarlyFailure } from './early-failure.ts';
 import { failureStatus } from './failure-status.ts';
 import { requestBytesMax } from './rpc-socket.ts';
 
-/** Paths under which one request each is answered. */
+/** The paths of the plain HTTP API. */
 export const httpPaths = { rpc: '/api/rpc', rest: '/api/v1', openApi: '/api/openapi.json' } as const;
 
-/** The contract over plain HTTP: for scripts, in the RPC format and as ordinary JSON. Authentication is the caller's part. */
+/**
+ * The API over plain HTTP for scripts, both in oRPC's format and as ordinary JSON. The caller must authenticate
+ * requests first.
+ */
 export interface HttpApi {
-  /** Answers and returns true, or returns false where the path names no procedure. */
+  /** Handles the request and returns true, or returns false if the path names no procedure. */
   handle(request: IncomingMessage, response: ServerResponse): Promise<boolean>;
   /** The OpenAPI document of `/api/v1`. */
   document(): Promise<string>;
@@ -50,7 +53,7 @@ export function createHttpApi(router: SkeinRouter): HttpApi {
   };
 }
 
-/** The contract has one error for all failures, to which oRPC gives the status 500. */
+/** Gives each failure its own HTTP status. The contract has one error for all failures, which oRPC would send as 500. */
 async function withFailureStatus<Result>(call: {
   readonly request: { readonly url: URL };
   next(): Promise<Result>;

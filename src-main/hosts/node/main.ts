@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createSkein, openJsonLogger } from '../../compose.ts';
+import { createSkein, openJsonLogger } from '../../compose/compose.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
-import { visibleJson, visibleText } from '../../../shared/domain/visible-text.ts';
+import { escapeJsonControls, escapeControls } from '../../../shared/domain/escape-controls.ts';
 import { win32 } from '../../windows/win32.ts';
 import { fileStamp } from '../file-stamp.ts';
 import { rootFolder } from '../working-folder.ts';
@@ -12,12 +12,12 @@ import { startNodeHost, type NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import { parseNodeOptions, type NodeOptions } from './node-options.ts';
 
-/** A stop that takes longer than this is cut short. Nothing is lost by it: what was acknowledged is on disk. */
+/** A shutdown that takes longer than this is cut short. Nothing is lost, because all acknowledged data is on disk. */
 const stopWithinMs = 10_000;
 
-const programStamp = fileStamp(import.meta.filename);
+const executableStamp = fileStamp(import.meta.filename);
 
-/** Runs one node until it is told to stop. */
+/** Runs the node until it is asked to stop. */
 async function run(options: NodeOptions): Promise<void> {
   process.chdir(rootFolder());
   const log = openJsonLogger({ path: null, level: options.logLevel, fields: { pid: process.pid } });
@@ -28,18 +28,18 @@ async function run(options: NodeOptions): Promise<void> {
       'koffi cannot be loaded: detached programs can outlive their tasks, and --memory and --cores are not enforced',
     );
   const claim = await claimHome(options.home, () => isNodeAnswering(options.home));
-  while (await live(options, log, stop));
+  while (await runOnce(options, log, stop));
   await claim.release();
-  // Whatever still holds the loop open must not keep a stopped node alive.
+  // Exit explicitly, so that leftover handles cannot keep a stopped node alive.
   process.exit(0);
 }
 
-/** One life of the node, from its home until it has stopped. Answers whether it is to live again. */
-async function live(options: NodeOptions, log: NodeLog, stop: PromiseWithResolvers<string>): Promise<boolean> {
-  const again = Promise.withResolvers<null>();
+/** Starts the node and runs it until it stops. Returns true if it should be restarted. */
+async function runOnce(options: NodeOptions, log: NodeLog, stop: PromiseWithResolvers<string>): Promise<boolean> {
+  const restart = Promise.withResolvers<null>();
   const skein = await createSkein({
     home: options.home,
-    ...given({
+    ...withoutUndefined({
       name: options.name,
       listenHost: options.listenHost,
       port: options.port,
@@ -48,10 +48,10 @@ async function live(options: NodeOptions, log: NodeLog, stop: PromiseWithResolve
     }),
     mdns: options.mdns,
     logger: log,
-    ...given({ commandLine: commandLine() }),
+    ...withoutUndefined({ commandLine: commandLine() }),
     watchesSleep: true,
-    process: () => ({ isReplaced: fileStamp(import.meta.filename) !== programStamp, args: process.argv.slice(2) }),
-    startAgain: () => again.resolve(null),
+    process: () => ({ isReplaced: fileStamp(import.meta.filename) !== executableStamp, args: process.argv.slice(2) }),
+    startAgain: () => restart.resolve(null),
   });
   await skein.start();
   const host = await startNodeHost({
@@ -68,7 +68,7 @@ async function live(options: NodeOptions, log: NodeLog, stop: PromiseWithResolve
   });
   announce(host, options);
 
-  const cause = await Promise.race([stop.promise, again.promise]);
+  const cause = await Promise.race([stop.promise, restart.promise]);
   log.info('stopping', { cause: cause ?? 'to start again' });
   const overdue = setTimeout(() => {
     log.error('stopping took too long', { stopWithinMs });
@@ -83,12 +83,12 @@ async function live(options: NodeOptions, log: NodeLog, stop: PromiseWithResolve
 
 function watchProcess(log: NodeLog, requestStop: (cause: string) => void): void {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => requestStop(signal));
-  // What cannot be written down, because the disk of the log is full, must not end the node.
+  // A failure to write the log, as on a full disk, must not crash the node.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const crash =
     (kind: string) =>
     (error: unknown): void => {
-      // What this process still believes cannot be trusted; the journal holds what was acknowledged.
+      // The in-memory state can no longer be trusted; the journal holds everything that was acknowledged.
       log.error(kind, { error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
       process.exit(70);
     };
@@ -105,20 +105,20 @@ function announce(host: NodeHost, options: NodeOptions): void {
   process.stdout.write(`${line}\n`);
 }
 
-/** The built user interface, beside the bundled program or in the checkout this runs from. */
+/** The folder of the built user interface, next to the bundle or in the source checkout. */
 function builtUi(): string | null {
-  const places = [join(import.meta.dirname, '../renderer'), join(import.meta.dirname, '../../../out/renderer')];
-  return places.find((place) => existsSync(join(place, 'index.html'))) ?? null;
+  const candidates = [join(import.meta.dirname, '../renderer'), join(import.meta.dirname, '../../../out/renderer')];
+  return candidates.find((candidate) => existsSync(join(candidate, 'index.html'))) ?? null;
 }
 
-/** The command line's program, beside this one in a checkout and where both are built. */
+/** The path of the CLI's entry point, which is next to this folder both in a checkout and in a build. */
 function commandLine(): string | undefined {
-  const places = ['main.ts', 'main.cjs'].map((file) => join(import.meta.dirname, '../cli', file));
-  return places.find((place) => existsSync(place));
+  const candidates = ['main.ts', 'main.cjs'].map((file) => join(import.meta.dirname, '../cli', file));
+  return candidates.find((candidate) => existsSync(candidate));
 }
 
-/** Only what was given: an absent option is not the same as one that is undefined. */
-function given<Options extends Record<string, unknown>>(
+/** Omits undefined values, because an absent option is not the same as an undefined one. */
+function withoutUndefined<Options extends Record<string, unknown>>(
   options: Options,
 ): { [Name in keyof Options]?: Exclude<Options[Name], undefined> } {
   const entries = Object.entries(options).filter(([, value]) => value !== undefined);
@@ -129,8 +129,8 @@ function report(failure: Failure): void {
   const { code, message, hint = '' } = failure;
   process.stderr.write(
     process.argv.includes('--json')
-      ? `${visibleJson(JSON.stringify({ error: { code: code.toUpperCase().replaceAll('-', '_'), message, hint } }))}\n`
-      : `skein: ${visibleText(message, '\n')}\n${visibleText(hint, '\n')}\n`,
+      ? `${escapeJsonControls(JSON.stringify({ error: { code: code.toUpperCase().replaceAll('-', '_'), message, hint } }))}\n`
+      : `skein: ${escapeControls(message, '\n')}\n${escapeControls(hint, '\n')}\n`,
   );
 }
 

@@ -1,16 +1,22 @@
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { createCallTable } from '../../api/call-table.ts';
+import { createProcedureTable } from '../../api/procedure-table.ts';
 import { createRouter } from '../../api/router.ts';
-import type { BulkOutput, ResultDownload, ServiceCalls, SkeinServices, TakeUpload } from '../../api/services.ts';
+import type {
+  BulkOutput,
+  ResultDownload,
+  ServiceCalls,
+  SkeinServices,
+  UploadHandler,
+} from '../../api/service-interfaces.ts';
 import { createCallRoute } from './call-route.ts';
 import { createCallSockets } from './call-socket.ts';
-import { CallerTrunks } from './caller-trunks.ts';
+import { CallerMuxServer } from './caller-mux-server.ts';
 import { startControlSocket, type ControlSocket } from './control-socket.ts';
-import { readApiToken, rememberedWebPort, rememberWebPort } from './home-secrets.ts';
+import { readApiToken, rememberedWebPort, rememberWebPort } from './web-state-files.ts';
 import { createHttpApi } from './http-api.ts';
-import { LineAgent } from './line-agent.ts';
+import { ServiceHttpAgent } from './service-http-agent.ts';
 import type { NodeLog } from './node-log.ts';
-import { ProgramTrunks } from './program-trunks.ts';
+import { InstanceMuxPool } from './instance-mux-pool.ts';
 import { createRpcSockets } from './rpc-socket.ts';
 import { startWebServer, type WebServer, type WebServerOptions } from './web-server.ts';
 
@@ -19,31 +25,34 @@ export interface NodeHostOptions {
   readonly services: SkeinServices;
   readonly bulkOutput?: BulkOutput;
   readonly serviceCalls?: ServiceCalls;
-  readonly takeUpload?: TakeUpload;
+  readonly takeUpload?: UploadHandler;
   readonly resultDownload?: ResultDownload;
-  /** Port of the web server; null for the one it had last, or any free one. */
+  /** The web server's port; null for the last one used, or any free one. */
   readonly webPort: number | null;
   readonly uiFolder: string | null;
-  /** Called when a caller asks this process to end. */
+  /** Called when a client asks this process to exit. */
   readonly requestStop: () => void;
   readonly log: NodeLog;
 }
 
-/** Everything through which callers on this machine reach the node. */
+/** The servers through which local clients reach the node. */
 export interface NodeHost {
   readonly web: WebServer;
   readonly control: ControlSocket;
   stop(): Promise<void>;
 }
 
-/** Opens the faces of a node over its services. Throws a `FailureError` that names what could not be opened. */
+/**
+ * Starts the web server and the control socket for a node's services. Throws a `FailureError` that names what could not
+ * be opened.
+ */
 export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost> {
   const { home, log } = options;
   const router = createRouter(options.services, log);
   const httpApi = createHttpApi(router);
   const rpcSockets = createRpcSockets(router, log);
   const { serviceCalls: calls = () => [] } = options;
-  const agent = new LineAgent();
+  const agent = new ServiceHttpAgent();
   const callRoute = createCallRoute(calls, agent);
   const apiToken = await readApiToken(home);
   const web = await startWeb(options.webPort, home, {
@@ -57,8 +66,8 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
       httpApi,
       callRoute,
       rpcSockets,
-      callSockets: createCallSockets(createCallTable(options.services), log),
-      callerTrunks: new CallerTrunks({ calls, agent, programs: new ProgramTrunks(agent) }),
+      callSockets: createCallSockets(createProcedureTable(options.services), log),
+      callerTrunks: new CallerMuxServer({ calls, agent, programs: new InstanceMuxPool(agent) }),
       bulkOutput: options.bulkOutput,
       webOrigin: web.origin,
       since: Date.now(),
@@ -79,21 +88,23 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
   }
 }
 
-/** A port that was asked for must be had; a remembered one is only a wish. */
+/** An explicit port must be available; a remembered one falls back to any free port. */
 async function startWeb(
-  asked: number | null,
+  requestedPort: number | null,
   home: string,
   options: Omit<WebServerOptions, 'port'>,
 ): Promise<WebServer> {
-  if (asked !== null) return startWebServer({ ...options, port: asked });
+  if (requestedPort !== null) return startWebServer({ ...options, port: requestedPort });
   const remembered = await rememberedWebPort(home);
   const web =
-    remembered === null ? await startWebServer({ ...options, port: 0 }) : await startOnOrNear(remembered, options);
+    remembered === null
+      ? await startWebServer({ ...options, port: 0 })
+      : await startOnPortOrAnyFree(remembered, options);
   if (web.port !== remembered) await rememberWebPort(home, web.port);
   return web;
 }
 
-async function startOnOrNear(port: number, options: Omit<WebServerOptions, 'port'>): Promise<WebServer> {
+async function startOnPortOrAnyFree(port: number, options: Omit<WebServerOptions, 'port'>): Promise<WebServer> {
   try {
     return await startWebServer({ ...options, port });
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { Logger } from '../../ports/logger.ts';
 
-/** What the node writes down about itself. */
+/** The logger for the node's diagnostic output. */
 export type NodeLog = Logger;
 
 export const logLevels = ['debug', 'info', 'warn', 'error'] as const;

@@ -5,11 +5,11 @@ import { nodeFlags } from '../node-flags.ts';
 import { absolutePath } from '../working-folder.ts';
 import { logLevels, type LogLevel } from './node-log.ts';
 
-/** How a node process was asked to run. */
+/** The command-line options of a node process. */
 export interface NodeOptions {
   readonly home: string;
   readonly name: string | undefined;
-  /** Port for other machines; undefined for the one in the home or any free one. */
+  /** The port for other machines; undefined for the last one used, or any free one. */
   readonly port: number | undefined;
   readonly listenHost: string | undefined;
   readonly webPort: number | null;
@@ -42,17 +42,17 @@ export function parseNodeOptions(
   const { values } = parse(args);
   const level = values['log-level'] ?? env['SKEIN_LOG'] ?? 'info';
   const logLevel = logLevels.find((known) => known === level);
-  if (logLevel === undefined) throw refuse('--log-level', level, `one of ${logLevels.join(', ')}`);
+  if (logLevel === undefined) throw invalidFlag('--log-level', level, `one of ${logLevels.join(', ')}`);
   return {
     home: homeFolder(values.home, env),
     name: values.name,
-    port: whole('--port', values.port, 0, 65_535),
+    port: parseInteger('--port', values.port, 0, 65_535),
     listenHost: values.listen,
-    webPort: whole('--web-port', values['web-port'], 0, 65_535) ?? null,
+    webPort: parseInteger('--web-port', values['web-port'], 0, 65_535) ?? null,
     uiFolder: values.ui === undefined ? undefined : absolutePath(values.ui),
     mdns: values['no-mdns'] !== true,
-    slots: whole('--slots', values.slots, 0, 1_024),
-    sessionTtlMs: whole('--session-ttl-ms', values['session-ttl-ms'], 500, 3_600_000),
+    slots: parseInteger('--slots', values.slots, 0, 1_024),
+    sessionTtlMs: parseInteger('--session-ttl-ms', values['session-ttl-ms'], 500, 3_600_000),
     logLevel,
     json: values.json === true,
   };
@@ -76,13 +76,13 @@ function parse(args: readonly string[]) {
   }
 }
 
-function whole(flag: string, text: string | undefined, least: number, most: number): number | undefined {
+function parseInteger(flag: string, text: string | undefined, min: number, max: number): number | undefined {
   if (text === undefined) return undefined;
   const value = Number(text);
-  if (!/^\d+$/.test(text) || value < least || value > most)
-    throw refuse(flag, text, `a whole number from ${least} to ${most}`);
+  if (!/^\d+$/.test(text) || value < min || value > max)
+    throw invalidFlag(flag, text, `a whole number from ${min} to ${max}`);
   return value;
 }
 
-const refuse = (flag: string, text: string, expected: string): FailureError =>
+const invalidFlag = (flag: string, text: string, expected: string): FailureError =>
   new FailureError({ code: 'bad-input', message: `${flag} cannot be “${text}”`, hint: `Give ${expected}.` });

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { BulkOutput } from '../../api/services.ts';
+import type { BulkOutput } from '../../api/service-interfaces.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 
 /**
- * Answers the output that lies ready, as it is and as fast as it is taken. The query holds what `tasks.readLog` takes, which
- * also says whatever else there is to say: a failure here only ends the answer.
+ * Streams the task output that is available, as raw bytes and with backpressure. The query takes the same parameters as
+ * `tasks.readLog`, which also reports errors; a failure here only ends the response.
  */
 export async function sendOutput(
   output: BulkOutput | undefined,
@@ -14,20 +14,20 @@ export async function sendOutput(
 ): Promise<void> {
   const query = new URL(request.url ?? '', 'http://localhost').searchParams;
   const attempt = query.get('attempt');
-  const place = {
+  const position = {
     selector: query.get('selector') ?? '',
     stream: query.get('stream') === 'stderr' ? ('stderr' as const) : ('stdout' as const),
     offset: wholeNumber(query.get('offset')),
     hold: query.get('hold') === 'true',
     ...(attempt === null ? {} : { attempt: wholeNumber(attempt) }),
   };
-  const gone = new AbortController();
-  response.once('close', () => gone.abort());
+  const disconnected = new AbortController();
+  response.once('close', () => disconnected.abort());
   try {
-    for await (const bytes of output?.(place, { signal: gone.signal }) ?? [])
-      if (!response.write(bytes)) await once(response, 'drain', { signal: gone.signal });
+    for await (const bytes of output?.(position, { signal: disconnected.signal }) ?? [])
+      if (!response.write(bytes)) await once(response, 'drain', { signal: disconnected.signal });
   } catch (error) {
-    if (!gone.signal.aborted && !(error instanceof FailureError)) throw error;
+    if (!disconnected.signal.aborted && !(error instanceof FailureError)) throw error;
   }
   response.end();
 }

@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { resultPath } from '../../../shared/contract/results.ts';
-import type { ResultDownload } from '../../api/services.ts';
+import type { ResultDownload } from '../../api/service-interfaces.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { failureStatus } from './failure-status.ts';
 import { sendFailure } from './web-guard.ts';
 
-/** Sends a result for the browser to save. Other machines made it: it must never be shown as a page of this server. */
+/** Sends a result as a download. Other machines produced it, so it must never be rendered as a page of this origin. */
 export async function sendResult(
   download: ResultDownload | undefined,
   request: IncomingMessage,
@@ -34,5 +34,5 @@ export async function sendResult(
   }
 }
 
-/** What `encodeURIComponent` leaves and RFC 8187 does not. */
+/** Percent-encodes a character that `encodeURIComponent` leaves alone but RFC 8187 does not allow. */
 const escaped = (character: string): string => `%${character.charCodeAt(0).toString(16).toUpperCase()}`;

@@ -3,10 +3,10 @@ import type { WebSocket } from 'ws';
 import { newCaller, type ApiContext, type SkeinRouter } from '../../api/router.ts';
 import type { NodeLog } from './node-log.ts';
 
-/** Largest message a caller may send: room for a submission of 100,000 lines of usual length. */
+/** The largest message that a client may send: enough for a submission of 100,000 lines of typical length. */
 export const requestBytesMax = 32 * 1024 * 1024;
 
-/** Serves the contract over connected WebSockets, whatever they run over. */
+/** Serves the API over connected WebSockets, on any transport. */
 export interface RpcSockets {
   serve(socket: WebSocket): void;
 }
@@ -17,14 +17,14 @@ export function createRpcSockets(router: SkeinRouter, log: NodeLog): RpcSockets 
     serve(socket) {
       const caller = newCaller();
       socket.on('error', (error) => log.debug('a caller’s connection failed', { error: error.message }));
-      const slowed = {
+      const withBackpressure = {
         addEventListener: socket.addEventListener.bind(socket),
-        // The RPC layer waits for each frame it sends. Answering only when the frame has left this process keeps a slow
-        // reader from piling up frames here.
+        // The RPC layer awaits each frame it sends. Resolving only once the frame is flushed keeps frames from piling
+        // up for a slow reader.
         send: (data: string | ArrayBufferLike | Uint8Array): Promise<void> => sendAndFlush(socket, data),
       };
       handler
-        .upgrade(slowed, { context: { caller } })
+        .upgrade(withBackpressure, { context: { caller } })
         .catch((error: unknown) => log.error('a connection could not be served', { error: String(error) }));
     },
   };
@@ -32,7 +32,7 @@ export function createRpcSockets(router: SkeinRouter, log: NodeLog): RpcSockets 
 
 function sendAndFlush(socket: WebSocket, data: string | ArrayBufferLike | Uint8Array): Promise<void> {
   return new Promise((resolve) => {
-    // A failed send means that the caller is gone; the connection's close event ends what it had open.
+    // A failed send means that the caller is gone; the close event cancels its open calls.
     socket.send(data, () => resolve());
   });
 }

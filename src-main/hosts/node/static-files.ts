@@ -21,8 +21,8 @@ const types: Readonly<Record<string, string>> = {
 };
 
 /**
- * Serves the files of one folder and nothing outside it. A path without an ending is a place inside the app, which the
- * app's one page shows. `folder` null: the user interface was not built.
+ * Serves the files of one folder and nothing outside it. A path without an extension is a route of the single-page app
+ * and gets `index.html`. `folder` is null if the user interface was not built.
  */
 export async function serveStatic(
   request: IncomingMessage,
@@ -47,7 +47,7 @@ export async function serveStatic(
   response.writeHead(200, {
     'content-type': types[extname(file.path).toLowerCase()] ?? 'application/octet-stream',
     'content-length': file.bytes,
-    // Names under /assets/ hold a hash of their content, so they never change; everything else is asked for anew.
+    // Names under /assets/ contain a content hash, so those files never change; all others must be revalidated.
     'cache-control': path?.startsWith('/assets/') === true ? 'public, max-age=31536000, immutable' : 'no-cache',
   });
   if (request.method === 'HEAD') {
@@ -57,7 +57,7 @@ export async function serveStatic(
   await pipeline(createReadStream(file.path), response);
 }
 
-/** The path asked for, decoded; null when it is not one that a file of ours can have. */
+/** The decoded request path; null if it cannot be the path of one of our files. */
 function requestedPath(url: string): string | null {
   let path: string;
   try {
@@ -73,7 +73,7 @@ async function findFile(folder: string, path: string): Promise<{ path: string; b
   const wanted = extname(path) === '' ? 'index.html' : path;
   try {
     const root = await realpath(folder);
-    // Resolved before it is compared: a link inside the folder must not lead out of it.
+    // Resolve symlinks before comparing, so that a link cannot lead out of the folder.
     const full = await realpath(join(root, wanted));
     if (!full.startsWith(root + sep)) return null;
     const info = await stat(full);

@@ -1,25 +1,25 @@
 import type { Server } from 'node:http';
 import type { WebSocketServer } from 'ws';
 
-const farewellMs = 500;
+const graceMs = 500;
 
 /**
- * Takes no more callers, says goodbye to those there are, and resolves when the last connection is closed. `cutOthers` ends those
- * that the server does not know of.
+ * Stops accepting connections, closes the open ones, and resolves when the last is gone. `destroyOthers` destroys the
+ * connections that the server does not track.
  */
 export async function stopServer(
   server: Server,
   webSockets: WebSocketServer,
-  cutOthers: () => void = () => undefined,
+  destroyOthers: () => void = () => undefined,
 ): Promise<void> {
   for (const webSocket of webSockets.clients) webSocket.close(1001, 'the node stops');
   const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-  // Callers get a moment to see the end; then their connections are cut, or a silent one would keep the node alive.
-  const cut = setTimeout(() => {
+  // Clients get a moment to close. Then their connections are destroyed, or a silent one would keep the node alive.
+  const forceTimer = setTimeout(() => {
     for (const webSocket of webSockets.clients) webSocket.terminate();
     server.closeAllConnections();
-    cutOthers();
-  }, farewellMs);
+    destroyOthers();
+  }, graceMs);
   await closed;
-  clearTimeout(cut);
+  clearTimeout(forceTimer);
 }

@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { TakeUpload } from '../../api/services.ts';
+import type { UploadHandler } from '../../api/service-interfaces.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { failureStatus } from './failure-status.ts';
 import { sendFailure, sendJson } from './web-guard.ts';
 
-/** Takes a part of a file from a page, as fast as the disk does. */
-export async function takeUpload(
-  take: TakeUpload | undefined,
+/** Receives one part of a file uploaded by a page, as fast as the disk can write it. */
+export async function receiveUpload(
+  take: UploadHandler | undefined,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -23,7 +23,7 @@ export async function takeUpload(
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     const { code, message, hint } = error.failure;
-    // The rest of it is not waited for.
+    // Close the connection rather than wait for the rest of the body.
     response.setHeader('connection', 'close');
     sendFailure(response, failureStatus[code], code, message, hint);
   }

@@ -2,9 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { FailureCode } from '../../../shared/domain/failure.ts';
 import { abortResponse } from '../abort-response.ts';
 
-/**
- * Nothing but our own files may run or be loaded, nobody may frame the page, and it may talk to nothing but this server.
- */
+/** The page may load and run only our own files, may connect only to this server, and may not be framed. */
 const contentPolicy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -32,19 +30,19 @@ export function setSecurityHeaders(response: ServerResponse): void {
   for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value);
 }
 
-/** Why a request is refused before anything else looks at it. */
-export interface Refusal {
+/** Why a request is refused before it is routed. */
+export interface OriginRefusal {
   readonly status: number;
   readonly message: string;
   readonly hint: string;
 }
 
 /**
- * Accepts only requests that name this server as their host. A page of another site can make its own name
- * resolve to 127.0.0.1, but it cannot change the name that its browser then sends.
- * A request that says from which page it comes must come from one of ours.
+ * Guards against DNS rebinding and cross-site requests. Another site can make its name resolve to 127.0.0.1, but cannot
+ * change the Host header that the browser sends, so Host must name this server. So must Origin, if present. Returns
+ * null if the request is allowed.
  */
-export function refuseForeign(request: IncomingMessage, port: number): Refusal | null {
+export function checkHostAndOrigin(request: IncomingMessage, port: number): OriginRefusal | null {
   const hosts = [`127.0.0.1:${port}`, `localhost:${port}`, `[::1]:${port}`];
   const host = request.headers.host?.toLowerCase() ?? '';
   if (!hosts.includes(host)) {
@@ -89,7 +87,7 @@ export function sendFailure(
   sendJson(response, status, { error: { code, message, ...(hint === undefined ? {} : { hint }) } });
 }
 
-/** The body as text; null when it is longer than `bytesMax` or breaks off. */
+/** Reads the body as text; null if it is longer than `bytesMax` or is cut off. */
 export async function readBody(request: IncomingMessage, bytesMax: number): Promise<string | null> {
   const parts: Buffer[] = [];
   let bytes = 0;
@@ -100,7 +98,7 @@ export async function readBody(request: IncomingMessage, bytesMax: number): Prom
       parts.push(part);
     }
   } catch {
-    return null; // The caller left in the middle; there is nobody to answer.
+    return null; // The client disconnected in the middle of the body.
   }
   return Buffer.concat(parts).toString('utf8');
 }

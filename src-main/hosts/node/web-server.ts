@@ -7,25 +7,25 @@ import {
   passProtocol,
   passScheme,
   sessionPath,
-  type SessionAnswer,
-} from '../../../shared/contract/browser-pass.ts';
+  type SessionResponse,
+} from '../../../shared/contract/browser-auth.ts';
 import { resultPath } from '../../../shared/contract/results.ts';
 import { uploadPath } from '../../../shared/contract/uploads.ts';
-import { callPath } from '../../../shared/contract/service-calls.ts';
+import { serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { BrowserSessions, sameText } from './browser-sessions.ts';
+import { BrowserSessions, constantTimeEquals } from './browser-sessions.ts';
 import type { CallRoute } from './call-route.ts';
 import { httpPaths, type HttpApi } from './http-api.ts';
-import type { ResultDownload, TakeUpload } from '../../api/services.ts';
+import type { ResultDownload, UploadHandler } from '../../api/service-interfaces.ts';
 import type { NodeLog } from './node-log.ts';
 import { sendResult } from './result-route.ts';
 import { requestBytesMax, type RpcSockets } from './rpc-socket.ts';
 import { serveStatic } from './static-files.ts';
 import { stopServer } from './stop-server.ts';
-import { takeUpload } from './upload-route.ts';
-import { readBody, refuseForeign, sendFailure, sendJson, setSecurityHeaders } from './web-guard.ts';
+import { receiveUpload } from './upload-route.ts';
+import { readBody, checkHostAndOrigin, sendFailure, sendJson, setSecurityHeaders } from './web-guard.ts';
 
-/** Only this machine itself can connect. */
+/** The server listens on loopback only, so other machines cannot connect. */
 const loopback = '127.0.0.1';
 const connectionsMax = 256;
 const socketsMax = 64;
@@ -34,10 +34,10 @@ const sessionRequestBytesMax = 4_096;
 export interface WebServerOptions {
   readonly httpApi: HttpApi;
   readonly callRoute: CallRoute;
-  readonly takeUpload: TakeUpload | undefined;
+  readonly takeUpload: UploadHandler | undefined;
   readonly resultDownload: ResultDownload | undefined;
   readonly rpcSockets: RpcSockets;
-  /** The secret that programs show as `Authorization: Bearer …`. */
+  /** The token that clients send as `Authorization: Bearer …`. */
   readonly apiToken: string;
   /** 0 for any free port. */
   readonly port: number;
@@ -50,7 +50,7 @@ export interface WebServer {
   readonly port: number;
   /** `http://127.0.0.1:<port>` */
   readonly origin: string;
-  /** An address that signs in the one browser that opens it first. */
+  /** Returns a URL that signs in the first browser to open it. */
   newAddress(): string;
   stop(): Promise<void>;
 }
@@ -66,7 +66,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     noServer: true,
     maxPayload: requestBytesMax,
     perMessageDeflate: false,
-    // Never the pass, which is no protocol.
+    // Select only the page protocol. The pass is sent in the same header but must never be selected.
     handleProtocols: (offered) => offered.has(pageProtocol) && pageProtocol,
   });
 
@@ -101,32 +101,32 @@ interface Site extends WebServerOptions {
 
 async function answer(site: Site, request: IncomingMessage, response: ServerResponse): Promise<void> {
   setSecurityHeaders(response);
-  const refusal = refuseForeign(request, site.port);
+  const refusal = checkHostAndOrigin(request, site.port);
   if (refusal !== null) {
     sendFailure(response, refusal.status, 'not-authorised', refusal.message, refusal.hint);
     return;
   }
   const path = (request.url ?? '/').split(/[?#]/, 1)[0] ?? '/';
-  if (path === sessionPath) return answerSession(site, request, response);
+  if (path === sessionPath) return handleSession(site, request, response);
   if (path === httpPaths.openApi) {
-    // The same for every node, so no secret: a browser may show it.
+    // The document is the same for every node, so it needs no authentication.
     response.setHeader('content-type', 'application/json; charset=utf-8');
     response.end(await site.httpApi.document());
     return;
   }
   if (path === uploadPath && request.method === 'PUT') {
-    if (!isSignedIn(site, request) && !hasBearer(site, request)) return refuseStranger(response);
-    return takeUpload(site.takeUpload, request, response);
+    if (!isSignedIn(site, request) && !hasBearer(site, request)) return refuseUnauthenticated(response);
+    return receiveUpload(site.takeUpload, request, response);
   }
-  // Its address is the pass: a browser sends no header of ours with a download.
+  // The download URL itself is the credential, because a browser sends no custom headers with a download.
   if (path.startsWith(resultPath) && request.method === 'GET')
     return sendResult(site.resultDownload, request, response);
-  if (path.startsWith(callPath)) {
-    if (!hasBearer(site, request)) return refuseStranger(response);
+  if (path.startsWith(serviceCallPath)) {
+    if (!hasBearer(site, request)) return refuseUnauthenticated(response);
     return site.callRoute(request, response);
   }
   if (path.startsWith(`${httpPaths.rpc}/`) || path.startsWith(`${httpPaths.rest}/`)) {
-    if (!hasBearer(site, request)) return refuseStranger(response);
+    if (!hasBearer(site, request)) return refuseUnauthenticated(response);
     if (await site.httpApi.handle(request, response)) return;
   }
   if (path === '/api' || path.startsWith('/api/')) {
@@ -143,9 +143,9 @@ async function answer(site: Site, request: IncomingMessage, response: ServerResp
 }
 
 /** `POST {token}` signs in, `GET` says whether one is signed in, `DELETE` signs out. */
-async function answerSession(site: Site, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function handleSession(site: Site, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { run } = site.sessions;
-  const answerWith = (answer: SessionAnswer): void => sendJson(response, 200, answer);
+  const answerWith = (answer: SessionResponse): void => sendJson(response, 200, answer);
   if (request.method === 'GET') {
     answerWith({ signedIn: isSignedIn(site, request), run });
     return;
@@ -160,7 +160,7 @@ async function answerSession(site: Site, request: IncomingMessage, response: Ser
     sendFailure(response, 405, 'bad-input', 'a session is asked for with GET, POST or DELETE');
     return;
   }
-  const pass = site.sessions.exchange(tokenIn(await readBody(request, sessionRequestBytesMax)) ?? '');
+  const pass = site.sessions.exchange(parseToken(await readBody(request, sessionRequestBytesMax)) ?? '');
   if (pass === null) {
     const hint = 'Each address works once. Ask for a new one with: skein daemon open';
     sendFailure(
@@ -175,7 +175,7 @@ async function answerSession(site: Site, request: IncomingMessage, response: Ser
   answerWith({ signedIn: true, run, pass });
 }
 
-function tokenIn(body: string | null): string | null {
+function parseToken(body: string | null): string | null {
   try {
     const parsed: unknown = JSON.parse(body ?? '');
     if (typeof parsed === 'object' && parsed !== null && 'token' in parsed && typeof parsed.token === 'string')
@@ -186,15 +186,15 @@ function tokenIn(body: string | null): string | null {
   return null;
 }
 
-/** The status line to refuse a WebSocket with, or null when it may come in. */
+/** The status line with which to refuse a WebSocket, or null if it is allowed. */
 function refuseUpgrade(site: Site, request: IncomingMessage, open: number): string | null {
-  if (refuseForeign(request, site.port) !== null) return '403 Forbidden';
+  if (checkHostAndOrigin(request, site.port) !== null) return '403 Forbidden';
   if ((request.url ?? '').split('?', 1)[0] !== '/api/ws') return '404 Not Found';
   if (!hasPass(site, request) && !hasBearer(site, request)) return '401 Unauthorized';
   return open >= socketsMax ? '503 Service Unavailable' : null;
 }
 
-/** By the header that only our own pages can send: others are refused before. */
+/** Checks the pass in the Authorization header. Requests from other origins have already been refused. */
 function isSignedIn(site: Site, request: IncomingMessage): boolean {
   const { authorization = '' } = request.headers;
   return authorization.startsWith(passScheme) && site.sessions.isSignedIn(authorization.slice(passScheme.length));
@@ -202,22 +202,22 @@ function isSignedIn(site: Site, request: IncomingMessage): boolean {
 
 function hasBearer(site: Site, request: IncomingMessage): boolean {
   const header = request.headers.authorization ?? '';
-  return header.startsWith('Bearer ') && sameText(header.slice('Bearer '.length), site.apiToken);
+  return header.startsWith('Bearer ') && constantTimeEquals(header.slice('Bearer '.length), site.apiToken);
 }
 
-/** Only pages show passes, and a browser always says which page connects a WebSocket. */
+/** Checks a WebSocket's pass. An Origin header is required, because only pages use passes and browsers always send it. */
 function hasPass(site: Site, request: IncomingMessage): boolean {
   const protocols = (request.headers['sec-websocket-protocol'] ?? '').split(',', 3).map((name) => name.trim());
-  const shown = protocols.find((name) => name.startsWith(passProtocol));
+  const credential = protocols.find((name) => name.startsWith(passProtocol));
   return (
     request.headers.origin !== undefined &&
-    shown !== undefined &&
-    site.sessions.isSignedIn(shown.slice(passProtocol.length))
+    credential !== undefined &&
+    site.sessions.isSignedIn(credential.slice(passProtocol.length))
   );
 }
 
-function refuseStranger(response: ServerResponse): void {
-  // What else it wants to send is not waited for.
+function refuseUnauthenticated(response: ServerResponse): void {
+  // Close the connection rather than wait for the rest of the body.
   response.setHeader('connection', 'close');
   const hint = 'Send the content of the file “api-token” in the home folder as “Authorization: Bearer …”.';
   sendFailure(response, 401, 'not-authorised', 'this needs the token of this node', hint);

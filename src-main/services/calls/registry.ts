@@ -1,23 +1,23 @@
 import { kvKey, ownerOf, type KvKey, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
 import type { KvEntry } from '../../core/kv/records.ts';
-import type { KnownState } from '../../core/state-machine/state.ts';
+import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import { isRecord } from '../common/stream-messages.ts';
 
-/** What a service understands: calls as HTTP, or whatever its clients speak. */
-export type Speech = 'http' | 'tcp';
+/** How a service is used: with HTTP calls, or over raw TCP connections. */
+export type ServiceProtocol = 'http' | 'tcp';
 
-/** What a machine tells the swarm of something it offers. */
-export interface Offer {
-  readonly speaks: Speech;
+/** What a machine publishes about a service instance. `speaks` is its protocol. */
+export interface ServiceRegistration {
+  readonly speaks: ServiceProtocol;
   readonly version: string;
   readonly tags: readonly string[];
-  /** A call that may have begun may be made again elsewhere. */
+  /** Whether a call that may already have started can be retried on another instance. */
   readonly isRepeatable: boolean;
 }
 
-/** One program on one machine behind the name of a service. */
-export interface Instance extends Offer {
+/** One instance of a service: a process on one machine. */
+export interface ServiceInstance extends ServiceRegistration {
   readonly id: string;
   readonly service: string;
   readonly node: NodeId;
@@ -25,42 +25,46 @@ export interface Instance extends Offer {
   readonly since: WallTime;
 }
 
-/** Keys of the registry; each ends with the session of the machine that put it. */
+/** The prefix of the registry's keys. Each key expires with the session of the machine that wrote it. */
 export const registryPrefix = 'skein/services/';
 
-export const keyOf = (service: string, node: NodeId, number: number): KvKey =>
+export const serviceInstanceKey = (service: string, node: NodeId, number: number): KvKey =>
   kvKey(`${registryPrefix}${service}/${node}/${number}`);
 
-export const offerText = ({ speaks, version, tags, isRepeatable }: Offer): string =>
+export const encodeRegistration = ({ speaks, version, tags, isRepeatable }: ServiceRegistration): string =>
   JSON.stringify({ v: 1, speaks, version, tags, isRepeatable });
 
-/** All instances, or those of one service. Whatever else somebody put there is passed over. */
-export function instancesIn({ kv }: KnownState, service?: string): readonly Instance[] {
+/** All instances, or those of one service. Invalid entries under the prefix are skipped. */
+export function listServiceInstances({ kv }: SwarmStateView, service?: string): readonly ServiceInstance[] {
   const prefix = service === undefined ? registryPrefix : `${registryPrefix}${service}/`;
   const range = prefixRange(prefix);
   return kv.list(range, kv.count(range)).flatMap((entry) => instanceOf(entry) ?? []);
 }
 
-/** Each entry is read once: its text would take longer than the rest of a short call. */
-const read = new WeakMap<KvEntry, Instance | null>();
+/** Caches parsed entries, because parsing would take longer than the rest of a short call. */
+const parsedEntries = new WeakMap<KvEntry, ServiceInstance | null>();
 
-function instanceOf(entry: KvEntry): Instance | null {
-  const known = read.get(entry);
+function instanceOf(entry: KvEntry): ServiceInstance | null {
+  const known = parsedEntries.get(entry);
   if (known !== undefined) return known;
   const instance = readInstance(entry);
-  read.set(entry, instance);
+  parsedEntries.set(entry, instance);
   return instance;
 }
 
-/** A key counts only while it ends with a session, and for the machine of that session: nobody can offer for another. */
-function readInstance(entry: KvEntry): Instance | null {
+/**
+ * An entry is valid only if it is bound to a session of the machine in its key, so that no machine can register for
+ * another.
+ */
+function readInstance(entry: KvEntry): ServiceInstance | null {
   const [service = '', owner, number] = entry.key.slice(registryPrefix.length).split('/');
-  const offer = offerIn(entry.value);
-  if (offer === null || entry.session === null || owner !== ownerOf(entry.session) || owner !== entry.by) return null;
-  return { ...offer, id: entry.key, service, node: entry.by, number: Number(number), since: entry.at };
+  const registration = parseRegistration(entry.value);
+  if (registration === null || entry.session === null || owner !== ownerOf(entry.session) || owner !== entry.by)
+    return null;
+  return { ...registration, id: entry.key, service, node: entry.by, number: Number(number), since: entry.at };
 }
 
-function offerIn(text: string): Offer | null {
+function parseRegistration(text: string): ServiceRegistration | null {
   try {
     const value: unknown = JSON.parse(text);
     if (!isRecord(value) || (value['speaks'] !== 'http' && value['speaks'] !== 'tcp')) return null;

@@ -1,34 +1,34 @@
-import { balancePolicies } from '../../../shared/domain/balance.ts';
-import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
+import { balancePolicies } from '../../../shared/domain/balance-policies.ts';
+import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { ServiceCalls } from '../../api/services.ts';
+import type { ServiceCalls } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { memberNamed, nodeRef } from '../common/names.ts';
+import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
-import { requireNonObserver } from './non-observer.ts';
-import type { Switchboard } from './switchboard.ts';
+import { requireNonObserver } from './require-non-observer.ts';
+import type { ServiceRouter } from './service-router.ts';
 
 export interface ServiceCallsDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
-  readonly switchboard: Switchboard;
+  readonly switchboard: ServiceRouter;
 }
 
-/** Who may be asked for one call, best first. Whoever could not be reached is not offered again. */
+/** Yields the instances to try for one call, best first. Each instance is yielded at most once. */
 export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>): ServiceCalls {
-  return function* ({ name, on, policy: typed }) {
+  return function* ({ name, on, policy: policyName }) {
     const { membership, switchboard } = requireNonObserver(holder, 'call services');
-    const policy = typed === undefined ? 'two-random' : balancePolicies.find((known) => known === typed);
+    const policy = policyName === undefined ? 'two-random' : balancePolicies.find((known) => known === policyName);
     if (policy === undefined)
       throw new FailureError(
-        fail('bad-input', `“${typed}” is no way to choose.`, `Give one of ${balancePolicies.join(', ')}.`).failure,
+        fail('bad-input', `“${policyName}” is no way to choose.`, `Give one of ${balancePolicies.join(', ')}.`).failure,
       );
-    const there = on === undefined ? null : valueOf(memberNamed(membership, on));
+    const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
     const tried = new Set<string>();
     for (;;) {
-      const place = switchboard.choose({ service: name.toLowerCase(), on: there, policy }, tried);
-      if (place === null) return;
-      const { instance, reason, isOnlyOne, end } = place;
+      const selection = switchboard.choose({ service: name.toLowerCase(), on: onNode, policy }, tried);
+      if (selection === null) return;
+      const { instance, reason, isOnlyOne, end } = selection;
       tried.add(instance.id);
       const { id, node, speaks, isRepeatable } = instance;
       yield {

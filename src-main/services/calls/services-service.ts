@@ -1,34 +1,34 @@
-import { valueOf } from '../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { Service } from '../../../shared/contract/services.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { LocalSockets } from '../../ports/local-sockets.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { Changes } from '../common/live-view.ts';
-import { memberNamed, nodeRef } from '../common/names.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
-import type { Replica } from '../log/replica.ts';
-import { forward } from './forwards.ts';
-import { requireNonObserver } from './non-observer.ts';
-import type { Offers } from './offers.ts';
-import { instancesIn } from './registry.ts';
-import type { Wanted, Switchboard } from './switchboard.ts';
+import type { Replica } from '../replica/replica.ts';
+import { forwardPort } from './port-forward.ts';
+import { requireNonObserver } from './require-non-observer.ts';
+import type { ServiceRegistrar } from './service-registrar.ts';
+import { listServiceInstances } from './registry.ts';
+import type { ServiceQuery, ServiceRouter } from './service-router.ts';
 
 export interface ServicesDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly hints: PeerHints;
-  readonly offers: Offers;
-  readonly switchboard: Switchboard;
+  readonly offers: ServiceRegistrar;
+  readonly switchboard: ServiceRouter;
 }
 
-/** What programs offer and use of each other, for people and scripts. */
+/** Implements the `services` API: listing, registering and forwarding services. */
 export function createServicesService(
   holder: PeerHolder<ServicesDependencies>,
-  changes: Changes,
+  changes: ChangeNotifier,
   sockets: LocalSockets,
 ): SkeinServices['services'] {
   const view = () => {
@@ -42,24 +42,24 @@ export function createServicesService(
       return view();
     },
     watch: ({ signal }) => changes.watch(view, signal),
-    offer: ({ name, callers, checkPath, ...wish }, { signal }) => {
+    offer: ({ name, callers, checkPath, ...settings }, { signal }) => {
       const { membership } = requireNonObserver(holder, 'offer services');
-      const allowed = callers?.map((text) => valueOf(memberNamed(membership, text))) ?? null;
-      const whole = { ...wish, service: name, checkPath: checkPath ?? null, callers: allowed };
-      return fromEachPeer(holder, signal, ({ offers }, until) => offers.hold(whole, until));
+      const allowed = callers?.map((text) => unwrapResult(resolveMember(membership, text))) ?? null;
+      const registration = { ...settings, service: name, checkPath: checkPath ?? null, callers: allowed };
+      return fromEachPeer(holder, signal, ({ offers }, until) => offers.register(registration, until));
     },
     forward: ({ name, on, policy, port }, { signal }) => {
       const { membership } = requireNonObserver(holder, 'connect to services');
-      const there = on === undefined ? null : valueOf(memberNamed(membership, on));
+      const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
       const nameOf = (node: Parameters<typeof nodeRef>[1]): string => nodeRef(membership, node).name;
-      const connect = (wanted: Wanted) => requirePeer(holder).switchboard.connect(wanted);
-      return forward({ sockets, connect, nameOf }, { service: name, on: there, policy, port: port ?? 0 }, signal);
+      const connect = (wanted: ServiceQuery) => requirePeer(holder).switchboard.connect(wanted);
+      return forwardPort({ sockets, connect, nameOf }, { service: name, on: onNode, policy, port: port ?? 0 }, signal);
     },
   };
 }
 
 function servicesOf(peer: ServicesDependencies): Service[] {
-  const byName = Map.groupBy(instancesIn(peer.replica.state()), ({ service }) => service);
+  const byName = Map.groupBy(listServiceInstances(peer.replica.state()), ({ service }) => service);
   return [...byName].map(([name, instances]) => ({
     name,
     instances: instances.map((instance) => {
@@ -67,7 +67,7 @@ function servicesOf(peer: ServicesDependencies): Service[] {
       return {
         ...{ id, speaks, version, tags: [...tags], since, node: nodeRef(peer.membership, node) },
         roundTripMs: node === peer.self ? 0 : peer.hints.roundTripMs(node),
-        ...peer.switchboard.tally(instance),
+        ...peer.switchboard.callStats(instance),
       };
     }),
   }));

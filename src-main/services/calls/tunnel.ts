@@ -2,10 +2,13 @@ import type { ByteStream } from '../../ports/streams.ts';
 
 type End = Omit<ByteStream, 'peer'>;
 
-/** Joins two streams until both ways have come to their end, at the pace of the slower side. Whatever breaks one breaks both. */
-export async function join(left: End, right: End): Promise<void> {
+/**
+ * Pipes two streams into each other, with backpressure, until both directions have ended. An error in either aborts
+ * both.
+ */
+export async function pipeBothWays(left: End, right: End): Promise<void> {
   try {
-    await Promise.all([pass(left, right), pass(right, left)]);
+    await Promise.all([pipe(left, right), pipe(right, left)]);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     left.abort(reason);
@@ -13,13 +16,13 @@ export async function join(left: End, right: End): Promise<void> {
   }
 }
 
-async function pass(from: End, to: End): Promise<void> {
-  // While one part is written the next one is read.
+async function pipe(from: End, to: End): Promise<void> {
+  // Read the next chunk while the previous one is being written.
   let written = Promise.resolve();
   for await (const bytes of from.chunks) {
     await written;
     written = to.write(bytes);
-    // Whoever waits for it hears of its failure.
+    // Avoids an unhandled rejection; the error surfaces where the promise is awaited.
     written.catch(() => undefined);
   }
   await written;

@@ -2,7 +2,7 @@ import type { SessionId } from '../../../shared/domain/ids.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
 import type { Job } from '../../core/tasks/job.ts';
 
-/** All that one attempt is about, as read from the log when it was assigned. */
+/** Everything needed to run one attempt, as read from the log when it was assigned. */
 export interface AttemptWork extends Pick<Job, 'submitter' | 'spec' | 'taskCount' | 'manifest' | 'signature'> {
   readonly key: AttemptKey;
   readonly session: SessionId;

@@ -23,8 +23,8 @@ export function pause(clock: Clock, waitMs: number, signal: AbortSignal): Promis
 }
 
 /**
- * Repeats `attempt` until it answers something other than null, doubling the wait between tries.
- * Null when the tries are used up or `signal` aborts.
+ * Repeats `attempt` until it returns a non-null value, doubling the wait between tries. Returns null if the tries run
+ * out or `signal` aborts.
  */
 export async function withBackoff<Value>(
   clock: Clock,

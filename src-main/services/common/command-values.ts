@@ -1,13 +1,16 @@
-import { usage } from '../../../shared/domain/failure.ts';
+import { usageError } from '../../../shared/domain/failure.ts';
 
-/** What one occurrence of a placeholder is replaced by. */
+/** The value that replaces one occurrence of a placeholder. */
 export interface CommandValue {
   readonly text: string;
   /** A file name or a part of one. It is never a script, and must not look like an option. */
   readonly isPath: boolean;
 }
 
-/** Stands for a value while the syntax around it is parsed. Arguments cannot contain NUL, so it cannot occur otherwise. */
+/**
+ * Matches the marks that stand in for values while the surrounding syntax is parsed. Arguments cannot contain NUL, so
+ * marks are unambiguous.
+ */
 export const valueMark = /\0\d+\0/g;
 
 /** The values of one command. Each shell that will parse a value adds its layer of quoting, the innermost first. */
@@ -36,13 +39,13 @@ export class CommandValues {
   require(text: string, isSafe: (value: string) => boolean, syntax: string): void {
     const unsafe = this.#markedIn(text).find((value) => !isSafe(value.text));
     if (unsafe === undefined) return;
-    throw usage(
+    throw usageError(
       `The value “${unsafe.given.text.slice(0, 100)}” cannot be quoted inside ${syntax}.`,
       'Move the placeholder elsewhere in the script, or pass the value with --env.',
     );
   }
 
-  /** Whether a script is nothing but one line or cell, which is then the script itself. */
+  /** Whether a script consists of a single line or cell value, which is then run as the script itself. */
   isWholeScript(script: string): boolean {
     return this.#values.get(script.trim())?.given.isPath === false;
   }

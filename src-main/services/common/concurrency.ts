@@ -1,7 +1,7 @@
 import { compareText } from '../../../shared/domain/ids.ts';
 
-/** Lets at most a given number of pieces of work run at once; the others wait in the order they came. */
-export class Gate {
+/** Limits how many operations run concurrently; the others wait in FIFO order. */
+export class ConcurrencyLimiter {
   readonly #limit: number;
   #running = 0;
   readonly #waiting: (() => void)[] = [];
@@ -16,7 +16,7 @@ export class Gate {
     try {
       return await work();
     } finally {
-      // The place is handed over as it is, so that nobody who comes in between can take it.
+      // Hand the slot directly to the next waiter, so that a newcomer cannot take it first.
       const next = this.#waiting.shift();
       if (next === undefined) this.#running--;
       else next();
@@ -24,30 +24,30 @@ export class Gate {
   }
 }
 
-/** A gate for each key: who comes often keeps nobody else waiting. */
-export class Gates {
+/** A separate concurrency limit per key, so that one busy key does not delay the others. */
+export class KeyedLimiter {
   readonly #limit: number;
-  readonly #gates = new Map<string, { readonly gate: Gate; uses: number }>();
+  readonly #limiters = new Map<string, { readonly gate: ConcurrencyLimiter; uses: number }>();
 
   constructor(limit: number) {
     this.#limit = limit;
   }
 
   async run<Value>(key: string, work: () => Promise<Value>): Promise<Value> {
-    const mine = this.#gates.get(key) ?? { gate: new Gate(this.#limit), uses: 0 };
-    this.#gates.set(key, mine);
+    const mine = this.#limiters.get(key) ?? { gate: new ConcurrencyLimiter(this.#limit), uses: 0 };
+    this.#limiters.set(key, mine);
     mine.uses++;
     try {
       return await mine.gate.run(work);
     } finally {
       mine.uses--;
-      if (mine.uses === 0) this.#gates.delete(key);
+      if (mine.uses === 0) this.#limiters.delete(key);
     }
   }
 }
 
-/** Lets pieces of work with the same key run one after the other. */
-export class Turns {
+/** Serialises operations that have the same key. */
+export class KeyedMutex {
   readonly #last = new Map<string, Promise<unknown>>();
 
   async run<Value>(key: string, work: () => Promise<Value>): Promise<Value> {
@@ -61,7 +61,7 @@ export class Turns {
     }
   }
 
-  /** Has the turns of all these keys at once. Taken in one order, so that two who want the same never wait for each other. */
+  /** Holds the mutexes of all `keys` at once. They are acquired in sorted order to avoid deadlock. */
   runAll<Value>(keys: readonly string[], work: () => Promise<Value>): Promise<Value> {
     const inOrder = [...new Set(keys)].sort(compareText);
     return inOrder.reduceRight((inner, key) => () => this.run(key, inner), work)();

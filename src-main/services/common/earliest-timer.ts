@@ -1,6 +1,6 @@
 import type { Clock } from '../../ports/clock.ts';
 
-/** One timer for many requests: it fires at the earliest time that was asked for since it last fired. */
+/** One timer shared by many requests: it fires at the earliest time requested since it last fired. */
 export class EarliestTimer {
   readonly #clock: Clock;
   readonly #fire: () => void;
@@ -28,7 +28,7 @@ export class EarliestTimer {
     this.#next = null;
   }
 
-  /** Cancels it for good. */
+  /** Cancels the timer and ignores all later requests. */
   stop(): void {
     this.#isStopped = true;
     this.cancel();

@@ -1,6 +1,6 @@
-import { fail, valueOf, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { fail, unwrapResult, type Failure, type Result } from '../../../shared/domain/failure.ts';
 
-/** Says which file the system refused, and why. */
+/** Converts a file system error to a Failure that names the file and the cause. */
 export function readFailure(what: string, error: unknown): Failure {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   const path = error instanceof Error && 'path' in error && typeof error.path === 'string' ? error.path : what;
@@ -26,10 +26,13 @@ export function readFailure(what: string, error: unknown): Failure {
 /** Whether the cause is this machine's own disk, so that asking another machine again would not help. */
 export const isDiskFailure = ({ code }: Failure): boolean => code === 'disk-failed' || code === 'disk-full';
 
-/** For writes to this machine's home folder, where a path that is missing or forbidden is a fault of the machine, too. */
-export const asOwnFault = (failure: Failure): Failure =>
+/**
+ * Reclassifies a missing or forbidden path as `disk-failed`. Used for writes to the home folder, where those are faults
+ * of this machine.
+ */
+export const asLocalDiskFailure = (failure: Failure): Failure =>
   failure.code === 'not-found' || failure.code === 'not-authorised' ? { ...failure, code: 'disk-failed' } : failure;
 
-/** The value of such a write. Throws a FailureError. */
-export const stored = <Value>(result: Result<Value>): Value =>
-  valueOf(result.ok ? result : { ok: false, failure: asOwnFault(result.failure) });
+/** Unwraps the result of a write to the home folder. Throws a FailureError, reclassified by `asLocalDiskFailure`. */
+export const unwrapHomeWrite = <Value>(result: Result<Value>): Value =>
+  unwrapResult(result.ok ? result : { ok: false, failure: asLocalDiskFailure(result.failure) });

@@ -1,25 +1,28 @@
-import { usage } from '../../../shared/domain/failure.ts';
+import { usageError } from '../../../shared/domain/failure.ts';
 import { cmdCommandIndex, isPlainForCmd, joinCmdCommand } from '../../windows/cmd-quoting.ts';
 import { CommandValues, valueMark, type CommandValue } from './command-values.ts';
 import { quoteForPosix } from './posix-quoting.ts';
 import { quoteForPowerShell } from './powershell-quoting.ts';
 import { shellScriptsIn } from './shell-scripts.ts';
 
-/** Returns the words of a command, with what `mark` returns in the place of each value. */
+/** Returns a command's arguments with each value replaced by the result of `mark`. */
 type Template = (mark: (value: CommandValue) => string) => readonly string[];
 
-/** When the command of `cmd /c` becomes one escaped line: always on Windows, and `if-needed` where the system is not known yet. */
+/**
+ * When to join the command of `cmd /c` into one escaped line: `always` on Windows, `if-needed` if the target system is
+ * not known yet.
+ */
 export type CmdJoining = 'always' | 'if-needed' | 'never';
 
 /**
- * Puts values into a command so that each arrives as text: inside a script for a shell it is quoted for the place where it stands.
- * Throws `bad-input` for a value that cannot be made safe.
+ * Substitutes values into a command so that each arrives as literal text: inside a shell script, a value is quoted for
+ * its syntactic context. Throws `bad-input` for a value that cannot be made safe.
  */
 export function fillCommand(template: Template, joinsCmd: CmdJoining): readonly string[] {
   const values = new CommandValues();
   const words = template((value) => values.add(value));
   if (words.some((word) => word.replace(valueMark, '').includes('\0')))
-    throw usage('The command contains a zero character, which no program can be given.', 'Take it out.');
+    throw usageError('The command contains a zero character, which no program can be given.', 'Take it out.');
   quoteScripts(words, values);
   const cmdAt = joinsCmd === 'never' ? -1 : cmdCommandIndex(words);
   const isCmdLine = cmdAt >= 0 && cmdAt === words.length - 1;

@@ -6,18 +6,21 @@ export interface SwarmHome {
   readonly attempts: string;
   readonly tails: string;
   readonly submissions: string;
-  /** Names of contents that this machine keeps for messages of queues. */
+  /** Records of the blobs that this machine retains for queue messages. */
   readonly copies: string;
-  /** What people send each other: its record, and files from pages that are still to be read. */
+  /** Transfers between users: their records, and browser uploads that have not been stored yet. */
   readonly sending: string;
-  /** What programs send each other, until it is read or the other machine has it. */
+  /** The mail journal: messages until they are read or delivered. */
   readonly mail: string;
   /** Balanced jobs from before feature level 33. */
   readonly legacyJobLog: string;
-  /** A folder for each owner. */
+  /** Job logs, in one folder per owner. */
   readonly jobLogs: string;
-  /** Results of jobs whose submitters are away. */
+  /** Results of jobs whose submitters are offline. */
   readonly keptResults: string;
-  /** Jobs that it submits when their time comes. They may name machines of this swarm, and no other should get their files. */
+  /**
+   * Planned jobs. They belong to the membership because they may name this swarm's machines, and no other swarm should
+   * get their files.
+   */
   readonly plans: string;
 }

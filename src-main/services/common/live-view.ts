@@ -1,17 +1,20 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import type { Clock } from '../../ports/clock.ts';
 
-/** Changes within this time share one frame. */
+/** Changes within this interval are coalesced into one frame. */
 const coalesceMs = 5;
-/** Ten frames a second are all an eye can use; whoever waits for a short task gets its few changes at once. */
+/**
+ * Ten frames a second are enough for a display. A short burst is allowed so that a caller waiting for a quick task sees
+ * its changes immediately.
+ */
 const frameMs = 100;
-const atOnceMax = 5;
-/** Leases and ages move without any event. */
+const burstFramesMax = 5;
+/** Views are refreshed at this interval because leases and ages change without any event. */
 const tickMs = 1_000;
 const watchersMax = 256;
 
-/** Tells watchers that something they show may have changed: a few times at once, then ten times a second. */
-export class Changes {
+/** Notifies live views that their data may have changed, rate-limited to ten frames a second after an initial burst. */
+export class ChangeNotifier {
   readonly #clock: Clock;
   readonly #watchers = new Set<() => void>();
   #sequence = 1;
@@ -22,7 +25,7 @@ export class Changes {
     this.#clock = clock;
   }
 
-  /** Grows with every frame that differs from the one before. */
+  /** A counter that increases whenever views may have changed. */
   get sequence(): number {
     return this.#sequence;
   }
@@ -32,7 +35,7 @@ export class Changes {
     this.#cancel?.();
   }
 
-  /** Time goes by only for those who look: a machine that nobody watches is not woken for it. */
+  /** Ticks only while there are watchers, so that an unobserved machine is not woken up. */
   #tick(): void {
     this.#cancelTick = this.#clock.setTimer(tickMs, () => {
       this.changed();
@@ -53,8 +56,8 @@ export class Changes {
   }
 
   /**
-   * Yields the view now and after every change, the newest only, until `signal` aborts. Throws `limit-reached`.
-   * `isAwaited`: the next frame is one that must not wait for its turn.
+   * Yields the view now and after every change, skipping intermediate states, until `signal` aborts. Throws
+   * `limit-reached`. If `isAwaited` returns true, the next frame bypasses the rate limit.
    */
   async *watch<View>(
     build: () => View | Promise<View>,
@@ -82,16 +85,16 @@ export class Changes {
           resolve();
         };
       });
-    /** When all frames so far were over if each took its time. */
-    let paidUntil = 0;
+    /** The rate limiter's virtual time: when the frames sent so far would end if each lasted `frameMs`. */
+    let nextFrameAt = 0;
     try {
       while (!signal.aborted) {
         const shown = this.#sequence;
         yield await build();
-        // A change while the reader was busy counts: it gets the newest view at once.
+        // If a change happened while the reader was busy, do not wait for another.
         if (!signal.aborted && this.#sequence === shown) await new Promise<void>((resolve) => (wake = resolve));
-        paidUntil = Math.max(paidUntil, this.#clock.now()) + frameMs;
-        const early = paidUntil - this.#clock.now() - atOnceMax * frameMs;
+        nextFrameAt = Math.max(nextFrameAt, this.#clock.now()) + frameMs;
+        const early = nextFrameAt - this.#clock.now() - burstFramesMax * frameMs;
         if (early > 0 && !isDue()) await pause(early);
       }
     } finally {

@@ -7,22 +7,23 @@ import { isRecord } from './stream-messages.ts';
 const fileName = 'node.json';
 const fileBytesMax = 4_096;
 
-/** One session of one state directory; no two have the same. */
+/** Uniquely identifies one session of one state directory. */
 export interface Boot {
-  /** A directory that was lost and made anew is another voter and another session owner. */
+  /** Identifies the state directory. One that was lost and recreated counts as a different voter and session owner. */
   readonly incarnation: string;
   readonly boot: number;
 }
 
-/** What makes a state directory itself: minted once, and the number of sessions begun with it. */
+/** A state directory's persistent identity: its incarnation, generated once, and the number of sessions started with it. */
 export interface NodeRecord extends Boot {
-  /** The very folder that the journal is in (`folder-birth.ts`); null before that is known. */
+  /** The identity of the folder that holds the journal, which distinguishes it from a copy; null until known. */
   readonly journal: string | null;
 }
 
 /**
- * Counts one more boot and answers the record, on disk before this returns: two sessions of one directory can
- * never share a name. Mints the record in a new directory. Throws a FailureError `corrupt` or of the disk.
+ * Increments the boot counter and returns the record. It is durable before this returns, so two sessions of one
+ * directory never share a name. Creates the record in a new directory. Throws a FailureError (`corrupt` or a disk
+ * failure).
  */
 export async function beginBoot(home: string): Promise<NodeRecord> {
   const before = await readRecord(home);
@@ -34,13 +35,16 @@ export async function beginBoot(home: string): Promise<NodeRecord> {
 }
 
 /**
- * Makes the directory another voter and session owner from now on: what it promised under its old name can no longer
- * be relied on. On disk before this returns. A damaged record is replaced. Throws a FailureError of the disk.
+ * Gives the directory a new identity as voter and session owner, for when its earlier promises can no longer be relied
+ * on. Durable before this returns; a damaged record is replaced. Throws a FailureError on disk errors.
  */
 export const newIncarnation = (home: string): Promise<NodeRecord> =>
   write(home, { incarnation: mintIncarnation(), boot: 1, journal: null });
 
-/** From now on only this folder is the journal of this incarnation: a copy of it is not. Throws a FailureError of the disk. */
+/**
+ * Binds this incarnation to one journal folder, so that a copy of the folder is not accepted. Throws a FailureError on
+ * disk errors.
+ */
 export const bindJournal = (home: string, record: NodeRecord, journal: string | null): Promise<NodeRecord> =>
   write(home, { ...record, journal });
 
@@ -71,7 +75,7 @@ async function readRecord(home: string): Promise<NodeRecord | null> {
   throw new FailureError(fail('corrupt', `${path} is damaged.`, hint).failure);
 }
 
-/** The parsed text, or undefined when it is not JSON. */
+/** Parses JSON; returns undefined if the text is not valid JSON. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -1,7 +1,7 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import type { Rest } from '../../../shared/domain/lending.ts';
+import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
 
-/** What a machine says of its copy of the log. */
+/** What a machine reports about its replica of the log. */
 export interface ReplicaStatement {
   readonly slot: number;
   readonly sync: { readonly p50Ms: number; readonly p99Ms: number } | null;
@@ -13,7 +13,7 @@ export interface PeerHints {
   replica(node: NodeId): ReplicaStatement | null;
   roundTripMs(node: NodeId): number | null;
   lastSeen(node: NodeId): number | null;
-  restOf(node: NodeId): Rest | null;
+  unavailabilityOf(node: NodeId): Unavailability | null;
   leaseLeftMs(session: SessionId, ttlMs: number): number | null;
   coordinatorSince(): { readonly at: number; readonly reason: string };
   coordinatorSilentMs(): number;

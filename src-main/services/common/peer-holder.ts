@@ -7,19 +7,22 @@ export interface PeerHolder<Dependencies> {
   readonly current: Dependencies | null;
   /** Set while this machine has no swarm because an admin removed it. */
   readonly removal?: Failure | null;
-  /** Aborts when the engine was started again: `current` is another one then, of the same swarm. Also after a removal. */
+  /**
+   * Aborts when the peer is restarted, after which `current` is a new instance in the same swarm. Also aborts when this
+   * machine is removed.
+   */
   readonly replaced: AbortSignal;
 }
 
-/** The running peer. Throws `not-a-member` while this machine belongs to no swarm. */
+/** Returns the running peer. Throws `not-a-member` if this machine belongs to no swarm. */
 export function requirePeer<Dependencies>(holder: PeerHolder<Dependencies>): Dependencies {
   if (holder.current === null) throw new FailureError(holder.removal ?? notInSwarm);
   return holder.current;
 }
 
 /**
- * What one peer tells, and then the next one: after a full or failed disk the engine is started again in the same process, and nobody
- * who listens may be left with the one before. Ends with `signal`.
+ * Yields frames from the current peer and then from each replacement, until `signal` aborts. After a full or failed
+ * disk the peer restarts within the same process, and subscribers must not stay attached to the old instance.
  */
 export async function* fromEachPeer<Dependencies, Frame>(
   holder: PeerHolder<Dependencies>,

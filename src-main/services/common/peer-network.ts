@@ -6,7 +6,7 @@ interface ClosePeer {
   readonly commonBits: number;
 }
 
-/** What services ask of the network beyond streams. */
+/** The network operations that services need besides byte streams. */
 export interface PeerNetwork {
   addresses(): readonly string[];
   peers(): readonly {
@@ -18,16 +18,16 @@ export interface PeerNetwork {
   }[];
   connect(address: string): Promise<Result<NodeId>>;
   ping(id: NodeId): Promise<Result<number>>;
-  /** The newest record that a member has in the hash table; fails with `not-found`. */
+  /** A member's newest DHT record with this name; fails with `not-found`. */
   tableRecord(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>>;
   tableKey(owner: NodeId, name: string): Uint8Array;
   tableContentKey(content: ContentHash): Uint8Array;
-  /** With whom lookups begin, the closest to this machine first. */
+  /** The peers in the DHT routing table, from which lookups start, closest to this machine first. */
   tableKnown(): readonly ClosePeer[];
   closestPeers(key: Uint8Array): Promise<{
     readonly keyHash: string;
     readonly peers: readonly ClosePeer[];
-    /** Who was asked, in that order; `tookMs` is null where no answer came. */
+    /** The peers queried, in order, and the peers each returned (`told`); `tookMs` is null if there was no response. */
     readonly steps: readonly {
       readonly asked: NodeId;
       readonly atMs: number;

@@ -1,43 +1,43 @@
 import { posix } from 'node:path';
 import type { TaskItem } from '../../../shared/domain/task.ts';
 
-/** What the placeholders of one task stand for. */
+/** The values of one task's placeholders. */
 export type PlaceholderValues = Pick<TaskItem, 'index' | 'file' | 'line' | 'named'>;
 
 /** `ext` is without its dot; `stem` is the last part of the path without `ext`. */
 export const placeholderNames = ['file', 'name', 'stem', 'ext', 'index', 'line'] as const;
 type PlaceholderName = (typeof placeholderNames)[number];
 
-/** A word in double braces, or in single ones. After `$` braces belong to a shell: `${file}`. */
+/** Matches a name in double or single braces. Braces after `$` belong to the shell, as in `${file}`. */
 const inBraces = /(?<!\$)\{(?:\{([^{}]*)\}|([^{}]*))\}/g;
 
 /**
- * Replaces each `{name}` for which `valueOf` has a value, and turns `{{name}}` into a literal `{name}` for the same names. All other
+ * Replaces each `{name}` for which `unwrapResult` has a value, and turns `{{name}}` into a literal `{name}` for the same names. All other
  * braces, as in `awk '{print $1}'`, are kept. It is one pass, so a file whose name holds `{line}` is left as it is.
  */
 export const replaceBraces = (
   template: string,
   valueOf: (name: string) => string | undefined,
-  written: (value: string, name: string) => string = (value) => value,
+  encode: (value: string, name: string) => string = (value) => value,
 ): string =>
   template.replace(inBraces, (whole, literal: string | undefined, name: string | undefined) => {
     const value = valueOf(literal ?? name ?? '');
     if (value === undefined) return whole;
-    return name === undefined ? whole.slice(1, -1) : written(value, name);
+    return name === undefined ? whole.slice(1, -1) : encode(value, name);
   });
 
 /** Replaces the placeholders of one task. A placeholder without a value stays as typed. */
 export const expandPlaceholders = (
   template: string,
   values: PlaceholderValues,
-  written?: (value: string, name: string) => string,
-): string => replaceBraces(template, (name) => valueOf(name, values), written);
+  encode?: (value: string, name: string) => string,
+): string => replaceBraces(template, (name) => valueOf(name, values), encode);
 
-/** What workers below `safeDefaultsLevel` make of a text: they know no double braces. */
+/** Expands a template as workers below `safeDefaultsLevel` do, without support for double braces. */
 export const expandUnquoted = (template: string, values: PlaceholderValues): string =>
   template.replace(/(?<!\$)\{([^{}]*)\}/g, (whole, name: string) => valueOf(name, values) ?? whole);
 
-/** Gives `{index}` leading zeros. It takes the place of the number, which stays as it is for `SKEIN_INDEX`. */
+/** Pads `{index}` with leading zeros. Only the placeholder is overridden; `SKEIN_INDEX` keeps the plain number. */
 export const paddedIndex = (index: number, digits = 0): Pick<TaskItem, 'named'> =>
   String(index).length < digits ? { named: { index: String(index).padStart(digits, '0') } } : {};
 
@@ -46,29 +46,29 @@ export const unescapeBraces = (template: string, names: readonly string[]): stri
   replaceBraces(template, (name) => (names.includes(name) ? `{${name}}` : undefined));
 
 /**
- * Replaces the placeholders of a pattern for files. Where it holds wildcards of its own, letters of names that would be some are
- * taken as they are: `{stem}*.png` finds `a[1]-small.png`.
+ * Expands the placeholders in a glob pattern. If the pattern has wildcards of its own, wildcard characters in the
+ * values are escaped: `{stem}*.png` matches `a[1]-small.png`.
  */
 export function expandPattern(pattern: string, values: PlaceholderValues): string {
   if (!/[*?[]/.test(pattern)) return expandPlaceholders(pattern, values);
   return expandPlaceholders(pattern, values, (value) => value.replace(/[*?[(]/g, '[$&]').replaceAll('\\', '?'));
 }
 
-/** The words in single braces: those that are placeholders if the job gives them a meaning. */
+/** The names in single braces, which are placeholders if the job defines them. */
 export const placeholdersIn = (templates: readonly string[]): readonly string[] =>
   templates.flatMap((template) => [...template.matchAll(inBraces)].flatMap(([, , name]) => name ?? []));
 
-/** What the words in braces of a text stand for in one task, without those that stay as they are. */
-export const valuesIn = (template: string, values: PlaceholderValues): readonly string[] =>
+/** The values that a template's placeholders have in one task, omitting placeholders without a value. */
+export const placeholderValuesIn = (template: string, values: PlaceholderValues): readonly string[] =>
   placeholdersIn([template]).flatMap((name) => valueOf(name, values) ?? []);
 
-/** Words in single or double braces, in the order in which they appear: a task needs a value to replace either. */
-export function wordsInBraces(templates: readonly string[]): readonly string[] {
+/** The distinct names in single or double braces, in order of appearance. A task needs a value to replace either form. */
+export function namesInBraces(templates: readonly string[]): readonly string[] {
   const words = templates.flatMap((template) => [...template.matchAll(inBraces)]);
   return [...new Set(words.map(([, literal, name]) => literal ?? name ?? ''))];
 }
 
-/** Placeholders in `templates` that tasks of this kind have no value for: their use is a mistake of the person. */
+/** The placeholders in `templates` for which this kind of task has no value; using them is a user error. */
 export function missingPlaceholders(
   templates: readonly string[],
   has: { readonly file: boolean; readonly line: boolean },
@@ -80,21 +80,21 @@ export function missingPlaceholders(
   });
 }
 
-/** Whether a placeholder stands for the task's file or for the beginning of its name or path. */
+/** Whether a placeholder expands to the task's file or to the start of its name or path. */
 export const isPathPlaceholder = (name: string, { file }: PlaceholderValues): boolean =>
   file !== undefined && !['index', 'ext', 'line'].includes(name);
 
-/** What a task is about, for people: its file, its line, the cells of its row that it uses, or its index. */
+/** A task's display label: its file, its line, the row cells it uses, or its index. */
 export const labelOf = (values: PlaceholderValues): string => values.file ?? lineOf(values) ?? `#${values.index}`;
 
-/** The line of a task, or the cells of its row that it uses, as one line; undefined where it has none. */
+/** A task's line, or the row cells it uses joined into one line; undefined if it has neither. */
 export function lineOf({ line, named }: PlaceholderValues): string | undefined {
   const cells = Object.values(named ?? {}).join(', ');
   return line ?? (cells === '' ? undefined : cells.replace(/\s+/g, ' '));
 }
 
-/** What the words stand for that a file gives a meaning beside those that every job knows; signs as in GNU Parallel. */
-export function partsOfPath(file: string): Readonly<Record<string, string>> {
+/** The additional placeholders derived from a file's path. The symbolic names follow GNU Parallel. */
+export function pathPlaceholders(file: string): Readonly<Record<string, string>> {
   const dir = posix.dirname(file);
   const { name, stem } = nameParts(file);
   const whole = posix.join(dir, stem);
@@ -120,7 +120,7 @@ function valueOf(name: string, values: PlaceholderValues): string | undefined {
   }
 }
 
-/** A leading dot begins a hidden file's name, not an extension. */
+/** Splits a path's last segment into stem and extension. A leading dot marks a hidden file, not an extension. */
 function nameParts(path: string): { name: string; stem: string; ext: string } {
   const name = path.slice(path.lastIndexOf('/') + 1);
   const dot = name.lastIndexOf('.');

@@ -1,6 +1,7 @@
 /**
- * Quotes the values in a script for a POSIX shell, each for the place where it stands (POSIX.1-2024, Shell Command Language, 2.2 to
- * 2.7, and the extensions that bash, ksh and zsh share). Only the author's text is parsed; values are marks until the end.
+ * Quotes the values in a POSIX shell script, each for its syntactic context (POSIX.1-2024, Shell Command Language, 2.2
+ * to 2.7, and the extensions that bash, ksh and zsh share). Only the author's text is parsed; values remain marks until
+ * the end.
  */
 import { valueMark, type CommandValues } from './command-values.ts';
 import { Scanner } from './scanner.ts';
@@ -9,7 +10,7 @@ import { Scanner } from './scanner.ts';
 type OnCommand = (argv: readonly string[]) => void;
 
 interface Word {
-  /** What a program would get, with `_` for the results of expansions. */
+  /** The argument as a process would receive it, with `_` for the results of expansions. */
   text: string;
   readonly isCommandName: boolean;
   /** Applied when the command is complete, since a nested shell has to quote first. */
@@ -35,7 +36,7 @@ const inHereDocument = (value: string): string => value.replace(/[\\$`]/g, '\\$&
 const inDollarQuotes = (value: string): string => value.replaceAll('\\', '\\\\').replaceAll("'", '\\047');
 const newWord = (isCommandName = false): Word => ({ text: '', isCommandName, encoders: [] });
 
-/** Throws `bad-input` for a value that cannot be made safe where it stands. */
+/** Quotes the values marked in `script`. Throws `bad-input` for a value that cannot be made safe in its context. */
 export function quoteForPosix(script: string, values: CommandValues, onCommand: OnCommand): void {
   new Parser(script, values, onCommand).commands();
 }
@@ -52,7 +53,10 @@ class Parser {
     this.#onCommand = onCommand;
   }
 
-  /** Up to the end, or in a substitution up to its `)`. The patterns of `case` end with one too. */
+  /**
+   * Parses commands up to the end of the script or, in a substitution, up to its `)`. Patterns of `case` also end with
+   * `)`.
+   */
   commands(isSubstitution = false): void {
     const open: string[] = [];
     const words: Word[] = [];
@@ -75,7 +79,10 @@ class Parser {
     this.#finish(words);
   }
 
-  /** Blanks, comments, `((…))`, process substitutions and redirection operators. */
+  /**
+   * Skips blanks, comments, `((…))`, process substitutions and redirection operators. Returns whether it skipped
+   * anything.
+   */
   #skipsOtherThanWord(): boolean {
     const from = this.#in.at;
     const comment = this.#in.take(/#[^\n]*/y);
@@ -164,7 +171,7 @@ class Parser {
     }
   }
 
-  /** Up to the closing double quote, or the whole body of a here-document. */
+  /** Parses up to the closing double quote, or the whole body of a here-document. */
   #expandedText(word: Word, isDocument: boolean): void {
     const escape = isDocument ? inHereDocument : inDoubleQuotes;
     while (!this.#in.isDone && (isDocument || this.#in.take(/"/y) === null)) {
@@ -206,7 +213,10 @@ class Parser {
     this.#values.encode(body, (value) => value.replace(special, '\\$&'));
   }
 
-  /** `${…}`. Shells disagree about much of the quoting in it, so values are limited to what all of them read alike. */
+  /**
+   * Parses `${…}`. Shells disagree about much of the quoting inside it, so values are limited to what all of them read
+   * alike.
+   */
   #parameter(isQuoted: boolean): void {
     const operator = this.#in.take(/(?:\w+(?:\[[@*\w]+\])?|[@*])(?::?[-=+?]|[#%/])/y)?.at(-1);
     const word = { ...newWord(), text: '_' };
@@ -225,7 +235,7 @@ class Parser {
     for (const encode of word.encoders) encode();
   }
 
-  /** `((…))`, unless the parentheses close separately: then they are two subshells. */
+  /** Skips `((…))`, unless the parentheses close separately, which makes them two subshells. */
   #skipsArithmetic(): boolean {
     if (!this.#in.sees(/\(\(/y)) return false;
     const end = this.#in.closing(this.#in.at + 1, '(', ')') + 1;
@@ -234,7 +244,7 @@ class Parser {
     return true;
   }
 
-  /** Quotes do not protect anything here, so only numbers may enter. */
+  /** Quotes protect nothing in an arithmetic expression, so only numeric values are allowed. */
   #arithmeticUpTo(end: number): void {
     while (this.#in.at < end) {
       if (this.#skipsExpansion('quoted')) continue;
@@ -273,7 +283,7 @@ class Parser {
       this.#values.require(lines.join(''), (value) => !/(?<!\\)(?:\\\\)*\\\n/.test(value), `<<${delimiter}`);
     }
     const end = this.#values.fill(delimiter);
-    // Inside `$(…)`, bash also takes `EOF)` for the end.
+    // Inside `$(…)`, bash also treats `EOF)` as the end of the here-document.
     const isEnd = (line: string): boolean => line === end || (line.startsWith(end) && line.includes(')'));
     for (const line of lines) {
       const isIntact = this.#values

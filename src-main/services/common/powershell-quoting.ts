@@ -1,4 +1,4 @@
-/** Quotes the values in a PowerShell script, each for the place where it stands (about_Quoting_Rules, about_Parsing). */
+/** Quotes the values in a PowerShell script, each for its syntactic context (about_Quoting_Rules, about_Parsing). */
 import { valueMark, type CommandValues } from './command-values.ts';
 import { Scanner } from './scanner.ts';
 
@@ -8,7 +8,7 @@ const plain = /^[\p{L}\p{N}\p{M}_./\\][\p{L}\p{N}\p{M}_./\\:-]*$/u;
 const exactNumber = /^-?(?:0|[1-9]\d{0,14})(?:\.\d{0,5}[1-9])?$/;
 const numberLike = /^\.?\d(?:[\d.]*(?:e-?\d+)?|x[\da-f]+|b[01]+)[a-z]{0,2}(?:[kmgtp]b)?$/i;
 
-/** PowerShell takes typographic quotes for plain ones. */
+/** PowerShell treats typographic quotes like plain ones. */
 const inSingleQuotes = (value: string): string => value.replace(/['‘’‚‛]/g, '$&$&');
 const inDoubleQuotes = (value: string): string => value.replace(/[`$"“”„]/g, '`$&');
 const quoted = (value: string): string => `'${inSingleQuotes(value)}'`;
@@ -18,7 +18,7 @@ const escaped = (value: string): string =>
     .replaceAll('\n', '`n')
     .replaceAll('\r', '`r');
 
-/** Throws `bad-input` for a value that cannot be made safe where it stands. */
+/** Quotes the values marked in `script`. Throws `bad-input` for a value that cannot be made safe in its context. */
 export function quoteForPowerShell(script: string, values: CommandValues): void {
   const input = new Scanner(script);
   while (!input.isDone) {
@@ -89,7 +89,7 @@ function guardOption(input: Scanner, values: CommandValues): void {
 
 function unquoted(input: Scanner, values: CommandValues): void {
   const before = input.text.slice(0, input.at);
-  // What the same argument has before the value. `$x=` and `-Path:` are tokens of their own.
+  // The part of the same argument that precedes the value. `$x=` and `-Path:` are separate tokens.
   const prefix = /[^\s;|&(){},>]*$/.exec(before)?.[0].replace(/^(?:\$[\w:]+[-+*]?=|-\w+:|=)/, '') ?? '';
   const isAfterVariable = /\$[\w:]+$/.test(prefix);
   const found = input.take(mark) ?? '';

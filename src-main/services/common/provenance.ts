@@ -7,7 +7,7 @@ export interface Provenance {
   readonly slot: number;
 }
 
-/** The frame of a live view, as the contract has it. */
+/** One frame of a live view, as defined by the API contract. */
 export interface Frame<View> {
   readonly sequence: number;
   readonly provenance: Provenance;
@@ -19,7 +19,7 @@ export interface ProvenanceDependencies {
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
 }
 
-/** How far what the replicated state says can be relied on now. */
+/** How current the local replica's state is: its consistency level, age and log slot. */
 export function provenanceOf(peer: ProvenanceDependencies | null): Provenance {
   if (peer === null) return { consistency: 'local', ageMs: 0, slot: 0 };
   const { applied, coordinator } = peer.replica.status();

@@ -1,48 +1,48 @@
 import { chmod, lstat, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { systemPath } from '../../system-path.ts';
-import { entriesOf } from './folder-entries.ts';
+import { toFsPath } from '../../os/fs-path.ts';
+import { listFolderEntries } from './folder-entries.ts';
 
-/** The unit in which systems count what a file takes. */
+/** The unit of `stat`'s `blocks` field. */
 const blockBytes = 512;
 
-/** Removes a folder with all in it, also where a program has forbidden to change it. */
+/** Removes a folder recursively, even if a task made parts of it read-only. */
 export async function removeTree(folder: string): Promise<void> {
   try {
     await rm(folder, { recursive: true, force: true });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== 'EACCES' && code !== 'EPERM' && code !== 'ENOTEMPTY') throw error;
-    await unlock(folder);
+    await makeWritable(folder);
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
-/** Removes a folder as `removeTree` does. Answers the bytes of the disk that its files took. */
+/** Removes a folder as `removeTree` does, and returns the disk space that its files used. */
 export async function removeFolder(folder: string): Promise<number> {
-  const bytes = await bytesIn(folder);
+  const bytes = await folderDiskUsage(folder);
   await removeTree(folder);
   return bytes;
 }
 
-/** The bytes of the disk that the files in a folder take. */
-export async function bytesIn(folder: string): Promise<number> {
-  const entries = await entriesOf(folder).catch(() => []);
-  const found = await Promise.all(entries.map(({ path }) => lstat(systemPath(join(folder, path))).catch(() => null)));
+/** The disk space used by a folder's contents, in bytes. */
+export async function folderDiskUsage(folder: string): Promise<number> {
+  const entries = await listFolderEntries(folder).catch(() => []);
+  const found = await Promise.all(entries.map(({ path }) => lstat(toFsPath(join(folder, path))).catch(() => null)));
   const inner = entries.filter(({ isFolder }) => isFolder);
   const sizes = found.map((file) => (file?.blocks ?? 0) * blockBytes);
-  for (const { path } of inner) sizes.push(await bytesIn(join(folder, path)));
+  for (const { path } of inner) sizes.push(await folderDiskUsage(join(folder, path)));
   return sizes.reduce((sum, size) => sum + size, 0);
 }
 
 /**
- * Only folders keep what is in them from being removed; links are not followed. Removing goes on for a while after it has
- * failed: what it took meanwhile is no matter.
+ * Makes all folders in a tree writable, since only folder permissions block removal. Symlinks are not followed. A
+ * failed `rm` keeps deleting for a while, so entries that vanish meanwhile are ignored.
  */
-async function unlock(folder: string): Promise<void> {
-  await chmod(systemPath(folder), 0o700).catch(unlessGone);
-  const entries = await entriesOf(folder).catch(unlessGone);
-  for (const { path, isFolder } of entries ?? []) if (isFolder) await unlock(join(folder, path));
+async function makeWritable(folder: string): Promise<void> {
+  await chmod(toFsPath(folder), 0o700).catch(unlessGone);
+  const entries = await listFolderEntries(folder).catch(unlessGone);
+  for (const { path, isFolder } of entries ?? []) if (isFolder) await makeWritable(join(folder, path));
 }
 
 function unlessGone(error: NodeJS.ErrnoException): null {

@@ -1,4 +1,4 @@
-/** Reads a text from left to right. Patterns must be sticky (`y`). */
+/** A left-to-right text scanner. Patterns must be sticky (`y`). */
 export class Scanner {
   readonly text: string;
   at = 0;

@@ -10,7 +10,10 @@ export interface ShellScript {
 const posixShell = /^(?:sh|r?bash|dash|ash|hush|zsh|[mlo]?ksh|pdksh|yash|posh)(?:-?\d[\d.]*|-static)?$/;
 /** Programs that hand the argument of `-c` to a POSIX shell. */
 const shellCallers = new Set(['su', 'runuser', 'flock', 'script']);
-/** Any other program may be a wrapper, like `env`, `sudo` or `docker run`. For these, `sh -c` is only text. */
+/**
+ * Commands for which `sh -c` in the arguments is only text. Any other command may be a wrapper, like `env`, `sudo` or
+ * `docker run`.
+ */
 const textPrograms = /^(?:echo|printf|[efpz]?grep|rg|ag)$/;
 const powerShellValueOption = /^(?:ex\w*|ep|w\w*|in\w*|if|o\w*|v\w*|config\w*|cus\w*|psc\w*|settings\w*)$/;
 
@@ -34,7 +37,10 @@ export function shellScriptsIn(argv: readonly string[]): readonly ShellScript[] 
   return scripts;
 }
 
-/** The first argument after the options of the POSIX shell at `shell`: a script with `-c`, otherwise the name of one. */
+/**
+ * The first argument after the options of the POSIX shell at index `shell`: an inline script with `-c`, otherwise a
+ * script's file name.
+ */
 export function shellOperand(
   argv: readonly string[],
   shell: number,

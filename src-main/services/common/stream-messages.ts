@@ -1,13 +1,13 @@
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import type { ByteStream } from '../../ports/streams.ts';
 
-/** Bytes in one write to a stream: larger ones hold up everything else on the connection. */
+/** The most bytes in one stream write; larger writes would delay everything else on the connection. */
 export const chunkBytesMax = 64 * 1_024;
 
-/** Longer than any answer may be made to wait for, such as output that is yet to come. */
-const silenceMs = 60_000;
+/** The read timeout. It exceeds the longest legitimate wait for a response, such as a long poll for task output. */
+const idleTimeoutMs = 60_000;
 
-/** Writes one JSON document, preceded by its length in four bytes, most significant first. */
+/** Writes one JSON document, prefixed with its length as a big-endian 32-bit integer. */
 export async function writeMessage(stream: ByteStream, message: unknown): Promise<void> {
   const text = Buffer.from(JSON.stringify(message), 'utf8');
   const head = Buffer.alloc(4);
@@ -18,18 +18,18 @@ export async function writeMessage(stream: ByteStream, message: unknown): Promis
   }
 }
 
-/** Reads the length-prefixed documents and the raw bytes of a stream in turn. The other side is not trusted: every length is bounded. */
+/** Reads length-prefixed JSON documents and raw bytes from a stream. The peer is untrusted, so every length is bounded. */
 export class StreamReader {
   readonly #stream: ByteStream;
   readonly #iterator: AsyncIterator<Uint8Array>;
-  #held: Uint8Array = new Uint8Array(0);
+  #buffered: Uint8Array = new Uint8Array(0);
 
   constructor(stream: ByteStream) {
     this.#stream = stream;
     this.#iterator = stream.chunks[Symbol.asyncIterator]();
   }
 
-  /** The next document; null when the other side has ended. Throws a FailureError `malformed` on anything else. */
+  /** Reads the next document; null at the end of the stream. Throws a `malformed` FailureError for invalid data. */
   async message(bytesMax: number): Promise<unknown> {
     const head = await this.#take(4, true);
     if (head === null) return null;
@@ -45,22 +45,22 @@ export class StreamReader {
     }
   }
 
-  /** Exactly `count` raw bytes, as they come. Throws `malformed` when the stream ends before. */
+  /** Yields exactly `count` raw bytes as they arrive. Throws `malformed` if the stream ends early. */
   async *bytes(count: number): AsyncGenerator<Uint8Array> {
     let left = count;
     while (left > 0) {
-      if (this.#held.length === 0 && !(await this.#more()))
+      if (this.#buffered.length === 0 && !(await this.#fill()))
         throw malformed(`the end of the stream, ${left} bytes too early`);
-      const part = this.#held.subarray(0, left);
-      this.#held = this.#held.subarray(part.length);
+      const part = this.#buffered.subarray(0, left);
+      this.#buffered = this.#buffered.subarray(part.length);
       left -= part.length;
       yield part;
     }
   }
 
-  /** Everything that follows, for as long as it may take to come. */
+  /** Yields the rest of the stream, with no idle timeout. */
   async *rest(): AsyncGenerator<Uint8Array> {
-    if (this.#held.length > 0) yield this.#held;
+    if (this.#buffered.length > 0) yield this.#buffered;
     for (let next = await this.#iterator.next(); next.done !== true; next = await this.#iterator.next())
       yield next.value;
   }
@@ -69,26 +69,26 @@ export class StreamReader {
     const parts: Uint8Array[] = [];
     let have = 0;
     while (have < count) {
-      if (this.#held.length === 0 && !(await this.#more())) {
+      if (this.#buffered.length === 0 && !(await this.#fill())) {
         if (mayEnd && have === 0) return null;
         throw malformed('the end of the stream within a message');
       }
-      const part = this.#held.subarray(0, count - have);
-      this.#held = this.#held.subarray(part.length);
+      const part = this.#buffered.subarray(0, count - have);
+      this.#buffered = this.#buffered.subarray(part.length);
       parts.push(part);
       have += part.length;
     }
     return Buffer.concat(parts);
   }
 
-  /** A machine that loses its power says nothing: silence itself must end the wait. */
+  /** Reads the next chunk with a timeout, because a machine that loses power does not close its streams. */
   async #nextChunk(): Promise<IteratorResult<Uint8Array>> {
     let timer: NodeJS.Timeout | undefined;
     const silence = new Promise<never>((_resolve, reject) => {
       timer = setTimeout(() => {
         this.#stream.abort('the other machine went silent');
-        reject(new FailureError(fail('timed-out', `The other machine said nothing for ${silenceMs} ms.`).failure));
-      }, silenceMs);
+        reject(new FailureError(fail('timed-out', `The other machine said nothing for ${idleTimeoutMs} ms.`).failure));
+      }, idleTimeoutMs);
     });
     try {
       return await Promise.race([this.#iterator.next(), silence]);
@@ -97,15 +97,15 @@ export class StreamReader {
     }
   }
 
-  async #more(): Promise<boolean> {
+  async #fill(): Promise<boolean> {
     const next = await this.#nextChunk();
     if (next.done === true) return false;
-    this.#held = next.value;
+    this.#buffered = next.value;
     return true;
   }
 }
 
-/** Whether a thing read from another machine is a record whose fields may be looked at. */
+/** Whether an untrusted value is an object (not null or an array) whose fields can be inspected. */
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
@@ -115,7 +115,7 @@ export const malformed = (what: string): FailureError =>
       .failure,
   );
 
-/** Breaks the stream as soon as `signal` aborts; returns how to stop that. */
+/** Aborts the stream as soon as `signal` aborts. Returns a function that removes the listener. */
 export function breakOnAbort(stream: ByteStream, signal: AbortSignal): () => void {
   const stop = (): void => stream.abort('no longer wanted');
   signal.addEventListener('abort', stop, { once: true });

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { ByteStream } from '../../ports/streams.ts';
 import { chunkBytesMax } from './stream-messages.ts';
 
-/** One direction. What is written comes out in pieces of at most `pieceBytes`. */
+/** One direction of a stream. Written data is delivered in chunks of at most `pieceBytes`. */
 class Pipe {
   readonly #pieceBytes: number;
   #pieces: Uint8Array[] = [];
@@ -45,7 +45,7 @@ class Pipe {
   }
 }
 
-/** Two ends of one stream, both in this process. */
+/** Creates the two ends of an in-process stream. */
 export function streamPair(
   left: NodeId,
   right: NodeId,

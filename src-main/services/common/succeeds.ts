@@ -1,4 +1,4 @@
-/** For work of which nothing but that counts. */
+/** Resolves with whether `work` succeeded, discarding its result or error. */
 export const succeeds = (work: Promise<unknown>): Promise<boolean> =>
   work.then(
     () => true,

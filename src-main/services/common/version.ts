@@ -1,2 +1,2 @@
-/** The version people see. `package.json` says the same; a unit test holds them together. */
+/** The version shown to users. A unit test checks that it matches `package.json`. */
 export const version = '0.1.0';

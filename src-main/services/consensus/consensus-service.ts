@@ -1,29 +1,29 @@
 import type { LogEntry } from '../../../shared/contract/consensus.ts';
 import { ownerOf } from '../../../shared/domain/ids.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { CommandResult } from '../../core/state-machine/command.ts';
 import { consensusView, type ConsensusViewDependencies } from './consensus-view.ts';
-import type { AppliedEntry } from './coordination-record.ts';
-import type { Changes } from '../common/live-view.ts';
-import { nodeRef } from '../common/names.ts';
-import { wordsOf } from '../log/command-words.ts';
+import type { AppliedEntry } from './coordination-history.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import { nodeRef } from '../common/name-resolution.ts';
+import { formatLogCommand } from '../replica/format-log-command.ts';
 import { provenanceOf, type Frame } from '../common/provenance.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 
 type LogTail = Awaited<ReturnType<SkeinServices['consensus']['log']>>['view'];
 type Status = Awaited<ReturnType<SkeinServices['consensus']['status']>>['view'];
 
-/** How the log is agreed on, for people who want to see it, and for those who must find out what is wrong. */
+/** The API that shows the consensus state and the tail of the log, for inspection and troubleshooting. */
 export function createConsensusService(
   holder: PeerHolder<ConsensusViewDependencies>,
-  changes: Changes,
+  changes: ChangeNotifier,
 ): SkeinServices['consensus'] {
   const frame = <View>(view: (peer: ConsensusViewDependencies) => View): Frame<View> => {
     const peer = requirePeer(holder);
     return { sequence: changes.sequence, provenance: provenanceOf(peer), view: view(peer) };
   };
   const status = (): Frame<Status> => frame(consensusView);
-  const log = (limit: number): Frame<LogTail> => frame((peer) => tail(peer, limit));
+  const log = (limit: number): Frame<LogTail> => frame((peer) => logTail(peer, limit));
   return {
     status: async () => status(),
     watch: (call) => changes.watch(status, call.signal),
@@ -32,7 +32,7 @@ export function createConsensusService(
   };
 }
 
-function tail(peer: ConsensusViewDependencies, limit: number): LogTail {
+function logTail(peer: ConsensusViewDependencies, limit: number): LogTail {
   const entries = peer.coordination.entries(limit);
   return {
     entries: entries.map((entry) => entryView(peer, entry)),
@@ -51,13 +51,13 @@ function entryView(peer: ConsensusViewDependencies, { slot, at, request, result 
     at,
     type: command.type,
     node: nodeRef(peer.membership, ownerOf(client)),
-    text: wordsOf(command, peer.membership),
-    outcome: outcomeOf(result),
+    text: formatLogCommand(command, peer.membership),
+    outcome: formatOutcome(result),
     refused: result.type === 'refused',
   };
 }
 
-function outcomeOf(result: CommandResult): string {
+function formatOutcome(result: CommandResult): string {
   if (result.type === 'refused') return `refused: ${result.failure.message}`;
   if (result.type === 'lock-granted') return `granted, token ${result.token}`;
   if (result.type === 'lock-waiting') return `waits at place ${result.position}`;

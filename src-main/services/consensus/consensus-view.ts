@@ -1,17 +1,17 @@
 import type { ConsensusView, ReplicaView } from '../../../shared/contract/consensus.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
-import { quorumOf, voterIn, type VoterConfig } from '../../core/paxos/voters.ts';
+import { quorumOf, findVoter, type VoterConfig } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
-import type { DiskTiming } from '../disk/disk-timing.ts';
-import type { Replica } from '../log/replica.ts';
-import type { Recovery } from '../recovery/recovery.ts';
-import type { CoordinationRecord } from './coordination-record.ts';
-import { divergenceReason, divergenceText, isRecent } from './divergence-words.ts';
+import type { DiskTiming } from '../disk/sync-latency.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { QuorumRecovery } from '../recovery/quorum-recovery.ts';
+import type { CoordinationHistory } from './coordination-history.ts';
+import { divergenceReason, divergenceText, isRecentDivergence } from './divergence-format.ts';
 import { waitersOf } from '../locks/locks-view.ts';
-import { nodeRef } from '../common/names.ts';
-import { pinAndRank } from './pins.ts';
+import { nodeRef } from '../common/name-resolution.ts';
+import { pinAndRank } from './coordinator-pins.ts';
 import { recoveriesView } from '../recovery/recovery-view.ts';
 
 export interface ConsensusViewDependencies {
@@ -20,10 +20,10 @@ export interface ConsensusViewDependencies {
   readonly network: Pick<PeerNetwork, 'peers'>;
   readonly replica: Replica;
   readonly hints: PeerHints;
-  readonly coordination: CoordinationRecord;
+  readonly coordination: CoordinationHistory;
   readonly diskTiming: DiskTiming;
   journalBytes(): number;
-  readonly recovery: Recovery;
+  readonly recovery: QuorumRecovery;
 }
 
 /** Ballot, configuration, replicas and history as this machine knows them. */
@@ -31,9 +31,9 @@ export function consensusView(peer: ConsensusViewDependencies): ConsensusView {
   const { role, coordinator, config, committed, applied, ...known } = peer.replica.status();
   const ballot = known.ballot ?? peer.coordination.lastBallot;
   const since = peer.hints.coordinatorSince();
-  const connected = connectedTo(peer);
+  const connected = connectedNodes(peer);
   const ref = (node: NodeId): ReturnType<typeof nodeRef> => nodeRef(peer.membership, node);
-  const quorum = quorumOfView(peer, config, connected);
+  const quorum = quorumView(peer, config, connected);
   return {
     self: ref(peer.self),
     role,
@@ -54,8 +54,8 @@ export function consensusView(peer: ConsensusViewDependencies): ConsensusView {
       comparedSlot: known.comparedSlot,
     },
     divergences: divergencesOf(peer, committed),
-    sync: peer.diskTiming.figures(),
-    waits: coordinator === null ? waitsOf(peer, config, connected) : [],
+    sync: peer.diskTiming.percentiles(),
+    waits: coordinator === null ? describeBlockedWork(peer, config, connected) : [],
     recoveries: recoveriesView(peer),
     history: peer.coordination.events().map((event) => ({
       ...event,
@@ -67,7 +67,7 @@ export function consensusView(peer: ConsensusViewDependencies): ConsensusView {
 function divergencesOf(peer: ConsensusViewDependencies, committed: Slot): ConsensusView['divergences'] {
   return peer.coordination
     .divergences()
-    .filter((divergence) => isRecent(divergence, committed))
+    .filter((divergence) => isRecentDivergence(divergence, committed))
     .map((divergence) => ({
       node: nodeRef(peer.membership, divergence.node),
       slot: divergence.slot,
@@ -77,7 +77,7 @@ function divergencesOf(peer: ConsensusViewDependencies, committed: Slot): Consen
     }));
 }
 
-const connectedTo = (peer: ConsensusViewDependencies): ReadonlySet<string> =>
+const connectedNodes = (peer: ConsensusViewDependencies): ReadonlySet<string> =>
   new Set([peer.self, ...peer.network.peers().flatMap((link) => (link.connected ? [link.id] : []))]);
 
 /** Voters in the order of their configuration, then learners by name. */
@@ -103,13 +103,13 @@ function replicaView(
 ): ReplicaView {
   const { committed: here, coordinator } = peer.replica.status();
   const self = node === peer.self;
-  const seat = config === null ? undefined : voterIn(config, node);
-  const said = peer.hints.replica(node);
-  // The coordinator counts acknowledgements; elsewhere there is what each machine last said of itself.
+  const seat = config === null ? undefined : findVoter(config, node);
+  const reported = peer.hints.replica(node);
+  // The coordinator counts acknowledgements; other machines only have the slot that each replica last reported.
   const counted = peer.replica.progress().get(node);
-  const committed = self ? here : (counted ?? said?.slot ?? null);
-  const ageMs = self || counted !== undefined ? 0 : (said?.ageMs ?? null);
-  const own = peer.diskTiming.figures();
+  const committed = self ? here : (counted ?? reported?.slot ?? null);
+  const ageMs = self || counted !== undefined ? 0 : (reported?.ageMs ?? null);
+  const own = peer.diskTiming.percentiles();
   return {
     node: nodeRef(peer.membership, node),
     self,
@@ -122,12 +122,12 @@ function replicaView(
     lagEntries: committed === null ? null : Math.max(0, here - committed),
     saidAgeMs: committed === null ? null : ageMs,
     roundTripMs: self ? 0 : peer.hints.roundTripMs(node),
-    sync: self ? (own === null ? null : { p50Ms: own.p50Ms, p99Ms: own.p99Ms }) : (said?.sync ?? null),
+    sync: self ? (own === null ? null : { p50Ms: own.p50Ms, p99Ms: own.p99Ms }) : (reported?.sync ?? null),
     lastSeen: self ? null : peer.hints.lastSeen(node),
   };
 }
 
-function quorumOfView(
+function quorumView(
   peer: ConsensusViewDependencies,
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
@@ -142,11 +142,11 @@ function quorumOfView(
     needed,
     reachable,
     mayFail,
-    words: failureWords(count, reachable, needed, mayFail, loneVoter(peer, config)),
+    words: describeFaultTolerance(count, reachable, needed, mayFail, soleVoterName(peer, config)),
   };
 }
 
-/** A machine that is alone has one copy of everything, and is shown as alone instead. */
+/** The committed slots that exist only on the sole voter. Null in a one-machine swarm, which is shown as alone instead. */
 function singleCopiesOf(
   peer: ConsensusViewDependencies,
   config: VoterConfig | null,
@@ -161,15 +161,21 @@ function singleCopiesOf(
   return second >= committed ? null : { firstSlot: second + 1, count: committed - second };
 }
 
-/** The name of the only voter, where there is one. */
-function loneVoter(peer: ConsensusViewDependencies, config: VoterConfig): string {
+/** The name of the only voter; empty if there are several. */
+function soleVoterName(peer: ConsensusViewDependencies, config: VoterConfig): string {
   const [only] = config.voters;
   if (only === undefined || config.voters.length !== 1) return '';
   const { name } = nodeRef(peer.membership, only.node);
   return pinAndRank(peer, only.node).pin === 'home-base' ? `the home base, ${name}` : name;
 }
 
-function failureWords(count: number, reachable: number, needed: number, mayFail: number, lone: string): string {
+function describeFaultTolerance(
+  count: number,
+  reachable: number,
+  needed: number,
+  mayFail: number,
+  lone: string,
+): string {
   if (reachable < needed)
     return `${reachable} of ${count} voters can be reached and ${needed} are needed: nothing new can be decided.`;
   if (count === 1) return `Everything rests on ${lone}: while it is off, nothing new can be decided.`;
@@ -183,8 +189,8 @@ function failureWords(count: number, reachable: number, needed: number, mayFail:
     : `${off} of ${count} voters ${off === 1 ? 'is' : 'are'} off; ${may} more may be.`;
 }
 
-/** One sentence per missing voter, and what waits here meanwhile. */
-function waitsOf(
+/** Sentences that name the missing voters and count the tasks and lock requests blocked meanwhile. */
+function describeBlockedWork(
   peer: ConsensusViewDependencies,
   config: VoterConfig | null,
   connected: ReadonlySet<string>,

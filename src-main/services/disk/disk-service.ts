@@ -1,13 +1,13 @@
-import type { SkeinServices } from '../../api/services.ts';
-import type { Changes } from '../common/live-view.ts';
-import type { KeptSpace } from './kept-space.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import type { BlobQuota } from './blob-quota.ts';
 
-/** What work has left on this machine's disk, for its owner. */
-export const createDiskService = (kept: KeptSpace, changes: Changes): SkeinServices['disk'] => ({
-  kept: () => kept.detail(),
+/** The `disk` API: lets the owner inspect and free the space that jobs have used on this machine. */
+export const createDiskService = (quota: BlobQuota, changes: ChangeNotifier): SkeinServices['disk'] => ({
+  kept: () => quota.detail(),
   free: async () => {
-    const freedBytes = await kept.freeAll();
+    const freedBytes = await quota.freeAll();
     changes.changed();
-    return { ...(await kept.detail()), freedBytes };
+    return { ...(await quota.detail()), freedBytes };
   },
 });

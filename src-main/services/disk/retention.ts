@@ -1,22 +1,31 @@
 import { stat } from 'node:fs/promises';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { ContentStore, KeptContents } from '../../ports/content-store.ts';
+import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
-import { folderName } from '../files/attempt-folder.ts';
-import { ownerIn, pruneFolders, pruneTexts } from '../files/ended-folders.ts';
-import { smallBytesMax, smallUnusedMsMax, unusedMsMax } from '../common/keeping-times.ts';
-import { keptContents, reasonsToKeep, wantedContents, type Reasons } from './kept-contents.ts';
-import type { Replica } from '../log/replica.ts';
-import { pruneSuspects } from './suspect-home.ts';
-import { PromisedCopies } from '../files/promised-copies.ts';
-import { SubmissionRecords } from '../files/submission-records.ts';
+import { attemptFolderName } from '../files/task-folders/attempt-folder.ts';
+import {
+  attemptFolderOwner,
+  pruneAttemptFolders,
+  pruneAttemptFoldersToSize,
+} from '../files/task-folders/attempt-folder-retention.ts';
+import { smallBytesMax, smallUnusedMsMax, unusedMsMax } from '../common/retention-periods.ts';
+import {
+  classifyRetainedBlobs,
+  findRetentionReasons,
+  retainAllWantedBlobs,
+  type RetentionReasons,
+} from './retained-blobs.ts';
+import type { Replica } from '../replica/replica.ts';
+import { pruneQuarantinedJournals } from './journal-quarantine.ts';
+import { PromisedCopies } from '../files/transfer/promised-copies.ts';
+import { SubmissionRecords } from '../files/results/submission-records.ts';
 import type { SwarmHome } from '../common/home-paths.ts';
 
-const firstLookMs = 60_000;
-const lookMs = 3_600_000;
-/** Output text of ended attempts. One alone may have written 128 MiB. */
-const textBytesMax = 2 * 1_024 ** 3;
+const firstSweepMs = 60_000;
+const sweepMs = 3_600_000;
+/** Limit on the retained stdout and stderr of all ended attempts. A single attempt may have written 128 MiB. */
+const outputTextBytesMax = 2 * 1_024 ** 3;
 
 const isOutOfUse = ({ bytes, unusedMs }: { readonly bytes: number; readonly unusedMs: number }): boolean =>
   unusedMs >= (bytes <= smallBytesMax ? smallUnusedMsMax : unusedMsMax);
@@ -27,21 +36,21 @@ export interface RetentionOptions {
   readonly store: ContentStore;
   /** Null while this machine has not read its log, or is in no swarm. */
   readonly replica: () => Replica | null;
-  /** Whether it also knows of all jobs that it gives out itself. */
+  /** Whether the replica also includes all jobs that this machine schedules itself. */
   readonly knowsOwnJobs: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Removes what the work of others and of this machine has left and nobody uses, and gives more of it up where the disk is full. */
+/** Periodically deletes unused data left by jobs, whoever submitted them, and deletes more when the disk is full. */
 export class Retention {
   readonly #options: RetentionOptions;
   readonly #records: SubmissionRecords;
   readonly #copies: PromisedCopies;
-  /** Submissions that the log did not have an hour ago. */
+  /** Submissions that were missing from the log at the previous hourly sweep. */
   #unknown: ReadonlySet<ContentHash> = new Set();
-  /** The date of the folder of all attempts when their texts were last weighed, with none running. */
-  #weighedAsOfMs: number | undefined;
+  /** The mtime of the attempts folder when the output texts were last measured with no attempt running. */
+  #measuredMtimeMs: number | undefined;
   #cancel: (() => void) | null = null;
 
   constructor(options: RetentionOptions) {
@@ -51,7 +60,7 @@ export class Retention {
   }
 
   start(): void {
-    this.#later(firstLookMs);
+    this.#scheduleSweep(firstSweepMs);
   }
 
   stop(): void {
@@ -59,50 +68,61 @@ export class Retention {
   }
 
   /**
-   * For this machine itself, which cannot work without: removes what is of least use until `bytes` of the disk are free
-   * again. Contents that another machine has go first, then those of finished jobs, the output texts of old attempts,
-   * and journals put aside but the latest. Answers the bytes freed.
+   * Frees `bytes` of disk space that this machine needs to keep working, least useful data first: blobs that another
+   * machine has, blobs of finished jobs, output text of old attempts, and all but the latest quarantined journal.
+   * Returns the bytes freed.
    */
-  async makeRoom(bytes: number): Promise<number> {
+  async freeSpace(bytes: number): Promise<number> {
     const { store, home, logger } = this.#options;
-    let freed = await store.prune(bytes, () => this.#kept());
-    if (freed < bytes) freed += await pruneFolders(home.attempts, (name) => this.#isLive(name), bytes - freed);
-    if (freed < bytes) freed += await pruneSuspects(home, 1);
+    let freed = await store.prune(bytes, () => this.#retainedBlobs());
+    if (freed < bytes) freed += await pruneAttemptFolders(home.attempts, (name) => this.#isLive(name), bytes - freed);
+    if (freed < bytes) freed += await pruneQuarantinedJournals(home, 1);
     if (freed > 0) logger.info('room was made on the disk', { bytes: freed, wanted: bytes });
     return freed;
   }
 
-  /** For new contents: only old ones make room, and none where all of them would not be enough. Answers the bytes freed. */
-  async dropContents(bytes: number): Promise<number> {
+  /**
+   * Makes space for new blobs by evicting old blobs only, and none if even all of them would not be enough. Returns the
+   * bytes freed.
+   */
+  async evictBlobs(bytes: number): Promise<number> {
     const { store } = this.#options;
-    return bytes > store.bytes ? 0 : store.prune(bytes, () => this.#kept());
+    return bytes > store.bytes ? 0 : store.prune(bytes, () => this.#retainedBlobs());
   }
 
-  async #tidy(): Promise<void> {
+  async #sweep(): Promise<void> {
     const { store } = this.#options;
     await this.#pruneTexts();
     await this.#forgetSubmissions();
-    await store.prune(Number.MAX_SAFE_INTEGER, async () => wantedContents(await this.reasons()), isOutOfUse);
+    await store.prune(Number.MAX_SAFE_INTEGER, async () => retainAllWantedBlobs(await this.reasons()), isOutOfUse);
   }
 
-  /** To weigh thousands of folders takes seconds: not again while they are the same, and nothing was written into them. */
+  /**
+   * Measuring thousands of attempt folders takes seconds, so it is skipped while no folder was added, removed or
+   * written to.
+   */
   async #pruneTexts(): Promise<void> {
     const { self, home, replica } = this.#options;
     const tasks = replica()?.state().tasks;
-    // Without the log nobody knows whose they are.
+    // Without the log, the attempts' owners are unknown.
     if (tasks === undefined) return;
     const changedMs = (await stat(home.attempts).catch(() => null))?.mtimeMs;
-    if (changedMs === this.#weighedAsOfMs) return;
-    const isAtRest = tasks.openOn(self).length === 0;
+    if (changedMs === this.#measuredMtimeMs) return;
+    const isIdle = tasks.openOn(self).length === 0;
     const isLive = (name: string): boolean => this.#isLive(name);
-    await pruneTexts(home.attempts, isLive, (name) => ownerIn(tasks, name), textBytesMax);
-    this.#weighedAsOfMs = isAtRest ? changedMs : undefined;
+    await pruneAttemptFoldersToSize(
+      home.attempts,
+      isLive,
+      (name) => attemptFolderOwner(tasks, name),
+      outputTextBytesMax,
+    );
+    this.#measuredMtimeMs = isIdle ? changedMs : undefined;
   }
 
-  /** Those of jobs that are no longer in the log, or had not come to it at the last look either. */
+  /** Deletes the submission records whose jobs are missing from the log now and were missing at the previous sweep too. */
   async #forgetSubmissions(): Promise<void> {
     const replica = this.#options.replica();
-    // What this machine knows of the log may be older than a record.
+    // The local log may be older than a submission record, so catch up first.
     if (replica === null || !this.#options.knowsOwnJobs() || !(await replica.readIndex()).ok) return;
     const known = new Set(
       replica
@@ -115,29 +135,29 @@ export class Retention {
     this.#unknown = new Set(unknown);
   }
 
-  async #kept(): Promise<KeptContents> {
-    return keptContents(await this.reasons());
+  async #retainedBlobs(): Promise<RetainedBlobs> {
+    return classifyRetainedBlobs(await this.reasons());
   }
 
-  /** What must stay, and why. */
-  reasons(): Promise<Reasons> {
+  /** Returns the blobs that must be retained, by reason. */
+  reasons(): Promise<RetentionReasons> {
     const { self, store, replica, clock } = this.#options;
     const tasks = () => replica()?.state().tasks ?? null;
-    return reasonsToKeep({ self, store, records: this.#records, copies: this.#copies, tasks, clock });
+    return findRetentionReasons({ self, store, records: this.#records, copies: this.#copies, tasks, clock });
   }
 
-  /** Whether the folder is that of an attempt that runs here. */
+  /** Whether the named folder belongs to an attempt that is running on this machine. */
   #isLive(name: string): boolean {
     const { self, replica } = this.#options;
     const live = replica()?.state().tasks.openOn(self) ?? [];
-    return live.some(({ key }) => folderName(key) === name);
+    return live.some(({ key }) => attemptFolderName(key) === name);
   }
 
-  #later(afterMs: number): void {
+  #scheduleSweep(afterMs: number): void {
     this.#cancel = this.#options.clock.setTimer(afterMs, () => {
-      this.#tidy()
+      this.#sweep()
         .catch((error: unknown) => this.#options.logger.warn('tidying up failed', { reason: String(error) }))
-        .finally(() => this.#later(lookMs));
+        .finally(() => this.#scheduleSweep(sweepMs));
     });
   }
 }

@@ -1,42 +1,42 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { nodeRef } from '../common/names.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
-import { findingsOf, type Facts } from './findings.ts';
-import type { ReachQuestions } from './reach-questions.ts';
+import { deriveFindings, type DoctorObservations } from './findings.ts';
+import type { ReachabilityProbe } from './reachability-probe.ts';
 
 export interface DoctorDependencies {
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
-  readonly reach: ReachQuestions;
+  readonly reach: ReachabilityProbe;
 }
 
 export interface DoctorOptions<Peer> {
   readonly holder: PeerHolder<Peer>;
   readonly probe: NetworkProbe;
-  readonly nearby: () => Facts['nearby'];
-  /** What waits for machines with an earlier version, in words; empty as a rule. */
+  readonly nearby: () => DoctorObservations['nearby'];
+  /** A sentence on which features are held back by machines on an older version; usually empty. */
   readonly versions: (peer: Peer) => string;
-  /** What is found beyond the network. */
-  readonly others: (peer: Peer) => readonly Finding[];
+  /** Findings that do not concern the network. */
+  readonly otherFindings: (peer: Peer) => readonly Finding[];
 }
 
-/** Finds out why machines do not see or reach each other. */
+/** Diagnoses why machines cannot discover or reach each other. */
 export function createDoctor<Peer extends DoctorDependencies>({
   holder,
   probe,
   nearby,
   versions,
-  others,
+  otherFindings,
 }: DoctorOptions<Peer>): Pick<SkeinServices['swarm'], 'diagnose'> {
   return {
     diagnose: async () => {
       const peer = holder.current;
       const [multicast, reached] = await Promise.all([probe.multicast(), peer?.reach.ask() ?? []]);
-      const facts: Facts = {
+      const observations: DoctorObservations = {
         links: probe.links(),
         multicast,
         port: portOf(peer),
@@ -49,7 +49,7 @@ export function createDoctor<Peer extends DoctorDependencies>({
         nearby: nearby(),
         removal: holder.removal,
       };
-      return { findings: [...findingsOf(facts), ...(peer === null ? [] : others(peer))] };
+      return { findings: [...deriveFindings(observations), ...(peer === null ? [] : otherFindings(peer))] };
     },
   };
 }

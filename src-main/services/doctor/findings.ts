@@ -1,55 +1,58 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { isVirtualInterface } from '../../../shared/domain/address.ts';
-import type { MulticastNews, NetworkLink, NetworkProbe } from '../../ports/network-probe.ts';
+import type { MulticastProbeResult, NetworkLink, NetworkProbe } from '../../ports/network-probe.ts';
 import { firewallRules, tcpPorts } from './firewall-rules.ts';
 
-/** What was found out about a machine and its network. */
-export interface Facts {
+/** What the doctor observed about a machine and its network. */
+export interface DoctorObservations {
   readonly removal?: Failure | null | undefined;
   readonly links: readonly NetworkLink[];
-  /** Null where this machine does not look for others. */
-  readonly multicast: MulticastNews | null;
-  /** Where it listens for members; null while it is in no swarm. */
+  /** Null if mDNS discovery is turned off. */
+  readonly multicast: MulticastProbeResult | null;
+  /** The TCP port for member connections; null while the machine is in no swarm. */
   readonly port: number | null;
   readonly system: NetworkProbe['system'];
-  /** Members that are connected through another one. */
+  /** Members whose traffic is relayed through another member. */
   readonly relayed: readonly { readonly name: string; readonly via: string }[];
-  /** How other members find it. */
+  /** The results of other members' attempts to connect to this machine. */
   readonly reached: readonly { readonly name: string; readonly arrives: boolean | null; readonly aheadMs: number }[];
-  /** Null while it is in none. */
+  /** Null while the machine is in no swarm. */
   readonly swarm: {
     readonly name: string;
     /** Names of members that are not connected. */
     readonly away: readonly string[];
     readonly members: number;
-    /** What waits for machines with an earlier version; empty as a rule. */
+    /** A sentence on which features are held back by machines on an older version; usually empty. */
     readonly versions: string;
   } | null;
-  /** Machines that could join, or let this one in. */
+  /** Nearby machines that could join this machine's swarm, or admit this machine to theirs. */
   readonly nearby: readonly { readonly name: string; readonly swarm: string | null }[];
 }
 
-/** Dates of files and lists are wrong by as much; nothing else is. */
-const aheadMsMax = 60_000;
+/** Clock skew only affects the dates shown for files and in lists. */
+const clockSkewMsMax = 60_000;
 
-/** What systems call the ways of a VPN. */
+/** Typical names of VPN network interfaces. */
 const vpnNames =
   /^(tun|tap|wg|ppp|ipsec|utun|tailscale|zt|nordlynx|proton|mullvad|cscotun|gpd)\d*|vpn|wireguard|tailscale|zerotier/i;
 
 const urgency: Readonly<Record<Finding['state'], number>> = { bad: 0, notice: 1, good: 2 };
 
-/** In words for people: what is in the way, what may be, what is well; each with the next step. */
-export const findingsOf = (facts: Facts): readonly Finding[] =>
-  allOf(facts).toSorted((left, right) => urgency[left.state] - urgency[right.state]);
+/**
+ * Turns observations into findings for the user, each with its next step: problems first, then notices, then what
+ * works.
+ */
+export const deriveFindings = (observations: DoctorObservations): readonly Finding[] =>
+  runChecks(observations).toSorted((left, right) => urgency[left.state] - urgency[right.state]);
 
-const allOf = (facts: Facts): readonly Finding[] => [
-  ...ofLinks(facts),
-  ...(facts.links.length === 0 ? [] : ofMulticast(facts)),
-  ...ofRelays(facts),
-  ...facts.reached.flatMap(ofClock),
-  ...ofSwarm(facts),
-  ...ofReach(facts),
+const runChecks = (observations: DoctorObservations): readonly Finding[] => [
+  ...checkInterfaces(observations),
+  ...(observations.links.length === 0 ? [] : checkMulticast(observations)),
+  ...checkRelays(observations),
+  ...observations.reached.flatMap(checkClockSkew),
+  ...checkSwarm(observations),
+  ...checkReachability(observations),
 ];
 
 const finding = (about: Finding['about'], state: Finding['state'], text: string, next = ''): Finding => ({
@@ -59,7 +62,7 @@ const finding = (about: Finding['about'], state: Finding['state'], text: string,
   next,
 });
 
-function ofLinks({ links, port }: Facts): readonly Finding[] {
+function checkInterfaces({ links, port }: DoctorObservations): readonly Finding[] {
   const vpns = links.filter(({ name }) => vpnNames.test(name));
   const plain = links.filter((link) => !vpns.includes(link) && !isVirtualInterface(link.name));
   if (plain.length + vpns.length === 0)
@@ -81,7 +84,7 @@ function ofLinks({ links, port }: Facts): readonly Finding[] {
   ];
 }
 
-function ofMulticast({ multicast }: Facts): readonly Finding[] {
+function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
   if (multicast === null)
     return [
       finding(
@@ -129,7 +132,7 @@ function ofMulticast({ multicast }: Facts): readonly Finding[] {
 }
 
 /** A machine cannot see its own firewall; it relies on what other members report. */
-function ofReach({ reached, links, port, system }: Facts): readonly Finding[] {
+function checkReachability({ reached, links, port, system }: DoctorObservations): readonly Finding[] {
   const namesOf = (arrives: boolean): string[] =>
     reached.filter((one) => one.arrives === arrives).map(({ name }) => name);
   const [arriving, blocked] = [namesOf(true), namesOf(false)];
@@ -151,7 +154,7 @@ function ofReach({ reached, links, port, system }: Facts): readonly Finding[] {
   return [withRules('notice', 'No other member has confirmed that this machine accepts connections.', open)];
 }
 
-const ofRelays = ({ relayed }: Facts): readonly Finding[] =>
+const checkRelays = ({ relayed }: DoctorObservations): readonly Finding[] =>
   [...Map.groupBy(relayed, ({ via }) => via)].map(([via, peers]) =>
     finding(
       'reach',
@@ -161,9 +164,9 @@ const ofRelays = ({ relayed }: Facts): readonly Finding[] =>
     ),
   );
 
-function ofClock({ name, aheadMs }: Facts['reached'][number]): readonly Finding[] {
+function checkClockSkew({ name, aheadMs }: DoctorObservations['reached'][number]): readonly Finding[] {
   const minutes = Math.round(Math.abs(aheadMs) / 60_000);
-  if (Math.abs(aheadMs) < aheadMsMax) return [];
+  if (Math.abs(aheadMs) < clockSkewMsMax) return [];
   return [
     finding(
       'clock',
@@ -174,7 +177,7 @@ function ofClock({ name, aheadMs }: Facts['reached'][number]): readonly Finding[
   ];
 }
 
-function ofSwarm({ removal, swarm, nearby }: Facts): readonly Finding[] {
+function checkSwarm({ removal, swarm, nearby }: DoctorObservations): readonly Finding[] {
   const seen = nearby.map((machine) => `${machine.name} (${machine.swarm ?? 'no swarm yet'})`).join(', ');
   const near = seen === '' ? [] : [finding('swarm', 'good', `Skein is seen nearby on ${seen}.`)];
   if (removal) return [...near, finding('swarm', 'bad', removal.message, removal.hint)];

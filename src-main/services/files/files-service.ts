@@ -5,22 +5,22 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
 import { FailureError, fail, type FailureCode } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { succeeds } from '../common/succeeds.ts';
-import type { JobUploads } from './job-uploads.ts';
-import type { RecentFolders } from './recent-folders.ts';
+import type { JobUploads } from './inputs/job-uploads.ts';
+import type { RecentFolders } from './inputs/recent-folders.ts';
 
 const entriesMax = 500;
 
-/** Shows this machine's folders to whoever fills in a form here, and keeps what a browser hands over for it. */
+/** The `files` API: lists this machine's folders for the job form, and stores files that a browser uploads for it. */
 export function createFilesService(
   recent: RecentFolders,
   holder: PeerHolder<{ readonly jobUploads: JobUploads }>,
 ): SkeinServices['files'] {
   return {
     places: async () => ({ home: homedir(), recent: [...recent.list()] }),
-    look: async ({ path }) => lookInto(path),
+    look: async ({ path }) => listFolder(path),
     keepUpload: async ({ upload }) => requirePeer(holder).jobUploads.keep(upload),
     forgetUpload: async ({ upload }) => {
       await requirePeer(holder).jobUploads.forget(upload);
@@ -29,13 +29,13 @@ export function createFilesService(
   };
 }
 
-async function lookInto(typed: string): Promise<Folder> {
-  const path = absolutePath(typed);
+async function listFolder(input: string): Promise<Folder> {
+  const path = absolutePath(input);
   try {
     if (!(await stat(path)).isDirectory())
       throw refusal('bad-input', `${path} is a file, not a folder.`, 'Name the folder it lies in.');
     const found = await readdir(path, { withFileTypes: true });
-    // Hidden ones are seldom what a person looks for, and a home folder is full of them.
+    // Hidden entries are rarely wanted, and home folders are full of them.
     const shown = found
       .filter((entry) => !entry.name.startsWith('.'))
       .map((entry) => ({ name: entry.name, folder: entry.isDirectory() }))
@@ -43,7 +43,7 @@ async function lookInto(typed: string): Promise<Folder> {
     const entries = await Promise.all(
       shown.slice(0, entriesMax).map(async (entry) => ({
         ...entry,
-        // A file may go between the listing and this look.
+        // A file may disappear between the listing and this stat.
         bytes: entry.folder ? 0 : ((await stat(join(path, entry.name)).catch(() => null))?.size ?? 0),
       })),
     );
@@ -56,10 +56,10 @@ async function lookInto(typed: string): Promise<Folder> {
   }
 }
 
-function absolutePath(typed: string): string {
-  const path = typed === '~' || typed.startsWith('~/') ? join(homedir(), typed.slice(1)) : typed;
+function absolutePath(input: string): string {
+  const path = input === '~' || input.startsWith('~/') ? join(homedir(), input.slice(1)) : input;
   if (!isAbsolute(path) || path.includes('\0'))
-    throw refusal('bad-input', `“${typed}” is not a whole path.`, `Begin at the top, as in ${homedir()}.`);
+    throw refusal('bad-input', `“${input}” is not a whole path.`, `Begin at the top, as in ${homedir()}.`);
   return resolve(path);
 }
 

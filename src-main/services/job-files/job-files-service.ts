@@ -1,14 +1,14 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import { kvKey, type NodeId } from '../../../shared/domain/ids.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { kvValueBytesMax } from '../../core/machine/limits.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { nodeRef } from '../common/names.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
-import type { Replica } from '../log/replica.ts';
-import { aboutJobs, readJobs } from './read-job.ts';
-import { keyOfSaved, savedJobs } from './saved-jobs.ts';
-import { jobText } from './write-job.ts';
+import type { Replica } from '../replica/replica.ts';
+import { describeJobFile, parseJobFile } from './read-job.ts';
+import { savedJobKey, listSavedJobs } from './saved-jobs.ts';
+import { formatJobFile } from './write-job.ts';
 
 export interface JobFilesDependencies {
   readonly self: NodeId;
@@ -16,21 +16,21 @@ export interface JobFilesDependencies {
   readonly replica: Replica;
 }
 
-/** Jobs as texts, and those that the swarm keeps. */
+/** The API for parsing and writing job files and for managing saved jobs. */
 export function createJobFilesService(
   holder: PeerHolder<JobFilesDependencies>,
   values: Pick<SkeinServices['kv'], 'compareAndSet' | 'delete'>,
 ): SkeinServices['jobFiles'] {
   return {
-    read: readJobs,
-    write: async ({ submission, later }) => ({ text: jobText(submission, later) }),
-    saved: async () => ({ jobs: [...(await savedJobs(requirePeer(holder)))] }),
+    read: parseJobFile,
+    write: async ({ submission, later }) => ({ text: formatJobFile(submission, later) }),
+    saved: async () => ({ jobs: [...(await listSavedJobs(requirePeer(holder)))] }),
     save: async ({ name, text, replace }, call) => {
       const { replica, membership, self } = requirePeer(holder);
-      aboutJobs(text);
+      describeJobFile(text);
       if (Buffer.byteLength(text) > kvValueBytesMax)
         refuse('limit-reached', `A saved job may have ${kvValueBytesMax / 1_024} KiB.`, 'Keep long lists in files.');
-      const key = keyOfSaved(name);
+      const key = savedJobKey(name);
       const known = replica.state().kv.get(kvKey(key));
       if (known !== null && known.by !== self && known.value !== text && !replace)
         refuse(
@@ -42,7 +42,7 @@ export function createJobFilesService(
       return {};
     },
     forget: async ({ name }, call) => {
-      const { deleted } = await values.delete({ key: keyOfSaved(name) }, call);
+      const { deleted } = await values.delete({ key: savedJobKey(name) }, call);
       if (!deleted) refuse('not-found', `Nobody has saved a job as ${name}.`, 'See: skein saved');
       return {};
     },

@@ -1,99 +1,104 @@
 import { resolve } from 'node:path';
 import type { Submission } from '../../../shared/contract/tasks.ts';
-import { eachOf, type EachTyped, type TypedList } from '../../../shared/contract/typed-each.ts';
-import { laterOf, type Later, type LaterTyped } from '../../../shared/domain/plan.ts';
-import { fieldValue } from '../../../shared/domain/typed-fields.ts';
-import { readListFile } from '../../list-file.ts';
-import { at, readEntry, type Place, type TextEntry } from './job-text.ts';
-import { eachKeys, fieldKeys, kindOf, laterKeys } from './keys.ts';
-import { textsOf, typedValue, wordsOf } from './typed-values.ts';
+import { parseEachOptions, type EachOptions, type ListSource } from '../../../shared/contract/each-options.ts';
+import { parseScheduleOptions, type JobSchedule, type ScheduleOptions } from '../../../shared/domain/plan.ts';
+import { parseFieldValue } from '../../../shared/domain/job-field-values.ts';
+import { readListFile } from '../../os/read-list-file.ts';
+import { withErrorLocation, readEntry, type LineLocator, type JobFileEntry } from './yaml-entries.ts';
+import { eachKeys, fieldKeys, kindOfKey, scheduleKeys } from './job-file-keys.ts';
+import { entryAsStrings, entryAsFlagValue, entryAsArgv } from './entry-values.ts';
 
-/** What a text says of one job. */
-export interface SaidFields {
+/** The fields that a job file sets for one job. */
+export interface ParsedJobFields {
   readonly submission: Partial<Submission>;
-  readonly later: Later | null;
+  readonly later: JobSchedule | null;
 }
 
 /**
- * Reads the keys of one job, with paths against `folder`. Lists in files of their own are only named for a job that follows others,
- * which may make them. Throws `bad-input`, naming the line and the key.
+ * Parses one job's keys, resolving paths against `folder`. For a job with dependencies, list files are only referenced,
+ * not read, because earlier jobs may create them. Throws `bad-input`, naming the line and the key.
  */
 export async function readFields(
-  entries: readonly TextEntry[],
+  entries: readonly JobFileEntry[],
   folder: string,
-  { place, isStep }: { readonly place: Place; readonly isStep: boolean },
-): Promise<SaidFields> {
-  /** As the command line would hand them over: by the names of the flags. */
-  const typed = new Map<string, unknown>();
-  const said: Record<string, unknown> = {};
-  /** Of keys that are checked together, the one that the message names. */
-  const placeOf = (keys: ReadonlyMap<string, unknown>) => (message: string) => {
+  { place, isStep }: { readonly place: LineLocator; readonly isStep: boolean },
+): Promise<ParsedJobFields> {
+  /** The values in the form that the command line would provide, keyed by flag name. */
+  const rawValues = new Map<string, unknown>();
+  const fields: Record<string, unknown> = {};
+  /** For keys that are validated together, locates the one that an error message names. */
+  const locatorFor = (keys: ReadonlyMap<string, unknown>) => (message: string) => {
     const given = entries.filter(({ key }) => keys.has(key));
     const words: readonly string[] = message.replace(/“.*”/, '').match(/\w[\w-]*/g) ?? [];
     return place((given.find(({ key }) => words.includes(key)) ?? given[0])?.line ?? 1);
   };
   for (const whole of entries)
     readEntry(whole, place, (entry) => {
-      if (entry.key === 'command') said['argv'] = wordsOf(entry);
-      else typed.set(entry.key, typedValue(kindOf(entry.key), entry));
+      if (entry.key === 'command') fields['argv'] = entryAsArgv(entry);
+      else rawValues.set(entry.key, entryAsFlagValue(kindOfKey(entry.key), entry));
       const field = fieldKeys.get(entry.key);
-      if (field !== undefined) said[field.name] = fieldValue(field.kind, typed.get(entry.key), typingOf(entry, folder));
+      if (field !== undefined)
+        fields[field.name] = parseFieldValue(field.kind, rawValues.get(entry.key), parseContextFor(entry, folder));
     });
-  const isFollowing = isStep || typed.has('after') || typed.has('gather');
+  const hasDependencies = isStep || rawValues.has('after') || rawValues.has('gather');
   const isInline = entries.some(({ key, value }) => key === 'each-line' && Array.isArray(value));
-  const list = isFollowing && !isInline ? listIn(typed, folder) : undefined;
-  const each = list ? undefined : await at(placeOf(eachKeys), () => readEach(entries, typed, folder));
-  const later = await at(placeOf(laterKeys), () => laterOf(underFlags<LaterTyped>(typed, laterKeys), ''));
-  return { submission: { ...said, ...(list && { list }), ...(each && { each }) }, later };
+  const list = hasDependencies && !isInline ? deferredListIn(rawValues, folder) : undefined;
+  const each = list
+    ? undefined
+    : await withErrorLocation(locatorFor(eachKeys), () => readEach(entries, rawValues, folder));
+  const later = await withErrorLocation(locatorFor(scheduleKeys), () =>
+    parseScheduleOptions(asCommanderFlags<ScheduleOptions>(rawValues, scheduleKeys), ''),
+  );
+  return { submission: { ...fields, ...(list && { list }), ...(each && { each }) }, later };
 }
 
-const typingOf = ({ key }: TextEntry, folder: string): Parameters<typeof fieldValue>[2] => ({
+const parseContextFor = ({ key }: JobFileEntry, folder: string): Parameters<typeof parseFieldValue>[2] => ({
   name: key,
   folder: (path) => resolve(folder, path),
-  // It may be read elsewhere, and later.
+  // Do not resolve environment variables: the file may be read later or on another machine.
   variable: () => undefined,
 });
 
-function listIn(typed: ReadonlyMap<string, unknown>, folder: string): Submission['list'] {
-  const [lines, rows, encoding] = ['each-line', 'each-row', 'encoding'].map((key) => typed.get(key));
+function deferredListIn(rawValues: ReadonlyMap<string, unknown>, folder: string): Submission['list'] {
+  const [lines, rows, encoding] = ['each-line', 'each-row', 'encoding'].map((key) => rawValues.get(key));
   const path = lines ?? rows;
-  const others = [...typed.keys()].filter((key) => eachKeys.has(key) && key !== 'encoding' && key !== 'no-header');
+  const others = [...rawValues.keys()].filter((key) => eachKeys.has(key) && key !== 'encoding' && key !== 'no-header');
   if (typeof path !== 'string' || path.includes('\n') || others.length > 1) return undefined;
   const type = lines === undefined ? 'rows' : 'lines';
   return {
     type,
     path: resolve(folder, path),
     ...(typeof encoding === 'string' ? { encoding } : {}),
-    ...headerOf(typed),
+    ...headerOf(rawValues),
   };
 }
 
-const headerOf = (typed: ReadonlyMap<string, unknown>): { readonly header?: boolean } =>
-  typed.get('no-header') === true ? { header: false } : {};
+const headerOf = (rawValues: ReadonlyMap<string, unknown>): { readonly header?: boolean } =>
+  rawValues.get('no-header') === true ? { header: false } : {};
 
 async function readEach(
-  entries: readonly TextEntry[],
-  typed: ReadonlyMap<string, unknown>,
+  entries: readonly JobFileEntry[],
+  rawValues: ReadonlyMap<string, unknown>,
   folder: string,
 ): Promise<Submission['each']> {
   const [only, more] = entries.filter(({ key }) => eachKeys.has(key));
   if (only?.key === 'each-line' && Array.isArray(only.value) && more === undefined)
-    return { type: 'lines', lines: textsOf(only) };
-  return eachOf(
-    { ...underFlags<EachTyped>(typed, eachKeys), ...headerOf(typed) },
+    return { type: 'lines', lines: entryAsStrings(only) };
+  return parseEachOptions(
+    { ...asCommanderFlags<EachOptions>(rawValues, eachKeys), ...headerOf(rawValues) },
     {
       dashes: '',
-      // A table of several lines stands in the text itself.
-      readList: async (list: TypedList) =>
+      // A multi-line value is the table itself rather than a file name.
+      readList: async (list: ListSource) =>
         list.source.includes('\n') ? list.source : readListFile(resolve(folder, list.source), list),
     },
   );
 }
 
-/** Those of `keys` that were given, as commander names them. */
-const underFlags = <Typed>(typed: ReadonlyMap<string, unknown>, keys: ReadonlyMap<string, unknown>): Typed =>
+/** The values given for `keys`, under the camel-case names that commander uses. */
+const asCommanderFlags = <Typed>(rawValues: ReadonlyMap<string, unknown>, keys: ReadonlyMap<string, unknown>): Typed =>
   Object.fromEntries(
-    [...typed].filter(([key]) => keys.has(key)).map(([key, value]) => [camelCase(key), value]),
+    [...rawValues].filter(([key]) => keys.has(key)).map(([key, value]) => [camelCase(key), value]),
   ) as Typed;
 
 const camelCase = (key: string): string => key.replace(/-./g, (dashed) => dashed.slice(1).toUpperCase());

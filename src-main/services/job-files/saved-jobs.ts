@@ -2,26 +2,29 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
 import type { SavedJob } from '../../../shared/contract/job-files.ts';
-import { unlessFailure } from '../../../shared/domain/failure.ts';
+import { fallbackOnFailure } from '../../../shared/domain/failure.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { nodeRef } from '../common/names.ts';
-import type { Replica } from '../log/replica.ts';
-import { aboutJobs } from './read-job.ts';
+import { nodeRef } from '../common/name-resolution.ts';
+import type { Replica } from '../replica/replica.ts';
+import { describeJobFile } from './read-job.ts';
 
 const prefix = 'skein/jobs/';
 const savedMax = 1_000;
 
-/** Where the text of a saved job is among the values that all machines keep. */
-export const keyOfSaved = (name: string): string => `${prefix}${name}`;
+/** The key under which a saved job's text is stored in the replicated key-value store. */
+export const savedJobKey = (name: string): string => `${prefix}${name}`;
 
-/** Those that come with Skein lie beside the bundled program, or in the checkout that this runs from. */
+/** The bundled example jobs are next to the built executable, or in the checkout when running from source. */
 const examplesFolder = ['jobs', '../../../examples/jobs']
   .map((folder) => join(import.meta.dirname, folder))
   .find((folder) => existsSync(folder));
 
-/** What the swarm has under names, and the examples, by their names. One that somebody saved takes the place of an example. */
-export async function savedJobs({
+/**
+ * Lists the swarm's saved jobs and the bundled examples, sorted by name. A saved job replaces an example with the same
+ * name.
+ */
+export async function listSavedJobs({
   replica,
   membership,
 }: {
@@ -47,11 +50,11 @@ async function examples(): Promise<readonly SavedJob[]> {
   );
 }
 
-/** Any member may write anything under such a key: what is no job is there without a description. */
+/** Any member can write arbitrary text under these keys, so an invalid job is listed without a description. */
 function describe(name: string, text: string): Pick<SavedJob, 'name' | 'text' | 'about' | 'fields' | 'endings'> {
   try {
-    return { name, text, ...aboutJobs(text) };
+    return { name, text, ...describeJobFile(text) };
   } catch (error) {
-    return unlessFailure({ name, text, about: '', fields: [], endings: [] })(error);
+    return fallbackOnFailure({ name, text, about: '', fields: [], endings: [] })(error);
   }
 }

@@ -1,26 +1,26 @@
 import { stringify } from 'yaml';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import type { Later } from '../../../shared/domain/plan.ts';
+import type { JobSchedule } from '../../../shared/domain/plan.ts';
 import { jobFields, type JobField } from '../../../shared/domain/job-fields.ts';
-import { shellWords } from '../../../shared/domain/shell-words.ts';
-import { arrayText, typedOf } from '../../../shared/domain/typed-fields.ts';
-import { keyOf } from './keys.ts';
+import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import { formatArrayOption, formatFieldValue } from '../../../shared/domain/job-field-values.ts';
+import { jobFileKeyOf } from './job-file-keys.ts';
 
-/** The text of a job, without what holds anyway. */
-export function jobText(submission: CheckedSubmission, later: Later | undefined): string {
+/** Formats a job as YAML, omitting defaults. */
+export function formatJobFile(submission: CheckedSubmission, later: JobSchedule | undefined): string {
   const { argv, each } = submission;
-  const said = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
+  const fields = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
     const value = valueOf(field, Reflect.get(submission, name));
-    return value === undefined ? [] : [[keyOf(field), value] as const];
+    return value === undefined ? [] : [[jobFileKeyOf(field), value] as const];
   });
-  const { name, ...others } = Object.fromEntries(said);
+  const { name, ...others } = Object.fromEntries(fields);
   const document = {
     ...(name === undefined ? {} : { name }),
-    // Several lines read better in a block of their own.
-    command: argv.some((word) => word.includes('\n')) ? argv : shellWords(argv),
+    // A multi-line argument is more readable as its own YAML block.
+    command: argv.some((word) => word.includes('\n')) ? argv : quoteShellCommand(argv),
     ...eachEntries(each),
     ...others,
-    ...(later === undefined ? {} : laterEntries(later)),
+    ...(later === undefined ? {} : scheduleEntries(later)),
   };
   return stringify(document, { lineWidth: 0, singleQuote: true });
 }
@@ -29,10 +29,10 @@ function valueOf({ kind }: JobField, value: unknown): unknown {
   if (value === undefined || value === false || value === '') return undefined;
   if (kind.type === 'switch') return true;
   if (kind.type === 'variables') return Object.keys(value as object).length === 0 ? undefined : value;
-  const typed = typedOf(kind, value);
-  if (typed.length === 0) return undefined;
-  if (kind.type === 'count') return Number(typed[0]);
-  return typed.length === 1 ? typed[0] : typed;
+  const texts = formatFieldValue(kind, value);
+  if (texts.length === 0) return undefined;
+  if (kind.type === 'count') return Number(texts[0]);
+  return texts.length === 1 ? texts[0] : texts;
 }
 
 function eachEntries(each: CheckedSubmission['each']): Readonly<Record<string, unknown>> {
@@ -44,7 +44,7 @@ function eachEntries(each: CheckedSubmission['each']): Readonly<Record<string, u
     case 'lines':
       return { 'each-line': each.lines };
     case 'rows':
-      // A text of one line would be the name of a file.
+      // Ensure a line break, since a single line would be read as a file name.
       return {
         'each-row': each.text.includes('\n') ? each.text : `${each.text}\n`,
         ...(each.header === false ? { 'no-header': true } : {}),
@@ -55,11 +55,11 @@ function eachEntries(each: CheckedSubmission['each']): Readonly<Record<string, u
       return { 'each-machine': true };
     case 'numbers':
     case 'range':
-      return { array: arrayText(each) };
+      return { array: formatArrayOption(each) };
   }
 }
 
-const laterEntries = ({ when, missed, overlap }: Later): Readonly<Record<string, unknown>> => ({
+const scheduleEntries = ({ when, missed, overlap }: JobSchedule): Readonly<Record<string, unknown>> => ({
   [when.type]: when.text,
   ...(missed === 'run' ? {} : { missed }),
   ...(overlap ? { overlap } : {}),

@@ -1,21 +1,27 @@
 import type { JobId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import { sortedText } from '../../core/state-machine/sorted-text.ts';
+import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import { verifySignature, type Signer } from '../../swarm/signature.ts';
 
-/** What runs and for whom. The manifest stands for the inputs and variables of each task, and for this one submission. */
-export type Submission = Pick<Job, 'submitter' | 'spec' | 'taskCount' | 'manifest'>;
+/**
+ * The signed fields of a job. The manifest hash covers each task's inputs and variables, and is unique to one
+ * submission.
+ */
+export type SignedJobFields = Pick<Job, 'submitter' | 'spec' | 'taskCount' | 'manifest'>;
 
-/** The word of the submitter that a job is its own: the log has the word of whoever coordinates, and owners go by who submitted. */
-export const signJob = (signer: Signer, swarm: SwarmId, job: Submission): string =>
-  Buffer.from(signer.sign(signedBytes(swarm, { ...job, spec: asInLog(job.spec) }))).toString('hex');
+/**
+ * Signs a job as its submitter. Needed because the coordinator writes the log, while machine owners decide by who
+ * submitted a job.
+ */
+export const signJob = (signer: Signer, swarm: SwarmId, job: SignedJobFields): string =>
+  Buffer.from(signer.sign(signedBytes(swarm, { ...job, spec: normalizeSurrogates(job.spec) }))).toString('hex');
 
-const signedBytes = (swarm: SwarmId, { submitter, spec, taskCount, manifest }: Submission): Uint8Array =>
-  Buffer.from(`skein-job-1\n${sortedText({ swarm, submitter, spec, taskCount, manifest })}`);
+const signedBytes = (swarm: SwarmId, { submitter, spec, taskCount, manifest }: SignedJobFields): Uint8Array =>
+  Buffer.from(`skein-job-1\n${toCanonicalJson({ swarm, submitter, spec, taskCount, manifest })}`);
 
-/** On the way into the log half a surrogate pair, which JSON writes as `\udXXX`, becomes U+FFFD. */
-function asInLog(spec: JobSpec): JobSpec {
+/** Replaces lone surrogates (`\udXXX` in JSON) with U+FFFD, as the log's encoding does. */
+function normalizeSurrogates(spec: JobSpec): JobSpec {
   const text = JSON.stringify(spec);
   const whole = text.replace(/\\(?:u(d[89a-f]..)|.)/g, (escape, half?: string) =>
     half === undefined ? escape : '\ufffd',
@@ -23,7 +29,7 @@ function asInLog(spec: JobSpec): JobSpec {
   return whole === text ? spec : (JSON.parse(whole) as JobSpec);
 }
 
-/** Whether jobs are from whom the log says. All tasks of a job cost one check. */
+/** Verifies that jobs were signed by the submitter named in the log. The result is cached per job. */
 export class JobSignatures {
   readonly #swarm: SwarmId;
   readonly #jobs: () => readonly Job[];
@@ -34,8 +40,11 @@ export class JobSignatures {
     this.#jobs = jobs;
   }
 
-  /** Why a job is not its submitter's; null when it is, or was submitted before every machine understood signatures. */
-  refusalOf(job: Submission & Pick<Job, 'signature'>, id: JobId): string | null {
+  /**
+   * Why the job's signature is rejected. Null if it is valid, or if the job was submitted before all machines supported
+   * signatures.
+   */
+  refusalOf(job: SignedJobFields & Pick<Job, 'signature'>, id: JobId): string | null {
     const known = this.#checked.get(job.spec);
     if (known !== undefined) return known;
     const refusal = job.signature === undefined ? null : this.#check(job, id, job.signature);
@@ -43,7 +52,7 @@ export class JobSignatures {
     return refusal;
   }
 
-  #check(job: Submission, id: JobId, signature: string): string | null {
+  #check(job: SignedJobFields, id: JobId, signature: string): string | null {
     const isOwn = verifySignature(job.submitter, signedBytes(this.#swarm, job), Buffer.from(signature, 'hex'));
     if (!isOwn) return 'its signature is not one of the submitter for this job';
     const first = this.#jobs().find((other) => other.signature === signature && other.id < id);

@@ -2,26 +2,32 @@ import { loadMinutesMax } from '../../../shared/contract/machine-load.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
-import { isCount, isNumber, listOf, objectOf, tupleOf } from '../../core/state-machine/shape.ts';
+import { isCount, isNumber, listOf, objectOf, tupleOf } from '../../core/state-machine/shape-guards.ts';
 import { parseJson } from '../common/node-record.ts';
 
 const minuteMs = 60_000;
 const version = 1;
 const fileBytesMax = 256 * 1_024;
-/** Between writes: what a crash loses is a gap in a picture, and a disk that sleeps stays asleep. */
-const keepMs = 3_600_000;
-/** Looks between two at the memory, which costs more than the processors do. */
-const looksPerMemory = 5;
+/** Interval between saves. A crash only leaves a gap in a chart, and rare writes let a sleeping disk stay asleep. */
+const saveIntervalMs = 3_600_000;
+/** Memory use is read only once per this many samples, because it costs more to measure than CPU use. */
+const samplesPerMemoryRead = 5;
 
-/** What is kept of one minute: share of all cores, bytes in use, programs that ran when it began, and that began within it. */
+/**
+ * The figures stored for one minute: CPU use as a fraction of all cores, bytes of memory in use, task processes running
+ * at its start, and those started during it.
+ */
 type Minute = readonly [cores: number, memoryBytes: number, running: number, begun: number];
 
-const isKept = objectOf<{ readonly version: number; readonly minutes: readonly (readonly [number, Minute])[] }>({
+const isStoredHistory = objectOf<{
+  readonly version: number;
+  readonly minutes: readonly (readonly [number, Minute])[];
+}>({
   version: isCount,
   minutes: listOf(tupleOf(isCount, tupleOf(isNumber, isCount, isCount, isCount))),
 });
 
-/** One after another, the latest last; null for a time of which nothing is known. */
+/** Load series, oldest first; null for a step without data. */
 export interface LoadSteps {
   readonly stepMs: number;
   readonly cores: readonly (number | null)[];
@@ -36,8 +42,8 @@ export interface LoadHistoryOptions {
   readonly usedMemory: () => number;
 }
 
-/** The minute that is not over yet. */
-interface Present {
+/** Running totals for the current minute; `looks` is the number of samples. */
+interface CurrentMinute {
   readonly minute: number;
   readonly running: number;
   begun: number;
@@ -46,62 +52,68 @@ interface Present {
   memoryBytes: number;
 }
 
-/** How busy this machine was in each minute of the last day. It measures nothing itself: it is told what is measured anyway. */
+/**
+ * This machine's load for each minute of the last day. It takes no CPU samples itself, but is fed those that are taken
+ * anyway.
+ */
 export class LoadHistory {
   readonly #options: LoadHistoryOptions;
   readonly #minutes: Map<number, Minute>;
-  #present: Present | null = null;
-  /** Programs of tasks that run now. */
+  #current: CurrentMinute | null = null;
+  /** Task processes running now. */
   #running = 0;
-  #looks = 0;
+  #sampleCount = 0;
   #memoryBytes = 0;
-  #keptAt: number;
+  #savedAt: number;
   #writing: Promise<void> = Promise.resolve();
 
   private constructor(options: LoadHistoryOptions, minutes: Map<number, Minute>) {
     this.#options = options;
     this.#minutes = minutes;
-    this.#keptAt = options.clock.now();
+    this.#savedAt = options.clock.now();
   }
 
-  /** With what an earlier run has left. A file that is missing or damaged costs a picture, no more. */
+  /** Loads the history saved by an earlier run. A missing or damaged file only loses the chart. */
   static async open(options: LoadHistoryOptions): Promise<LoadHistory> {
     const read = await readSmallFile(options.path, fileBytesMax);
-    const kept = read.ok && read.value !== null ? parseJson(read.value.toString('utf8')) : null;
-    const isGood = isKept(kept) && kept.version === version;
+    const stored = read.ok && read.value !== null ? parseJson(read.value.toString('utf8')) : null;
+    const isGood = isStoredHistory(stored) && stored.version === version;
     if (!isGood && !(read.ok && read.value === null))
       options.logger.warn('how busy this machine was is recorded anew', { path: options.path });
-    return new LoadHistory(options, new Map(isGood ? kept.minutes : []));
+    return new LoadHistory(options, new Map(isGood ? stored.minutes : []));
   }
 
-  /** Share of all cores that worked since the last look. */
-  look(cores: number): void {
-    if (this.#looks % looksPerMemory === 0) this.#memoryBytes = this.#options.usedMemory();
-    this.#looks += 1;
-    const present = this.#now();
-    present.looks += 1;
-    present.cores += cores;
-    present.memoryBytes += this.#memoryBytes;
+  /** Adds a sample: the fraction of all cores that was busy since the previous one. */
+  addSample(cores: number): void {
+    if (this.#sampleCount % samplesPerMemoryRead === 0) this.#memoryBytes = this.#options.usedMemory();
+    this.#sampleCount += 1;
+    const current = this.#currentMinute();
+    current.looks += 1;
+    current.cores += cores;
+    current.memoryBytes += this.#memoryBytes;
   }
 
-  /** The program of a task has begun; answers what to call at its end. */
-  began(): () => void {
-    const present = this.#now();
-    present.begun += 1;
+  /** Records that a task's process has started. Returns the function to call when it exits. */
+  taskStarted(): () => void {
+    const current = this.#currentMinute();
+    current.begun += 1;
     this.#running += 1;
     return () => {
-      this.#now();
+      this.#currentMinute();
       this.#running -= 1;
     };
   }
 
-  /** The last step is the one that is not over yet; also answers how long ago it began. */
+  /**
+   * Returns the last `minutes` in steps of `step` minutes. The last step is still in progress; `lastAgoMs` is how long
+   * ago it started.
+   */
   steps(minutes: number, step: number): LoadSteps & { readonly lastAgoMs: number } {
     const wall = this.#options.clock.wall();
     const last = Math.floor(wall / minuteMs / step) * step;
     const count = Math.ceil(Math.min(minutes, loadMinutesMax) / step);
     const known = new Map([...this.#minutes, ...this.#unfinished()]);
-    const steps = Array.from({ length: count }, (_, at) => stepOf(known, last - (count - 1 - at) * step, step));
+    const steps = Array.from({ length: count }, (_, at) => aggregateStep(known, last - (count - 1 - at) * step, step));
     return {
       stepMs: step * minuteMs,
       lastAgoMs: wall - last * minuteMs,
@@ -111,9 +123,9 @@ export class LoadHistory {
     };
   }
 
-  /** Resolves when it is on disk, or could not be written: then the next hour tries again. */
-  keep(): Promise<void> {
-    this.#keptAt = this.#options.clock.now();
+  /** Resolves once the history is on disk, or the write has failed; it is then tried again in an hour. */
+  save(): Promise<void> {
+    this.#savedAt = this.#options.clock.now();
     this.#writing = this.#writing.then(async () => {
       const minutes = [...this.#minutes, ...this.#unfinished()];
       const written = await writeFileAtomically(this.#options.path, `${JSON.stringify({ version, minutes })}\n`);
@@ -123,26 +135,26 @@ export class LoadHistory {
     return this.#writing;
   }
 
-  #now(): Present {
+  #currentMinute(): CurrentMinute {
     const minute = Math.floor(this.#options.clock.wall() / minuteMs);
-    if (this.#present?.minute === minute) return this.#present;
-    for (const [ended, kept] of this.#unfinished()) this.#minutes.set(ended, kept);
-    // A clock that was set back leaves minutes that are yet to come.
+    if (this.#current?.minute === minute) return this.#current;
+    for (const [ended, stored] of this.#unfinished()) this.#minutes.set(ended, stored);
+    // Also drop future minutes, which remain after the clock was set back.
     for (const known of this.#minutes.keys())
       if (known <= minute - loadMinutesMax || known >= minute) this.#minutes.delete(known);
-    this.#present = { minute, running: this.#running, begun: 0, looks: 0, cores: 0, memoryBytes: 0 };
-    if (this.#options.clock.now() - this.#keptAt >= keepMs) void this.keep();
-    return this.#present;
+    this.#current = { minute, running: this.#running, begun: 0, looks: 0, cores: 0, memoryBytes: 0 };
+    if (this.#options.clock.now() - this.#savedAt >= saveIntervalMs) void this.save();
+    return this.#current;
   }
 
   #unfinished(): readonly (readonly [number, Minute])[] {
-    if (this.#present === null || this.#present.looks === 0) return [];
-    const { minute, running, begun, looks, cores, memoryBytes } = this.#present;
-    return [[minute, [thousandths(cores / looks), Math.round(memoryBytes / looks), running, begun]]];
+    if (this.#current === null || this.#current.looks === 0) return [];
+    const { minute, running, begun, looks, cores, memoryBytes } = this.#current;
+    return [[minute, [roundToThousandths(cores / looks), Math.round(memoryBytes / looks), running, begun]]];
   }
 }
 
-function stepOf(
+function aggregateStep(
   minutes: ReadonlyMap<number, Minute>,
   from: number,
   length: number,
@@ -152,10 +164,10 @@ function stepOf(
   if (first === undefined) return null;
   const sum = (part: 0 | 1 | 3): number => known.reduce((all, minute) => all + minute[part], 0);
   return {
-    cores: thousandths(sum(0) / known.length),
+    cores: roundToThousandths(sum(0) / known.length),
     memoryBytes: Math.round(sum(1) / known.length),
     tasks: first[2] + sum(3),
   };
 }
 
-const thousandths = (share: number): number => Math.round(share * 1_000) / 1_000;
+const roundToThousandths = (share: number): number => Math.round(share * 1_000) / 1_000;

@@ -1,20 +1,26 @@
 import { ok } from '../../../shared/domain/failure.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { Line, Lines } from '../../ports/lines.ts';
+import type { BulkConnection, BulkConnections } from '../../ports/bulk-connections.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ProcessRunner, RunningProcess } from '../../ports/process-runner.ts';
 
 const pollMs = 5_000;
-/** The inhibitor is taken only if there was activity this shortly before a poll, so a single short task starts no process. */
+/**
+ * The sleep inhibitor is taken only if there was activity this shortly before a poll, so a single short task starts no
+ * inhibitor process.
+ */
 const recentMs = 2_000;
-/** It is kept across gaps between tasks: a machine that is overdue for sleep would suspend in the first one. */
+/**
+ * The sleep inhibitor is kept this long across gaps between tasks: a machine that is overdue for sleep would suspend in
+ * the first gap.
+ */
 const lingerMs = 30_000;
 
 export interface StayAwakeOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly isEnabled: () => boolean;
-  /** Null, for unknown, counts as mains. */
+  /** Null means unknown, and counts as mains power. */
   readonly isOnBattery: () => Promise<boolean | null>;
   /** Prevents idle sleep and returns the function that allows it again. */
   readonly inhibit: (onFailure: (reason: string) => void) => () => void;
@@ -41,23 +47,23 @@ export class StayAwake {
         const started = await runner.start(request);
         return started.ok ? ok(this.#watchProcess(started.value)) : started;
       },
-      heed: (path, offset) => runner.heed(path, offset),
+      acknowledgeOutput: (path, offset) => runner.acknowledgeOutput(path, offset),
       stop: () => runner.stop(),
     };
   }
 
   /** Wraps bulk connections so that their traffic counts as activity. Pooled or stalled connections do not count. */
-  watchTransfers(lines: Lines): Lines {
+  watchTransfers(connections: BulkConnections): BulkConnections {
     const touch = (): void => this.#touch();
-    const watched = (line: Line): Line => ({
-      peer: line.peer,
-      write: (bytes) => line.write(bytes).then(touch),
-      read: (into) => line.read(into).then(touch),
-      close: () => line.close(),
+    const watched = (connection: BulkConnection): BulkConnection => ({
+      peer: connection.peer,
+      write: (bytes) => connection.write(bytes).then(touch),
+      read: (into) => connection.read(into).then(touch),
+      close: () => connection.close(),
     });
     return {
-      open: (...args) => lines.open(...args).then(watched),
-      handle: (service, handler) => lines.handle(service, (line) => handler(watched(line))),
+      open: (...args) => connections.open(...args).then(watched),
+      handle: (service, handler) => connections.handle(service, (connection) => handler(watched(connection))),
     };
   }
 
@@ -121,7 +127,7 @@ export class StayAwake {
     this.#release = null;
   }
 
-  /** Only once: on a server without an inhibitor it fails every time. */
+  /** Warns only once: on a server without a sleep inhibitor, every try fails. */
   #warn(reason: string): void {
     if (!this.#hasWarned) this.#options.logger.warn('cannot keep this machine awake', { reason });
     this.#hasWarned = true;

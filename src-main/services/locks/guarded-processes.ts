@@ -1,27 +1,30 @@
-import type { ProgramGuard, Tree } from '../../ports/process-runner.ts';
+import type { ProcessGuard, ProcessTreeRef } from '../../ports/process-runner.ts';
 
 interface Guarded {
   readonly mark: string;
-  readonly trees: Map<number, Tree>;
+  readonly trees: Map<number, ProcessTreeRef>;
 }
 
-/** Programs that work under locks held here; each dies before its lock is given up. */
+/** Tracks the processes that run under locks held on this machine, so that each is stopped before its lock is released. */
 export class GuardedProcesses {
   readonly #holds = new Map<string, Guarded>();
-  readonly #guard: ProgramGuard;
+  readonly #guard: ProcessGuard;
 
-  constructor(guard: ProgramGuard) {
+  constructor(guard: ProcessGuard) {
     this.#guard = guard;
   }
 
-  /** Answers with the mark for the programs that will work under the lock. */
+  /** Registers a held lock. Returns the mark that identifies the processes that will run under it. */
   open(name: string, token: number): string {
     const mark = this.#guard.newMark();
     this.#holds.set(keyOf(name, token), { mark, trees: new Map() });
     return mark;
   }
 
-  /** `pid` is 0 for a program that is about to start. False when the lock is not held here with this token. */
+  /**
+   * Guards a process; `pid` is 0 for one that is about to start. Returns false if the lock is not held here with this
+   * token.
+   */
   add(name: string, token: number, pid: number): boolean {
     const hold = this.#holds.get(keyOf(name, token));
     if (hold === undefined) return false;
@@ -33,7 +36,7 @@ export class GuardedProcesses {
     return true;
   }
 
-  /** The program has ended by itself. */
+  /** Stops guarding a process that has exited by itself. */
   forget(name: string, token: number, pid: number): void {
     const trees = this.#holds.get(keyOf(name, token))?.trees;
     const tree = trees?.get(pid);
@@ -41,7 +44,7 @@ export class GuardedProcesses {
     if (tree !== undefined) this.#guard.forget(tree);
   }
 
-  /** Asks the programs to end, kills what has not after a grace, and resolves when they are gone. Idempotent. */
+  /** Asks the processes to exit, kills those left after `graceMs`, and resolves when all are gone. Idempotent. */
   async end(name: string, token: number, graceMs: number): Promise<void> {
     const hold = this.#holds.get(keyOf(name, token));
     this.#holds.delete(keyOf(name, token));

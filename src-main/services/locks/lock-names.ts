@@ -1,8 +1,8 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import { lockName, type LockName } from '../../../shared/domain/ids.ts';
 
-/** The name of a lock as a person typed it. Throws `bad-input`. */
-export function checkedLock(text: string): LockName {
+/** Validates a lock name given by a user. Throws `bad-input`. */
+export function parseLockName(text: string): LockName {
   // Control characters are the code units below space, and delete.
   const plain = [...text].every((char) => char.charCodeAt(0) >= 32 && char.charCodeAt(0) !== 127);
   if (text.length < 1 || text.length > 200 || !plain)

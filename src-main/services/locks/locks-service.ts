@@ -1,22 +1,29 @@
 import { randomUUID } from 'node:crypto';
-import { FailureError, fail, type Failure, valueOf } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, type SessionId } from '../../../shared/domain/ids.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
-import type { SkeinServices } from '../../api/services.ts';
-import { kindProblem } from '../../core/locks/lock-rules.ts';
-import type { ProgramGuard } from '../../ports/process-runner.ts';
-import type { SessionKeeper } from '../log/session-keeper.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
+import { checkLockKind } from '../../core/locks/lock-rules.ts';
+import type { ProcessGuard } from '../../ports/process-runner.ts';
+import type { SessionManager } from '../replica/session-manager.ts';
 import { GuardedProcesses } from './guarded-processes.ts';
-import type { Changes } from '../common/live-view.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
 import { lockView, locksView, type LocksViewDependencies } from './locks-view.ts';
-import { nodeRef } from '../common/names.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
-import { checkedLock } from './lock-names.ts';
-import type { LostLocks } from './lost-locks.ts';
-import type { OwnLocks } from './own-locks.ts';
-import { acquireLock, namesOf, noSession, releaseWaitMs, type HeldLock, type LockWish } from './task-locks.ts';
+import { parseLockName } from './lock-names.ts';
+import type { LockDelayReleaser } from './lock-delay-releaser.ts';
+import type { ExclusiveLocks } from './exclusive-locks.ts';
+import {
+  acquireLock,
+  requestedLockNames,
+  noSession,
+  releaseWaitMs,
+  type HeldLock,
+  type LockAcquireRequest,
+} from './acquire-lock.ts';
 
 type LocksFrame = Awaited<ReturnType<SkeinServices['locks']['list']>>;
 type HoldEvent =
@@ -25,56 +32,56 @@ type HoldEvent =
   | { type: 'lost'; reason: string };
 type HoldInput = Parameters<SkeinServices['locks']['hold']>[0];
 
-/** Who holds what through this node, by token and name. */
+/** The locks held through this node, keyed by token and name. */
 type Holds = Map<string, { readonly session: SessionId; readonly owner: string }>;
 
-/** A caller that was told of a loss has this long to stop and hang up. */
-const callerStopsMs = 10_000;
+/** How long a caller has to stop and disconnect after it is notified of a lost lock. */
+const callerStopTimeoutMs = 10_000;
 
 export interface LocksDependencies extends LocksViewDependencies {
-  readonly keeper: SessionKeeper;
-  readonly ownLocks: OwnLocks;
-  readonly lostLocks: LostLocks;
+  readonly keeper: SessionManager;
+  readonly ownLocks: ExclusiveLocks;
+  readonly lostLocks: LockDelayReleaser;
   readonly hints: Pick<PeerHints, 'leaseLeftMs' | 'coordinatorSilentMs'>;
 }
 
-/** Locks for people and scripts: each hold lives exactly as long as its caller keeps reading. */
+/** The lock API for users and scripts. A hold lasts exactly as long as its caller keeps reading the stream. */
 export function createLocksService(
   holder: PeerHolder<LocksDependencies>,
-  changes: Changes,
-  guard: ProgramGuard,
+  changes: ChangeNotifier,
+  guard: ProcessGuard,
 ): SkeinServices['locks'] {
   const guarded = new GuardedProcesses(guard);
   const holds: Holds = new Map();
-  const listed = (): LocksFrame => {
+  const listFrame = (): LocksFrame => {
     const peer = requirePeer(holder);
     return { sequence: changes.sequence, provenance: provenanceOf(peer), view: locksView(peer) };
   };
-  const nothing = (): LocksFrame => ({
+  const emptyFrame = (): LocksFrame => ({
     sequence: changes.sequence,
     provenance: provenanceOf(null),
     view: { locks: [] },
   });
   return {
-    list: async () => listed(),
-    watch: (call) => changes.watch(() => (holder.current === null ? nothing() : listed()), call.signal),
+    list: async () => listFrame(),
+    watch: (call) => changes.watch(() => (holder.current === null ? emptyFrame() : listFrame()), call.signal),
     show: async ({ name }) => {
       const peer = requirePeer(holder);
-      const lock = peer.replica.state().locks.get(checkedLock(name));
+      const lock = peer.replica.state().locks.get(parseLockName(name));
       if (lock === null) throw new FailureError(noSuchLock(name));
       return { sequence: changes.sequence, provenance: provenanceOf(peer), view: lockView(peer, lock) };
     },
     hold: (input, call) => hold(requirePeer(holder), input, call.signal, guarded, holds),
-    acquire: (input, { signal }) => acquireKept(requirePeer(holder), input, signal),
+    acquire: (input, { signal }) => acquirePersistent(requirePeer(holder), input, signal),
     release: async ({ names, token }) => {
       const peer = requirePeer(holder);
       const session = heldSession(peer);
-      valueOf(
+      unwrapResult(
         await peer.replica.propose({
           type: 'locks-released',
           session,
           owner: 'release',
-          names: names.map(checkedLock),
+          names: names.map(parseLockName),
           token: fencingToken(token),
         }),
       );
@@ -85,10 +92,10 @@ export function createLocksService(
       const claim = holds.get(`${token} ${name}`);
       if (claim === undefined) throw new FailureError(notHeldHere(name, token));
       await peer.ownLocks.caughtUp(signal);
-      valueOf(
+      unwrapResult(
         await peer.replica.propose({
           type: 'lock-downgraded',
-          name: checkedLock(name),
+          name: parseLockName(name),
           ...claim,
           token: fencingToken(token),
         }),
@@ -100,7 +107,7 @@ export function createLocksService(
         guarded.forget(name, token, pid);
         return { guarded: false };
       }
-      // After a sleep this may be heard before the clock is looked at.
+      // After a sleep, this call may arrive before the session's timer has noticed that the lease is over.
       const isSure = requirePeer(holder).keeper.trustLeftMs() > 0;
       if (!isSure || !guarded.add(name, token, pid)) {
         throw new FailureError(notHeldHere(name, token));
@@ -110,10 +117,10 @@ export function createLocksService(
     forceRelease: async ({ name, token, reason }) => {
       const peer = requirePeer(holder);
       const by = nodeRef(peer.membership, peer.self).name;
-      valueOf(
+      unwrapResult(
         await peer.replica.propose({
           type: 'lock-force-released',
-          name: checkedLock(name),
+          name: parseLockName(name),
           expectedToken: fencingToken(token),
           by,
           reason,
@@ -131,60 +138,62 @@ async function* hold(
   guarded: GuardedProcesses,
   holds: Holds,
 ): AsyncGenerator<HoldEvent> {
-  const wish = wishOf(peer, input, input.wait, false);
-  const { name } = wish;
+  const request = toLockRequest(peer, input, input.wait, false);
+  const { name } = request;
   const timeout = input.waitMs === undefined ? null : deadlineAfter(input.waitMs);
   const leaving = new AbortController();
   const giveUp = AbortSignal.any([signal, leaving.signal, ...(timeout === null ? [] : [timeout.signal])]);
-  const told = Promise.withResolvers<number>();
+  const queued = Promise.withResolvers<number>();
   const isAlone = input.mode === 'exclusive' && input.also.length === 0;
   const granting = isAlone
-    ? peer.ownLocks.acquire({ ...wish, delayMs: input.delayMs }, giveUp, told.resolve)
-    : acquireLock(peer.replica, wish, giveUp, told.resolve);
+    ? peer.ownLocks.acquire({ ...request, delayMs: input.delayMs }, giveUp, queued.resolve)
+    : acquireLock(peer.replica, request, giveUp, queued.resolve);
   const ended = Promise.withResolvers<void>();
   let held: HeldLock | null = null;
   let endUse = (): void => undefined;
   try {
-    const first = await Promise.race([granting, told.promise]);
+    const first = await Promise.race([granting, queued.promise]);
     if (typeof first === 'number') yield { type: 'waiting', position: first };
     held = await granting;
-    // After a cut or a sleep the news of a grant comes late: by then the lock may be another's.
+    // After a partition or a sleep the grant may arrive late, when another owner may already hold the lock.
     const { session } = held.claim;
     if (held.lost.aborted || peer.keeper.held !== session || peer.keeper.trustLeftMs() === 0) {
       yield { type: 'lost', reason: 'the grant came when the lease could no longer be relied on' };
       return;
     }
-    peer.keeper.attend(ended.promise);
-    endUse = peer.lostLocks.use(namesOf(wish), session);
+    peer.keeper.trackWork(ended.promise);
+    endUse = peer.lostLocks.use(requestedLockNames(request), session);
     const mark = guarded.open(name, held.token);
     holds.set(`${held.token} ${name}`, held.claim);
     const leaseMs = peer.replica.state().sessions.get(session)?.ttlMs ?? 0;
     yield { type: 'granted', token: held.token, leaseMs, mark };
-    const reason = await loss(peer, held, signal);
+    const reason = await waitForLoss(peer, held, signal);
     if (reason === null) return;
-    // The program dies before the holder is told: whoever is told late must not have worked on.
+    // Stop the process before notifying the holder, so that no work continues if the notification is late.
     await guarded.end(name, held.token, peer.keeper.graceMs);
     yield { type: 'lost', reason };
-    // The caller needs a moment to stop. Until it has gone the lock is not given back, so that no other is let in.
-    await aborted(AbortSignal.any([signal, AbortSignal.timeout(callerStopsMs)]));
+    // The caller needs time to stop. The lock is not released until it has disconnected, so that no other holder
+    // overlaps with it.
+    await aborted(AbortSignal.any([signal, AbortSignal.timeout(callerStopTimeoutMs)]));
   } catch (error) {
-    if (timeout?.signal.aborted === true && !signal.aborted) throw new FailureError(notInTime(name, input.waitMs ?? 0));
-    throw input.wait ? error : withHolder(peer, wish, error);
+    if (timeout?.signal.aborted === true && !signal.aborted)
+      throw new FailureError(timeoutFailure(name, input.waitMs ?? 0));
+    throw input.wait ? error : withHolder(peer, request, error);
   } finally {
     timeout?.cancel();
     leaving.abort();
-    // It may have been granted after its caller had left.
+    // The lock may have been granted after the caller left.
     held ??= await granting.catch(() => null);
     if (held !== null) {
       holds.delete(`${held.token} ${name}`);
       await guarded.end(name, held.token, peer.keeper.graceMs);
     }
     ended.resolve();
-    // A caller that was told of a loss and stays may still be at work.
+    // A caller that stays connected after a loss may still be working.
     if (signal.aborted) endUse();
-    const given = held?.release();
-    // Without a coordinator the release waits in line by itself; the caller is not kept for it.
-    if (peer.keeper.state === 'held') await given;
+    const releasing = held?.release();
+    // Without a coordinator the release stays queued, and the caller does not wait for it.
+    if (peer.keeper.state === 'held') await releasing;
   }
 }
 
@@ -195,41 +204,41 @@ const aborted = (signal: AbortSignal): Promise<void> =>
         signal.addEventListener('abort', () => resolve(), { once: true });
       });
 
-/** Takes a lock for good; whoever gives up waiting takes nothing. */
-async function acquireKept(
+/** Acquires a lock that stays held after the call returns. A caller that stops waiting acquires nothing. */
+async function acquirePersistent(
   peer: LocksDependencies,
   input: Parameters<SkeinServices['locks']['acquire']>[0],
   signal: AbortSignal,
 ): Promise<{ token: number; names: string[] }> {
-  const wish = wishOf(peer, input, input.waitMs > 0, true);
+  const request = toLockRequest(peer, input, input.waitMs > 0, true);
   const timeout = deadlineAfter(Math.max(input.waitMs, releaseWaitMs));
   try {
-    const held = await acquireLock(peer.replica, wish, AbortSignal.any([signal, timeout.signal]), () => undefined);
+    const held = await acquireLock(peer.replica, request, AbortSignal.any([signal, timeout.signal]), () => undefined);
     held.forget();
-    return { token: held.token, names: namesOf(wish).map(String) };
+    return { token: held.token, names: requestedLockNames(request).map(String) };
   } catch (error) {
-    if (timeout.signal.aborted && !signal.aborted) throw new FailureError(notInTime(input.name, input.waitMs));
-    throw input.waitMs > 0 ? error : withHolder(peer, wish, error);
+    if (timeout.signal.aborted && !signal.aborted) throw new FailureError(timeoutFailure(input.name, input.waitMs));
+    throw input.waitMs > 0 ? error : withHolder(peer, request, error);
   } finally {
     timeout.cancel();
   }
 }
 
-function wishOf(
+function toLockRequest(
   peer: LocksDependencies,
   input: Omit<HoldInput, 'wait' | 'waitMs'>,
   wait: boolean,
   keeps: boolean,
-): LockWish {
+): LockAcquireRequest {
   const { permits, delayMs, label } = input;
   return {
-    name: checkedLock(input.name),
+    name: parseLockName(input.name),
     session: heldSession(peer),
     owner: `client:${randomUUID()}`,
     label,
     wait,
     terms: {
-      also: input.also.map(checkedLock),
+      also: input.also.map(parseLockName),
       mode: input.mode === 'permit' ? { type: 'permit', permits } : { type: input.mode },
       delayMs,
       keeps,
@@ -248,17 +257,17 @@ function deadlineAfter(waitMs: number): { readonly signal: AbortSignal; cancel()
   return { signal: late.signal, cancel: setLongTimeout(() => late.abort(), waitMs, { ref: false }) };
 }
 
-const notInTime = (name: string, waitMs: number): Failure =>
+const timeoutFailure = (name: string, waitMs: number): Failure =>
   fail('timed-out', `The lock ${name} was not granted within ${waitMs} ms.`, 'See who holds it with “skein lock list”.')
     .failure;
 
-/** The refusal of a lock that somebody else has, with the name of the machine and what it is for. */
-function withHolder(peer: LocksDependencies, wish: LockWish, error: unknown): unknown {
+/** Adds the holder's machine and label to the error for a lock that is already held. */
+function withHolder(peer: LocksDependencies, request: LockAcquireRequest, error: unknown): unknown {
   if (!(error instanceof FailureError) || error.failure.code !== 'precondition-failed') return error;
-  const locks = namesOf(wish).flatMap((name) => peer.replica.state().locks.get(name) ?? []);
+  const locks = requestedLockNames(request).flatMap((name) => peer.replica.state().locks.get(name) ?? []);
   const held = locks.find(({ holders }) => holders.length > 0);
   const [holder] = held?.holders ?? [];
-  const isOtherKind = locks.some((lock) => kindProblem(lock, wish.terms?.mode ?? { type: 'exclusive' }) !== null);
+  const isOtherKind = locks.some((lock) => checkLockKind(lock, request.terms?.mode ?? { type: 'exclusive' }) !== null);
   if (held === undefined || holder === undefined || isOtherKind) return error;
   const what = holder.label === '' ? '' : ` for “${holder.label}”`;
   const message = `The lock ${held.name} is held by ${nodeRef(peer.membership, holder.node).name}${what}.`;
@@ -275,8 +284,8 @@ const notHeldHere = (name: string, token: number): Failure =>
 const noSuchLock = (name: string): Failure =>
   fail('not-found', `Nobody has used the lock ${name} lately.`, 'See all of them with “skein lock list”.').failure;
 
-/** Resolves with why the lock may no longer be relied on; null when the caller is gone. */
-function loss(peer: LocksDependencies, held: HeldLock, signal: AbortSignal): Promise<string | null> {
+/** Resolves with the reason why the lock can no longer be relied on, or with null when the caller is gone. */
+function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSignal): Promise<string | null> {
   return new Promise((resolve) => {
     const settle = (reason: string | null): void => {
       stopWatching();

@@ -1,12 +1,12 @@
 import type { Lock as LockView } from '../../../shared/contract/locks.ts';
 import type { SessionId, NodeId } from '../../../shared/domain/ids.ts';
 import type { Lock, LockDelay, LockHolder, LockWaiter } from '../../core/locks/records.ts';
-import { isKeptReady } from '../../core/locks/turns.ts';
+import { isStandbyClaim } from '../../core/locks/local-handoff.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { nodeRef } from '../common/names.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
-import type { Replica } from '../log/replica.ts';
+import type { Replica } from '../replica/replica.ts';
 
 export interface LocksViewDependencies {
   readonly self: NodeId;
@@ -54,7 +54,7 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): LockView {
       delayMs: delay.delayMs,
       leftMs: coordinator === null ? null : delayLeft(peer, lock, delay),
     })),
-    ready: readyPlaces(peer, lock),
+    ready: reservedPositions(peer, lock),
     waiters: waitersOf(lock).map((waiter) => ({
       node: nodeRef(peer.membership, waiter.node),
       owner: waiter.owner,
@@ -77,28 +77,29 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): LockView {
   };
 }
 
-/** Whoever waits, without the places that machines keep ready for programs that may come back. */
-export const waitersOf = (lock: Lock): readonly LockWaiter[] => lock.waiters.filter((waiter) => !isKeptReady(waiter));
+/** The lock's waiters, without the queue positions that machines reserve for clients that may return. */
+export const waitersOf = (lock: Lock): readonly LockWaiter[] =>
+  lock.waiters.filter((waiter) => !isStandbyClaim(waiter));
 
-function readyPlaces(peer: LocksViewDependencies, lock: Lock): LockView['ready'] {
-  const ready = lock.waiters.filter(isKeptReady).map(({ node }) => node);
+function reservedPositions(peer: LocksViewDependencies, lock: Lock): LockView['ready'] {
+  const ready = lock.waiters.filter(isStandbyClaim).map(({ node }) => node);
   return [...new Set(ready)].map((node) => ({
     node: nodeRef(peer.membership, node),
     places: ready.filter((each) => each === node).length,
   }));
 }
 
-function stateOf(lock: Lock, isHeard: boolean): LockView['state'] {
+function stateOf(lock: Lock, hasCoordinator: boolean): LockView['state'] {
   if (lock.holders.length === 0 && lock.delays.length === 0) return 'free';
-  if (!isHeard) return 'uncertain';
+  if (!hasCoordinator) return 'uncertain';
   return lock.holders.length > 0 ? 'held' : 'delayed';
 }
 
-/** The coordinator counts a lease down; the others know when they saw its renewal applied, which is never earlier. */
+/** The coordinator counts a lease down. Other machines count from when they applied its renewal, which is never earlier. */
 const leaseLeft = (peer: LocksViewDependencies, session: SessionId): number | null =>
   peer.replica.leaseLeftMs(session) ??
   peer.hints.leaseLeftMs(session, peer.replica.state().sessions.get(session)?.ttlMs ?? 0);
 
-/** Only the coordinator counts a delay; elsewhere null. */
+/** Only the coordinator counts a lock delay down; null on other machines. */
 const delayLeft = (peer: LocksViewDependencies, lock: Lock, { since, delayMs }: LockDelay): number | null =>
   peer.replica.delayLeftMs(lock.name, since, delayMs);

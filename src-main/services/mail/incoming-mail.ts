@@ -6,10 +6,10 @@ import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import { StreamReader, writeMessage } from '../common/stream-messages.ts';
 import { succeeds } from '../common/succeeds.ts';
-import { lettersBytesMax, mailService, readLetters, type Answers, type SentLetter } from './mail-line.ts';
-import type { Letter } from './mail-state.ts';
+import { mailRequestBytesMax, mailService, parseMailBatch, type MailAcks, type MailPayload } from './mail-protocol.ts';
+import type { InboxMessage } from './mail-state.ts';
 import type { MailStore } from './mail-store.ts';
-import { Overdue } from './overdue.ts';
+import { OverdueMessages } from './overdue-messages.ts';
 
 const hourMs = 3_600_000;
 const unreadMsMax = 30 * 24 * hourMs;
@@ -20,46 +20,48 @@ export interface IncomingMailOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly roleOf: (node: NodeId) => Role | null;
-  /** Why this machine's disk takes nothing new; null when it does. */
+  /** Why this machine's disk accepts no new data; null if it does. */
   readonly diskRefusal: () => Failure | null;
 }
 
-/** Messages that came for programs of this machine, and the programs that read them. */
+/** Receives messages into this machine's mailboxes and delivers them to the clients that read them. */
 export class IncomingMail {
   readonly #options: IncomingMailOptions;
-  /** Boxes that a program reads. */
-  readonly #read = new Set<string>();
-  readonly #left = new Set<() => void>();
-  readonly #unread: Overdue;
+  readonly #boxesWithReader = new Set<string>();
+  readonly #readerLeftListeners = new Set<() => void>();
+  readonly #unread: OverdueMessages;
   #cancel: (() => void) | null = null;
 
   constructor(options: IncomingMailOptions) {
     this.#options = options;
-    this.#unread = new Overdue(options.clock, unreadMsMax);
+    this.#unread = new OverdueMessages(options.clock, unreadMsMax);
   }
 
   start(): void {
     this.#options.streams.handle(mailService, (stream) => this.#serve(stream));
-    this.#dropOld();
+    this.#dropExpired();
   }
 
   stop(): void {
     this.#cancel?.();
   }
 
-  isRead(box: string): boolean {
-    return this.#read.has(box);
+  hasReader(box: string): boolean {
+    return this.#boxesWithReader.has(box);
   }
 
-  /** Keeps what there is room for, in its order: after one that had none, no later one gets into the same box. */
-  async take(from: NodeId, letters: readonly SentLetter[]): Promise<Answers> {
+  /**
+   * Stores the messages that fit, in order. Once one is refused for lack of space, later ones for the same mailbox are
+   * refused too.
+   */
+  async receive(from: NodeId, letters: readonly MailPayload[]): Promise<MailAcks> {
     const { store, logger, roleOf, diskRefusal } = this.#options;
     const role = roleOf(from);
     const refusal = role === null || role === 'observer' ? mayNotSend : diskRefusal() === null ? null : diskFull;
     if (refusal !== null) return letters.map(() => refusal);
     try {
       await store.ready();
-      const { answers, written } = this.#keep(from, letters);
+      const { answers, written } = this.#storeAll(from, letters);
       await written;
       return answers;
     } catch (error) {
@@ -68,51 +70,51 @@ export class IncomingMail {
     }
   }
 
-  #keep(
+  #storeAll(
     from: NodeId,
-    letters: readonly SentLetter[],
-  ): { readonly answers: Answers; readonly written: Promise<unknown> } {
+    letters: readonly MailPayload[],
+  ): { readonly answers: MailAcks; readonly written: Promise<unknown> } {
     const { store, clock } = this.#options;
     const { state } = store;
     const full = new Map<string, Failure>();
     const writes: Promise<void>[] = [];
     const answers = letters.map((letter) => {
       if (state.hasSeen(from, letter.key)) return null;
-      const fullness = full.get(letter.box) ?? state.fullness(from, letter);
+      const fullness = full.get(letter.box) ?? state.checkInboxLimits(from, letter);
       if (fullness === null)
         writes.push(store.commit({ type: 'came', id: state.nextId, from, at: clock.wall(), ...letter }));
       else full.set(letter.box, fullness);
       return fullness;
     });
-    // Also those that had come before: their first answer may have been on its way while they were still being written.
+    // The empty commit also covers duplicates, whose first copy may still be being written.
     return { answers, written: Promise.all([...writes, store.commit()]) };
   }
 
   /**
-   * The messages of a box, each when the one before is gone, until `signal` aborts. `empty` when nothing is left for now; `behind`
-   * while another program reads.
+   * Yields a mailbox's messages, each after the previous one is removed, until `signal` aborts. Yields `empty` when
+   * none is left for now, and `behind` while another client is reading the mailbox.
    */
-  async *read(box: string, signal: AbortSignal): AsyncGenerator<Letter | 'empty' | 'behind'> {
+  async *read(box: string, signal: AbortSignal): AsyncGenerator<InboxMessage | 'empty' | 'behind'> {
     const { store } = this.#options;
     await store.ready();
     let wake = (): void => undefined;
     const onChange = (): void => wake();
     const unsubscribe = store.onChange(onChange);
-    this.#left.add(onChange);
+    this.#readerLeftListeners.add(onChange);
     signal.addEventListener('abort', onChange, { once: true });
     let isReading = false;
     let last: number | string | null = null;
     try {
       while (!signal.aborted) {
         const changed = new Promise<void>((resolve) => (wake = resolve));
-        if (!isReading && !this.#read.has(box)) {
+        if (!isReading && !this.#boxesWithReader.has(box)) {
           isReading = true;
-          this.#read.add(box);
+          this.#boxesWithReader.add(box);
         }
         const [first = 'empty' as const] = store.state.boxes.get(box)?.letters.values() ?? [];
         const next = isReading ? first : 'behind';
         const mark = typeof next === 'string' ? next : next.id;
-        // One that is not on disk yet may be lost, and another one get its number.
+        // Yield only messages that are on disk: an unwritten one may be lost, and its id reused.
         if (mark === last || !(typeof next === 'string' || (await succeeds(store.written)))) {
           await changed;
           continue;
@@ -123,36 +125,36 @@ export class IncomingMail {
     } finally {
       signal.removeEventListener('abort', onChange);
       unsubscribe();
-      this.#left.delete(onChange);
-      if (isReading) this.#read.delete(box);
-      for (const another of [...this.#left]) another();
+      this.#readerLeftListeners.delete(onChange);
+      if (isReading) this.#boxesWithReader.delete(box);
+      for (const another of [...this.#readerLeftListeners]) another();
     }
   }
 
-  /** On disk when it resolves. Answers how many there were. */
-  async remove(letters: Iterable<Letter>): Promise<number> {
+  /** Removes messages and returns how many. The removal is on disk when this resolves. */
+  async remove(letters: Iterable<InboxMessage>): Promise<number> {
     const ids = Array.from(letters, ({ id }) => id);
     await this.#options.store.commit(...ids.map((id) => ({ type: 'gone' as const, id })));
     return ids.length;
   }
 
   async #serve(stream: ByteStream): Promise<void> {
-    const letters = readLetters(await new StreamReader(stream).message(lettersBytesMax));
-    await writeMessage(stream, { answers: await this.take(stream.peer, letters) });
+    const letters = parseMailBatch(await new StreamReader(stream).message(mailRequestBytesMax));
+    await writeMessage(stream, { answers: await this.receive(stream.peer, letters) });
   }
 
-  #dropOld(): void {
+  #dropExpired(): void {
     const { store, clock, logger } = this.#options;
-    const old = this.#unread.among([...store.state.letters.values()]);
+    const old = this.#unread.find([...store.state.letters.values()]);
     if (old.length > 0) {
       logger.warn('messages that nobody has read were dropped', { count: old.length });
       this.remove(old).catch((error: unknown) => logger.warn('old messages stay', { reason: String(error) }));
     }
-    this.#cancel = clock.setTimer(hourMs, () => this.#dropOld());
+    this.#cancel = clock.setTimer(hourMs, () => this.#dropExpired());
   }
 }
 
-/** They may be on the disk or not: only a disk that can be read again says that. */
+/** The messages may or may not have reached the disk; that is known only once it can be read again. */
 const notWritten = fail('unknown-outcome', 'The other machine cannot write messages down now.').failure;
 const mayNotSend = fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
 const diskFull = fail('disk-full', 'Its disk has no room now.', 'Free some space there, then send it again.').failure;

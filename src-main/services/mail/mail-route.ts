@@ -1,4 +1,4 @@
-import { failureIn, type Failure } from '../../../shared/domain/failure.ts';
+import { toFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -7,27 +7,27 @@ import { pause } from '../common/backoff.ts';
 import { breakOnAbort, StreamReader, writeMessage } from '../common/stream-messages.ts';
 import type { IncomingMail } from './incoming-mail.ts';
 import {
-  answersBytesMax,
-  bodyCharsAtOnce,
-  lettersAtOnceMax,
+  mailResponseBytesMax,
+  mailBatchCharsMax,
+  mailBatchMessagesMax,
   mailService,
-  readAnswers,
-  type Answers,
-} from './mail-line.ts';
-import type { Outgoing } from './mail-state.ts';
+  parseMailAcks,
+  type MailAcks,
+} from './mail-protocol.ts';
+import type { OutboxMessage } from './mail-state.ts';
 
-const openMs = 5_000;
-const answerMs = 10_000;
-/** Between looks for a machine that is away, or has no room. */
-const againMs = 2_000;
-/** A machine that is there but breaks off so often without a word does not know what is asked. */
-const silentMax = 3;
-const silentAgainMs = 200;
-const olderAgainMs = 30_000;
+const openTimeoutMs = 5_000;
+const responseTimeoutMs = 10_000;
+/** Retry interval for a recipient that is offline or has no space. */
+const retryMs = 2_000;
+/** A connected machine that aborts the stream this many times without a response is assumed not to support mail. */
+const abortedTriesMax = 3;
+const abortedRetryMs = 200;
+const oldVersionRetryMs = 30_000;
 
-export interface RouteWorld {
+export interface MailRouteContext {
   readonly self: NodeId;
-  readonly incoming: Pick<IncomingMail, 'take'>;
+  readonly incoming: Pick<IncomingMail, 'receive'>;
   readonly streams: ByteStreams;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -35,107 +35,107 @@ export interface RouteWorld {
   readonly isConnected: (node: NodeId) => boolean;
 }
 
-/** What a route tells of the messages that it brings. */
-export interface RouteNews {
-  /** What is still to be brought, in its order. */
-  readonly left: () => readonly Outgoing[];
-  readonly arrived: (letters: readonly Outgoing[]) => Promise<void>;
-  readonly refused: (letters: readonly Outgoing[], failure: Failure) => Promise<void>;
-  /** They stay here for now. */
-  readonly stay: (letters: readonly Outgoing[], reason: string) => void;
+/** How a route gets its messages and reports their outcome. */
+export interface MailRouteCallbacks {
+  /** Returns the messages still to be delivered, in order. */
+  readonly pending: () => readonly OutboxMessage[];
+  readonly arrived: (letters: readonly OutboxMessage[]) => Promise<void>;
+  readonly refused: (letters: readonly OutboxMessage[], failure: Failure) => Promise<void>;
+  /** Called for messages that cannot be delivered now and stay in the outbox. */
+  readonly postpone: (letters: readonly OutboxMessage[], reason: string) => void;
 }
 
-/** Brings messages to one machine. */
+/** Delivers the outbox's messages for one machine. */
 export class MailRoute {
   readonly #to: NodeId;
-  readonly #world: RouteWorld;
-  readonly #news: RouteNews;
-  /** Boxes there that had no room a moment ago: what is for them keeps its order, and holds up nothing else. */
+  readonly #context: MailRouteContext;
+  readonly #callbacks: MailRouteCallbacks;
+  /** Remote mailboxes that were recently full. Their messages keep their order and do not hold up other mailboxes. */
   readonly #full = new Map<string, { readonly failure: Failure; readonly until: number }>();
-  #silent = 0;
+  #abortedTries = 0;
   #woken = new AbortController();
 
-  constructor(to: NodeId, world: RouteWorld, news: RouteNews) {
+  constructor(to: NodeId, context: MailRouteContext, callbacks: MailRouteCallbacks) {
     this.#to = to;
-    this.#world = world;
-    this.#news = news;
+    this.#context = context;
+    this.#callbacks = callbacks;
   }
 
-  /** There is something new to bring. */
+  /** Signals that there is a new message to deliver. */
   wake(): void {
     this.#woken.abort();
   }
 
-  /** Until nothing is left, or `signal` aborts. */
+  /** Delivers until no message is pending or `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#woken = new AbortController();
-      const left = this.#news.left();
-      if (left.length === 0) return;
-      const restMs = await this.#round(left, signal).catch((error: unknown) => {
-        this.#world.logger.warn('messages could not be brought', { to: this.#to, reason: String(error) });
-        this.#news.stay(left, failureIn(error).message);
-        return againMs;
+      const pending = this.#callbacks.pending();
+      if (pending.length === 0) return;
+      const delayMs = await this.#deliverOnce(pending, signal).catch((error: unknown) => {
+        this.#context.logger.warn('messages could not be brought', { to: this.#to, reason: String(error) });
+        this.#callbacks.postpone(pending, toFailure(error).message);
+        return retryMs;
       });
-      if (restMs > 0) await pause(this.#world.clock, restMs, AbortSignal.any([signal, this.#woken.signal]));
+      if (delayMs > 0) await pause(this.#context.clock, delayMs, AbortSignal.any([signal, this.#woken.signal]));
     }
   }
 
-  /** Answers how long to rest after it. */
-  async #round(left: readonly Outgoing[], signal: AbortSignal): Promise<number> {
-    const { self, clock, nameOf, isConnected } = this.#world;
+  /** Tries to deliver one batch. Returns how long to wait before the next try. */
+  async #deliverOnce(pending: readonly OutboxMessage[], signal: AbortSignal): Promise<number> {
+    const { self, clock, nameOf, isConnected } = this.#context;
     if (this.#to !== self && !isConnected(this.#to)) {
-      this.#silent = 0;
-      this.#news.stay(left, `${nameOf(this.#to)} is away.`);
-      return againMs;
+      this.#abortedTries = 0;
+      this.#callbacks.postpone(pending, `${nameOf(this.#to)} is away.`);
+      return retryMs;
     }
     for (const [box, { failure, until }] of this.#full)
       if (until <= clock.now()) this.#full.delete(box);
       else
-        await this.#news.refused(
-          left.filter((letter) => letter.box === box),
+        await this.#callbacks.refused(
+          pending.filter((letter) => letter.box === box),
           failure,
         );
-    const letters = together(left.filter(({ box }) => !this.#full.has(box)));
-    if (letters.length === 0) return againMs;
-    const answers = await this.#ask(letters, signal);
+    const letters = nextBatch(pending.filter(({ box }) => !this.#full.has(box)));
+    if (letters.length === 0) return retryMs;
+    const answers = await this.#sendBatch(letters, signal);
     if (answers === 'late') {
-      this.#news.stay(left, `${nameOf(this.#to)} does not answer.`);
-      return againMs;
+      this.#callbacks.postpone(pending, `${nameOf(this.#to)} does not answer.`);
+      return retryMs;
     }
     if (answers === 'silent') {
-      this.#silent += 1;
-      if (this.#silent < silentMax) return silentAgainMs;
-      this.#news.stay(left, `${nameOf(this.#to)} runs a version of Skein without mailboxes.`);
-      return olderAgainMs;
+      this.#abortedTries += 1;
+      if (this.#abortedTries < abortedTriesMax) return abortedRetryMs;
+      this.#callbacks.postpone(pending, `${nameOf(this.#to)} runs a version of Skein without mailboxes.`);
+      return oldVersionRetryMs;
     }
-    this.#silent = 0;
+    this.#abortedTries = 0;
     if (answers.some((answer) => answer?.code === 'unknown-outcome')) {
-      this.#news.stay(letters, `${nameOf(this.#to)} cannot write messages down now.`);
-      return againMs;
+      this.#callbacks.postpone(letters, `${nameOf(this.#to)} cannot write messages down now.`);
+      return retryMs;
     }
     for (const [at, { box }] of letters.entries()) {
       const failure = answers[at] ?? null;
-      if (failure !== null) this.#full.set(box, { failure, until: clock.now() + againMs });
+      if (failure !== null) this.#full.set(box, { failure, until: clock.now() + retryMs });
     }
-    await this.#news.arrived(letters.filter((_letter, at) => answers[at] === null));
+    await this.#callbacks.arrived(letters.filter((_letter, at) => answers[at] === null));
     return 0;
   }
 
-  async #ask(outgoing: readonly Outgoing[], stopping: AbortSignal): Promise<Answers | 'late' | 'silent'> {
-    const { self, incoming, streams, logger } = this.#world;
+  async #sendBatch(outgoing: readonly OutboxMessage[], stopping: AbortSignal): Promise<MailAcks | 'late' | 'silent'> {
+    const { self, incoming, streams, logger } = this.#context;
     const letters = outgoing.map(({ key, box, body }) => ({ key, box, body }));
-    if (this.#to === self) return incoming.take(self, letters);
-    const signal = AbortSignal.any([stopping, AbortSignal.timeout(answerMs)]);
+    if (this.#to === self) return incoming.receive(self, letters);
+    const signal = AbortSignal.any([stopping, AbortSignal.timeout(responseTimeoutMs)]);
     try {
-      const stream = await streams.open(this.#to, mailService, { signal, timeoutMs: openMs });
-      const letGo = breakOnAbort(stream, signal);
+      const stream = await streams.open(this.#to, mailService, { signal, timeoutMs: openTimeoutMs });
+      const release = breakOnAbort(stream, signal);
       try {
         await writeMessage(stream, { letters });
         await stream.closeWrite();
-        return readAnswers(await new StreamReader(stream).message(answersBytesMax), letters.length);
+        return parseMailAcks(await new StreamReader(stream).message(mailResponseBytesMax), letters.length);
       } finally {
-        letGo();
+        release();
       }
     } catch (error) {
       logger.debug('another machine did not say whether it has messages', { to: this.#to, reason: String(error) });
@@ -144,12 +144,12 @@ export class MailRoute {
   }
 }
 
-/** The first ones that may go together. */
-function together(letters: readonly Outgoing[]): readonly Outgoing[] {
+/** Returns the longest prefix of `letters` that fits in one batch. */
+function nextBatch(letters: readonly OutboxMessage[]): readonly OutboxMessage[] {
   let chars = 0;
   const end = letters.findIndex(({ body }, at) => {
     chars += body.length;
-    return at > 0 && (at === lettersAtOnceMax || chars > bodyCharsAtOnce);
+    return at > 0 && (at === mailBatchMessagesMax || chars > mailBatchCharsMax);
   });
   return end < 0 ? letters : letters.slice(0, end);
 }

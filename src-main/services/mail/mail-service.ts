@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { Mailbox, MailMessage, MailView, OutgoingMessage } from '../../../shared/contract/mail.ts';
-import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { Changes } from '../common/live-view.ts';
-import { memberNamed, nodeRef } from '../common/names.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
-import type { Letter } from './mail-state.ts';
+import type { InboxMessage } from './mail-state.ts';
 import type { Mail } from './mail.ts';
 
 export interface MailDependencies {
@@ -14,14 +14,17 @@ export interface MailDependencies {
   readonly mail: Mail;
 }
 
-/** Mailboxes for programs and people. */
-export function createMailService(holder: PeerHolder<MailDependencies>, changes: Changes): SkeinServices['mail'] {
+/** The `mail` API: mailboxes for client programs and users. */
+export function createMailService(
+  holder: PeerHolder<MailDependencies>,
+  changes: ChangeNotifier,
+): SkeinServices['mail'] {
   const view = async () => {
     const peer = holder.current;
     await peer?.mail.store.ready();
-    // This machine's own truth: no coordinator is asked for it.
+    // Mail is local state, so the coordinator is not consulted.
     const provenance = { consistency: 'local' as const, ageMs: 0, slot: 0 };
-    return { sequence: changes.sequence, provenance, view: peer === null ? nothing : viewOf(peer) };
+    return { sequence: changes.sequence, provenance, view: peer === null ? emptyView : viewOf(peer) };
   };
   const readyPeer = async (): Promise<MailDependencies> => {
     const peer = requirePeer(holder);
@@ -36,7 +39,7 @@ export function createMailService(holder: PeerHolder<MailDependencies>, changes:
     watch: ({ signal }) => changes.watch(view, signal),
     send: ({ to, box, body, wait, key = randomUUID() }, { signal }) => {
       const { membership, mail } = requirePeer(holder);
-      const machine = valueOf(memberNamed(membership, to));
+      const machine = unwrapResult(resolveMember(membership, to));
       return mail.outgoing.send(machine, { key, box, body }, { isPatient: wait, signal });
     },
     withdraw: async ({ id }) => {
@@ -70,7 +73,7 @@ export function createMailService(holder: PeerHolder<MailDependencies>, changes:
   };
 }
 
-const nothing: MailView = { boxes: [], outbox: [] };
+const emptyView: MailView = { boxes: [], outbox: [] };
 
 function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDependencies): MailView {
   const boxes = [...store.state.boxes].map(([name, { messages, bytes, letters, from }]): Mailbox => {
@@ -79,7 +82,7 @@ function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDepende
       machine: nodeRef(membership, node),
       messages: amount.messages,
     }));
-    return { name, messages, bytes, oldestAt: oldest?.at ?? 0, from: senders, isRead: incoming.isRead(name) };
+    return { name, messages, bytes, oldestAt: oldest?.at ?? 0, from: senders, isRead: incoming.hasReader(name) };
   });
   const outbox = Array.from(store.state.outgoing.values(), (letter): OutgoingMessage => {
     const { id, to, box, body, at, isGivenUp } = letter;
@@ -89,7 +92,7 @@ function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDepende
   return { boxes: boxes.toSorted((left, right) => (left.name < right.name ? -1 : 1)), outbox };
 }
 
-const messageOf = (membership: MembershipSet, { id, from, at, body }: Letter): MailMessage => ({
+const messageOf = (membership: MembershipSet, { id, from, at, body }: InboxMessage): MailMessage => ({
   ...{ id, at, body },
   from: nodeRef(membership, from),
 });

@@ -1,11 +1,11 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
-import { bytesText } from '../../../shared/domain/sizes.ts';
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 
-/** A message in a box of this machine. */
-export interface Letter {
+/** A message in one of this machine's mailboxes. */
+export interface InboxMessage {
   readonly id: number;
-  /** Its sender's own name for it: what comes a second time is known by it. */
+  /** The sender's idempotency key, by which duplicates are recognised. */
   readonly key: string;
   readonly from: NodeId;
   readonly box: string;
@@ -13,20 +13,20 @@ export interface Letter {
   readonly at: WallTime;
 }
 
-/** A message that another machine does not have yet, as far as is known here. */
-export interface Outgoing extends Omit<Letter, 'from'> {
+/** A message that its recipient has not acknowledged yet. */
+export interface OutboxMessage extends Omit<InboxMessage, 'from'> {
   readonly to: NodeId;
   readonly isGivenUp: boolean;
 }
 
-/** What is written down, in this order; together it is all that this machine knows of messages. */
+/** A record of the mail journal. Replaying all records in order rebuilds this machine's mail state. */
 export type MailRecord =
-  | ({ readonly type: 'came' } & Letter)
+  | ({ readonly type: 'came' } & InboxMessage)
   | { readonly type: 'gone'; readonly id: number }
-  /** A second one with the same number takes the place of the first. */
-  | ({ readonly type: 'sending' } & Outgoing)
+  /** A later record with the same id replaces the earlier one. */
+  | ({ readonly type: 'sending' } & OutboxMessage)
   | { readonly type: 'sent'; readonly id: number }
-  /** What a record that was made shorter no longer tells by the messages themselves. */
+  /** Written by compaction: the state that cannot be derived from the remaining messages. */
   | {
       readonly type: 'known';
       readonly nextId: number;
@@ -38,53 +38,56 @@ interface Amount {
   bytes: number;
 }
 
-export interface Box extends Readonly<Amount> {
-  readonly letters: ReadonlyMap<number, Letter>;
+export interface MailboxState extends Readonly<Amount> {
+  readonly letters: ReadonlyMap<number, InboxMessage>;
   readonly from: ReadonlyMap<NodeId, Amount>;
 }
 
-interface OpenBox extends Amount {
-  readonly letters: Map<number, Letter>;
+interface MutableBox extends Amount {
+  readonly letters: Map<number, InboxMessage>;
   readonly from: Map<NodeId, Amount>;
 }
 
 const megabyte = 1_024 * 1_024;
 const boxesMax = 1_000;
 const boxMax: Amount = { messages: 10_000, bytes: 16 * megabyte };
-/** Of one machine, in all boxes: it cannot fill one alone. */
+/** Limit for one sending machine across all mailboxes, so that it cannot fill a mailbox alone. */
 const senderMax: Amount = { messages: 5_000, bytes: 8 * megabyte };
-const boxesInAllMax: Amount = { messages: 50_000, bytes: 64 * megabyte };
+const allBoxesMax: Amount = { messages: 50_000, bytes: 64 * megabyte };
 const outgoingMax: Amount = { messages: 5_000, bytes: 32 * megabyte };
-/** More than a sender ever repeats: it goes on only when it knows what came of the last ones (`lettersAtOnceMax`). */
+/**
+ * Idempotency keys remembered per sender. More than a sender ever repeats, since it waits for each batch
+ * (`mailBatchMessagesMax`) to be acknowledged.
+ */
 const seenMax = 1_024;
 
-/** The messages of this machine, as its record tells them: those in its boxes, and those for others. */
+/** This machine's mailboxes and outbox, as rebuilt from the mail journal. */
 export class MailState {
-  readonly #boxes = new Map<string, OpenBox>();
-  readonly #letters = new Map<number, Letter>();
-  readonly #outgoing = new Map<number, Outgoing>();
+  readonly #boxes = new Map<string, MutableBox>();
+  readonly #letters = new Map<number, InboxMessage>();
+  readonly #outgoing = new Map<number, OutboxMessage>();
   readonly #seen = new Map<NodeId, Set<string>>();
   readonly #senders = new Map<NodeId, Amount>();
-  readonly #kept: Amount = { messages: 0, bytes: 0 };
-  readonly #waiting: Amount = { messages: 0, bytes: 0 };
+  readonly #inboxTotal: Amount = { messages: 0, bytes: 0 };
+  readonly #outboxTotal: Amount = { messages: 0, bytes: 0 };
   #nextId = 1;
 
   get nextId(): number {
     return this.#nextId;
   }
 
-  /** By name, those that hold something. */
-  get boxes(): ReadonlyMap<string, Box> {
+  /** The non-empty mailboxes, by name. */
+  get boxes(): ReadonlyMap<string, MailboxState> {
     return this.#boxes;
   }
 
-  /** The oldest first. */
-  get letters(): ReadonlyMap<number, Letter> {
+  /** The messages in all mailboxes, oldest first. */
+  get letters(): ReadonlyMap<number, InboxMessage> {
     return this.#letters;
   }
 
-  /** The oldest first. */
-  get outgoing(): ReadonlyMap<number, Outgoing> {
+  /** The outbox, oldest first. */
+  get outgoing(): ReadonlyMap<number, OutboxMessage> {
     return this.#outgoing;
   }
 
@@ -92,21 +95,24 @@ export class MailState {
     return this.#seen.get(from)?.has(key) ?? false;
   }
 
-  /** Why there is no room for such a message here; null when there is. */
-  fullness(from: NodeId, { box, body }: Pick<Letter, 'box' | 'body'>): Failure | null {
+  /** Returns why there is no space for this incoming message; null if there is. */
+  checkInboxLimits(from: NodeId, { box, body }: Pick<InboxMessage, 'box' | 'body'>): Failure | null {
     const bytes = Buffer.byteLength(body);
-    const there = this.#boxes.get(box);
-    if (there === undefined && this.#boxes.size >= boxesMax) return full(`it has ${boxesMax} mailboxes already`);
-    if (isOver(there, bytes, boxMax)) return full(`the box “${box}” holds ${amountWords(boxMax)}`);
+    const existing = this.#boxes.get(box);
+    if (existing === undefined && this.#boxes.size >= boxesMax)
+      return limitFailure(`it has ${boxesMax} mailboxes already`);
+    if (isOver(existing, bytes, boxMax)) return limitFailure(`the box “${box}” holds ${formatAmount(boxMax)}`);
     if (isOver(this.#senders.get(from), bytes, senderMax))
-      return full(`its boxes hold ${amountWords(senderMax)} of one machine`);
-    return isOver(this.#kept, bytes, boxesInAllMax) ? full(`its boxes hold ${amountWords(boxesInAllMax)}`) : null;
+      return limitFailure(`its boxes hold ${formatAmount(senderMax)} of one machine`);
+    return isOver(this.#inboxTotal, bytes, allBoxesMax)
+      ? limitFailure(`its boxes hold ${formatAmount(allBoxesMax)}`)
+      : null;
   }
 
-  /** Why no further message may wait here for another machine; null when it may. */
-  outgoingFullness(body: string): Failure | null {
-    if (!isOver(this.#waiting, Buffer.byteLength(body), outgoingMax)) return null;
-    const message = `No more than ${amountWords(outgoingMax)} wait here for other machines.`;
+  /** Returns why the outbox cannot take another message; null if it can. */
+  checkOutboxLimit(body: string): Failure | null {
+    if (!isOver(this.#outboxTotal, Buffer.byteLength(body), outgoingMax)) return null;
+    const message = `No more than ${formatAmount(outgoingMax)} wait here for other machines.`;
     return fail('limit-reached', message, 'See them, and take some back: skein mail outbox').failure;
   }
 
@@ -128,15 +134,15 @@ export class MailState {
       case 'sending': {
         const { type: _type, ...outgoing } = record;
         const before = this.#outgoing.get(record.id);
-        if (before !== undefined) add(this.#waiting, before, -1);
+        if (before !== undefined) add(this.#outboxTotal, before, -1);
         this.#outgoing.set(record.id, outgoing);
-        return add(this.#waiting, outgoing, 1);
+        return add(this.#outboxTotal, outgoing, 1);
       }
       case 'sent': {
         const known = this.#outgoing.get(record.id);
         if (known === undefined) return;
         this.#outgoing.delete(record.id);
-        return add(this.#waiting, known, -1);
+        return add(this.#outboxTotal, known, -1);
       }
       case 'known':
         this.#nextId = record.nextId;
@@ -144,7 +150,7 @@ export class MailState {
     }
   }
 
-  /** The shortest record that tells the same. */
+  /** Returns the shortest list of records that rebuilds this state, for compaction. */
   records(): readonly MailRecord[] {
     const seen = [...this.#seen].map(([from, keys]) => [from, [...keys]] as const);
     return [
@@ -163,14 +169,14 @@ export class MailState {
     }
   }
 
-  #count(letter: Letter, sign: 1 | -1): void {
+  #count(letter: InboxMessage, sign: 1 | -1): void {
     const box = this.#boxes.get(letter.box) ?? { messages: 0, bytes: 0, letters: new Map(), from: new Map() };
     if (sign === 1) box.letters.set(letter.id, letter);
     else box.letters.delete(letter.id);
     add(box, letter, sign);
     if (box.messages === 0) this.#boxes.delete(letter.box);
     else this.#boxes.set(letter.box, box);
-    add(this.#kept, letter, sign);
+    add(this.#inboxTotal, letter, sign);
     for (const senders of [box.from, this.#senders]) {
       const amount = senders.get(letter.from) ?? { messages: 0, bytes: 0 };
       add(amount, letter, sign);
@@ -180,7 +186,7 @@ export class MailState {
   }
 }
 
-function add(amount: Amount, { body }: Pick<Letter, 'body'>, sign: 1 | -1): void {
+function add(amount: Amount, { body }: Pick<InboxMessage, 'body'>, sign: 1 | -1): void {
   amount.messages += sign;
   amount.bytes += sign * Buffer.byteLength(body);
 }
@@ -188,9 +194,9 @@ function add(amount: Amount, { body }: Pick<Letter, 'body'>, sign: 1 | -1): void
 const isOver = (amount: Amount | undefined, bytes: number, max: Amount): boolean =>
   amount !== undefined && (amount.messages >= max.messages || amount.bytes + bytes > max.bytes);
 
-const amountWords = ({ messages, bytes }: Amount): string =>
-  `${messages.toLocaleString('en')} messages or ${bytesText(bytes)}`;
+const formatAmount = ({ messages, bytes }: Amount): string =>
+  `${messages.toLocaleString('en')} messages or ${formatIecSize(bytes)}`;
 
-const full = (what: string): Failure =>
+const limitFailure = (what: string): Failure =>
   fail('limit-reached', `There is no room for it: ${what}.`, 'Send it again when a program there has read some.')
     .failure;

@@ -1,27 +1,27 @@
-import { FailureError, fail, valueOf, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, unwrapResult, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Journal, OpenedJournal } from '../../ports/journal.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { MailState, type MailRecord } from './mail-state.ts';
 
-/** A record that has grown to twice its length and this is written anew, with what still counts. */
-const spareBytes = 8 * 1_024 * 1_024;
-/** Between attempts to open a record that could not be read or written. */
-const againMs = 5_000;
+/** The journal is compacted once it has grown to twice its compacted size plus this much. */
+const compactionSlackBytes = 8 * 1_024 * 1_024;
+/** Interval between tries to reopen a journal that could not be read or written. */
+const reopenMs = 5_000;
 
 export interface MailStoreOptions {
   readonly open: () => Promise<Result<OpenedJournal>>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly changed: () => void;
-  /** Why this machine's disk takes nothing new; null when it does. */
+  /** Why this machine's disk accepts no new data; null if it does. */
   readonly diskRefusal: () => Failure | null;
 }
 
-/** `isReadAnew`: all of it comes from the disk again, after that had failed. */
-type Listener = (isReadAnew: boolean) => void;
+/** `isReloaded` means that the whole state was read from disk again, after a disk failure. */
+type Listener = (isReloaded: boolean) => void;
 
-/** The messages of this machine on its disk. A disk that fails them ends nothing else; they come back with it. */
+/** Persists this machine's mail in a journal. A disk failure here stops only mail, which resumes when the disk recovers. */
 export class MailStore {
   readonly #options: MailStoreOptions;
   readonly #listeners = new Set<Listener>();
@@ -30,10 +30,10 @@ export class MailStore {
   #opening: Promise<void> | null = null;
   #written: Promise<void> = Promise.resolve();
   #failure: Failure | null = null;
-  #againAt = 0;
-  #isShortening = false;
-  /** When it was last written anew. */
-  #shortestBytes = 0;
+  #reopenAt = 0;
+  #isCompacting = false;
+  /** Size of the journal after the last compaction. */
+  #compactedBytes = 0;
 
   constructor(options: MailStoreOptions) {
     this.#options = options;
@@ -43,7 +43,7 @@ export class MailStore {
     return this.#state;
   }
 
-  /** Resolves when all that is told here is on disk, and rejects when it cannot be written. */
+  /** Resolves when everything in `state` is on disk, and rejects if it cannot be written. */
   get written(): Promise<void> {
     return this.#written;
   }
@@ -54,30 +54,34 @@ export class MailStore {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Resolves when messages can be read and kept. Throws why they cannot. */
+  /** Resolves when messages can be read and stored; otherwise throws the reason. */
   async ready(): Promise<void> {
     if (this.#journal !== null) return;
-    if (this.#failure !== null && this.#options.clock.now() < this.#againAt)
-      // An engine that has ended because of its disk shows what it knew until it can begin again.
+    if (this.#failure !== null && this.#options.clock.now() < this.#reopenAt)
+      // An engine halted by a disk problem has closed this store but still shows its last state, so report the disk
+      // problem.
       throw new FailureError((this.#failure === closed ? this.#options.diskRefusal() : null) ?? this.#failure);
     await (this.#opening ??= this.#open().finally(() => (this.#opening = null)));
   }
 
-  /** Takes effect at once and is on disk, with all before it, when this resolves. Throws a FailureError of the disk. */
+  /**
+   * Applies the records at once, and resolves when they and all earlier ones are on disk. Throws a FailureError on disk
+   * errors.
+   */
   commit(...records: readonly MailRecord[]): Promise<void> {
     const journal = this.#journal;
     if (journal === null) return Promise.reject(new FailureError(this.#failure ?? closed));
     for (const record of records) this.#state.apply(record);
     const written = new Promise<void>((resolve, reject) => {
-      journal.append(records.map(bytesOf), { sync: true }, (failure) => {
+      journal.append(records.map(encodeRecord), { sync: true }, (failure) => {
         if (failure === undefined) return resolve();
         this.#fail(journal, failure);
         reject(new FailureError(this.#failure ?? failure));
       });
     });
     this.#written = written;
-    this.#shorten(journal);
-    if (records.length > 0) this.#tell();
+    this.#compactIfNeeded(journal);
+    if (records.length > 0) this.#notify();
     return written;
   }
 
@@ -86,25 +90,28 @@ export class MailStore {
     const journal = this.#journal;
     this.#journal = null;
     this.#failure = closed;
-    this.#againAt = Infinity;
+    this.#reopenAt = Infinity;
     await journal?.close();
   }
 
   async #open(): Promise<void> {
     const opened = await this.#options.open();
     if (!opened.ok) this.#fail(null, opened.failure);
-    const { journal, records } = valueOf(opened);
+    const { journal, records } = unwrapResult(opened);
     const state = new MailState();
-    // The journal answers for each byte: what is in it was written by `bytesOf`.
+    // The cast is safe: the journal guarantees the integrity of its records, all written by `encodeRecord`.
     for (const record of records) state.apply(JSON.parse(Buffer.from(record).toString('utf8')) as MailRecord);
     this.#state = state;
     this.#journal = journal;
     this.#written = Promise.resolve();
     this.#failure = null;
-    this.#tell(true);
+    this.#notify(true);
   }
 
-  /** What is in memory may be more than what is on disk: all of it is read again before anything else happens. */
+  /**
+   * Closes the journal after a failure. Memory may now be ahead of the disk, so everything is reloaded before further
+   * use.
+   */
   #fail(journal: Journal | null, { code, message }: Failure): void {
     if (this.#journal !== journal) return;
     const hint =
@@ -112,34 +119,34 @@ export class MailStore {
         ? 'Put that folder back from a backup, or move it away to begin with empty boxes.'
         : 'Free some space or mend the disk: they come back by themselves.';
     this.#failure = { code, message: `Messages can be neither read nor kept here: ${message}`, hint };
-    this.#againAt = this.#options.clock.now() + againMs;
+    this.#reopenAt = this.#options.clock.now() + reopenMs;
     this.#journal = null;
     this.#options.logger.error('the messages of this machine are out of reach', { code, reason: message });
     void journal?.close().catch(() => undefined);
-    // What waits here has to go on also where nobody asks for it. A damaged record is mended by people only.
-    if (code !== 'corrupt') this.#options.clock.setTimer(againMs, () => void this.ready().catch(() => undefined));
+    // Reopen on a timer, so that the outbox is sent even if no client asks. A corrupt journal needs manual repair.
+    if (code !== 'corrupt') this.#options.clock.setTimer(reopenMs, () => void this.ready().catch(() => undefined));
   }
 
-  #shorten(journal: Journal): void {
-    if (this.#isShortening || journal.bytes < 2 * this.#shortestBytes + spareBytes) return;
-    this.#isShortening = true;
+  #compactIfNeeded(journal: Journal): void {
+    if (this.#isCompacting || journal.bytes < 2 * this.#compactedBytes + compactionSlackBytes) return;
+    this.#isCompacting = true;
     const records = this.#state.records();
     function* head(): Generator<Uint8Array> {
-      for (const record of records) yield bytesOf(record);
+      for (const record of records) yield encodeRecord(record);
     }
     journal.replaceHead({ [Symbol.iterator]: head }, (failure) => {
-      this.#isShortening = false;
-      this.#shortestBytes = journal.bytes;
+      this.#isCompacting = false;
+      this.#compactedBytes = journal.bytes;
       if (failure !== undefined) this.#fail(journal, failure);
     });
   }
 
-  #tell(isReadAnew = false): void {
-    for (const listener of [...this.#listeners]) listener(isReadAnew);
+  #notify(isReloaded = false): void {
+    for (const listener of [...this.#listeners]) listener(isReloaded);
     this.#options.changed();
   }
 }
 
-const bytesOf = (record: MailRecord): Uint8Array => Buffer.from(JSON.stringify(record));
+const encodeRecord = (record: MailRecord): Uint8Array => Buffer.from(JSON.stringify(record));
 
 const closed = fail('not-running', 'This machine is leaving its swarm, or stops.').failure;

@@ -1,65 +1,65 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
-import { memberRemoved } from '../common/removal.ts';
-import type { SentLetter } from './mail-line.ts';
-import { MailRoute, type RouteWorld } from './mail-route.ts';
-import type { Outgoing } from './mail-state.ts';
+import { memberRemoved } from '../common/member-removal.ts';
+import type { MailPayload } from './mail-protocol.ts';
+import { MailRoute, type MailRouteContext } from './mail-route.ts';
+import type { OutboxMessage } from './mail-state.ts';
 import type { MailStore } from './mail-store.ts';
-import { Overdue } from './overdue.ts';
+import { OverdueMessages } from './overdue-messages.ts';
 
 const dayMs = 24 * 3_600_000;
-/** A machine that is away for longer does not get it any more. */
-const underwayMsMax = 7 * dayMs;
-/** For so long people can see that. */
+/** Delivery is given up if the recipient stays offline for longer than this. */
+const deliveryMsMax = 7 * dayMs;
+/** How long a given-up message stays visible in the outbox. */
 const givenUpMsMax = 30 * dayMs;
 
-export interface Receipt {
+export interface OutboxReceipt {
   readonly id: number;
-  /** The other machine has it on its disk. */
+  /** Whether the message is on the recipient's disk. */
   readonly arrived: boolean;
-  /** Why not yet. */
+  /** Why the message has not arrived yet. */
   readonly reason: string;
 }
 
 interface Caller {
   readonly id: number;
-  /** Waits until it has arrived, however long that takes. */
+  /** Whether the caller waits until the message has arrived, however long that takes. */
   readonly isPatient: boolean;
-  readonly answer: (answer: Receipt | Failure) => void;
+  readonly answer: (answer: OutboxReceipt | Failure) => void;
 }
 
-export interface OutgoingMailOptions extends RouteWorld {
+export interface OutgoingMailOptions extends MailRouteContext {
   readonly store: MailStore;
   readonly roleOf: (node: NodeId) => Role | null;
-  /** Why this machine's disk takes nothing new; null when it does. */
+  /** Why this machine's disk accepts no new data; null if it does. */
   readonly diskRefusal: () => Failure | null;
   readonly changed: () => void;
 }
 
-/** Messages for other machines: they wait here until they are there, and whoever sent them is told. */
+/** The outbox: stores messages for other machines until they are delivered, and reports the outcome to their senders. */
 export class OutgoingMail {
   readonly #options: OutgoingMailOptions;
   readonly #routes = new Map<NodeId, MailRoute>();
   readonly #callers = new Set<Caller>();
-  /** Why messages are still here. */
+  /** Why each message is still undelivered, by id. */
   readonly #reasons = new Map<number, string>();
   readonly #stopping = new AbortController();
-  readonly #underway: Overdue;
+  readonly #overdue: OverdueMessages;
 
   constructor(options: OutgoingMailOptions) {
     this.#options = options;
-    this.#underway = new Overdue(options.clock, underwayMsMax);
+    this.#overdue = new OverdueMessages(options.clock, deliveryMsMax);
   }
 
-  /** Goes on with what was under way when this machine stopped. */
+  /** Resumes the deliveries that were pending when the node stopped. */
   start(): void {
     const { store } = this.#options;
-    const goOn = (): void => {
-      for (const { to } of store.state.outgoing.values()) this.#go(to);
+    const resumeRoutes = (): void => {
+      for (const { to } of store.state.outgoing.values()) this.#startRoute(to);
     };
-    goOn();
-    store.onChange((isReadAnew) => (isReadAnew ? goOn() : undefined));
+    resumeRoutes();
+    store.onChange((isReloaded) => (isReloaded ? resumeRoutes() : undefined));
   }
 
   stop(): void {
@@ -67,26 +67,26 @@ export class OutgoingMail {
     for (const { answer } of [...this.#callers]) answer(stopped);
   }
 
-  /** Why a message is still here; empty while it is on its way. */
-  reasonFor(outgoing: Outgoing): string {
+  /** Returns why a message is still undelivered; empty while it is being sent. */
+  reasonFor(outgoing: OutboxMessage): string {
     return outgoing.isGivenUp ? this.#whyGivenUp(outgoing).message : (this.#reasons.get(outgoing.id) ?? '');
   }
 
   /** The reason is not stored. Only a removal ends a message early, even if its recipient has joined again since. */
-  #whyGivenUp({ to, at }: Outgoing): Failure {
+  #whyGivenUp({ to, at }: OutboxMessage): Failure {
     const { clock, roleOf, nameOf } = this.#options;
-    return roleOf(to) === null || clock.wall() - at < underwayMsMax ? memberRemoved(nameOf(to)) : notInTime;
+    return roleOf(to) === null || clock.wall() - at < deliveryMsMax ? memberRemoved(nameOf(to)) : expired;
   }
 
   /**
-   * Resolves when the message has arrived, or, unless the caller is patient, when it is clear that it cannot now and waits here.
-   * Throws a FailureError where it was refused; then nothing of it stays.
+   * Resolves when the message has arrived or, unless `isPatient`, as soon as it is clear that it must wait in the
+   * outbox. Throws a FailureError if the message is refused, in which case it is not kept.
    */
   async send(
     to: NodeId,
-    letter: SentLetter,
+    letter: MailPayload,
     { isPatient, signal }: { readonly isPatient: boolean; readonly signal: AbortSignal },
-  ): Promise<Receipt> {
+  ): Promise<OutboxReceipt> {
     const { store, clock } = this.#options;
     await store.ready();
     const { outgoing, nextId } = store.state;
@@ -94,21 +94,21 @@ export class OutgoingMail {
     const id = known?.id ?? nextId;
     const refusal = known === undefined ? this.#refusal(letter.body) : null;
     if (refusal !== null) throw new FailureError(refusal);
-    const answer = this.#answerTo(id, isPatient, signal);
+    const answer = this.#waitForOutcome(id, isPatient, signal);
     const written =
       known === undefined
         ? store.commit({ type: 'sending', id, to, at: clock.wall(), isGivenUp: false, ...letter })
         : store.commit();
-    // It leaves while it is still being written here.
-    this.#go(to);
+    // Start sending while the local write is still in progress.
+    this.#startRoute(to);
     const [receipt] = await Promise.all([answer, written]);
     return receipt;
   }
 
-  /** Takes it back, unless it has arrived. Answers whether it was still here. */
+  /** Withdraws a message that has not arrived yet. Returns whether it was still in the outbox. */
   async withdraw(id: number): Promise<boolean> {
     const outgoing = this.#options.store.state.outgoing.get(id);
-    if (outgoing !== undefined) await this.#end([outgoing], takenBack);
+    if (outgoing !== undefined) await this.#finish([outgoing], withdrawn);
     return outgoing !== undefined;
   }
 
@@ -116,20 +116,20 @@ export class OutgoingMail {
     const { self, store, roleOf, diskRefusal } = this.#options;
     const role = roleOf(self);
     if (role === null || role === 'observer') return mayNotSend;
-    return diskRefusal() ?? store.state.outgoingFullness(body);
+    return diskRefusal() ?? store.state.checkOutboxLimit(body);
   }
 
-  #answerTo(id: number, isPatient: boolean, signal: AbortSignal): Promise<Receipt> {
+  #waitForOutcome(id: number, isPatient: boolean, signal: AbortSignal): Promise<OutboxReceipt> {
     return new Promise((resolve, reject) => {
-      const leave = (): void => caller.answer(left);
+      const leave = (): void => caller.answer(callerLeft);
       const caller: Caller = {
         id,
         isPatient,
-        answer: (said) => {
+        answer: (outcome) => {
           this.#callers.delete(caller);
           signal.removeEventListener('abort', leave);
-          if ('code' in said) reject(new FailureError(said));
-          else resolve(said);
+          if ('code' in outcome) reject(new FailureError(outcome));
+          else resolve(outcome);
         },
       };
       this.#callers.add(caller);
@@ -138,29 +138,32 @@ export class OutgoingMail {
     });
   }
 
-  #go(to: NodeId): void {
-    const underway = this.#routes.get(to);
-    if (underway !== undefined) return underway.wake();
+  #startRoute(to: NodeId): void {
+    const activeRoute = this.#routes.get(to);
+    if (activeRoute !== undefined) return activeRoute.wake();
     const route = new MailRoute(to, this.#options, {
-      left: () => this.#leftFor(to),
-      arrived: (letters) => this.#end(letters, null),
+      pending: () => this.#pendingFor(to),
+      arrived: (letters) => this.#finish(letters, null),
       refused: (letters, failure) => this.#refuse(letters, failure),
-      stay: (letters, reason) => this.#stay(letters, reason),
+      postpone: (letters, reason) => this.#postpone(letters, reason),
     });
     this.#routes.set(to, route);
     void route.run(this.#stopping.signal).finally(() => {
       this.#routes.delete(to);
-      // One that came at the very end found the route still there.
-      if (!this.#stopping.signal.aborted && this.#leftFor(to).length > 0) this.#go(to);
+      // A message queued just as the route was finishing has started no new route.
+      if (!this.#stopping.signal.aborted && this.#pendingFor(to).length > 0) this.#startRoute(to);
     });
   }
 
-  /** In their order. Messages that are overdue or for a removed member are given up, and forgotten after a while. */
-  #leftFor(to: NodeId): readonly Outgoing[] {
+  /**
+   * Returns the messages pending for `to`, in order. Messages that are overdue or for a removed member are given up,
+   * and deleted after a while.
+   */
+  #pendingFor(to: NodeId): readonly OutboxMessage[] {
     const { store, clock, logger, roleOf } = this.#options;
     const all = [...store.state.outgoing.values()];
     const waiting = all.filter(({ isGivenUp }) => !isGivenUp);
-    const late = roleOf(to) === null ? waiting.filter((outgoing) => outgoing.to === to) : this.#underway.among(waiting);
+    const late = roleOf(to) === null ? waiting.filter((outgoing) => outgoing.to === to) : this.#overdue.find(waiting);
     const oldest = clock.wall() - givenUpMsMax;
     const forgotten = all.filter(({ isGivenUp, at }) => isGivenUp && at < oldest);
     if (late.length + forgotten.length > 0)
@@ -170,27 +173,33 @@ export class OutgoingMail {
           ...forgotten.map(({ id }) => ({ type: 'sent' as const, id })),
         )
         .catch((error: unknown) => logger.warn('old messages stay', { reason: String(error) }));
-    for (const outgoing of late) this.#tell(outgoing.id, this.#whyGivenUp(outgoing));
+    for (const outgoing of late) this.#notifyCallers(outgoing.id, this.#whyGivenUp(outgoing));
     return all.filter((outgoing) => outgoing.to === to && !outgoing.isGivenUp && !late.includes(outgoing));
   }
 
-  /** Nothing of them stays here; null: they have arrived. */
-  async #end(letters: readonly Outgoing[], failure: Failure | null): Promise<void> {
+  /** Removes messages from the outbox and notifies their callers. A null `failure` means that they have arrived. */
+  async #finish(letters: readonly OutboxMessage[], failure: Failure | null): Promise<void> {
     if (letters.length === 0) return;
-    const noted = this.#options.store.commit(...letters.map(({ id }) => ({ type: 'sent' as const, id })));
-    for (const { id } of letters) this.#tell(id, failure ?? { id, arrived: true, reason: '' });
-    await noted;
+    const committed = this.#options.store.commit(...letters.map(({ id }) => ({ type: 'sent' as const, id })));
+    for (const { id } of letters) this.#notifyCallers(id, failure ?? { id, arrived: true, reason: '' });
+    await committed;
   }
 
-  /** Whoever waits for a quick answer is told, and nothing of it stays. What others left here is tried again. */
-  async #refuse(letters: readonly Outgoing[], failure: Failure): Promise<void> {
-    const hurried = new Set([...this.#callers].filter(({ isPatient }) => !isPatient).map(({ id }) => id));
-    const [ended, others] = [letters.filter(({ id }) => hurried.has(id)), letters.filter(({ id }) => !hurried.has(id))];
-    this.#stay(others, failure.message);
-    await this.#end(ended, failure);
+  /**
+   * Fails and removes the refused messages whose callers want an immediate outcome. The others stay in the outbox for a
+   * retry.
+   */
+  async #refuse(letters: readonly OutboxMessage[], failure: Failure): Promise<void> {
+    const nonBlocking = new Set([...this.#callers].filter(({ isPatient }) => !isPatient).map(({ id }) => id));
+    const [ended, others] = [
+      letters.filter(({ id }) => nonBlocking.has(id)),
+      letters.filter(({ id }) => !nonBlocking.has(id)),
+    ];
+    this.#postpone(others, failure.message);
+    await this.#finish(ended, failure);
   }
 
-  #stay(letters: readonly Outgoing[], reason: string): void {
+  #postpone(letters: readonly OutboxMessage[], reason: string): void {
     const ids = new Set(letters.map(({ id }) => id));
     for (const { id, isPatient, answer } of [...this.#callers])
       if (!isPatient && ids.has(id)) answer({ id, arrived: false, reason });
@@ -199,14 +208,14 @@ export class OutgoingMail {
     this.#options.changed();
   }
 
-  #tell(id: number, answer: Receipt | Failure): void {
+  #notifyCallers(id: number, answer: OutboxReceipt | Failure): void {
     this.#reasons.delete(id);
     for (const caller of [...this.#callers]) if (caller.id === id) caller.answer(answer);
   }
 }
 
 const mayNotSend = fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
-const takenBack = fail('cancelled', 'The message was taken back.').failure;
-const left = fail('cancelled', 'Nobody waits for the answer any more. The message goes on its way.').failure;
-const notInTime = fail('timed-out', 'It could not be brought there within a week.', 'Send it again.').failure;
+const withdrawn = fail('cancelled', 'The message was taken back.').failure;
+const callerLeft = fail('cancelled', 'Nobody waits for the answer any more. The message goes on its way.').failure;
+const expired = fail('timed-out', 'It could not be brought there within a week.', 'Send it again.').failure;
 const stopped = fail('not-running', 'This machine stops. The message goes on when it is started again.').failure;

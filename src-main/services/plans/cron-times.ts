@@ -1,20 +1,20 @@
 import { Cron, CronPattern } from 'croner';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
-import type { PosixZone } from '../../../shared/domain/posix-zone.ts';
-import { timeOfClock, zoneRule } from '../../../shared/domain/time-zone.ts';
+import type { PosixZone } from '../../../shared/domain/posix-time-zone.ts';
+import { localClockToTime, zoneRule } from '../../../shared/domain/time-zone.ts';
 
-/** When something is due. */
-export interface Times {
-  /** The first moment later than that; null for none. */
+/** The times at which a schedule is due. */
+export interface DueTimes {
+  /** The first due time after `time`; null if there is none. */
   after(time: WallTime): WallTime | null;
 }
 
-/** What a person has said of a time. */
-export interface Said {
-  /** In small letters, with single spaces. */
+/** A time or recurrence as entered by the user. */
+export interface TimeExpression {
+  /** The text in lower case, with single spaces. */
   readonly words: string;
   readonly timeZone: string;
-  /** When it was said. */
+  /** When the expression was entered; relative times count from here. */
   readonly since: WallTime;
 }
 
@@ -23,10 +23,11 @@ type Next = (after: number) => number | null;
 const dialect = { mode: '5-part', fixedTimeRule: 'no-wildcard' } as const;
 
 /**
- * A cron line of five fields; throws for any other text. A time of day that the change of clocks leaves out comes right after it, and
- * one that comes twice counts once, as in Vixie cron; whatever has a step goes on in each hour that passes.
+ * Parses a five-field cron expression; throws for any other text. As in Vixie cron, a fixed time skipped by a daylight
+ * saving change runs right after the change, and one that occurs twice runs once. Expressions with a step run in every
+ * hour that elapses.
  */
-export function cron(line: string, timeZone: string): Times {
+export function cron(line: string, timeZone: string): DueTimes {
   const rule = zoneRule(timeZone);
   const pattern = new Cron(line, {
     ...dialect,
@@ -34,7 +35,8 @@ export function cron(line: string, timeZone: string): Times {
     paused: true,
   });
   const next: Next = (time) => pattern.nextRun(new Date(time))?.getTime() ?? null;
-  // Croner knows zones only by name. For a rule it finds the next reading of the clock, and the rule says when that is.
+  // Croner supports only named zones. For a POSIX TZ rule it finds the next wall-clock time, which the rule converts to
+  // an instant.
   const inRule = new CronPattern(line, undefined, dialect).isFixedTime ? nextFixedTime : nextInterval;
   return {
     after(time) {
@@ -46,13 +48,13 @@ export function cron(line: string, timeZone: string): Times {
 
 function nextFixedTime(next: Next, rule: PosixZone, time: number): number | null {
   for (let clock = next(time + rule.offsetAt(time)); clock !== null; clock = next(clock)) {
-    const due = timeOfClock(rule.offsetAt, clock);
+    const due = localClockToTime(rule.offsetAt, clock);
     if (due > time) return due;
   }
   return null;
 }
 
-/** Searches each period between two changes of the clocks in turn. */
+/** Searches each period between two UTC offset changes in turn. */
 function nextInterval(next: Next, rule: PosixZone, time: number): number | null {
   for (let from = time + 1; ; from = rule.changeAfter(from)) {
     const offset = rule.offsetAt(from);
@@ -62,8 +64,8 @@ function nextInterval(next: Next, rule: PosixZone, time: number): number | null 
   }
 }
 
-/** Whenever one of them is due. */
-export const anyOf = (all: readonly Times[]): Times => ({
+/** The union of several schedules. */
+export const anyOf = (all: readonly DueTimes[]): DueTimes => ({
   after(time) {
     const found = all.flatMap((times) => times.after(time) ?? []);
     return found.length === 0 ? null : wallTime(Math.min(...found));

@@ -1,17 +1,17 @@
 import type { PlansView } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import { FailureError, fail, failureIn, valueOf } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { WallTime, NodeId } from '../../../shared/domain/ids.ts';
-import type { Call, SkeinServices } from '../../api/services.ts';
+import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { Changes } from '../common/live-view.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { requireSubmitter } from '../jobs/submit/submit-job.ts';
-import { similarScheduleWarnings } from './duplicates.ts';
-import { jobNameOf } from './new-steps.ts';
-import type { Plans } from './plans.ts';
-import { timesToCome } from './times.ts';
+import { similarScheduleWarnings } from './duplicate-schedules.ts';
+import { jobNameOf } from './step-dependencies.ts';
+import type { PlanScheduler } from './plan-scheduler.ts';
+import { parseFutureSchedule } from './parse-schedule.ts';
 
 const timesShown = 3;
 
@@ -23,18 +23,18 @@ export interface PlansServiceOptions {
 export interface PlansDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
-  readonly plans: Plans;
+  readonly plans: PlanScheduler;
 }
 
-/** Jobs that this machine submits when their time comes. */
+/** The API for this machine's schedules and workflows. */
 export function createPlansService(
   holder: PeerHolder<PlansDependencies>,
-  changes: Changes,
+  changes: ChangeNotifier,
   { clock, preview }: PlansServiceOptions,
 ): SkeinServices['plans'] {
   const view = () => ({
     sequence: changes.sequence,
-    // This machine's own truth: no coordinator is asked for it.
+    // Plans are local to this machine, so the view does not involve the coordinator.
     provenance: { consistency: 'local' as const, ageMs: 0, slot: 0 },
     view: { plans: [...(holder.current?.plans.list() ?? [])] } satisfies PlansView,
   });
@@ -42,35 +42,35 @@ export function createPlansService(
   return {
     add: async ({ submission, when, missed, overlap }, call) => {
       requireSubmitter(requirePeer(holder));
-      valueOf(timesToCome(when, clock.wall()));
-      const { ticket: _ticket, isFollowed: _isFollowed, ...asked } = submission;
-      const warnings = await hindrances(preview, { ...asked, skipOwnResults: true }, call);
-      const { plan, existing } = await plans().add({ submission: asked, when, missed, overlap });
+      unwrapResult(parseFutureSchedule(when, clock.wall()));
+      const { ticket: _ticket, isFollowed: _isFollowed, ...request } = submission;
+      const warnings = await previewWarnings(preview, { ...request, skipOwnResults: true }, call);
+      const { plan, existing } = await plans().add({ submission: request, when, missed, overlap });
       if (existing)
         return { plan, existing, warnings: [`This is already plan ${plan.id}; nothing was added.`, ...warnings] };
       return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
     },
-    follow: async (asked, call) => {
+    follow: async (request, call) => {
       requireSubmitter(requirePeer(holder));
       const warnings: string[] = [];
-      const workflow = { jobNames: asked.steps.map((step) => jobNameOf(asked.name, step)), upstream: [] };
-      for (const { name, submission, after } of asked.steps) {
+      const workflow = { jobNames: request.steps.map((step) => jobNameOf(request.name, step)), upstream: [] };
+      for (const { name, submission, after } of request.steps) {
         const { gather = [], ...alone } = submission;
         const isFirst = after.length === 0 && gather.length === 0;
-        // A list that is not made yet says nothing of its elements.
+        // A list that an earlier step has yet to create cannot be previewed.
         const found =
           !isFirst && alone.list
             ? []
-            : await hindrances(preview, isFirst ? { ...alone, workflow } : alone, call, isFirst);
-        // The others miss files that are not made yet.
+            : await previewWarnings(preview, isFirst ? { ...alone, workflow } : alone, call, isFirst);
+        // Later steps would only warn about files that have not been created yet.
         if (isFirst) warnings.push(...found.map((text) => (name === '' ? text : `${name}: ${text}`)));
       }
-      const { plans: made, going } = await plans().follow(asked);
-      return { plans: [...made], going, warnings };
+      const { plans: added, going } = await plans().addWorkflow(request);
+      return { plans: [...added], going, warnings };
     },
     times: async (when) => {
       const now = clock.wall();
-      const times = valueOf(timesToCome(when, now));
+      const times = unwrapResult(parseFutureSchedule(when, now));
       const next: WallTime[] = [];
       for (let time = times.after(now); time !== null && next.length < timesShown; time = times.after(time))
         next.push(time);
@@ -90,10 +90,10 @@ export function createPlansService(
 }
 
 /**
- * What would be in its way if it ran now, in sentences: files may come until then, and machines. Throws what will never be right, and
- * all but the lack of machines where it is to run now.
+ * Previews a submission and returns warnings about what would block it now; files and machines may still appear before
+ * it is due. Throws errors that time cannot fix and, with `isNow`, every error except a lack of machines.
  */
-async function hindrances(
+async function previewWarnings(
   preview: PlansServiceOptions['preview'],
   submission: CheckedSubmission,
   call: Call,
@@ -107,7 +107,7 @@ async function hindrances(
     const { obstacle, warnings = [] } = await preview(submission, call);
     return [...(obstacle === undefined ? [] : [`Now it would wait: ${obstacle}.`]), ...warnings];
   } catch (error) {
-    const failure = failureIn(error);
+    const failure = toFailure(error);
     if (isNow && failure.code === 'already-exists') return [];
     if (isNow || failure.code === 'bad-input' || failure.code === 'not-authorised') throw error;
     return [`Now it could not run: ${failure.message}`];

@@ -1,29 +1,29 @@
 import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { open, readFile, stat } from 'node:fs/promises';
-import { FailureError, fail, valueOf, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import { largeMessageBytesMax, pieceBytes, queueMessageBytesMax } from '../../core/machine/limits.ts';
 import type { NewMessage } from '../../core/queues/commands.ts';
 import type { LargeBody, QueueMessage } from '../../core/queues/records.ts';
-import type { ContentHold, ContentStore } from '../../ports/content-store.ts';
+import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
 import { readFailure } from '../common/file-failure.ts';
-import type { ContentExchange } from '../files/content-exchange.ts';
-import { realPath } from '../files/folder-walk.ts';
-import type { CopyKeepers } from './copy-keepers.ts';
+import type { BlobExchange } from '../files/transfer/blob-exchange.ts';
+import { realPath } from '../files/inputs/folder-walk.ts';
+import type { MessageBodyReplicator } from './body-replicator.ts';
 
-/** A text that a program gets as such; what is longer it reads from a file. */
-export const textBytesMax = 1_024 * 1_024;
+/** The longest body that a client receives as text; longer ones it reads from a file. */
+export const inlineBodyBytesMax = 1_024 * 1_024;
 const firstLineBytesMax = 400;
-/** Whoever looks at a queue does not wait longer for machines that are away. */
-const soonMs = 2_000;
-/** Of messages that share a content: the log is full of them. */
+/** How long listing a queue waits for bodies held by machines that may be offline. */
+const previewTimeoutMs = 2_000;
+/** Length of the preview that the log holds for a packed message; short, because there are many of them. */
 const shortLineCharsMax = 60;
-/** To have less in a store saves nothing. */
-const sharedBytesMin = 256;
+/** Moving a body smaller than this out of the log saves nothing. */
+const packedBytesMin = 256;
 
-/** A message as it was given: a text, or a file of this machine. */
-export interface GivenBody {
+/** A message as submitted: text, or a file on this machine. */
+export interface MessageBodyInput {
   readonly body: string;
   readonly file?: string | undefined;
   readonly key: string;
@@ -31,139 +31,146 @@ export interface GivenBody {
 
 type StoredBody = Pick<NewMessage, 'body' | 'large'>;
 
-/** A message as its program gets it: all of it in `body`, or the rest in a file, to be read only. */
-export interface WholeBody {
+/** A message as a client receives it: entirely in `body`, or in the read-only `file`. */
+export interface FullMessageBody {
   readonly body: string;
   readonly file?: string;
 }
 
-export interface LargeBodiesOptions {
+export interface LargeMessageBodiesOptions {
   readonly self: NodeId;
   readonly store: ContentStore;
-  readonly exchange: ContentExchange;
-  readonly keepers: CopyKeepers;
+  readonly exchange: BlobExchange;
+  readonly keepers: MessageBodyReplicator;
   readonly connected: () => readonly NodeId[];
-  /** Why the log cannot hold such a message yet; null as a rule. */
+  /** Why the swarm does not support large messages yet; normally null. */
   readonly tooEarly: () => Failure | null;
-  /** Whether the log should not hold so many bytes more, and need not. */
+  /** Whether `bytes` more of message bodies should be kept out of the log, and can be. */
   readonly isCrowded: (bytes: number) => boolean;
 }
 
-/** The bytes of messages that are too large for the log or too many, or no text: they go from store to store. */
-export class LargeBodies {
-  readonly #options: LargeBodiesOptions;
+/** Stores message bodies as blobs outside the log when they are too large, too numerous or binary. */
+export class LargeMessageBodies {
+  readonly #options: LargeMessageBodiesOptions;
 
-  constructor(options: LargeBodiesOptions) {
+  constructor(options: LargeMessageBodiesOptions) {
     this.#options = options;
   }
 
   /**
-   * What the log is to hold of each. Resolves once enough machines have the rest; `hold` keeps it here until it is in the log. Throws
-   * a FailureError.
+   * Returns what the log should hold for each message. Resolves once enough machines have the blobs; `hold` keeps them
+   * here until the messages are in the log. Throws a FailureError.
    */
-  async store(given: readonly GivenBody[], hold: ContentHold, signal: AbortSignal): Promise<readonly StoredBody[]> {
+  async store(input: readonly MessageBodyInput[], hold: BlobPin, signal: AbortSignal): Promise<readonly StoredBody[]> {
     const stored: StoredBody[] = [];
-    for (const each of given) stored.push(await this.#store(each, hold, signal));
+    for (const each of input) stored.push(await this.#store(each, hold, signal));
     const small = stored.filter(({ large }) => large === undefined);
     if (!this.#options.isCrowded(small.reduce((sum, { body }) => sum + Buffer.byteLength(body), 0))) return stored;
-    return this.#storeTogether(stored, hold, signal);
+    return this.#storePacked(stored, hold, signal);
   }
 
-  /** One content for all that came together: to keep each by itself would take as long for each. */
-  async #storeTogether(bodies: readonly StoredBody[], hold: ContentHold, signal: AbortSignal) {
+  /** Packs the bodies of one batch into a single blob: replicating each separately would cost as much for every one. */
+  async #storePacked(bodies: readonly StoredBody[], hold: BlobPin, signal: AbortSignal) {
     const texts = bodies.map(({ body, large }) => (large === undefined ? Buffer.from(body) : Buffer.alloc(0)));
-    const shared = texts.filter(({ length }) => length >= sharedBytesMin);
+    const shared = texts.filter(({ length }) => length >= packedBytesMin);
     if (shared.length === 0) return bodies;
-    const content = valueOf(await this.#options.store.putBytes(Buffer.concat(shared), hold));
-    const kept = await this.#options.keepers.keep({ ...content, ticket: randomUUID() }, signal);
+    const content = unwrapResult(await this.#options.store.putBytes(Buffer.concat(shared), hold));
+    const replicated = await this.#options.keepers.replicate({ ...content, ticket: randomUUID() }, signal);
     let next = 0;
     return bodies.map((stored, at): StoredBody => {
       const { length: bytes } = texts[at] ?? [];
-      if (bytes < sharedBytesMin) return stored;
+      if (bytes < packedBytesMin) return stored;
       const from = next;
       next += bytes;
-      return { body: shortLineOf(stored.body), large: { ...kept, bytes, from } };
+      return { body: previewLine(stored.body), large: { ...replicated, bytes, from } };
     });
   }
 
-  async #store(given: GivenBody, hold: ContentHold, signal: AbortSignal): Promise<StoredBody> {
-    const { body, file, key } = given;
-    const bytes = file === undefined ? Buffer.byteLength(body) : await sizeOf(file);
+  async #store(input: MessageBodyInput, hold: BlobPin, signal: AbortSignal): Promise<StoredBody> {
+    const { body, file, key } = input;
+    const bytes = file === undefined ? Buffer.byteLength(body) : await checkedFileSize(file);
     if (bytes + Buffer.byteLength(key) <= queueMessageBytesMax) {
       if (file === undefined) return { body };
-      const text = await reading(file, () => readFile(file));
+      const text = await withReadFailure(file, () => readFile(file));
       if (isUtf8(text)) return { body: text.toString('utf8') };
     }
-    const early = this.#options.tooEarly();
-    if (early !== null) throw new FailureError(early);
-    const hash = await this.#take(given, bytes, hold);
-    const large = await this.#options.keepers.keep({ hash, bytes, ticket: randomUUID() }, signal);
+    const unsupported = this.#options.tooEarly();
+    if (unsupported !== null) throw new FailureError(unsupported);
+    const hash = await this.#addToStore(input, bytes, hold);
+    const large = await this.#options.keepers.replicate({ hash, bytes, ticket: randomUUID() }, signal);
     return { body: await this.#firstLineOf(hash), large };
   }
 
-  /** Gets the rest of a message, which `hold` keeps here. Throws a FailureError when no machine that has it can be reached. */
-  async fetch(large: LargeBody, body: string, hold: ContentHold, signal: AbortSignal) {
+  /**
+   * Fetches a message's full body, which `hold` keeps in the store. Throws a FailureError if no machine that has it is
+   * reachable.
+   */
+  async fetch(large: LargeBody, body: string, hold: BlobPin, signal: AbortSignal) {
     const { bytes, from } = large;
     const path = await this.#pathOf(large, hold, signal);
     if (from !== undefined) return { body: (await readFile(path)).toString('utf8', from, from + bytes) };
-    const text = bytes <= textBytesMax ? await readFile(path) : null;
-    return (text !== null && isUtf8(text) ? { body: text.toString('utf8') } : { body, file: path }) satisfies WholeBody;
+    const text = bytes <= inlineBodyBytesMax ? await readFile(path) : null;
+    return (
+      text !== null && isUtf8(text) ? { body: text.toString('utf8') } : { body, file: path }
+    ) satisfies FullMessageBody;
   }
 
-  /** The texts of messages that lie with others, for people to read; without those that cannot be had soon. */
+  /** Returns the texts of packed messages for display, omitting those that cannot be fetched within `previewTimeoutMs`. */
   async texts(messages: readonly QueueMessage[], signal: AbortSignal): Promise<ReadonlyMap<QueueMessage, string>> {
     const hold = this.#options.store.hold();
-    const soon = AbortSignal.any([signal, AbortSignal.timeout(soonMs)]);
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(previewTimeoutMs)]);
     const texts = new Map<QueueMessage, string>();
     const contents = Map.groupBy(messages, ({ large }) => (large?.from === undefined ? null : large.hash));
     const read = async ([hash, members]: readonly [ContentHash | null, readonly QueueMessage[]]): Promise<void> => {
       const large = members[0]?.large;
       if (hash === null || large === undefined) return;
-      const content = await readFile(await this.#pathOf(large, hold, soon));
+      const content = await readFile(await this.#pathOf(large, hold, deadline));
       for (const message of members) {
         const { from = 0, bytes = 0 } = message.large ?? {};
         texts.set(message, content.toString('utf8', from, from + bytes));
       }
     };
-    // Of the others the log has the beginning.
+    // Failures are ignored: the log has a preview of each message.
     await Promise.allSettled([...contents].map(read));
     hold.release();
     return texts;
   }
 
-  async #pathOf({ hash, bytes, at }: LargeBody, hold: ContentHold, signal: AbortSignal): Promise<string> {
+  async #pathOf({ hash, bytes, at }: LargeBody, hold: BlobPin, signal: AbortSignal): Promise<string> {
     const { self, store, exchange, connected } = this.#options;
     hold.keep([hash]);
     const sources = (): readonly NodeId[] => {
-      const here = connected();
-      return [...here.filter((node) => at.includes(node)), ...here.filter((node) => !at.includes(node))];
+      const online = connected();
+      return [...online.filter((node) => at.includes(node)), ...online.filter((node) => !at.includes(node))];
     };
     if (!(await store.has(hash)))
-      valueOf(await exchange.fetch([hash], { sources, signal, lengths: new Map([[hash, bytes]]), isPublic: true }));
+      unwrapResult(
+        await exchange.fetch([hash], { sources, signal, lengths: new Map([[hash, bytes]]), isPublic: true }),
+      );
     const path = await store.pathOf(hash);
     if (path === null) throw new FailureError(fail('not-found', `Content ${hash} is gone from ${self}.`).failure);
     return path;
   }
 
-  async #take({ body, file }: GivenBody, bytes: number, hold: ContentHold): Promise<ContentHash> {
+  async #addToStore({ body, file }: MessageBodyInput, bytes: number, hold: BlobPin): Promise<ContentHash> {
     const { store } = this.#options;
-    if (file === undefined) return valueOf(await store.putBytes(Buffer.from(body), hold)).hash;
-    if (bytes <= pieceBytes) return valueOf(await store.putFile(file, hold)).hash;
+    if (file === undefined) return unwrapResult(await store.putBytes(Buffer.from(body), hold)).hash;
+    if (bytes <= pieceBytes) return unwrapResult(await store.putFile(file, hold)).hash;
     const absolute = (await realPath(file)) ?? file;
-    const found = (await store.looks.look([absolute]))[0] ?? null;
-    const stored = found === null ? [] : valueOf(await store.stage([{ ...found, absolute }], { hold }));
+    const found = (await store.looks.stat([absolute]))[0] ?? null;
+    const stored = found === null ? [] : unwrapResult(await store.stage([{ ...found, absolute }], { hold }));
     if (stored[0] === undefined) throw new FailureError(fail('not-found', `${file} is gone.`).failure);
     return stored[0].hash;
   }
 
-  /** Empty where it is no text. */
+  /** Returns an empty string if the blob is not text. */
   async #firstLineOf(hash: ContentHash): Promise<string> {
     const path = await this.#options.store.pathOf(hash);
     if (path === null) return '';
     const file = await open(path);
     try {
       const { buffer, bytesRead } = await file.read(Buffer.alloc(firstLineBytesMax), 0, firstLineBytesMax, 0);
-      // The last character may be cut in two.
+      // Decode as a stream, because the last character may be cut in two.
       const text = new TextDecoder().decode(buffer.subarray(0, bytesRead), { stream: true });
       return text.includes('\uFFFD') || text.includes('\0') ? '' : (text.split(/\r?\n/, 1)[0] ?? '');
     } finally {
@@ -172,13 +179,13 @@ export class LargeBodies {
   }
 }
 
-function shortLineOf(body: string): string {
+function previewLine(body: string): string {
   const [line = ''] = body.split(/\r?\n/, 1);
   return line.length <= shortLineCharsMax ? line : `${line.slice(0, shortLineCharsMax).toWellFormed()}…`;
 }
 
-async function sizeOf(file: string): Promise<number> {
-  const found = await reading(file, () => stat(file));
+async function checkedFileSize(file: string): Promise<number> {
+  const found = await withReadFailure(file, () => stat(file));
   if (!found.isFile())
     throw new FailureError(fail('bad-input', `${file} is no file.`, 'Name one file for each message.').failure);
   if (found.size > largeMessageBytesMax)
@@ -192,7 +199,7 @@ async function sizeOf(file: string): Promise<number> {
   return found.size;
 }
 
-async function reading<Value>(file: string, work: () => Promise<Value>): Promise<Value> {
+async function withReadFailure<Value>(file: string, work: () => Promise<Value>): Promise<Value> {
   try {
     return await work();
   } catch (error) {

@@ -1,46 +1,51 @@
 import type { Queue as QueueView, QueueMessage as MessageView } from '../../../shared/contract/queues.ts';
-import { FailureError, fail, failureIn, valueOf } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, ownerOf, queueName, type QueueName, type NodeId } from '../../../shared/domain/ids.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MessageOutcome, NewMessage, QueueCommand } from '../../core/queues/commands.ts';
 import type { Queue } from '../../core/queues/queue.ts';
-import { machineLostReason, takerDiedReason, type QueueMessage, type Taken } from '../../core/queues/records.ts';
-import type { ContentHold, ContentStore } from '../../ports/content-store.ts';
+import {
+  machineLostReason,
+  consumerDiedReason,
+  type QueueMessage,
+  type QueueDelivery,
+} from '../../core/queues/records.ts';
+import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { letGoSoon } from '../common/keeping-times.ts';
-import type { Changes } from '../common/live-view.ts';
-import { nodeRef } from '../common/names.ts';
+import { expireSoon } from '../common/retention-periods.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
-import type { OwnLocks } from '../locks/own-locks.ts';
-import { readBarrier } from '../log/read-barrier.ts';
-import type { Replica } from '../log/replica.ts';
-import type { SessionKeeper } from '../log/session-keeper.ts';
-import type { Deliveries } from './deliveries.ts';
-import type { WholeBody, LargeBodies } from './large-bodies.ts';
-import { takeMessages } from './taking.ts';
+import type { ExclusiveLocks } from '../locks/exclusive-locks.ts';
+import { readBarrier } from '../replica/read-barrier.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { SessionManager } from '../replica/session-manager.ts';
+import type { MessageDeliveries } from './message-deliveries.ts';
+import type { FullMessageBody, LargeMessageBodies } from './large-bodies.ts';
+import { takeMessages } from './take-messages.ts';
 
-const answerWithinMs = 30_000;
+const proposeTimeoutMs = 30_000;
 
 export interface QueuesDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
-  readonly keeper: SessionKeeper;
-  readonly ownLocks: OwnLocks;
+  readonly keeper: SessionManager;
+  readonly ownLocks: ExclusiveLocks;
   readonly store: ContentStore;
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
-  readonly largeBodies: LargeBodies;
+  readonly largeBodies: LargeMessageBodies;
 }
 
-/** Queues for people and scripts. */
+/** The `queues` API, for users and scripts. */
 export function createQueuesService(
   holder: PeerHolder<QueuesDependencies>,
-  changes: Changes,
-  deliveries: Deliveries,
+  changes: ChangeNotifier,
+  deliveries: MessageDeliveries,
 ): SkeinServices['queues'] {
-  let programs = 0;
+  let clientCount = 0;
   const askers = new Map<string, () => void>();
   const view = () => {
     const peer = holder.current;
@@ -57,27 +62,31 @@ export function createQueuesService(
       const peer = requirePeer(holder);
       await readBarrier(peer, signal);
       const queue = peer.replica.state().queues.get(queueName(name));
-      if (queue === null) throw noQueue(name);
-      const messages = firstOfEach(queue, limit);
+      if (queue === null) throw noSuchQueueError(name);
+      const messages = firstInEachState(queue, limit);
       const texts = await peer.largeBodies.texts(messages, signal);
       return {
         queue: queueView(queue),
         messages: messages.map((message) => messageView(peer, message, texts.get(message))),
       };
     },
-    put: async ({ queue, messages: given }, { signal }) => {
+    put: async ({ queue, messages: inputs }, { signal }) => {
       const peer = requirePeer(holder);
       const hold = peer.store.hold();
       try {
-        const bodies = await peer.largeBodies.store(given, hold, signal);
-        const messages = given.map(({ file: _file, ...message }, at): NewMessage => ({ ...message, ...bodies[at] }));
-        return await counted(peer, { type: 'messages-put', queue: queueName(queue), by: peer.self, messages }, signal);
+        const bodies = await peer.largeBodies.store(inputs, hold, signal);
+        const messages = inputs.map(({ file: _file, ...message }, at): NewMessage => ({ ...message, ...bodies[at] }));
+        return await proposeAndCount(
+          peer,
+          { type: 'messages-put', queue: queueName(queue), by: peer.self, messages },
+          signal,
+        );
       } finally {
         hold.release();
       }
     },
     take: ({ queue: name, callsBegin }, { signal }) => {
-      const [queue, owner] = [queueName(name), `program:${++programs}`];
+      const [queue, owner] = [queueName(name), `program:${++clientCount}`];
       return fromEachPeer(holder, signal, async function* (peer, until) {
         const { replica, keeper, membership, store } = peer;
         const subscription = deliveries.subscribe(peer, queue, owner, callsBegin);
@@ -87,13 +96,13 @@ export function createQueuesService(
             const { tries, by, at, large } = content;
             const hold = store.hold();
             try {
-              const whole = await wholeOf(peer, taken, hold, until);
+              const whole = await fetchFullBody(peer, taken, hold, until);
               if (whole === null) continue;
               const mark = subscription.deliver(taken);
               yield { id, token, ...whole, tries, by: nodeRef(membership, by), at, mark, alone: isSuspect(content) };
             } finally {
               hold.release();
-              if (large !== undefined) await letGoSoon(store, [large.hash]);
+              if (large !== undefined) await expireSoon(store, [large.hash]);
             }
           }
         } finally {
@@ -102,16 +111,16 @@ export function createQueuesService(
       });
     },
     begin: async ({ guard, pid, ...delivery }) => {
-      if (!deliveries.begin(delivery, pid ?? (guard ? 0 : null))) throw wentBack(delivery.queue, delivery.id);
+      if (!deliveries.begin(delivery, pid ?? (guard ? 0 : null))) throw requeuedError(delivery.queue, delivery.id);
       return {};
     },
     settle: async ({ queue, id, token, outcome }) => {
       const peer = requirePeer(holder);
-      if (!(await deliveries.finish({ queue, id, token }, outcome))) throw wentBack(queue, id);
-      // Of whichever run of this machine has it: the token says whether that is still so.
+      if (!(await deliveries.finish({ queue, id, token }, outcome))) throw requeuedError(queue, id);
+      // Use whichever session of this machine took the message; the token decides whether it still holds it.
       const place = peer.replica.state().queues.get(queueName(queue))?.get(id)?.place;
       const session = place?.type === 'taken' ? place.session : peer.keeper.session;
-      if (session === null || ownerOf(session) !== peer.self) throw isElsewhere(queue, id);
+      if (session === null || ownerOf(session) !== peer.self) throw takenElsewhereError(queue, id);
       const settled = settle(
         peer,
         { queue: queueName(queue), session, message: id, token: fencingToken(token) },
@@ -126,10 +135,10 @@ export function createQueuesService(
     purge: ({ queue, failedOnly }, { signal }) => {
       const peer = requirePeer(holder);
       const by = nodeRef(peer.membership, peer.self).name;
-      return counted(peer, { type: 'queue-purged', queue: queueName(queue), failedOnly, by }, signal);
+      return proposeAndCount(peer, { type: 'queue-purged', queue: queueName(queue), failedOnly, by }, signal);
     },
     retry: ({ queue, ids }, { signal }) =>
-      counted(
+      proposeAndCount(
         requirePeer(holder),
         { type: 'messages-retried', queue: queueName(queue), messages: ids ?? null },
         signal,
@@ -137,43 +146,49 @@ export function createQueuesService(
   };
 }
 
-/** Its last try, after one that died with its taker or machine: by its own fault, or by that of a message next to it. */
+/**
+ * Whether this is the message's last try, after one that died with its taker or machine, through its own fault or that
+ * of a message processed alongside it.
+ */
 const isSuspect = ({ tries, retries, reason }: QueueMessage): boolean =>
-  tries > retries && (reason === takerDiedReason || reason === machineLostReason);
+  tries > retries && (reason === consumerDiedReason || reason === machineLostReason);
 
-async function ask(peer: QueuesDependencies, command: QueueCommand, signal: AbortSignal) {
-  return valueOf(await peer.replica.propose(command, { signal, timeoutMs: answerWithinMs }));
+async function propose(peer: QueuesDependencies, command: QueueCommand, signal: AbortSignal) {
+  return unwrapResult(await peer.replica.propose(command, { signal, timeoutMs: proposeTimeoutMs }));
 }
 
 const settle = (
   peer: QueuesDependencies,
-  { queue, session, message, token }: Omit<Taken, 'owner'>,
+  { queue, session, message, token }: Omit<QueueDelivery, 'owner'>,
   outcome: MessageOutcome,
   signal: AbortSignal,
-) => ask(peer, { type: 'message-settled', queue, session, message, token, outcome }, signal);
+) => propose(peer, { type: 'message-settled', queue, session, message, token, outcome }, signal);
 
-/** Null where its bytes cannot be had now: then it has failed here, and rests before somebody else tries. */
-async function wholeOf(
+/**
+ * Returns null if the body cannot be fetched now. The try is then settled as failed, and the message is delayed before
+ * the next taker gets it.
+ */
+async function fetchFullBody(
   peer: QueuesDependencies,
-  { content: { body, large }, ...taken }: Taken & { readonly content: QueueMessage },
-  hold: ContentHold,
+  { content: { body, large }, ...taken }: QueueDelivery & { readonly content: QueueMessage },
+  hold: BlobPin,
   signal: AbortSignal,
-): Promise<WholeBody | null> {
+): Promise<FullMessageBody | null> {
   if (large === undefined) return { body };
   try {
     return await peer.largeBodies.fetch(large, body, hold, signal);
   } catch (error) {
-    if (!signal.aborted) await settle(peer, taken, { type: 'failed', reason: failureIn(error).message }, signal);
+    if (!signal.aborted) await settle(peer, taken, { type: 'failed', reason: toFailure(error).message }, signal);
     return null;
   }
 }
 
-async function counted(
+async function proposeAndCount(
   peer: QueuesDependencies,
   command: QueueCommand,
   signal: AbortSignal,
 ): Promise<{ count: number }> {
-  const result = await ask(peer, command, signal);
+  const result = await propose(peer, command, signal);
   return { count: result.type === 'messages-changed' ? result.count : 0 };
 }
 
@@ -182,15 +197,15 @@ const queueView = ({ name, counts, done, takers, bytes, largeBytes }: Queue): Qu
   waiting: takers.length,
 });
 
-/** Failed messages are what people look for, and they may stand behind a thousand that wait. */
-function firstOfEach(queue: Queue, limit: number): readonly QueueMessage[] {
+/** Applies `limit` per state, because users look for failed messages, which may be behind a thousand waiting ones. */
+function firstInEachState(queue: Queue, limit: number): readonly QueueMessage[] {
   const shown = { ready: 0, taken: 0, resting: 0, failed: 0 };
   const found: QueueMessage[] = [];
   for (const message of queue.messages) if (shown[message.place.type]++ < limit) found.push(message);
   return found;
 }
 
-/** `text`: of a small one that the log does not hold. */
+/** `text` is the body of a small message that is stored outside the log. */
 function messageView({ membership }: QueuesDependencies, message: QueueMessage, text?: string): MessageView {
   const { id, body, large, place, priority, key, tries, retries, reason, by, at } = message;
   return {
@@ -203,10 +218,10 @@ function messageView({ membership }: QueuesDependencies, message: QueueMessage, 
   };
 }
 
-const noQueue = (name: QueueName | string): FailureError =>
+const noSuchQueueError = (name: QueueName | string): FailureError =>
   new FailureError(fail('not-found', `There is no queue “${name}”.`, 'See what there is: skein queue list').failure);
 
-const wentBack = (name: string, id: number): FailureError =>
+const requeuedError = (name: string, id: number): FailureError =>
   new FailureError(
     fail(
       'precondition-failed',
@@ -215,7 +230,7 @@ const wentBack = (name: string, id: number): FailureError =>
     ).failure,
   );
 
-const isElsewhere = (name: string, id: number): FailureError =>
+const takenElsewhereError = (name: string, id: number): FailureError =>
   new FailureError(
     fail(
       'precondition-failed',

@@ -1,32 +1,32 @@
-import { FailureError, fail, type Failure, valueOf } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { memberNamed, nodeRef } from '../common/names.ts';
-import type { Replica } from '../log/replica.ts';
-import { byAdvance, type Survivor } from './survivors.ts';
+import { resolveMember, nodeRef } from '../common/name-resolution.ts';
+import type { Replica } from '../replica/replica.ts';
+import { byMostAdvanced, type Survivor } from './survivors.ts';
 
 export interface RecoveryPlan {
-  /** Why there is nothing to recover, or why this machine may not; null when it may go ahead. */
+  /** Why there is nothing to recover, or why this machine may not recover; null if it may go ahead. */
   readonly obstacle: Failure | null;
-  /** Most advanced first. */
+  /** The reachable machines, the most advanced first. */
   readonly survivors: readonly Survivor[];
-  /** Voters that cannot be reached and would be given up. */
+  /** The unreachable voters, which would be abandoned. */
   readonly abandon: readonly NodeId[];
-  /** Voters that are there, but no longer with the disk that has the vote. */
+  /** Voters that are reachable but have lost the state directory that held their vote. */
   readonly renewed: readonly NodeId[];
   readonly epoch: number;
 }
 
-interface Place {
+interface PlanContext {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Pick<Replica, 'status'>;
 }
 
-/** What a forced new quorum of these machines would mean. */
-export function planOf(found: readonly Survivor[], place: Place): RecoveryPlan {
-  const survivors = [...found].sort(byAdvance);
+/** Works out what forcing a new quorum of these machines would involve. */
+export function planRecovery(found: readonly Survivor[], context: PlanContext): RecoveryPlan {
+  const survivors = [...found].sort(byMostAdvanced);
   const { voters = [], seats = [] } = survivors[0] ?? {};
   const incarnations = new Map(survivors.map(({ node, incarnation }) => [node, incarnation]));
   const abandon = voters.filter((voter) => !incarnations.has(voter));
@@ -35,17 +35,17 @@ export function planOf(found: readonly Survivor[], place: Place): RecoveryPlan {
     return seat !== undefined && incarnations.has(voter) && incarnations.get(voter) !== seat;
   });
   const epoch = 1 + Math.max(0, ...survivors.map(({ epochPromised }) => epochPromised));
-  const obstacle = obstacleOf(voters.length - abandon.length - renewed.length, voters, place);
+  const obstacle = whyNotRecoverable(voters.length - abandon.length - renewed.length, voters, context);
   return { survivors, abandon, renewed, epoch, obstacle };
 }
 
-/** `able`: voters that can be reached and still have what they promised. */
-function obstacleOf(able: number, voters: readonly NodeId[], place: Place): Failure | null {
-  const { config } = place.replica.status();
+/** `able` is the number of voters that are reachable and still have their promises on disk. */
+function whyNotRecoverable(able: number, voters: readonly NodeId[], context: PlanContext): Failure | null {
+  const { config } = context.replica.status();
   if (config === null)
     return fail('precondition-failed', 'This machine has not heard from the swarm yet: it has nothing to go on with.')
       .failure;
-  if (place.membership.member(place.self)?.role !== 'admin')
+  if (context.membership.member(context.self)?.role !== 'admin')
     return fail('not-authorised', 'Only an admin can force a new quorum.', 'Run this on a machine of an admin.')
       .failure;
   const quorum = quorumOf({ ...config, voters: voters.map((node) => ({ node, incarnation: '', rank: 0 })) });
@@ -58,24 +58,25 @@ function obstacleOf(able: number, voters: readonly NodeId[], place: Place): Fail
 }
 
 /**
- * Typing the names is how a person shows to know which machines are meant. Throws unless they are exactly `abandon`; those that only
- * lost their votes may stand among them.
+ * Typing the names confirms that the user knows which machines are meant. Throws unless they are exactly `abandon`;
+ * machines that only lost their vote may be listed too.
  */
-export function checkNames(
+export function checkAbandonedNames(
   membership: MembershipSet,
   names: readonly string[],
   { abandon, renewed }: Pick<RecoveryPlan, 'abandon' | 'renewed'>,
 ): NodeId[] {
-  const all = names.map((name) => valueOf(memberNamed(membership, name)));
+  const all = names.map((name) => unwrapResult(resolveMember(membership, name)));
   const named = all.filter((node) => !renewed.includes(node));
   const missing = abandon.filter((node) => !named.includes(node));
   const present = named.filter((node) => !abandon.includes(node));
-  const words = (nodes: readonly NodeId[]): string => nodes.map((node) => nodeRef(membership, node).name).join(', ');
+  const formatNames = (nodes: readonly NodeId[]): string =>
+    nodes.map((node) => nodeRef(membership, node).name).join(', ');
   if (present.length > 0)
     throw new FailureError(
       fail(
         'precondition-failed',
-        `${words(present)} can be reached or has no vote.`,
+        `${formatNames(present)} can be reached or has no vote.`,
         'Name only what “skein recover” lists.',
       ).failure,
     );
@@ -83,8 +84,8 @@ export function checkNames(
     throw new FailureError(
       fail(
         'precondition-failed',
-        `To go on, ${words(missing)} must be given up, too.`,
-        `Add: --abandon ${words(missing)}`,
+        `To go on, ${formatNames(missing)} must be given up, too.`,
+        `Add: --abandon ${formatNames(missing)}`,
       ).failure,
     );
   return named;

@@ -1,16 +1,16 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import { ownerOf, type NodeId } from '../../../shared/domain/ids.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { aloneAfterMs } from '../../swarm/recovery-rule.ts';
-import { nodeRef } from '../common/names.ts';
+import { singleAdminDelayMs } from '../../swarm/recovery-approval.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
-import { wordsOf } from '../log/command-words.ts';
+import { formatLogCommand } from '../replica/format-log-command.ts';
 import { adminsView, recoveriesView, recoveryView } from './recovery-view.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
-import type { Recovery } from './recovery.ts';
+import type { QuorumRecovery } from './quorum-recovery.ts';
 
-/** What a person must know before a quorum is forced; one sentence, shown wherever it is asked for. */
+/** The warning shown wherever a user can force a quorum. */
 const warning =
   'If those machines are still running somewhere, the same job may run twice, and what they agree on is set aside.';
 
@@ -20,11 +20,11 @@ export interface RecoveryDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly network: Pick<PeerNetwork, 'peers'>;
-  readonly activity: { note(kind: 'config', text: string): void };
-  readonly recovery: Recovery;
+  readonly activity: { record(kind: 'config', text: string): void };
+  readonly recovery: QuorumRecovery;
 }
 
-/** A forced new quorum as callers see it. */
+/** The API for forcing a new quorum. */
 export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>): RecoveryMethods {
   return {
     recoverPlan: async () => {
@@ -43,7 +43,7 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
           committed: survivor.committed,
           votedThrough: survivor.votedThrough,
         })),
-        ...secondWord(peer, abandon),
+        ...confirmationRequirements(peer, abandon),
         orders: recoveriesView(peer),
       };
     },
@@ -54,7 +54,7 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
       if (config === null) return { opened: null, order: shown };
       const names = shown.abandon.map(({ name }) => name).join(', ');
       const without = names === '' ? '' : ` without ${names}`;
-      peer.activity.note('config', `A new quorum was forced${without}: epoch ${config.epoch} has begun.`);
+      peer.activity.record('config', `A new quorum was forced${without}: epoch ${config.epoch} has begun.`);
       const voters = config.voters.map(({ node }) => nodeRef(peer.membership, node));
       return { opened: { epoch: config.epoch, from: config.firstSlot, voters }, order: shown };
     },
@@ -65,7 +65,7 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
         epoch,
         by: nodeRef(peer.membership, ownerOf(request.client)),
         at,
-        what: `${request.command.type.replaceAll('-', ' ')}: ${wordsOf(request.command, peer.membership)}`,
+        what: `${request.command.type.replaceAll('-', ' ')}: ${formatLogCommand(request.command, peer.membership)}`,
       }));
       if (done) peer.recovery.reviewed();
       return { items };
@@ -73,12 +73,12 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
   };
 }
 
-/** Whose signature beside this machine's an order would need, or how much time instead. */
-function secondWord(
+/** The other admins who could give an order its second signature, and how long it must wait without one. */
+function confirmationRequirements(
   peer: RecoveryDependencies,
   abandon: readonly NodeId[],
 ): { otherAdmins: RecoveryOrderView['couldConfirm']; aloneAfterMs: number } {
   const { now, settled } = peer.recovery.admins;
   const others = [...settled].filter((id) => now.has(id) && id !== peer.self && !abandon.includes(id));
-  return { otherAdmins: adminsView(peer, others), aloneAfterMs: settled.size > 1 ? aloneAfterMs : 0 };
+  return { otherAdmins: adminsView(peer, others), aloneAfterMs: settled.size > 1 ? singleAdminDelayMs : 0 };
 }

@@ -1,20 +1,20 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { SignedOrder } from '../../swarm/recovery-record.ts';
-import { confirmedBy, couldConfirm } from '../../swarm/recovery-rule.ts';
-import { nodeRef } from '../common/names.ts';
+import type { SignedOrder } from '../../swarm/recovery-order.ts';
+import { confirmingAdmins, potentialConfirmers } from '../../swarm/recovery-approval.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
-import type { PendingOrder, Recovery } from './recovery.ts';
+import type { PendingOrder, QuorumRecovery } from './quorum-recovery.ts';
 
 interface Peer {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly network: Pick<PeerNetwork, 'peers'>;
-  readonly recovery: Recovery;
+  readonly recovery: QuorumRecovery;
 }
 
-/** What was asked for and has not begun, the earliest first. */
+/** The pending recovery orders, earliest first. */
 export const recoveriesView = (peer: Peer): RecoveryOrderView[] =>
   peer.recovery.pending().map((pending) => recoveryView(peer, pending));
 
@@ -22,13 +22,13 @@ export function recoveryView(peer: Peer, pending: PendingOrder): RecoveryOrderVi
   const { order, record, waitMs } = pending;
   const { admins } = peer.recovery;
   const ref = (node: NodeId): ReturnType<typeof nodeRef> => nodeRef(peer.membership, node);
-  const awaited = couldConfirm(pending, admins);
+  const awaited = potentialConfirmers(pending, admins);
   const against = record.objections.map(({ by }) => by).filter((by) => admins.now.has(by));
   return {
     by: ref(order.admin),
     epoch: order.epoch,
     abandon: order.abandoned.map(ref),
-    confirmedBy: [...confirmedBy(pending, admins)].map(ref),
+    confirmedBy: [...confirmingAdmins(pending, admins)].map(ref),
     objectedBy: against.map(ref),
     couldConfirm: adminsView(peer, awaited),
     waitMs,
@@ -37,7 +37,7 @@ export function recoveryView(peer: Peer, pending: PendingOrder): RecoveryOrderVi
   };
 }
 
-/** Admins with whether they can be reached: those who can first, for they are asked first. */
+/** The admins and whether each is reachable. Reachable ones come first, since they are asked first. */
 export function adminsView(peer: Peer, ids: readonly NodeId[]): RecoveryOrderView['couldConfirm'] {
   const connected = new Set<string>(peer.network.peers().flatMap((link) => (link.connected ? [link.id] : [])));
   return ids
@@ -45,8 +45,8 @@ export function adminsView(peer: Peer, ids: readonly NodeId[]): RecoveryOrderVie
     .sort((left, right) => Number(right.reachable) - Number(left.reachable));
 }
 
-/** What is new about an order, in a sentence. */
-export function recoveryNews(
+/** Describes in one sentence what has changed about an order. */
+export function describeOrderChange(
   membership: MembershipSet,
   { order, record }: SignedOrder,
   before: SignedOrder | null,

@@ -1,45 +1,51 @@
 import { slot, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
-import { newSeatRank } from '../../core/membership/voter-choice.ts';
-import type { Advance } from '../../core/paxos/recovery.ts';
+import { defaultVoterRank } from '../../core/membership/voter-selection.ts';
+import type { ReplicaPosition } from '../../core/paxos/journal-replay.ts';
 import type { Voter } from '../../core/paxos/voters.ts';
-import type { RecoveryOrder } from '../../swarm/recovery-record.ts';
+import type { RecoveryOrder } from '../../swarm/recovery-order.ts';
 import { isRecord } from '../common/stream-messages.ts';
 
-/** What one machine would bring along into a new epoch. */
+/** The consensus state that one reachable machine would bring into a new epoch. */
 export interface Survivor {
   readonly node: NodeId;
   readonly incarnation: string;
   readonly epochPromised: number;
-  /** Null when none was promised, and from programs that do not say. */
+  /** The opener that the epoch was promised to. Null if none was promised, and from versions that do not report it. */
   readonly epochPromisedTo: string | null;
   readonly epoch: number;
   readonly config: number;
   readonly voters: readonly NodeId[];
-  /** Whose state directory has each of those votes; empty from programs that do not say. */
+  /** The incarnation of each of the `voters`; empty from versions that do not report it. */
   readonly seats: readonly string[];
   readonly committed: Slot;
   readonly votedThrough: Slot;
-  /** Orders to recover that it knows, not checked. Null: its program knows of no second signature and asks for none. */
+  /**
+   * The recovery orders that the machine knows, unverified. Null if its version does not know or require second
+   * signatures.
+   */
   readonly orders: readonly unknown[] | null;
 }
 
-/** The most advanced first. */
-export const byAdvance = (left: Survivor, right: Survivor): number =>
+/** Orders survivors with the most advanced log first. */
+export const byMostAdvanced = (left: Survivor, right: Survivor): number =>
   right.epoch - left.epoch ||
   right.config - left.config ||
   right.committed - left.committed ||
   right.votedThrough - left.votedThrough;
 
-/** The machine that opens the epoch, and two more where there are two more: never two votes. */
-export function votersOf(survivors: readonly Survivor[], opener: NodeId): Voter[] {
+/** The new voters: the machine that opens the epoch, plus two more if there are two. Never exactly two voters. */
+export function chooseRecoveryVoters(survivors: readonly Survivor[], opener: NodeId): Voter[] {
   const others = survivors.filter(({ node }) => node !== opener).slice(0, 2);
   const chosen = survivors.filter(
     ({ node }) => node === opener || (others.length === 2 && others.some((o) => o.node === node)),
   );
-  return chosen.map(({ node, incarnation }) => ({ node, incarnation, rank: newSeatRank }));
+  return chosen.map(({ node, incarnation }) => ({ node, incarnation, rank: defaultVoterRank }));
 }
 
-/** Whether a machine may promise the epoch of this order; once more, too, for an opening that was cut short. */
+/**
+ * Whether a machine may promise this order's epoch. It may promise again to the same opener, to resume an interrupted
+ * opening.
+ */
 export const mayPromise = (
   { epoch, epochPromised, epochPromisedTo }: Pick<Survivor, 'epoch' | 'epochPromised' | 'epochPromisedTo'>,
   order: RecoveryOrder,
@@ -47,8 +53,8 @@ export const mayPromise = (
   order.epoch > epoch &&
   (order.epoch > epochPromised || (order.epoch === epochPromised && epochPromisedTo === order.opener));
 
-/** What a machine answers when it is asked how much it knows. */
-export const statusOf = (advance: Advance, orders: readonly object[]): object => ({
+/** A machine's response to a `status` request. */
+export const encodeSurvivorStatus = (advance: ReplicaPosition, orders: readonly object[]): object => ({
   incarnation: advance.incarnation,
   epochPromised: advance.epochPromised,
   epochPromisedTo: advance.epochPromisedTo,
@@ -61,7 +67,7 @@ export const statusOf = (advance: Advance, orders: readonly object[]): object =>
   orders,
 });
 
-/** The other side is not trusted: what is out of form is no survivor. */
+/** Decodes a `status` response. The peer is not trusted, so a malformed one yields null. */
 export function readSurvivor(node: NodeId, answer: unknown): Survivor | null {
   if (!isRecord(answer)) return null;
   const { incarnation, epochPromised, epochPromisedTo, epoch, config, voters, committed, votedThrough } = answer;

@@ -2,42 +2,42 @@ import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
-import type { ContentHold, ContentStore, StoredContent } from '../../ports/content-store.ts';
+import type { BlobPin, ContentStore, StoredBlob } from '../../ports/content-store.ts';
 import { parseJson } from '../common/node-record.ts';
-import { bytesOf, checkedEntries, entriesDocument, filesOf } from '../files/staged-entries.ts';
-import { listBytesMax } from './sending-line.ts';
+import { totalFileBytes, parseStagedEntries, serializeEntries, filesOf } from '../files/manifests/staged-entries.ts';
+import { sentFileListBytesMax } from './transfer-protocol.ts';
 
-/** Files and folders that may go together. */
-export const filesMax = tasksPerJobMax;
+/** The most files and folders in one transfer. */
+export const sentFilesMax = tasksPerJobMax;
 const namesShown = 10;
 const nameCharsMax = 255;
 
-/** Puts the list of the files into the store, as it travels. Throws `limit-reached`, or what the store says. */
-export async function storeList(
+/** Stores the list of files in its wire format. Throws `limit-reached` or the store's failure. */
+export async function storeSentFileList(
   entries: readonly StagedEntry[],
   store: ContentStore,
-  hold: ContentHold,
-): Promise<StoredContent> {
-  const document = Buffer.from(JSON.stringify(entriesDocument(entries)));
-  if (document.length > listBytesMax)
+  hold: BlobPin,
+): Promise<StoredBlob> {
+  const document = Buffer.from(JSON.stringify(serializeEntries(entries)));
+  if (document.length > sentFileListBytesMax)
     throw new FailureError(fail('limit-reached', 'These are too many files.', 'Pack them into one first.').failure);
   const stored = await store.putBytes(document, hold);
   if (!stored.ok) throw new FailureError(stored.failure);
   return stored.value;
 }
 
-/** Reads and checks the list of files that another machine made. Throws `malformed`, or what the store says. */
-export async function readList(store: ContentStore, list: ContentHash): Promise<readonly StagedEntry[]> {
-  const bytes = await store.read(list, listBytesMax);
+/** Reads and validates a list of files from another machine. Throws `malformed` or the store's failure. */
+export async function readSentFileList(store: ContentStore, list: ContentHash): Promise<readonly StagedEntry[]> {
+  const bytes = await store.read(list, sentFileListBytesMax);
   if (!bytes.ok) throw new FailureError(bytes.failure);
-  const entries = checkedEntries(parseJson(Buffer.from(bytes.value).toString('utf8')), filesMax);
+  const entries = parseStagedEntries(parseJson(Buffer.from(bytes.value).toString('utf8')), sentFilesMax);
   if (entries === null || entries.length === 0)
     throw new FailureError(fail('malformed', 'The list of the files is none that this version understands.').failure);
   return entries;
 }
 
-/** What people are told of files before they come. */
-export function summaryOf(entries: readonly Pick<StagedEntry, 'path'>[]): {
+/** Returns the top-level names that the recipient sees before accepting the files. */
+export function summarizeSentNames(entries: readonly Pick<StagedEntry, 'path'>[]): {
   readonly names: string[];
   readonly nameCount: number;
 } {
@@ -45,7 +45,9 @@ export function summaryOf(entries: readonly Pick<StagedEntry, 'path'>[]): {
   return { names: [...names].slice(0, namesShown).map((name) => name.slice(0, nameCharsMax)), nameCount: names.size };
 }
 
-export const sizeOf = (entries: readonly StagedEntry[]): { readonly fileCount: number; readonly bytes: number } => ({
+export const measureSentFiles = (
+  entries: readonly StagedEntry[],
+): { readonly fileCount: number; readonly bytes: number } => ({
   fileCount: filesOf(entries).length,
-  bytes: bytesOf(entries),
+  bytes: totalFileBytes(entries),
 });

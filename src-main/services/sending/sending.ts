@@ -1,10 +1,10 @@
-import type { Inbox } from './inbox.ts';
-import type { Outbox } from './outbox.ts';
-import type { Parcels } from './parcels.ts';
+import type { TransferInbox } from './transfer-inbox.ts';
+import type { TransferOutbox } from './transfer-outbox.ts';
+import type { TransferStore } from './transfer-store.ts';
 
-/** What people at the machines of a swarm send each other. */
+/** The parts of the subsystem through which users send each other files and texts. */
 export interface Sending {
-  readonly parcels: Parcels;
-  readonly outbox: Outbox;
-  readonly inbox: Inbox;
+  readonly parcels: TransferStore;
+  readonly outbox: TransferOutbox;
+  readonly inbox: TransferInbox;
 }

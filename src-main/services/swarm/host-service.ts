@@ -1,6 +1,6 @@
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { DesktopSigns } from '../../ports/owner-signs.ts';
+import type { DesktopActivity } from '../../ports/owner-activity.ts';
 import { version } from '../common/version.ts';
 
 /** The desktop app reports every few seconds, so after this long it has quit. */
@@ -15,11 +15,11 @@ export interface HostOptions {
 export interface Host {
   readonly service: SkeinServices['host'];
   /** The desktop app's current report; null if no app is attached. */
-  readonly desktopSigns: () => Promise<DesktopSigns | null>;
+  readonly desktopSigns: () => Promise<DesktopActivity | null>;
 }
 
 export function createHost({ clock, process, onSleep }: HostOptions): Host {
-  let report: { readonly signs: DesktopSigns; readonly at: number } | null = null;
+  let report: { readonly signs: DesktopActivity; readonly at: number } | null = null;
   return {
     desktopSigns: async () => (report !== null && clock.now() - report.at < reportValidMs ? report.signs : null),
     service: {

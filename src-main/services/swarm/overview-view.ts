@@ -1,83 +1,89 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
-import type { Kept } from '../../../shared/contract/disk.ts';
+import type { DiskUsage } from '../../../shared/contract/disk.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
-import type { Rest } from '../../../shared/domain/lending.ts';
-import { showBallot } from '../../core/paxos/ballot.ts';
+import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import { formatBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import { liveCount } from '../../core/tasks/job.ts';
-import { withoutMajority } from '../common/level-view.ts';
+import { noMajorityMessage } from '../common/feature-level-view.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
-import type { CoordinationRecord } from '../consensus/coordination-record.ts';
-import type { Executor } from '../jobs/run/executor.ts';
-import type { LocalFaults } from '../jobs/run/local-faults.ts';
+import type { CoordinationHistory } from '../consensus/coordination-history.ts';
+import type { TaskExecutor } from '../jobs/run/task-executor.ts';
+import type { LocalFaultBreaker } from '../jobs/run/fault-breaker.ts';
 import { faultNotice } from '../jobs/views/job-findings.ts';
 import { jobView, whyWaiting, workersOf, type JobViewDependencies } from '../jobs/views/jobs-view.ts';
-import { divergenceReason, divergenceText, isRecent } from '../consensus/divergence-words.ts';
+import { divergenceReason, divergenceText, isRecentDivergence } from '../consensus/divergence-format.ts';
 import { waitersOf } from '../locks/locks-view.ts';
-import { nodeRef } from '../common/names.ts';
-import { restWords } from '../common/rest-words.ts';
+import { nodeRef } from '../common/name-resolution.ts';
+import { formatUnavailability } from '../common/unavailability.ts';
 import { recoveriesView } from '../recovery/recovery-view.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
-import type { Recovery } from '../recovery/recovery.ts';
+import type { QuorumRecovery } from '../recovery/quorum-recovery.ts';
 import type { Sending } from '../sending/sending.ts';
-import type { Activity } from './activity.ts';
-import type { Hints } from './hints.ts';
-import { outdatedNotice, versionsView } from './version-words.ts';
+import type { ActivityFeed } from './activity-feed.ts';
+import type { HintExchange } from './peer-hints.ts';
+import { outdatedNotice, versionsView } from './version-messages.ts';
 
 const latestMax = 5;
-/** An election takes seconds; this long it does not get anywhere. */
+/** Elections take seconds; one that lasts this long is stuck. */
 const longElectionMs = 30_000;
 
-export interface SelfFacts {
+export interface LocalNodeInfo {
   readonly version: string;
   readonly home: string;
   readonly name: string;
   readonly startedAt: number;
   readonly slots: number;
-  /** Its owner has said for whom it works. */
+  /** Whether the owner has chosen whose work the machine accepts. */
   readonly decided: boolean;
   readonly paused: { readonly until: number | null } | null;
-  readonly rest: Rest | null;
-  /** What is the matter with this machine's disk, for a machine that has a vote or not; empty when nothing is. */
+  readonly rest: Unavailability | null;
+  /**
+   * Describes any problem with this machine's disk, depending on whether the machine is a voter; empty if there is
+   * none.
+   */
   readonly diskNotice: (votes: boolean) => string;
-  /** The disk has stopped this machine: what it shows is what it knew then. */
+  /** Whether a disk problem has halted this machine, so that it only shows its last known state. */
   readonly diskHalted: () => boolean;
-  readonly kept: Kept;
+  readonly kept: DiskUsage;
 }
 
-/** All but what other machines ask of it. */
+/**
+ * The overview without the parts that come from other machines: pairing requests, nearby machines and approval
+ * requests.
+ */
 type MachineView = Omit<Overview, 'requests' | 'nearby' | 'questions'>;
 
 export interface OverviewDependencies extends JobViewDependencies {
   readonly network: PeerNetwork;
-  readonly faults: LocalFaults;
-  readonly executor: Executor;
-  readonly hints: Hints;
-  readonly activity: Activity;
+  readonly faults: LocalFaultBreaker;
+  readonly executor: TaskExecutor;
+  readonly hints: HintExchange;
+  readonly activity: ActivityFeed;
   readonly sending: Sending;
-  readonly coordination: CoordinationRecord;
-  readonly recovery: Recovery;
+  readonly coordination: CoordinationHistory;
+  readonly recovery: QuorumRecovery;
 }
 
-/** The overview of a machine, in a swarm or not. */
-export function overviewOf(holder: PeerHolder<OverviewDependencies>, facts: SelfFacts): MachineView {
+/** Builds this machine's overview, whether or not it is in a swarm. */
+export function buildOverview(holder: PeerHolder<OverviewDependencies>, local: LocalNodeInfo): MachineView {
   const { current } = holder;
-  return current === null ? withoutSwarm(holder, facts) : withSwarm(current, facts);
+  return current === null ? withoutSwarm(holder, local) : withSwarm(current, local);
 }
 
-function withoutSwarm(holder: PeerHolder<OverviewDependencies>, facts: SelfFacts): MachineView {
+function withoutSwarm(holder: PeerHolder<OverviewDependencies>, local: LocalNodeInfo): MachineView {
   return {
-    version: facts.version,
+    version: local.version,
     self: {
       id: holder.self,
-      name: facts.name,
+      name: local.name,
       role: 'learner',
       addresses: [],
-      home: facts.home,
-      startedAt: facts.startedAt,
-      slots: facts.slots,
+      home: local.home,
+      startedAt: local.startedAt,
+      slots: local.slots,
       running: 0,
-      paused: facts.paused,
+      paused: local.paused,
       undecided: false,
     },
     swarm: null,
@@ -91,36 +97,41 @@ function withoutSwarm(holder: PeerHolder<OverviewDependencies>, facts: SelfFacts
     log: { committed: 0, applied: 0, configId: 0 },
     tasks: { waiting: 0, running: 0, succeeded: 0, failed: 0, slotsUsed: 0, slotsTotal: 0 },
     locks: { held: 0, waiting: 0 },
-    kept: facts.kept,
+    kept: local.kept,
     inbox: [],
     insight: '',
     activity: [],
   };
 }
 
-function withSwarm(peer: OverviewDependencies, facts: SelfFacts): MachineView {
+function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineView {
   const status = peer.replica.status();
   const members = peer.membership.members();
   const role = peer.membership.member(peer.self)?.role;
   const connected = new Set([peer.self, ...peer.network.peers().flatMap((link) => (link.connected ? [link.id] : []))]);
   const quorum = quorumView(peer, connected);
   const reachable = members.filter((member) => connected.has(member.id)).length;
-  const { state, message } = withDisk(facts, faultNotice(peer), stateOf(peer, quorum, members.length), status.role);
+  const { state, message } = withDiskNotice(
+    local,
+    faultNotice(peer),
+    swarmHealth(peer, quorum, members.length),
+    status.role,
+  );
   return {
-    version: facts.version,
+    version: local.version,
     self: {
       id: peer.self,
       name: nodeRef(peer.membership, peer.self).name,
-      // A halted machine is nothing in the swarm, whatever it last was.
-      role: facts.diskHalted() ? 'learner' : status.role,
+      // A halted machine plays no part in the swarm, whatever its last role was.
+      role: local.diskHalted() ? 'learner' : status.role,
       addresses: [...peer.network.addresses()],
-      home: facts.home,
-      startedAt: facts.startedAt,
-      slots: facts.slots,
-      running: Math.min(facts.slots, peer.executor.running),
-      paused: facts.paused,
-      rests: facts.rest === null ? undefined : restWords(facts.rest, Date.now()),
-      undecided: !facts.decided && members.length > 1 && (role === 'worker' || role === 'admin'),
+      home: local.home,
+      startedAt: local.startedAt,
+      slots: local.slots,
+      running: Math.min(local.slots, peer.executor.running),
+      paused: local.paused,
+      rests: local.rest === null ? undefined : formatUnavailability(local.rest, Date.now()),
+      undecided: !local.decided && members.length > 1 && (role === 'worker' || role === 'admin'),
     },
     swarm: { id: peer.membership.swarm, name: peer.membership.genesis.name },
     state,
@@ -133,15 +144,15 @@ function withSwarm(peer: OverviewDependencies, facts: SelfFacts): MachineView {
       committed: status.committed,
       applied: status.applied,
       configId: status.config?.id ?? 0,
-      // A machine that is alone has one copy of everything, and says so as `alone`.
+      // A lone machine has only one copy of everything, which the state `alone` already says.
       singleCopies: members.length > 1 ? status.singleCopies : null,
     },
-    tasks: taskNumbers(peer),
+    tasks: countTasks(peer),
     latest: latestJobs(peer),
-    locks: lockNumbers(peer),
-    kept: facts.kept,
+    locks: countLocks(peer),
+    kept: local.kept,
     inbox: peer.sending.inbox.waiting(),
-    insight: insightOf(peer),
+    insight: explainIdleSlots(peer),
     activity: [...peer.activity.entries()],
   };
 }
@@ -165,7 +176,7 @@ function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>):
   return { voters, reachable, needed, mayFail: Math.max(0, reachable - needed) };
 }
 
-function stateOf(
+function swarmHealth(
   peer: OverviewDependencies,
   quorum: Overview['quorum'],
   memberCount: number,
@@ -180,13 +191,13 @@ function stateOf(
     const gone = quorum.voters.filter((voter) => !voter.reachable).map((voter) => voter.node.name);
     return {
       state: 'no-quorum',
-      message: `No majority for ${seconds} s: ${quorum.reachable} of ${quorum.voters.length} voters can be reached, ${quorum.needed} needed. ${gone.join(' and ')} ${gone.length === 1 ? 'is' : 'are'} missing. ${withoutMajority(peer.replica.state())}${askedText(peer)}`,
+      message: `No majority for ${seconds} s: ${quorum.reachable} of ${quorum.voters.length} voters can be reached, ${quorum.needed} needed. ${gone.join(' and ')} ${gone.length === 1 ? 'is' : 'are'} missing. ${noMajorityMessage(peer.replica.state())}${pendingRecoveryText(peer)}`,
     };
   }
   if (coordinator === null && seconds * 1_000 >= longElectionMs)
     return {
       state: 'no-quorum',
-      message: `No coordinator for ${seconds} s, although enough voters can be reached: their disks may have been lost or put back from a copy. An admin can have them vote anew, on the Consensus screen or with “skein recover”.${askedText(peer)}`,
+      message: `No coordinator for ${seconds} s, although enough voters can be reached: their disks may have been lost or put back from a copy. An admin can have them vote anew, on the Consensus screen or with “skein recover”.${pendingRecoveryText(peer)}`,
     };
   if (coordinator === null)
     return { state: 'electing', message: `No coordinator for ${seconds} s: the voters are choosing one.` };
@@ -210,33 +221,33 @@ function stateOf(
   return { state: 'healthy', message: '' };
 }
 
-/** Somebody wants to go on without a majority: whoever is here should know, and any admin can stop it. */
-function askedText(peer: OverviewDependencies): string {
+/** Mentions a pending request to recover without a majority: users should know of it, and any admin can stop it. */
+function pendingRecoveryText(peer: OverviewDependencies): string {
   const asked = recoveriesView(peer).find(({ waitMs }) => waitMs !== null);
   if (asked === undefined) return '';
   const names = asked.abandon.map(({ name }) => name).join(' and ');
   return ` ${asked.by.name} asks ${names === '' ? 'for that' : `to go on without ${names}`}: see the Consensus screen, or “skein recover”.`;
 }
 
-/** Two copies differ and nobody can tell which is right: that is for people. Null as a rule. */
+/** Describes an unresolved divergence: two replicas differ, and a person must decide which is right. Normally null. */
 function disputeText(peer: OverviewDependencies): string | null {
   const { committed } = peer.replica.status();
-  const disputed = peer.coordination.divergences().find((one) => !one.settled && isRecent(one, committed));
+  const disputed = peer.coordination.divergences().find((one) => !one.settled && isRecentDivergence(one, committed));
   if (disputed === undefined) return null;
   const text = divergenceText(disputed, (node) => nodeRef(peer.membership, node).name);
   return `${text}: ${divergenceReason(disputed)}.`;
 }
 
-/** The machine's own trouble goes first: it is what this person can mend. */
-function withDisk(
-  facts: SelfFacts,
+/** Puts this machine's own problem first, because that is what its user can fix. */
+function withDiskNotice(
+  local: LocalNodeInfo,
   fault: string,
   shown: { readonly state: Overview['state']; readonly message: string },
   role: Overview['self']['role'],
 ): { state: Overview['state']; message: string } {
-  const notice = facts.diskNotice(role !== 'learner') || fault;
+  const notice = local.diskNotice(role !== 'learner') || fault;
   if (notice === '') return shown;
-  if (facts.diskHalted()) return { state: 'degraded', message: notice };
+  if (local.diskHalted()) return { state: 'degraded', message: notice };
   const state = shown.state === 'healthy' || shown.state === 'alone' ? 'degraded' : shown.state;
   return { state, message: shown.message === '' ? notice : `${notice} ${shown.message}` };
 }
@@ -247,13 +258,13 @@ function coordinatorView(peer: OverviewDependencies): Overview['coordinator'] {
   const since = peer.hints.coordinatorSince();
   return {
     node: nodeRef(peer.membership, coordinator),
-    ballot: ballot === null ? '' : showBallot(ballot),
+    ballot: ballot === null ? '' : formatBallot(ballot),
     since: since.at,
     reason: since.reason,
   };
 }
 
-function taskNumbers(peer: OverviewDependencies): Overview['tasks'] {
+function countTasks(peer: OverviewDependencies): Overview['tasks'] {
   const { tasks } = peer.replica.state();
   const numbers = { waiting: 0, running: 0, succeeded: 0, failed: 0, slotsUsed: 0, slotsTotal: 0 };
   for (const { counts } of tasks.jobs()) {
@@ -263,14 +274,14 @@ function taskNumbers(peer: OverviewDependencies): Overview['tasks'] {
     numbers.failed += counts.failed + counts['timed-out'];
   }
   for (const worker of workersOf(peer)) {
-    // Brief tasks that wait there for a slot use none.
+    // Short tasks that are queued on a worker for a slot do not use one.
     numbers.slotsUsed += Math.min(worker.slots, tasks.takenOn(worker.node).slots);
     numbers.slotsTotal += worker.slots;
   }
   return numbers;
 }
 
-function lockNumbers(peer: OverviewDependencies): Overview['locks'] {
+function countLocks(peer: OverviewDependencies): Overview['locks'] {
   const locks = peer.replica.state().locks.list();
   return {
     held: locks.filter((lock) => lock.holders.length > 0).length,
@@ -278,8 +289,8 @@ function lockNumbers(peer: OverviewDependencies): Overview['locks'] {
   };
 }
 
-/** Only worth a line when machines are idle and work waits all the same. */
-function insightOf(peer: OverviewDependencies): string {
+/** Explains why work is waiting although machines have free slots; empty otherwise. */
+function explainIdleSlots(peer: OverviewDependencies): string {
   const { tasks } = peer.replica.state();
   const idle = workersOf(peer).filter((worker) => worker.slots > tasks.takenOn(worker.node).slots);
   if (idle.length === 0) return '';
@@ -295,7 +306,7 @@ function insightOf(peer: OverviewDependencies): string {
   return '';
 }
 
-/** For `skein doctor`. */
+/** Reports a lost majority as a finding of `skein doctor`. */
 export const majorityFindings = ({ state, message }: Pick<Overview, 'state' | 'message'>): readonly Finding[] =>
   state === 'no-quorum'
     ? [

@@ -1,33 +1,33 @@
 import type { PairingRequest } from '../../../shared/contract/swarm.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { Role } from '../../../shared/domain/member.ts';
-import type { Comparison } from '../../swarm/pairing.ts';
+import type { WordComparison } from '../../swarm/pairing-protocol.ts';
 
-/** A machine that waits for a person's word. */
-export interface WaitingMachine extends Comparison {
+/** A machine that waits for a user to approve the pairing. */
+export interface WaitingMachine extends WordComparison {
   readonly id: string;
   readonly name: string;
   readonly os: string;
   readonly role: Role;
   readonly at: number;
-  /** The swarm that this machine would join; absent where the other one asks to be let in. */
+  /** The swarm that this machine would join; absent if the other machine is the one asking to join. */
   readonly swarm?: string;
-  /** What comes of a yes, where somebody at the other machine has to say it, too. */
+  /** The result of approving, when the user of the other machine has to approve too. */
   readonly outcome?: Promise<Result<null>>;
 }
 
-interface Open {
+interface PendingRequest {
   readonly machine: WaitingMachine;
   readonly answer: (admit: boolean) => void;
   agreed: boolean;
 }
 
-/** As many as one invitation can bring. */
+/** As many machines as one invitation can admit. */
 const openMax = 100;
 
-/** Machines that wait here for someone to decide. */
+/** The pairing requests that wait for this machine's user to decide. */
 export class PairingRequests {
-  readonly #open = new Map<string, Open>();
+  readonly #open = new Map<string, PendingRequest>();
   readonly #changed: () => void;
 
   constructor(changed: () => void) {
@@ -42,7 +42,10 @@ export class PairingRequests {
     }));
   }
 
-  /** Fails with `not-found` when no such machine waits, as it left or somebody decided already, or with what came of a yes. */
+  /**
+   * Fails with `not-found` if the machine has left or someone has already decided, or with the failure that followed an
+   * approval.
+   */
   async decide(id: string, admit: boolean): Promise<Result<null>> {
     const open = this.#open.get(id);
     if (open === undefined)
@@ -51,7 +54,7 @@ export class PairingRequests {
     return admit ? (open.machine.outcome ?? ok(null)) : ok(null);
   }
 
-  /** Resolves with the person's word; false once the other machine goes away. */
+  /** Resolves with the user's decision, or false once the other machine goes away. */
   confirm(machine: WaitingMachine, signal: AbortSignal): Promise<boolean> {
     if (this.#open.size >= openMax || signal.aborted) return Promise.resolve(false);
     return new Promise((resolve) => {
@@ -67,7 +70,7 @@ export class PairingRequests {
       const answer = (admit: boolean): void => {
         resolve(admit);
         if (!admit || machine.outcome === undefined) return close();
-        // It stays on the screen until the other side has decided.
+        // The request stays listed until the other side has decided.
         open.agreed = true;
         void machine.outcome.finally(close);
         this.#changed();

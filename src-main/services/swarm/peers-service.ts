@@ -1,40 +1,43 @@
-import { savedIn } from '../../../shared/domain/accept-limits.ts';
-import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
+import { parseSavedJobEntry } from '../../../shared/domain/accept-limits.ts';
+import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
-import { tagOf, tagsMax } from '../../../shared/domain/machine-facts.ts';
+import { parseTag, tagsMax } from '../../../shared/domain/machine-attributes.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { Changes } from '../common/live-view.ts';
-import { memberNamed, nodeRef } from '../common/names.ts';
-import type { ProgramQuestions } from '../jobs/program-questions.ts';
-import type { Executor } from '../jobs/run/executor.ts';
-import type { LoadQuestions } from '../load/load-questions.ts';
-import type { SelfDescription } from '../log/self-description.ts';
-import type { SessionKeeper } from '../log/session-keeper.ts';
-import type { Activity } from './activity.ts';
-import type { Hints } from './hints.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import { resolveMember, nodeRef } from '../common/name-resolution.ts';
+import type { ExecutableProbe } from '../jobs/executable-probe.ts';
+import type { TaskExecutor } from '../jobs/run/task-executor.ts';
+import type { LoadQueries } from '../load/load-queries.ts';
+import type { AttributePublisher } from '../replica/attribute-publisher.ts';
+import type { SessionManager } from '../replica/session-manager.ts';
+import type { ActivityFeed } from './activity-feed.ts';
+import type { HintExchange } from './peer-hints.ts';
 import { peersView, type PeersViewDependencies } from './peers-view.ts';
-import { pinMachine } from '../consensus/pins.ts';
-import type { Lending } from './lending.ts';
-import { choicesIn, limitsAsked, standingAnswers } from './accept-terms.ts';
-import { questionsOf, withAnswer, type QuestionDependencies } from './owner-questions.ts';
-import { inForce, type OwnerPolicy, type PolicyFile } from './policy.ts';
-import { commandsAsked, savedChoices, savedOffers } from './saved-choices.ts';
+import { pinMachine } from '../consensus/coordinator-pins.ts';
+import type { SharingMonitor } from './sharing-monitor.ts';
+import { normalizeAllowList, applyAcceptLimitsChange, standingAnswers } from './accept-limits.ts';
+import { pendingApprovals, applyOwnerDecision, type QuestionDependencies } from './owner-approval.ts';
+import { effectivePolicy, type OwnerPolicy, type PolicyFile } from './owner-policy.ts';
+import { resolveAllowedCommands, listAllowedSavedJobs, listAllowableSavedJobs } from './allowed-saved-jobs.ts';
 import { provenanceOf } from '../common/provenance.ts';
-import { restWords } from '../common/rest-words.ts';
+import { formatUnavailability } from '../common/unavailability.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 
 type PeersFrame = Awaited<ReturnType<SkeinServices['peers']['list']>>;
 
 export interface PeersDependencies extends PeersViewDependencies {
-  readonly programs: ProgramQuestions;
-  readonly loads: LoadQuestions;
+  readonly programs: ExecutableProbe;
+  readonly loads: LoadQueries;
 }
 
-/** Who is here, and how far away. */
-export function createPeersService(holder: PeerHolder<PeersDependencies>, changes: Changes): SkeinServices['peers'] {
-  const listed = (): PeersFrame => {
+/** The `peers` API: the swarm's members, their reachability and round-trip times. */
+export function createPeersService(
+  holder: PeerHolder<PeersDependencies>,
+  changes: ChangeNotifier,
+): SkeinServices['peers'] {
+  const currentFrame = (): PeersFrame => {
     const peer = holder.current;
     return {
       sequence: changes.sequence,
@@ -43,21 +46,21 @@ export function createPeersService(holder: PeerHolder<PeersDependencies>, change
     };
   };
   return {
-    list: async () => listed(),
-    watch: (call) => changes.watch(listed, call.signal),
+    list: async () => currentFrame(),
+    watch: (call) => changes.watch(currentFrame, call.signal),
     ping: async ({ id }) => {
       const peer = requirePeer(holder);
-      const node = valueOf(memberNamed(peer.membership, id));
-      return { rttMs: node === peer.self ? 0 : valueOf(await peer.network.ping(node)) };
+      const node = unwrapResult(resolveMember(peer.membership, id));
+      return { rttMs: node === peer.self ? 0 : unwrapResult(await peer.network.ping(node)) };
     },
     connect: async ({ address }) => {
       const peer = requirePeer(holder);
-      return nodeRef(peer.membership, valueOf(await peer.network.connect(address)));
+      return nodeRef(peer.membership, unwrapResult(await peer.network.connect(address)));
     },
     loads: async ({ machines, minutes, step }) => {
       const { membership, loads } = requirePeer(holder);
       const nodes =
-        machines?.map((machine) => valueOf(memberNamed(membership, machine))) ??
+        machines?.map((machine) => unwrapResult(resolveMember(membership, machine))) ??
         membership.members().map(({ id }) => id);
       const answers = await loads.ask(nodes, { minutes, step });
       return {
@@ -66,7 +69,7 @@ export function createPeersService(holder: PeerHolder<PeersDependencies>, change
     },
     programs: async ({ id, programs }) => {
       const peer = requirePeer(holder);
-      const node = valueOf(memberNamed(peer.membership, id));
+      const node = unwrapResult(resolveMember(peer.membership, id));
       const answers = programs.map(async (program) => ({
         program,
         ...(await peer.programs.askVersion(program, node)),
@@ -75,12 +78,12 @@ export function createPeersService(holder: PeerHolder<PeersDependencies>, change
     },
     pin: async ({ id, pin }) => {
       const peer = requirePeer(holder);
-      await pinMachine(peer, valueOf(memberNamed(peer.membership, id)), pin);
+      await pinMachine(peer, unwrapResult(resolveMember(peer.membership, id)), pin);
       return { pin };
     },
     wake: async ({ id }) => {
       const peer = requirePeer(holder);
-      const callers = await peer.waker.wake(valueOf(memberNamed(peer.membership, id)));
+      const callers = await peer.waker.wake(unwrapResult(resolveMember(peer.membership, id)));
       return { by: callers.map((caller) => nodeRef(peer.membership, caller)) };
     },
     closest: async ({ key }) => {
@@ -95,32 +98,32 @@ export function createPeersService(holder: PeerHolder<PeersDependencies>, change
 }
 
 export interface PolicyDependencies extends QuestionDependencies {
-  readonly keeper: SessionKeeper;
-  readonly description: SelfDescription;
-  readonly executor: Executor;
-  readonly hints: Hints;
-  readonly activity: Activity;
+  readonly keeper: SessionManager;
+  readonly description: AttributePublisher;
+  readonly executor: TaskExecutor;
+  readonly hints: HintExchange;
+  readonly activity: ActivityFeed;
 }
 
 export interface PolicyServiceOptions {
   readonly holder: PeerHolder<PolicyDependencies>;
   readonly policy: PolicyFile;
-  readonly lending: Pick<Lending, 'look' | 'onChange' | 'check'>;
-  readonly changes: Changes;
+  readonly lending: Pick<SharingMonitor, 'refresh' | 'onChange' | 'check'>;
+  readonly changes: ChangeNotifier;
   readonly clock: Clock;
 }
 
-/** The word of this machine's owner. Only people at this machine can change it. */
+/** The `policy` API: the owner's settings for this machine, which only its local users can change. */
 export function createPolicyService(options: PolicyServiceOptions): SkeinServices['policy'] {
   const { holder, policy, lending, changes, clock } = options;
-  type Shown = Awaited<ReturnType<SkeinServices['policy']['get']>>;
-  const shown = async (): Promise<Shown> => {
+  type PolicyView = Awaited<ReturnType<SkeinServices['policy']['get']>>;
+  const policyView = async (): Promise<PolicyView> => {
     const { accepts, limits, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags } = policy.current;
-    const { paused } = inForce(policy.current, clock.wall());
+    const { paused } = effectivePolicy(policy.current, clock.wall());
     return {
       accepts: accepts.from === 'listed' ? { from: 'listed', members: [...accepts.members] } : accepts,
       only: [...limits.only],
-      saved: await savedChoices(holder.current, limits),
+      saved: await listAllowedSavedJobs(holder.current, limits),
       asks: limits.asks,
       answers: standingAnswers(limits, holder.current),
       cores: limits.cores ?? null,
@@ -135,70 +138,70 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
       tags: [...tags],
     };
   };
-  const changed = async (change: Partial<OwnerPolicy>, what: string): Promise<Shown> => {
+  const applyChange = async (change: Partial<OwnerPolicy>, what: string): Promise<PolicyView> => {
     await policy.set(change);
-    await lending.look();
+    await lending.refresh();
     announce(what);
-    void holder.current?.description.tell();
-    return shown();
+    void holder.current?.description.publish();
+    return policyView();
   };
-  // It is in force here already; telling the others only spares them useless assignments.
+  // The policy is already enforced here; announcing it only saves the others useless assignments.
   const announce = (what: string): void => {
     changes.changed();
     void holder.current?.keeper.announceCapacity();
     holder.current?.jobs.logs.announce();
-    holder.current?.activity.note('policy', what);
+    holder.current?.activity.record('policy', what);
   };
   lending.onChange((rest) => {
-    holder.current?.executor.attendGuests();
-    holder.current?.hints.noteRest(rest);
+    holder.current?.executor.updateSuspension();
+    holder.current?.hints.announceUnavailability(rest);
     announce(
       rest === null
         ? 'This machine works for others again'
-        : `This machine does not work for others now: it ${restWords(rest, clock.wall())}`,
+        : `This machine does not work for others now: it ${formatUnavailability(rest, clock.wall())}`,
     );
   });
-  // A machine may sleep through the end of its pause, so the wall clock is looked at now and then.
-  const pauseLookMs = 60_000;
-  let cancelLook = (): void => undefined;
+  // A machine may sleep through the end of its pause, so the wall clock is polled.
+  const pausePollMs = 60_000;
+  let cancelPoll = (): void => undefined;
   const awaitPauseEnd = (): void => {
-    cancelLook();
+    cancelPoll();
     const until = policy.current.paused?.until ?? null;
     if (until === null) return;
     const leftMs = until - clock.wall();
-    cancelLook = clock.setTimer(Math.max(0, Math.min(leftMs, pauseLookMs)), () => {
+    cancelPoll = clock.setTimer(Math.max(0, Math.min(leftMs, pausePollMs)), () => {
       if (clock.wall() < until) return awaitPauseEnd();
-      // Written or not, the pause is over: it ends by the clock, and only the news of it could not be kept.
-      changed({ paused: null }, 'The pause of this machine is over').catch(() => changes.changed());
+      // The pause ends by the clock even if the policy file cannot be written.
+      applyChange({ paused: null }, 'The pause of this machine is over').catch(() => changes.changed());
     });
   };
   awaitPauseEnd();
-  const paused = async (pause: OwnerPolicy['paused'], what: string): Promise<Shown> => {
-    const answer = await changed({ paused: pause }, what);
+  const paused = async (pause: OwnerPolicy['paused'], what: string): Promise<PolicyView> => {
+    const answer = await applyChange({ paused: pause }, what);
     awaitPauseEnd();
     return answer;
   };
-  /** Of the saved jobs that are chosen. */
+  /** Returns the allowed commands of the saved jobs in the allow list. */
   const commandsFor = async (
     only: readonly string[] | undefined,
-    anew: Parameters<typeof commandsAsked>[3] = [],
-  ): ReturnType<typeof commandsAsked> => {
+    anew: Parameters<typeof resolveAllowedCommands>[3] = [],
+  ): ReturnType<typeof resolveAllowedCommands> => {
     const { limits } = policy.current;
-    const choices = only === undefined ? limits.only : choicesIn(only);
-    if (!choices.some((choice) => savedIn(choice) !== null)) return [];
-    return commandsAsked(requirePeer(holder), limits, choices, anew);
+    const choices = only === undefined ? limits.only : normalizeAllowList(only);
+    if (!choices.some((choice) => parseSavedJobEntry(choice) !== null)) return [];
+    return resolveAllowedCommands(requirePeer(holder), limits, choices, anew);
   };
   return {
-    get: async () => shown(),
+    get: async () => policyView(),
     set: async ({ accepts, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags, anew, ...limited }) => {
       if (slots !== undefined && !Number.isInteger(slots))
         throw new FailureError(fail('bad-input', 'Slots are whole numbers.').failure);
       if (when !== undefined) await lending.check(when);
-      const accepted = accepts === undefined ? undefined : acceptedOf(holder, accepts);
+      const accepted = accepts === undefined ? undefined : resolveAcceptPolicy(holder, accepts);
       const saved =
         limited.only === undefined && anew === undefined ? undefined : await commandsFor(limited.only, anew);
-      const limits = limitsAsked(policy.current.limits, { ...limited, saved }, holder.current);
-      return changed(
+      const limits = applyAcceptLimitsChange(policy.current.limits, { ...limited, saved }, holder.current);
+      return applyChange(
         {
           ...(accepted === undefined ? {} : { accepts: accepted }),
           ...(limits === null ? {} : { limits }),
@@ -208,9 +211,9 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
           ...(staysAwake === undefined ? {} : { staysAwake }),
           ...(keepBytes === undefined ? {} : { keepBytes }),
           ...(filesPerSecond === undefined ? {} : { filesPerSecond }),
-          ...(tags === undefined ? {} : { tags: tagsAsked(tags) }),
+          ...(tags === undefined ? {} : { tags: parseTags(tags) }),
         },
-        [accepts, slots, when, wakes, staysAwake, limits ?? undefined].some((said) => said !== undefined)
+        [accepts, slots, when, wakes, staysAwake, limits ?? undefined].some((value) => value !== undefined)
           ? 'The owner of this machine changed what it runs'
           : keepBytes !== undefined
             ? 'The owner of this machine changed how much it keeps'
@@ -225,23 +228,23 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
         'This machine is paused: it takes no new tasks',
       ),
     resume: async () => paused(null, 'This machine takes tasks again'),
-    offers: async () => savedOffers(requirePeer(holder)),
-    questions: async () => questionsOf(requirePeer(holder), policy.current, clock.wall()),
+    offers: async () => listAllowableSavedJobs(requirePeer(holder)),
+    questions: async () => pendingApprovals(requirePeer(holder), policy.current, clock.wall()),
     answer: async (word) => {
-      const limits = withAnswer(requirePeer(holder), policy.current, word, clock.wall());
-      return changed({ limits }, `The owner of this machine said ${word.yes ? 'yes' : 'no'} to job ${word.job}`);
+      const limits = applyOwnerDecision(requirePeer(holder), policy.current, word, clock.wall());
+      return applyChange({ limits }, `The owner of this machine said ${word.yes ? 'yes' : 'no'} to job ${word.job}`);
     },
   };
 }
 
-function tagsAsked(typed: readonly string[]): readonly string[] {
-  const tags = [...new Set(typed.map((tag) => valueOf(tagOf(tag))))].sort();
+function parseTags(input: readonly string[]): readonly string[] {
+  const tags = [...new Set(input.map((tag) => unwrapResult(parseTag(tag))))].sort();
   if (tags.length <= tagsMax) return tags;
   throw new FailureError(fail('limit-reached', `A machine has up to ${tagsMax} tags.`, 'Leave some out.').failure);
 }
 
-/** Members may be listed by name; what is kept is their id, so that nobody can take over a name. */
-function acceptedOf(
+/** Members may be given by name, but their ids are stored, so that nobody gains access by taking over a name. */
+function resolveAcceptPolicy(
   holder: PeerHolder<PolicyDependencies>,
   accepts: { from: 'nobody' } | { from: 'everyone' } | { from: 'listed'; members: string[] },
 ): AcceptPolicy {
@@ -250,6 +253,6 @@ function acceptedOf(
   // The window sends the stored list back, which may hold machines that have been removed since.
   const members: NodeId[] = accepts.members
     .filter((member) => current?.membership.formerMember(nodeId(member)) === undefined)
-    .map((member) => (current === null ? nodeId(member) : valueOf(memberNamed(current.membership, member))));
+    .map((member) => (current === null ? nodeId(member) : unwrapResult(resolveMember(current.membership, member))));
   return { from: 'listed', members };
 }

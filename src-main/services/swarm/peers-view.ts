@@ -1,18 +1,18 @@
-import { choiceWords, noLimits } from '../../../shared/domain/accept-limits.ts';
+import { formatAllowlist, noLimits } from '../../../shared/domain/accept-limits.ts';
 import type { Peer, PeersView } from '../../../shared/contract/peers.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { MachineFacts } from '../../../shared/domain/machine-facts.ts';
-import { bytesText } from '../../../shared/domain/sizes.ts';
+import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { Capacity } from '../../core/state-machine/command.ts';
-import { voterIn } from '../../core/paxos/voters.ts';
+import { findVoter } from '../../core/paxos/voters.ts';
 import type { Member, MembershipSet } from '../../swarm/membership-set.ts';
-import { nodeRef } from '../common/names.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
-import { restWords } from '../common/rest-words.ts';
-import { pinAndRank } from '../consensus/pins.ts';
-import type { Replica } from '../log/replica.ts';
-import type { Hints } from './hints.ts';
-import { versionsView } from './version-words.ts';
+import { formatUnavailability } from '../common/unavailability.ts';
+import { pinAndRank } from '../consensus/coordinator-pins.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { HintExchange } from './peer-hints.ts';
+import { versionsView } from './version-messages.ts';
 import type { Waker } from './waker.ts';
 
 export interface PeersViewDependencies {
@@ -20,7 +20,7 @@ export interface PeersViewDependencies {
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
   readonly replica: Replica;
-  readonly hints: Hints;
+  readonly hints: HintExchange;
   readonly waker: Waker;
 }
 
@@ -37,10 +37,10 @@ function peerView(peer: PeersViewDependencies, member: Member): Peer {
   const session = state.sessions.ofNode(id);
   const link = peer.network.peers().find((other) => other.id === id);
   const online = self || link?.connected === true;
-  const voter = status.config === null ? undefined : voterIn(status.config, id);
+  const voter = status.config === null ? undefined : findVoter(status.config, id);
   const load = peer.hints.load(id);
-  const program = state.levels.programOf(id);
-  const facts = state.inventory.factsOf(id);
+  const program = state.levels.versionOf(id);
+  const facts = state.inventory.attributesOf(id);
   return {
     id,
     name: member.name,
@@ -54,14 +54,14 @@ function peerView(peer: PeersViewDependencies, member: Member): Peer {
     os: session?.capacity.os ?? facts?.os ?? '',
     arch: session?.capacity.arch ?? facts?.arch ?? '',
     memoryBytes: session?.capacity.memoryBytes ?? facts?.memoryBytes ?? null,
-    ...factsView(facts),
+    ...attributesView(facts),
     slots: session?.capacity.slots ?? null,
     running: Math.min(session?.capacity.slots ?? 0, state.tasks.takenOn(id).slots),
     load: load?.load ?? null,
     loadAgeMs: peer.hints.loadAgeMs(id),
     version: program?.version ?? '',
     supports: program?.supports ?? null,
-    accepts: session === null ? 'not here' : acceptWords(peer, id, session.capacity),
+    accepts: session === null ? 'not here' : formatAcceptPolicy(peer, id, session.capacity),
     rttMs: self ? 0 : peer.hints.roundTripMs(id),
     addresses: self ? [...peer.network.addresses()] : [...(link?.addresses ?? [])],
     ...(link?.via ? { via: nodeRef(peer.membership, link.via) } : {}),
@@ -72,8 +72,8 @@ function peerView(peer: PeersViewDependencies, member: Member): Peer {
   };
 }
 
-/** Hardware addresses are nobody's business but of those that wake a machine. */
-function factsView(facts: MachineFacts | null): Pick<Peer, 'facts'> {
+/** Omits the Wake-on-LAN hardware addresses, which only the machines that do the waking need. */
+function attributesView(facts: MachineAttributes | null): Pick<Peer, 'facts'> {
   if (facts === null) return {};
   const { wake: _wake, graphics, tags, ...others } = facts;
   return { facts: { ...others, graphics: [...graphics], tags: [...tags] } };
@@ -85,19 +85,19 @@ function wakeableOf(peer: PeersViewDependencies, node: NodeId): Pick<Peer, 'wake
   return { wakeable: { wokenAgoMs: last?.agoMs ?? null, times: last?.times ?? 0 } };
 }
 
-function acceptWords(peer: PeersViewDependencies, node: NodeId, capacity: Capacity): string {
+function formatAcceptPolicy(peer: PeersViewDependencies, node: NodeId, capacity: Capacity): string {
   const { accepts, limits, slots } = capacity;
   if (slots === 0) return 'runs no tasks';
-  const rest = peer.hints.restOf(node);
-  if (rest !== null) return restWords(rest, Date.now());
+  const unavailability = peer.hints.unavailabilityOf(node);
+  if (unavailability !== null) return formatUnavailability(unavailability, Date.now());
   if (accepts.from === 'nobody') return 'only its own work';
   const names = accepts.from === 'everyone' ? [] : accepts.members.map((id) => nodeRef(peer.membership, id).name);
-  const only = limits === undefined || limits.only.length === 0 ? 'work' : choiceWords(limits.only);
+  const only = limits === undefined || limits.only.length === 0 ? 'work' : formatAllowlist(limits.only);
   const { cores, memoryBytes, asks } = limits ?? noLimits;
   return [
     `${only} of ${names.join(', ') || 'every member'}`,
     ...(cores === undefined ? [] : [cores === 1 ? 'at most 1 core' : `at most ${cores} cores`]),
-    ...(memoryBytes === undefined ? [] : [`at most ${bytesText(memoryBytes)} of memory`]),
+    ...(memoryBytes === undefined ? [] : [`at most ${formatIecSize(memoryBytes)} of memory`]),
     ...(asks ? ['once its owner says yes'] : []),
   ].join(', ');
 }

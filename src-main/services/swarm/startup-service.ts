@@ -1,11 +1,11 @@
-import type { SkeinServices } from '../../api/services.ts';
-import type { LoginSwitch } from '../../ports/login-switch.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
+import type { AutostartSetting } from '../../ports/autostart.ts';
 
-/** Whether this machine is in the swarm again after it was off, without anybody starting Skein. */
-export const createStartupService = (login: LoginSwitch | null): SkeinServices['startup'] => ({
+/** The `startup` API: whether Skein starts at login, so that this machine rejoins the swarm by itself after being off. */
+export const createStartupService = (login: AutostartSetting | null): SkeinServices['startup'] => ({
   get: async () => ({ on: (await login?.isOn()) ?? null }),
   set: async ({ on }) => {
-    await login?.turn(on);
+    await login?.setEnabled(on);
     return { on: (await login?.isOn()) ?? null };
   },
 });

@@ -6,10 +6,10 @@ import { keyFile } from '../../swarm/signature.ts';
 import { readFailure } from '../common/file-failure.ts';
 import type { SwarmHome } from '../common/home-paths.ts';
 
-/** Earlier memberships kept for a person to look at. */
-const leftKept = 3;
+/** How many past memberships are retained for inspection. */
+const archivedMembershipsMax = 3;
 
-/** The parts of a state directory that belong to one membership; identity, policy and content outlive it. */
+/** The parts of a state directory that belong to one membership; the identity, policy and blob store outlive it. */
 const swarmParts = [
   'swarm.json',
   'node.json',
@@ -47,8 +47,11 @@ export const swarmHome = (root: string): SwarmHome => ({
   plans: join(root, 'plans'),
 });
 
-/** Keys, files and output of people are for this user alone, also where somebody, an earlier version or a copy left them open. */
-export async function makePrivate(home: SwarmHome): Promise<void> {
+/**
+ * Restricts the home's folders to this user, since they hold keys, files and output. Also repairs permissions left open
+ * by a user, an older version or a copy.
+ */
+export async function restrictHomePermissions(home: SwarmHome): Promise<void> {
   for (const folder of Object.values(home) as readonly string[])
     await chmod(folder, 0o700).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw new FailureError(readFailure(folder, error), { cause: error });
@@ -57,30 +60,30 @@ export async function makePrivate(home: SwarmHome): Promise<void> {
 
 const byTime = (one: string, other: string): number => Number(one) - Number(other) || compareText(one, other);
 
-/** The folder of the membership that was set aside last, if any. */
-export async function lastSetAside(home: SwarmHome): Promise<string | null> {
-  const left = join(home.root, 'left');
-  const last = (await readdir(left).catch(() => [])).sort(byTime).at(-1);
-  return last === undefined ? null : join(left, last);
+/** Returns the folder of the most recently archived membership, if any. */
+export async function lastArchivedMembership(home: SwarmHome): Promise<string | null> {
+  const archiveRoot = join(home.root, 'left');
+  const last = (await readdir(archiveRoot).catch(() => [])).sort(byTime).at(-1);
+  return last === undefined ? null : join(archiveRoot, last);
 }
 
 /**
- * Moves what belongs to a past membership into `left/<time>/`. The membership record goes first: a crash in between
- * leaves a machine without a swarm, never one that votes with half a state. With its key it is a new machine from then on.
- * Throws a FailureError of the disk.
+ * Moves the files of a past membership into `left/<time>/`. The membership record moves first, so a crash in between
+ * leaves a machine without a swarm, never one that votes with half its state. With `withKey` the key moves too, which
+ * makes this a new machine. Throws a FailureError on disk errors.
  */
-export async function setAside(home: SwarmHome, at: number, { withKey = false } = {}): Promise<void> {
-  const left = join(home.root, 'left');
-  const target = join(left, String(at));
+export async function archiveMembership(home: SwarmHome, at: number, { withKey = false } = {}): Promise<void> {
+  const archiveRoot = join(home.root, 'left');
+  const target = join(archiveRoot, String(at));
   try {
     const present = new Set(await readdir(home.root));
     const parts = [...swarmParts, ...(withKey ? [keyFile] : [])].filter((part) => present.has(part));
     if (parts.length === 0) return;
     await mkdir(target, { recursive: true, mode: 0o700 });
     for (const part of parts) await rename(join(home.root, part), join(target, part));
-    const kept = (await readdir(left)).sort(byTime);
-    for (const name of kept.slice(0, Math.max(0, kept.length - leftKept)))
-      await rm(join(left, name), { recursive: true, force: true });
+    const archived = (await readdir(archiveRoot)).sort(byTime);
+    for (const name of archived.slice(0, Math.max(0, archived.length - archivedMembershipsMax)))
+      await rm(join(archiveRoot, name), { recursive: true, force: true });
   } catch (error) {
     throw new FailureError(readFailure(home.root, error), { cause: error });
   }

@@ -1,28 +1,28 @@
-import { FailureError, fail, type Result, valueOf } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, type Result, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Invitation, JoinEvent, NearbyMachine } from '../../../shared/contract/swarm.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { Comparison } from '../../swarm/pairing.ts';
-import type { Changes } from '../common/live-view.ts';
-import { memberNamed } from '../common/names.ts';
-import type { ReachQuestions } from '../doctor/reach-questions.ts';
-import type { KeptResults } from '../files/kept-results.ts';
+import type { WordComparison } from '../../swarm/pairing-protocol.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import { resolveMember } from '../common/name-resolution.ts';
+import type { ReachabilityProbe } from '../doctor/reachability-probe.ts';
+import type { RetainedResults } from '../files/results/retained-results.ts';
 import { jobFindings } from '../jobs/views/job-findings.ts';
-import { majorityFindings, overviewOf, type SelfFacts, type OverviewDependencies } from './overview-view.ts';
-import { questionsOf } from './owner-questions.ts';
+import { majorityFindings, buildOverview, type LocalNodeInfo, type OverviewDependencies } from './overview-view.ts';
+import { pendingApprovals } from './owner-approval.ts';
 import type { PairingRequests } from './pairing-requests.ts';
-import type { PolicyFile } from './policy.ts';
-import { versionsView } from './version-words.ts';
+import type { PolicyFile } from './owner-policy.ts';
+import { versionsView } from './version-messages.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { createDoctor } from '../doctor/doctor.ts';
 import { createRecoveryService } from '../recovery/recovery-service.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 
-export interface InvitationWish {
+export interface InviteParameters {
   readonly role: Role;
   readonly ttlMs: number;
   readonly autoApprove: boolean;
@@ -30,61 +30,61 @@ export interface InvitationWish {
 }
 
 export interface SwarmDependencies extends OverviewDependencies {
-  readonly keptResults: KeptResults;
-  readonly reach: ReachQuestions;
+  readonly keptResults: RetainedResults;
+  readonly reach: ReachabilityProbe;
 }
 
-/** How a machine comes into a swarm and out of it. Each leaves a running peer behind, or none. */
-export interface SwarmDoor {
+/** The operations by which a machine enters and leaves a swarm. Each ends with either a running peer or none. */
+export interface MembershipControl {
   /** Fails with `already-exists` while this machine is in a swarm. */
   found(name: string): Promise<{ readonly membership: MembershipSet }>;
   join(
     link: string,
     signal: AbortSignal,
-    onWords: (shown: Comparison) => void,
+    onWords: (shown: WordComparison) => void,
   ): Promise<{
     readonly peer: { readonly membership: MembershipSet };
     readonly role: Role;
     readonly words: readonly string[];
   }>;
-  invite(wish: InvitationWish): Promise<Result<Invitation>>;
+  invite(parameters: InviteParameters): Promise<Result<Invitation>>;
   leave(): Promise<void>;
-  /** Puts the key of this machine aside, too; it takes part again after a start. */
+  /** Archives the membership together with this machine's key. The node must be restarted to take part again. */
   renew(): Promise<void>;
   revoke(member: string, reason: string): Result<null>;
 }
 
-/** The invitations that this machine has made. */
+/** The invitations that this machine has issued. */
 export interface IssuedInvitations {
   list(): Invitation[];
-  /** False when there is no such invitation. */
+  /** Returns false if there is no such invitation. */
   withdraw(id: string): boolean;
 }
 
-/** Machines in the same network that could join, or let this one in. */
+/** Machines on the local network that could join this swarm, or admit this machine to theirs. */
 export interface Neighbours {
   list(): readonly NearbyMachine[];
-  /** Answers the id of the request that both screens show then. */
+  /** Starts pairing, and returns the id of the request that both machines then show. */
   meet(id: NodeId): Promise<Result<string>>;
   meetAt(host: string): Promise<Result<string>>;
 }
 
 export interface SwarmServiceOptions {
   readonly holder: PeerHolder<SwarmDependencies>;
-  readonly door: SwarmDoor;
+  readonly door: MembershipControl;
   readonly invitations: IssuedInvitations;
   readonly requests: PairingRequests;
   readonly neighbours: Neighbours;
   readonly probe: NetworkProbe;
-  readonly changes: Changes;
+  readonly changes: ChangeNotifier;
   readonly policy: Pick<PolicyFile, 'current'>;
   readonly clock: Clock;
-  readonly facts: () => SelfFacts;
-  /** Ends this node and starts it again from its home. */
+  readonly facts: () => LocalNodeInfo;
+  /** Stops this node and restarts it from its home. */
   readonly startAgain: () => void;
 }
 
-/** Founding, inviting, joining, leaving, and the overview of it all. */
+/** The `swarm` API: founding, inviting, joining, leaving, and the overview. */
 export function createSwarmService({
   holder,
   door,
@@ -102,10 +102,10 @@ export function createSwarmService({
     sequence: changes.sequence,
     provenance: provenanceOf(holder.current),
     view: {
-      ...overviewOf(holder, facts()),
+      ...buildOverview(holder, facts()),
       requests: requests.list(),
       nearby: [...neighbours.list()],
-      questions: holder.current === null ? [] : questionsOf(holder.current, policy.current, clock.wall()),
+      questions: holder.current === null ? [] : pendingApprovals(holder.current, policy.current, clock.wall()),
     },
   });
   const requireNone = (): void => {
@@ -124,7 +124,7 @@ export function createSwarmService({
       probe,
       nearby: () => neighbours.list(),
       versions: (peer) => versionsView(peer)?.words ?? '',
-      others: (peer) => [...majorityFindings(overview().view), ...jobFindings(peer)],
+      otherFindings: (peer) => [...majorityFindings(overview().view), ...jobFindings(peer)],
     }),
     overview: async () => overview(),
     watch: (call) => changes.watch(overview, call.signal),
@@ -135,7 +135,7 @@ export function createSwarmService({
     },
     invite: async (input) => {
       requirePeer(holder);
-      return valueOf(await door.invite(input));
+      return unwrapResult(await door.invite(input));
     },
     invitations: async () => invitations.list(),
     uninvite: async ({ id }) => {
@@ -147,12 +147,12 @@ export function createSwarmService({
     },
     join: ({ link }, call) => {
       requireNone();
-      return joining(door, link, call.signal);
+      return streamJoinEvents(door, link, call.signal);
     },
-    meet: async ({ id }) => ({ request: valueOf(await neighbours.meet(nodeId(id))) }),
-    meetAt: async ({ host }) => ({ request: valueOf(await neighbours.meetAt(host)) }),
+    meet: async ({ id }) => ({ request: unwrapResult(await neighbours.meet(nodeId(id))) }),
+    meetAt: async ({ host }) => ({ request: unwrapResult(await neighbours.meetAt(host)) }),
     leave: async () => {
-      refuseToOrphan(requirePeer(holder));
+      refuseIfLastAdmin(requirePeer(holder));
       await door.leave();
       return { left: true };
     },
@@ -163,23 +163,27 @@ export function createSwarmService({
     },
     requests: async () => requests.list(),
     decide: async ({ id, admit }) => {
-      valueOf(await requests.decide(id, admit));
+      unwrapResult(await requests.decide(id, admit));
       return { decided: true };
     },
     revoke: async ({ member, reason }) => {
       const peer = requirePeer(holder);
-      const id = valueOf(memberNamed(peer.membership, member));
+      const id = unwrapResult(resolveMember(peer.membership, member));
       if (id === peer.self)
         throw new FailureError(fail('bad-input', 'This is the machine itself.', 'Use “skein leave” on it.').failure);
-      valueOf(door.revoke(nodeId(id), reason));
+      unwrapResult(door.revoke(nodeId(id), reason));
       return { revoked: true };
     },
   };
 }
 
-/** The words as soon as both sides know them, then the membership. */
-async function* joining(door: SwarmDoor, link: string, signal: AbortSignal): AsyncGenerator<JoinEvent, void, void> {
-  const known = Promise.withResolvers<Comparison>();
+/** Yields the verification words as soon as both sides know them, then the membership. */
+async function* streamJoinEvents(
+  door: MembershipControl,
+  link: string,
+  signal: AbortSignal,
+): AsyncGenerator<JoinEvent, void, void> {
+  const known = Promise.withResolvers<WordComparison>();
   const joined = door.join(link, signal, known.resolve);
   const compare = await Promise.race([known.promise, joined.then(() => null)]);
   if (compare !== null) yield { type: 'compare', ...compare, words: [...compare.words] };
@@ -189,7 +193,7 @@ async function* joining(door: SwarmDoor, link: string, signal: AbortSignal): Asy
 }
 
 /** A swarm whose last admin left could never admit anyone again. */
-function refuseToOrphan(peer: SwarmDependencies): void {
+function refuseIfLastAdmin(peer: SwarmDependencies): void {
   const others = peer.membership.members().filter((member) => member.id !== peer.self);
   const isAdmin = peer.membership.member(peer.self)?.role === 'admin';
   if (!isAdmin || others.length === 0 || others.some((member) => member.role === 'admin')) return;

@@ -1,87 +1,96 @@
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import { nodeId, sessionId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
-import type { MachineFacts } from '../../../shared/domain/machine-facts.ts';
+import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import type { Absence, Role } from '../../../shared/domain/member.ts';
-import type { Wakeable } from '../../../shared/domain/wakeable.ts';
+import type { WakeOnLanInfo } from '../../../shared/domain/wake-on-lan.ts';
 import type { Instant } from '../../core/machine/time.ts';
-import { notAllowed, workers } from '../../core/state-machine/rights.ts';
+import { checkPermission, workersMay } from '../../core/state-machine/permissions.ts';
 import type { Worker } from '../../core/tasks/placement.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
-import type { WakeSignal } from '../../ports/wake-signal.ts';
+import type { WakeOnLan } from '../../ports/wake-on-lan.ts';
 import { parseJson } from '../common/node-record.ts';
-import { askOne } from '../common/question.ts';
+import { queryPeerOrNull } from '../common/peer-query.ts';
 import { isRecord, StreamReader, writeMessage } from '../common/stream-messages.ts';
-import { WeekHours } from './week-hours.ts';
+import { WeeklyHours } from './weekly-hours.ts';
 
-const wakers = workers('wake other machines');
+const wakePermission = workersMay('wake other machines');
 const wakeService = 'wake';
 const wokenTopic = 'skein/woken/1';
 const messageBytesMax = 256;
-const answerWithinMs = 2_000;
-/** Machines asked to call one: a few of them are in its network, or none. */
-const askedMax = 32;
-/** So often this machine calls another, whoever asks for it. */
-const callEveryMs = 5_000;
-/** For work: how long to wait after each call before the next. A machine that then still sleeps is left alone until it was here again. */
-const patienceMs = [60_000, 5 * 60_000, 30 * 60_000];
-/** One that came and went to sleep again soon would otherwise be woken without end. */
-const forgottenMs = 3_600_000;
+const responseTimeoutMs = 2_000;
+/** How many machines are asked to send a wake signal: only a few of them, or none, are in the sleeper's network. */
+const relaysMax = 32;
+/** Minimum interval between this machine's wake signals to another, whoever requests them. */
+const signalIntervalMs = 5_000;
+/**
+ * Backoff after each automatic wake-up. A machine that still sleeps after the last is left alone until it has been
+ * online again.
+ */
+const wakeBackoffMs = [60_000, 5 * 60_000, 30 * 60_000];
+/** The backoff resets only after this long; otherwise a machine that soon goes back to sleep would be woken endlessly. */
+const backoffResetMs = 3_600_000;
 
 export interface WakerOptions {
   readonly self: NodeId;
   readonly streams: ByteStreams;
   readonly broadcast: Broadcast;
   readonly clock: Clock;
-  readonly signal: WakeSignal;
+  readonly signal: WakeOnLan;
   readonly connected: () => readonly NodeId[];
   readonly members: () => readonly { readonly id: NodeId; readonly name: string; readonly role: Role }[];
-  /** What a machine last said of itself, also how it may be woken. */
-  readonly factsOf: (node: NodeId) => MachineFacts | null;
-  /** Why a machine is away, if it said so. */
+  /** Returns a machine's last advertised attributes, including how it may be woken. */
+  readonly factsOf: (node: NodeId) => MachineAttributes | null;
+  /** Returns why a machine is offline, if it announced that. */
   readonly absenceOf: (node: NodeId) => Absence | null;
-  /** When a machine was last connected; null for not in this run. */
+  /** Returns when a machine was last connected; null if not since this process started. */
   readonly lastSeen: (node: NodeId) => number | null;
   readonly changed: () => void;
 }
 
-interface Called {
+interface WakeHistory {
   readonly at: WallTime;
   readonly times: number;
 }
 
-/** Wakes machines that sleep, as far as their owners let others do that. Each is called by those that are in its network. */
+/**
+ * Wakes sleeping machines by Wake-on-LAN, if their owners allow it. The signal is sent by the members in the sleeper's
+ * network.
+ */
 export class Waker {
   readonly #options: WakerOptions;
-  readonly #called = new Map<NodeId, Called>();
-  /** When this machine last called them itself. */
-  readonly #calledHere = new Map<NodeId, Instant>();
+  readonly #history = new Map<NodeId, WakeHistory>();
+  /** When this machine itself last sent each machine a wake signal. */
+  readonly #signalledAt = new Map<NodeId, Instant>();
 
   constructor(options: WakerOptions) {
     this.#options = options;
     options.streams.handle(wakeService, (stream) => this.#serve(stream));
-    options.broadcast.subscribe(wokenTopic, (from, bytes) => this.#heard(from, bytes));
+    options.broadcast.subscribe(wokenTopic, (from, bytes) => this.#receive(from, bytes));
   }
 
-  /** When a machine that is away was last woken, and how often; null where it was here since, or never woken. */
+  /** Returns when an offline machine was last woken, and how often; null if it has been online since or was never woken. */
   lastOf(node: NodeId): { readonly agoMs: number; readonly times: number } | null {
-    const called = this.#called.get(node);
-    if (called === undefined || !this.#isAway(node) || this.#wasHereSince(node, called)) return null;
+    const called = this.#history.get(node);
+    if (called === undefined || !this.#isAway(node) || this.#wasOnlineSince(node, called)) return null;
     return { agoMs: this.#options.clock.wall() - called.at, times: called.times };
   }
 
-  /** How a machine that is away may be woken; null where its owner does not want that, or it is here. */
-  wakeableOf(node: NodeId): Wakeable | null {
+  /** Returns how an offline machine may be woken; null if its owner does not allow that, or it is online. */
+  wakeableOf(node: NodeId): WakeOnLanInfo | null {
     return this.#isAway(node) ? (this.#options.factsOf(node)?.wake ?? null) : null;
   }
 
-  /** Machines that sleep and may be woken, as they would work if they were here now. Who switched one off wants it so. */
+  /**
+   * Returns the sleeping machines that may be woken, as the workers they would be. Machines that were switched off
+   * deliberately are excluded.
+   */
   sleepers(): readonly Worker[] {
     const { members, factsOf, absenceOf, clock } = this.#options;
     return members().flatMap(({ id, name }) => {
       const wakeable = this.wakeableOf(id);
-      if (wakeable === null || absenceOf(id) === 'off' || !isOpen(wakeable, clock.wall())) return [];
+      if (wakeable === null || absenceOf(id) === 'off' || !isWithinSharingHours(wakeable, clock.wall())) return [];
       const { slots, members: listed, limits } = wakeable;
       const accepts =
         listed.length === 0 ? ({ from: 'everyone' } as const) : ({ from: 'listed', members: listed } as const);
@@ -89,29 +98,32 @@ export class Waker {
     });
   }
 
-  /** Whether work may have it woken now: again and again would be no use. */
-  mayCall(node: NodeId): boolean {
-    const called = this.#called.get(node);
+  /** Whether the backoff allows waking this machine for waiting work now. */
+  mayAutoWake(node: NodeId): boolean {
+    const called = this.#history.get(node);
     if (called === undefined) return true;
     const agoMs = this.#options.clock.wall() - called.at;
-    if (agoMs >= forgottenMs && this.#wasHereSince(node, called)) return this.#called.delete(node);
-    return agoMs >= (patienceMs[called.times - 1] ?? Number.POSITIVE_INFINITY);
+    if (agoMs >= backoffResetMs && this.#wasOnlineSince(node, called)) return this.#history.delete(node);
+    return agoMs >= (wakeBackoffMs[called.times - 1] ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Has a machine called by all that are in its network; answers who has. Throws a FailureError where nobody can. */
+  /**
+   * Has all members in a machine's network send it a wake signal, and returns those that did. Throws a FailureError if
+   * none can.
+   */
   async wake(node: NodeId): Promise<readonly NodeId[]> {
     const { self, connected, streams, broadcast, members } = this.#options;
     const name = members().find(({ id }) => id === node)?.name ?? node;
-    const forbidden = notAllowed(this.#roleOf(self), wakers);
+    const forbidden = checkPermission(this.#roleOf(self), wakePermission);
     if (forbidden !== null) throw new FailureError(forbidden);
     if (!this.#isAway(node)) refuse('precondition-failed', `${name} is awake.`);
     if (this.wakeableOf(node) === null)
       refuse('not-authorised', `${name} does not let others wake it.`, 'On that machine: skein accept commands --wake');
-    const asked = connected().slice(0, askedMax);
+    const asked = connected().slice(0, relaysMax);
     const answers = await Promise.all([
-      this.#call(node).then((isCalled) => (isCalled ? self : null)),
+      this.#sendSignal(node).then((isCalled) => (isCalled ? self : null)),
       ...asked.map(async (other) => {
-        const answer = await askOne(streams, other, wakeService, { node }, answerWithinMs);
+        const answer = await queryPeerOrNull(streams, other, wakeService, { node }, responseTimeoutMs);
         return answer?.['called'] === true ? other : null;
       }),
     ]);
@@ -122,7 +134,7 @@ export class Waker {
         `No machine that is here could wake ${name}.`,
         'Only a machine in the same network can wake it.',
       );
-    this.#note(node);
+    this.#recordWake(node);
     broadcast.publish(wokenTopic, Buffer.from(JSON.stringify({ node })));
     return callers;
   }
@@ -131,13 +143,13 @@ export class Waker {
     return node !== this.#options.self && !this.#options.connected().includes(node);
   }
 
-  async #call(node: NodeId): Promise<boolean> {
+  async #sendSignal(node: NodeId): Promise<boolean> {
     const { signal, clock } = this.#options;
     const wakeable = this.wakeableOf(node);
     if (wakeable === null) return false;
-    if (clock.now() - (this.#calledHere.get(node) ?? Number.NEGATIVE_INFINITY) < callEveryMs) return true;
+    if (clock.now() - (this.#signalledAt.get(node) ?? Number.NEGATIVE_INFINITY) < signalIntervalMs) return true;
     const called = await Promise.all(wakeable.cards.map((card) => signal.call(card)));
-    if (called.includes(true)) this.#calledHere.set(node, clock.now());
+    if (called.includes(true)) this.#signalledAt.set(node, clock.now());
     return called.includes(true);
   }
 
@@ -145,41 +157,41 @@ export class Waker {
     const question = await new StreamReader(stream).message(messageBytesMax);
     const node = isRecord(question) ? question['node'] : null;
     if (typeof node !== 'string' || !this.#mayAsk(stream.peer)) return stream.abort('no answer');
-    await writeMessage(stream, { called: await this.#call(nodeId(node)) });
+    await writeMessage(stream, { called: await this.#sendSignal(nodeId(node)) });
     await stream.closeWrite();
   }
 
-  #heard(from: NodeId, bytes: Uint8Array): void {
+  #receive(from: NodeId, bytes: Uint8Array): void {
     if (from === this.#options.self) return;
     const message = bytes.length > messageBytesMax ? null : parseJson(Buffer.from(bytes).toString('utf8'));
     const node = isRecord(message) ? message['node'] : null;
     const isKnown = this.#options.members().some(({ id }) => id === node);
-    if (typeof node === 'string' && isKnown && this.#mayAsk(from)) this.#note(nodeId(node));
+    if (typeof node === 'string' && isKnown && this.#mayAsk(from)) this.#recordWake(nodeId(node));
   }
 
-  #note(node: NodeId): void {
-    const times = (this.#called.get(node)?.times ?? 0) + 1;
-    this.#called.set(node, { at: this.#options.clock.wall(), times });
+  #recordWake(node: NodeId): void {
+    const times = (this.#history.get(node)?.times ?? 0) + 1;
+    this.#history.set(node, { at: this.#options.clock.wall(), times });
     this.#options.changed();
   }
 
-  #wasHereSince(node: NodeId, { at }: Called): boolean {
+  #wasOnlineSince(node: NodeId, { at }: WakeHistory): boolean {
     return (this.#options.lastSeen(node) ?? 0) > at;
   }
 
   #mayAsk(node: NodeId): boolean {
-    return notAllowed(this.#roleOf(node), wakers) === null;
+    return checkPermission(this.#roleOf(node), wakePermission) === null;
   }
 
-  /** Whoever is no member may do no more than look on. */
+  /** Non-members are treated as observers. */
   #roleOf(node: NodeId): Role {
     return this.#options.members().find(({ id }) => id === node)?.role ?? 'observer';
   }
 }
 
-function isOpen({ hours }: Wakeable, at: WallTime): boolean {
-  const week = WeekHours.of(hours);
-  return week.ok && week.value.isIn(at);
+function isWithinSharingHours({ hours }: WakeOnLanInfo, at: WallTime): boolean {
+  const week = WeeklyHours.parse(hours);
+  return week.ok && week.value.includes(at);
 }
 
 function refuse(...[code, message, hint]: Parameters<typeof fail>): never {

@@ -1,19 +1,22 @@
 import { Readable } from 'node:stream';
-import type { Topic as TopicView, TopicNews } from '../../../shared/contract/topics.ts';
-import type { SkeinServices } from '../../api/services.ts';
+import type { Topic as TopicView, TopicEvent } from '../../../shared/contract/topics.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { Changes } from '../common/live-view.ts';
-import { nodeRef } from '../common/names.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
-import type { Replica } from '../log/replica.ts';
-import { Cursor, sourceOf } from './cursor.ts';
-import type { Shelf, Shown } from './shelf.ts';
+import type { Replica } from '../replica/replica.ts';
+import { TopicCursor, sequenceSourceOf } from './topic-cursor.ts';
+import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
 import type { Topics } from './topics.ts';
 
 const minuteMs = 60_000;
-/** Posts buffered for a subscriber. In a burst they arrive faster than they are sent on, and would fall off the shelf unread. */
+/**
+ * Posts buffered for a subscriber. In a burst they arrive faster than they are forwarded, and would drop out of the
+ * topic's history unread.
+ */
 const readAheadMax = 4_000;
 
 export interface TopicsDependencies {
@@ -23,11 +26,14 @@ export interface TopicsDependencies {
   readonly topics: Topics;
 }
 
-/** Topics for people and scripts. */
-export function createTopicsService(holder: PeerHolder<TopicsDependencies>, changes: Changes): SkeinServices['topics'] {
+/** The `topics` API, for users and scripts. */
+export function createTopicsService(
+  holder: PeerHolder<TopicsDependencies>,
+  changes: ChangeNotifier,
+): SkeinServices['topics'] {
   const view = () => {
     const peer = holder.current;
-    const topics = peer === null ? [] : topicsOf(peer);
+    const topics = peer === null ? [] : topicViews(peer);
     return { sequence: changes.sequence, provenance: provenanceOf(peer), view: { topics } };
   };
   return {
@@ -41,30 +47,30 @@ export function createTopicsService(holder: PeerHolder<TopicsDependencies>, chan
     }),
     listeners: async ({ topic }) => {
       const { topics, membership } = requirePeer(holder);
-      const machines = await topics.listeners.of(topic);
+      const machines = await topics.listeners.query(topic);
       return { machines: machines.map(({ node, count }) => ({ ...nodeRef(membership, node), count })) };
     },
     subscribe: ({ topic, sinceMs, from: number, cursor: resumed }, { signal }) => {
       let read = resumed;
       return fromEachPeer(holder, signal, async function* ({ topics, membership }, until) {
-        const cursor = new Cursor(read);
-        const start = (shelf: Shelf): number => {
-          const first = shelf.end - shelf.items.length;
+        const cursor = new TopicCursor(read);
+        const start = (history: TopicHistory): number => {
+          const first = history.end - history.items.length;
           if (read !== undefined) return first;
           const position = Math.min(
-            sinceMs === 0 ? shelf.end : shelf.since(Date.now() - sinceMs),
-            number === undefined ? shelf.end : shelf.fromPost(number),
+            sinceMs === 0 ? history.end : history.positionAtTime(Date.now() - sinceMs),
+            number === undefined ? history.end : history.positionOfPost(number),
           );
-          for (const skipped of shelf.items.slice(0, position - first)) cursor.advance(skipped);
+          for (const skipped of history.items.slice(0, position - first)) cursor.advance(skipped);
           return position;
         };
         const items = topics.listen(topic, start, until);
         for await (const item of Readable.from(items, { highWaterMark: readAheadMax }) as AsyncIterable<
-          Shown | number | 'listening'
+          TopicHistoryItem | number | 'listening'
         >) {
           if (item === 'listening') yield { type: 'listening', cursor: cursor.read };
           else if (typeof item === 'number') yield { type: 'missed', sender: null, count: item };
-          else for (const shown of cursor.advance(item)) yield newsOf(membership, shown);
+          else for (const delivered of cursor.advance(item)) yield toSubscriberEvent(membership, delivered);
         }
         read = cursor.read;
       });
@@ -72,17 +78,17 @@ export function createTopicsService(holder: PeerHolder<TopicsDependencies>, chan
   };
 }
 
-function newsOf(membership: MembershipSet, item: Shown): TopicNews {
+function toSubscriberEvent(membership: MembershipSet, item: TopicHistoryItem): TopicEvent {
   const sender = nodeRef(membership, item.sender);
   if (item.type === 'missed') return { type: 'missed', sender, count: item.count };
   const { at, order, number, body } = item;
-  const source = sourceOf(item);
+  const source = sequenceSourceOf(item);
   return { type: 'post', sender, at, order, number, body, ...(source === undefined ? {} : { source }) };
 }
 
-function topicsOf({ topics, membership }: TopicsDependencies): TopicView[] {
+function topicViews({ topics, membership }: TopicsDependencies): TopicView[] {
   const now = Date.now();
-  return [...topics.shelves]
+  return [...topics.histories]
     .flatMap(([name, { items }]): TopicView[] => {
       const posts = items.filter((item) => item.type === 'post');
       const last = posts.at(-1);

@@ -1,54 +1,57 @@
-import { FailureError, fail, valueOf } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { kvKey, slot, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
 import { revisionOf, type KvChange } from '../../core/kv/records.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
-import { Feed, type News, type Post } from '../../core/topics/feed.ts';
+import { TopicOrderBuffer, type TopicDelivery, type TopicPost } from '../../core/topics/topic-order-buffer.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import type { Signer } from '../../swarm/signature.ts';
-import type { Replica } from '../log/replica.ts';
+import type { Replica } from '../replica/replica.ts';
 import { isRecord, StreamReader, writeMessage } from '../common/stream-messages.ts';
 import {
   checkBodySize,
-  heardPost,
+  decodePost,
   isMarks,
   isUnordered,
-  postBytes,
-  readPost,
+  encodePost,
+  parseSignedPost,
   signPost,
   unorderedSource,
-  type Addressed,
-} from './posts.ts';
-import { Listeners } from './listeners.ts';
-import { Shelf, type Shown } from './shelf.ts';
+  type AddressedPost,
+} from './post-codec.ts';
+import { SubscriberCounts } from './subscriber-counts.ts';
+import { TopicHistory, type TopicHistoryItem } from './topic-history.ts';
 
 export const postsTopic = 'skein/posts/1';
 const streamName = 'posts';
-/** Posts of the order `total` are the changes of one key for each topic. */
+/** Posts with the order `total` are stored as changes of one key per topic. */
 const keyPrefix = 'skein/topics/';
 
 const topicsMax = 200;
 const reviewMs = 200;
-const firstLookMs = 500;
-const calmMs = 5_000;
-/** So long after the last news, others are asked at each calm look, and once in such a time later: a lost post may have no successor that shows it. */
-const livelyMs = 60_000;
-const answerWithinMs = 5_000;
+const firstPollMs = 500;
+const idlePollMs = 5_000;
+/**
+ * For this long after the last post, every idle poll asks another machine for missed posts; afterwards only one poll
+ * per such period does. A lost post may have no successor that reveals the gap.
+ */
+const activeWindowMs = 60_000;
+const responseTimeoutMs = 5_000;
 const requestBytesMax = 256 * 1_024;
-const answerBytesMax = 8 * 1_024 * 1_024;
-/** Machines that are asked for what this one missed: any may lack something itself. */
-const askedMax = 2;
+const responseBytesMax = 8 * 1_024 * 1_024;
+/** How many machines are asked for missed posts, since any one of them may lack some too. */
+const catchUpPeersMax = 2;
 
 interface Topic {
-  readonly feed: Feed;
-  readonly shelf: Shelf;
+  readonly feed: TopicOrderBuffer;
+  readonly shelf: TopicHistory;
   readonly listeners: Set<() => void>;
-  /** Of this machine's latest post, and of the latest without an order. */
+  /** The number of this machine's latest ordered post; `unordered` counts its unordered ones. */
   number: number;
   unordered: number;
 }
@@ -56,7 +59,7 @@ interface Topic {
 export interface TopicsOptions {
   readonly signer: Signer;
   readonly swarm: SwarmId;
-  /** This run of this machine. */
+  /** Identifies this run of this node. */
   readonly source: string;
   readonly broadcast: Broadcast;
   readonly streams: ByteStreams;
@@ -68,18 +71,21 @@ export interface TopicsOptions {
   readonly changed: () => void;
 }
 
-/** What members tell whoever listens. Every machine keeps the latest of all topics, for readers and for those that were away. */
+/**
+ * Publish/subscribe among members. Every machine retains the latest posts of all topics, for its subscribers and for
+ * machines that were offline.
+ */
 export class Topics {
-  readonly listeners: Listeners;
+  readonly listeners: SubscriberCounts;
   readonly #options: TopicsOptions;
   readonly #topics = new Map<string, Topic>();
-  /** What came in before this machine had asked what there was. */
-  #early: Addressed[] | null = [];
+  /** Posts received before the first catch-up; null afterwards. */
+  #bufferedPosts: AddressedPost[] | null = [];
   #wasAlone = true;
-  #newsAt: Instant;
-  #askedAt: Instant;
-  #turn = 0;
-  #isHurried = false;
+  #lastPostAt: Instant;
+  #lastCatchUpAt: Instant;
+  #roundRobin = 0;
+  #isPollingFast = false;
   #isStopped = false;
   #revision = 0;
   #cancel: (() => void) | null = null;
@@ -87,13 +93,13 @@ export class Topics {
 
   constructor(options: TopicsOptions) {
     this.#options = options;
-    this.#newsAt = this.#askedAt = options.clock.now();
+    this.#lastPostAt = this.#lastCatchUpAt = options.clock.now();
     options.broadcast.subscribe(postsTopic, (_from, bytes) => {
-      const heard = heardPost(options.swarm, bytes);
-      if (heard !== null && this.#maySpeak(heard)) this.#accept(heard);
+      const received = decodePost(options.swarm, bytes);
+      if (received !== null && this.#mayPublish(received)) this.#accept(received);
     });
     options.streams.handle(streamName, (stream) => this.#serve(stream));
-    this.listeners = new Listeners({
+    this.listeners = new SubscriberCounts({
       ...{ self: options.signer.id, streams: options.streams, connected: options.connected },
       countHere: (name) => this.#topics.get(name)?.listeners.size ?? 0,
     });
@@ -103,7 +109,7 @@ export class Topics {
     const { replica } = this.#options;
     this.#readAll();
     this.#unsubscribe = replica.onEvent((event) => this.#applied(event));
-    this.#look(firstLookMs);
+    this.#schedulePoll(firstPollMs);
   }
 
   stop(): void {
@@ -112,12 +118,12 @@ export class Topics {
     this.#unsubscribe?.();
   }
 
-  /** By name: what this machine has of them. */
-  get shelves(): ReadonlyMap<string, Shelf> {
+  /** This machine's history of each topic, by name. */
+  get histories(): ReadonlyMap<string, TopicHistory> {
     return new Map([...this.#topics].map(([name, { shelf }]) => [name, shelf]));
   }
 
-  /** Answers the number of the post. Throws where it cannot be told that it is out. */
+  /** Returns the post's number. Throws if publication cannot be confirmed. */
   async publish(name: string, body: string, order: TopicOrder, signal: AbortSignal): Promise<number> {
     const { signer, swarm, source, broadcast, replica, clock, roleOf } = this.#options;
     const { id: self } = signer;
@@ -132,30 +138,33 @@ export class Topics {
         thenOperations: [put],
         elseOperations: [],
       } as const;
-      const answer = valueOf(await replica.propose(command, { signal }));
+      const answer = unwrapResult(await replica.propose(command, { signal }));
       return answer.type === 'kv-transacted' ? answer.revision : 0;
     }
     checkBodySize(body);
     const topic = this.#topic(name);
     const after = order === 'causal' ? topic.feed.marks : {};
-    const place =
+    const numbering =
       order === 'none'
         ? { source: unorderedSource(source), number: ++topic.unordered }
         : { source, number: ++topic.number };
-    const draft = { sender: self, ...place, at: clock.wall(), after, body };
+    const draft = { sender: self, ...numbering, at: clock.wall(), after, body };
     const post = signPost(signer, swarm, name, draft);
-    broadcast.publish(postsTopic, postBytes({ topic: name, post }));
-    if (order === 'none') this.#showAtOnce(name, post);
-    else this.#show(name, topic.feed.accept(post, clock.now()));
+    broadcast.publish(postsTopic, encodePost({ topic: name, post }));
+    if (order === 'none') this.#deliverUnordered(name, post);
+    else this.#deliver(name, topic.feed.accept(post, clock.now()));
     return post.number;
   }
 
-  /** News from that number on, as they come, until `signal` aborts. */
+  /**
+   * Yields a topic's items from the position that `from` returns, and new ones as they arrive, until `signal` aborts. A
+   * number is a count of items dropped unread.
+   */
   async *listen(
     name: string,
-    from: (shelf: Shelf) => number,
+    from: (shelf: TopicHistory) => number,
     signal: AbortSignal,
-  ): AsyncGenerator<Shown | number | 'listening'> {
+  ): AsyncGenerator<TopicHistoryItem | number | 'listening'> {
     const topic = this.#topic(name);
     let wake = (): void => undefined;
     const listener = (): void => wake();
@@ -181,7 +190,7 @@ export class Topics {
     }
   }
 
-  #maySpeak({ post: { sender } }: Addressed): boolean {
+  #mayPublish({ post: { sender } }: AddressedPost): boolean {
     const role = this.#options.roleOf(sender);
     return role !== null && role !== 'observer';
   }
@@ -193,44 +202,50 @@ export class Topics {
       const quiet = [...this.#topics].find(([, { listeners }]) => listeners.size === 0);
       if (quiet !== undefined) this.#topics.delete(quiet[0]);
     }
-    const topic: Topic = { feed: new Feed(), shelf: new Shelf(), listeners: new Set(), number: 0, unordered: 0 };
+    const topic: Topic = {
+      feed: new TopicOrderBuffer(),
+      shelf: new TopicHistory(),
+      listeners: new Set(),
+      number: 0,
+      unordered: 0,
+    };
     this.#topics.set(name, topic);
     return topic;
   }
 
-  #accept({ topic: name, post }: Addressed): void {
+  #accept({ topic: name, post }: AddressedPost): void {
     const { source } = this.#options;
     if (isUnordered(post)) {
-      if (post.source !== unorderedSource(source)) this.#showAtOnce(name, post);
+      if (post.source !== unorderedSource(source)) this.#deliverUnordered(name, post);
       return;
     }
-    if (this.#early !== null) return void this.#early.push({ topic: name, post });
+    if (this.#bufferedPosts !== null) return void this.#bufferedPosts.push({ topic: name, post });
     if (post.source === source) return;
     const { feed } = this.#topic(name);
-    this.#show(name, feed.accept(post, this.#options.clock.now()));
-    if (feed.isWaiting && !this.#isHurried) this.#look(reviewMs);
+    this.#deliver(name, feed.accept(post, this.#options.clock.now()));
+    if (feed.isWaiting && !this.#isPollingFast) this.#schedulePoll(reviewMs);
   }
 
-  /** Without the post itself, which nobody is to be given later. */
-  #showAtOnce(name: string, post: Post): void {
-    this.#put(name, { type: 'post', order: 'none', post: null, ...pick(post) });
+  /** The signed post is not retained, because unordered posts are never served in a catch-up. */
+  #deliverUnordered(name: string, post: TopicPost): void {
+    this.#append(name, { type: 'post', order: 'none', post: null, ...displayFields(post) });
   }
 
-  #show(name: string, news: readonly News[]): void {
+  #deliver(name: string, news: readonly TopicDelivery[]): void {
     for (const one of news) {
-      if (one.type === 'missed') this.#put(name, one);
+      if (one.type === 'missed') this.#append(name, one);
       else {
         const { post } = one;
         const order = Object.keys(post.after).length === 0 ? 'sender' : 'causal';
-        this.#put(name, { type: 'post', order, post, ...pick(post) });
+        this.#append(name, { type: 'post', order, post, ...displayFields(post) });
       }
     }
   }
 
-  #put(name: string, item: Shown): void {
+  #append(name: string, item: TopicHistoryItem): void {
     const { shelf, listeners } = this.#topic(name);
     shelf.add(item);
-    this.#newsAt = this.#options.clock.now();
+    this.#lastPostAt = this.#options.clock.now();
     for (const wake of listeners) wake();
     this.#options.changed();
   }
@@ -241,7 +256,7 @@ export class Topics {
     for (const change of event.events) if (change.type === 'kv-changed') this.#read(change.changes);
   }
 
-  /** All that the log still has and this machine has not read. */
+  /** Reads all key changes that the log still has and this machine has not read yet. */
   #readAll(): void {
     const { kv } = this.#options.replica.state();
     const from = slot(Math.max(kv.oldestRevision, this.#revision + 1));
@@ -253,56 +268,61 @@ export class Topics {
       this.#revision = Math.max(this.#revision, revisionOf(change));
       if (change.type !== 'put' || !change.entry.key.startsWith(keyPrefix)) continue;
       const { key, by: sender, at, revision: number, value: body } = change.entry;
-      this.#put(key.slice(keyPrefix.length), { type: 'post', order: 'total', post: null, sender, at, number, body });
+      this.#append(key.slice(keyPrefix.length), { type: 'post', order: 'total', post: null, sender, at, number, body });
     }
   }
 
-  /** Asks the others when this machine is new here or was alone, and for what is missing in between. */
-  #look(afterMs: number): void {
+  /**
+   * Schedules a poll that catches up from other machines: after starting or being alone, and whenever posts are
+   * missing.
+   */
+  #schedulePoll(afterMs: number): void {
     const { clock, connected, logger } = this.#options;
     this.#cancel?.();
-    this.#isHurried = afterMs === reviewMs;
+    this.#isPollingFast = afterMs === reviewMs;
     this.#cancel = clock.setTimer(afterMs, () => {
       const isAlone = connected().length === 0;
       const mustCatchUp = !isAlone && this.#wasAlone;
       this.#wasAlone = isAlone;
       const now = clock.now();
-      if (mustCatchUp) this.#newsAt = now;
+      if (mustCatchUp) this.#lastPostAt = now;
       const isWaiting = [...this.#topics.values()].some(({ feed }) => feed.isWaiting);
-      const isDue = now - this.#askedAt >= (now - this.#newsAt < livelyMs ? calmMs : livelyMs);
-      const asked = mustCatchUp || isWaiting ? this.#catchUp(askedMax) : isDue ? this.#catchUp(1) : Promise.resolve();
+      const isDue =
+        now - this.#lastCatchUpAt >= (now - this.#lastPostAt < activeWindowMs ? idlePollMs : activeWindowMs);
+      const asked =
+        mustCatchUp || isWaiting ? this.#catchUp(catchUpPeersMax) : isDue ? this.#catchUp(1) : Promise.resolve();
       void asked
         .catch((cause: unknown) => logger.debug('posts that were missed could not be had', { cause: String(cause) }))
         .finally(() => {
           // A live post accepted before the first catch-up would hide the earlier posts of its sender for good.
           if (!isAlone) {
-            const early = this.#early ?? [];
-            this.#early = null;
+            const early = this.#bufferedPosts ?? [];
+            this.#bufferedPosts = null;
             for (const one of early) this.#accept(one);
           }
-          for (const [name, { feed }] of this.#topics) this.#show(name, feed.review(now));
+          for (const [name, { feed }] of this.#topics) this.#deliver(name, feed.drain(now));
           if (this.#isStopped) return;
           const isStillWaiting = [...this.#topics.values()].some(({ feed }) => feed.isWaiting);
-          this.#look(isStillWaiting ? reviewMs : isAlone ? firstLookMs : calmMs);
+          this.#schedulePoll(isStillWaiting ? reviewMs : isAlone ? firstPollMs : idlePollMs);
         });
     });
   }
 
-  /** Asks that many others, in turn. */
+  /** Asks `count` other machines for missed posts, in round-robin order. */
   async #catchUp(count: number): Promise<void> {
     const { streams, connected, swarm, clock } = this.#options;
-    this.#askedAt = clock.now();
+    this.#lastCatchUpAt = clock.now();
     const nodes = connected();
-    const first = this.#turn++ % Math.max(1, nodes.length);
+    const first = this.#roundRobin++ % Math.max(1, nodes.length);
     const marks = Object.fromEntries([...this.#topics].map(([name, { feed }]) => [name, feed.marks]));
     for (const node of [...nodes.slice(first), ...nodes.slice(0, first)].slice(0, count)) {
-      const stream = await streams.open(node, streamName, { timeoutMs: answerWithinMs });
+      const stream = await streams.open(node, streamName, { timeoutMs: responseTimeoutMs });
       try {
         await writeMessage(stream, { marks });
-        const answer = await new StreamReader(stream).message(answerBytesMax);
+        const answer = await new StreamReader(stream).message(responseBytesMax);
         const posts = isRecord(answer) && Array.isArray(answer['posts']) ? answer['posts'] : [];
-        for (const post of posts.flatMap((value) => readPost(swarm, value) ?? []))
-          if (this.#maySpeak(post)) this.#take(post);
+        for (const post of posts.flatMap((value) => parseSignedPost(swarm, value) ?? []))
+          if (this.#mayPublish(post)) this.#acceptCaughtUp(post);
         await stream.closeWrite();
       } catch (error) {
         stream.abort('no posts came');
@@ -311,15 +331,15 @@ export class Topics {
     }
   }
 
-  /** From somebody who kept it. A topic that had to go here does not come back so, or another would go for it each time. */
-  #take({ topic: name, post }: Addressed): void {
+  /** Accepts a post from a catch-up. An evicted topic is not recreated this way, or each catch-up would evict another. */
+  #acceptCaughtUp({ topic: name, post }: AddressedPost): void {
     const { source, clock } = this.#options;
-    const hasRoom = this.#topics.has(name) || this.#topics.size < topicsMax;
-    if (hasRoom && post.source !== source && !isUnordered(post))
-      this.#show(name, this.#topic(name).feed.accept(post, clock.now()));
+    const hasCapacity = this.#topics.has(name) || this.#topics.size < topicsMax;
+    if (hasCapacity && post.source !== source && !isUnordered(post))
+      this.#deliver(name, this.#topic(name).feed.accept(post, clock.now()));
   }
 
-  /** Tells another member what it has not read yet. */
+  /** Sends another member the posts that it has not read yet. */
   async #serve(stream: ByteStream): Promise<void> {
     const request = await new StreamReader(stream).message(requestBytesMax);
     const marks = isRecord(request) && isRecord(request['marks']) ? request['marks'] : {};
@@ -331,8 +351,8 @@ export class Topics {
         if (item.type !== 'post' || item.post === null) continue;
         const { source, number } = item.post;
         if (isMarks(read) && (read[source] ?? 0) >= number) continue;
-        if (bytes <= answerBytesMax) bytes += postBytes({ topic, post: item.post }).length + ','.length;
-        if (bytes > answerBytesMax) break;
+        if (bytes <= responseBytesMax) bytes += encodePost({ topic, post: item.post }).length + ','.length;
+        if (bytes > responseBytesMax) break;
         posts.push({ topic, ...item.post });
       }
     }
@@ -341,4 +361,4 @@ export class Topics {
   }
 }
 
-const pick = ({ sender, at, number, body }: Addressed['post']) => ({ sender, at, number, body });
+const displayFields = ({ sender, at, number, body }: AddressedPost['post']) => ({ sender, at, number, body });

@@ -19,7 +19,7 @@
   ] as const;
   const tab = $derived(app.router.route.filters['show'] === 'log' ? 'log' : 'history');
 
-  // Followed only while it is looked at: it changes with every entry of the log.
+  // Subscribed only while this page is open, because the view changes with every log entry.
   $effect(() => app.followHere(app.consensus, (client, signal) => client.consensus.watch(undefined, { signal })));
 </script>
 

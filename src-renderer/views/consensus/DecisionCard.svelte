@@ -16,9 +16,9 @@
   const voters = $derived(view.replicas.filter((replica) => replica.voter));
   const singleCopies = $derived(view.log.singleCopies);
   let forcing = $state(false);
-  /** Voters that can be reached may have lost what they promised. */
+  /** Whether there is a working quorum. Reachable voters are not enough, since they may have lost their state. */
   const works = $derived(view.quorum.reachable >= view.quorum.needed && app.overview.view?.state !== 'no-quorum');
-  /** What somebody has asked for already stands above, with what can be done about it. */
+  /** Whether a recovery order is pending. It is then shown above, with its own actions. */
   const asked = $derived(view.recoveries.some(({ waitMs }) => waitMs !== null));
 </script>
 

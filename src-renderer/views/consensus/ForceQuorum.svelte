@@ -5,24 +5,24 @@
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
-  import { shellWords } from '../../../shared/domain/shell-words.ts';
+  import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import { t, translated } from '../../../shared/language/words.ts';
 
   /**
-   * Going on without a majority of the voters, or confirming that another admin `asked` for it. What the machines say
-   * is asked once, when the dialog opens.
+   * The dialog to continue without a majority of the voters, or to confirm another admin's order (`asked`). The
+   * machines are queried once, when it opens.
    */
   const { asked = null, onclose }: { asked?: RecoveryOrderView | null; onclose: () => void } = $props();
   const app = useApp();
   const hourMs = 3_600_000;
   let plan = $state.raw<Awaited<ReturnType<SkeinClient['swarm']['recoverPlan']>> | null>(null);
   let failure = $state.raw<Failure | null>(null);
-  /** Confirming goes for the machines that were asked for, whatever else cannot be reached from here. */
+  /** A confirmation applies to the machines named in the order, whichever others are unreachable from here. */
   const abandon = $derived(asked?.abandon ?? plan?.abandon ?? []);
-  /** They are there, and their votes are lost. */
+  /** The machines that are reachable but have lost their votes. */
   const renewed = $derived((plan?.renewed ?? []).map(({ name }) => name));
   const gone = $derived(abandon.map(({ name }) => name));
   const names = $derived([...gone, ...renewed]);
@@ -30,7 +30,7 @@
     asked === null && plan !== null && plan.aloneAfterMs > 0 && !plan.orders.some(({ waitMs }) => waitMs === 0),
   );
   const possible = $derived(plan !== null && plan.obstacle === null && names.length > 0);
-  const command = $derived(`skein recover --abandon ${shellWords(names)}`);
+  const command = $derived(`skein recover --abandon ${quoteShellCommand(names)}`);
 
   const act = $derived(asked !== null ? t`Confirm it` : needsSecond ? t`Ask for a new quorum` : t`Force a new quorum`);
 

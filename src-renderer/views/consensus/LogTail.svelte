@@ -9,7 +9,7 @@
   const app = useApp();
   let renewals = $state(false);
   const tail = $derived(app.logTail.view);
-  /** Signs of life are most of a quiet log, and seldom what somebody looks for. */
+  /** Session renewals and barriers are hidden by default: they make up most of a quiet log and are rarely of interest. */
   const shown = $derived(
     (tail?.entries ?? []).filter(
       (entry) => renewals || !['session-renewed', 'sessions-renewed', 'barrier'].includes(entry.type),

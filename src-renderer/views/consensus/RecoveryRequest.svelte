@@ -1,17 +1,17 @@
 <script lang="ts">
   import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
-  import { nameList } from '../../format/names.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ForceQuorum from './ForceQuorum.svelte';
   import { t } from '../../../shared/language/words.ts';
 
-  /** A forced new quorum that an admin has asked for. Any other admin can confirm or stop it here. */
+  /** Shows an admin's pending order to force a new quorum. Any other admin can confirm it or object here. */
   const { recovery, self }: { recovery: RecoveryOrderView; self: string } = $props();
   const app = useApp();
   const minuteMs = 60_000;
   const own = $derived(recovery.by.id === self);
-  const names = $derived(nameList(recovery.abandon.map(({ name }) => name)));
+  const names = $derived(formatNameSummary(recovery.abandon.map(({ name }) => name)));
   const title = $derived(
     (own ? t`This machine` : recovery.by.name) +
       (names === '' ? t` asks for a new vote of the disks that are there` : t` asks to go on without ${names}`),
@@ -40,7 +40,7 @@
     <h2>{title}</h2>
     {#if recovery.waitMs === null}
       <p class="hint">
-        {t`${nameList(recovery.objectedBy.map(({ name }) => name))} objected: it will not happen. Whoever still wants it asks
+        {t`${formatNameSummary(recovery.objectedBy.map(({ name }) => name))} objected: it will not happen. Whoever still wants it asks
         anew.`}
       </p>
     {:else if recovery.waitMs === 0}

@@ -11,10 +11,10 @@
   const { view }: { view: ConsensusView } = $props();
   const app = useApp();
   const worstLag = $derived(Math.max(100, ...view.replicas.map((replica) => replica.lagEntries ?? 0)));
-  /** Older words are shown with their age. */
+  /** A replica's reported slot that is older than this is shown with its age. */
   const freshMs = 5_000;
 
-  /** In what its log or state was found to differ, in words; empty as a rule. */
+  /** Describes how a replica's log or state diverged; normally empty. */
   const differs = (replica: ReplicaView): string =>
     view.divergences
       .filter(({ node }) => node.id === replica.node.id)
@@ -31,15 +31,14 @@
     <table class="table">
       <thead>
         <tr
-          ><th scope="col">{t`Machine`}</th><th scope="col">{t`Part`}</th><th scope="col">{t`Reached`}</th><th
+          ><th scope="col">{t`Machine`}</th><th scope="col">{t`Part`}</th><th scope="col">{t`ReachabilityReport`}</th
+          ><th scope="col" class="number">{t`Has the log to`}</th><th scope="col">{t`Behind by`}</th><th
             scope="col"
-            class="number">{t`Has the log to`}</th
-          ><th scope="col">{t`Behind by`}</th><th scope="col" class="number">{t`Disk, median`}</th><th
+            class="number">{t`Disk, median`}</th
+          ><th scope="col" class="number">99 %</th><th scope="col" class="number">{t`Round trip`}</th><th
             scope="col"
-            class="number">99 %</th
-          ><th scope="col" class="number">{t`Round trip`}</th><th scope="col" class="number">{t`Rank`}</th><th
-            scope="col">{t`Seat`}</th
-          ></tr
+            class="number">{t`Rank`}</th
+          ><th scope="col">{t`Seat`}</th></tr
         >
       </thead>
       <tbody>

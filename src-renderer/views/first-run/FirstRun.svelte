@@ -4,13 +4,13 @@
   import type { Failure } from '../../../shared/domain/failure.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import CompareWords from '../parts/CompareWords.svelte';
+  import PairingWords from '../parts/PairingWords.svelte';
   import Wordmark from '../parts/Wordmark.svelte';
   import JoinRequests from '../peers/JoinRequests.svelte';
   import Diagnosis from '../peers/Diagnosis.svelte';
   import NearbyMachines from '../peers/NearbyMachines.svelte';
-  import { findInvitation } from './invitation-text.ts';
-  import MeetAt from './MeetAt.svelte';
+  import { findInvitation } from './find-invitation.ts';
+  import JoinByAddress from './JoinByAddress.svelte';
   import { t, translated } from '../../../shared/language/words.ts';
 
   const { overview }: { overview: Overview } = $props();
@@ -18,12 +18,12 @@
   let name = $state('');
   let link = $state('');
   let busy = $state<'none' | 'create' | 'join'>('none');
-  /** What both screens show once the machines have met; empty before. */
+  /** The verification words that both screens show once the machines are connected; empty before. */
   let words = $state.raw<readonly string[]>([]);
   let caution = $state.raw<string | undefined>();
   let failure = $state.raw<{ of: 'create' | 'join'; what: Failure } | null>(null);
   const found = $derived(findInvitation(link));
-  // A clicked invitation fills in the link and nothing more: joining stays a person's decision.
+  // Clicking an invitation only fills in the link: joining remains the user's decision.
   $effect(() => {
     const invitation = app.router.route.filters['invitation'];
     if (invitation !== undefined) link = invitation;
@@ -91,7 +91,7 @@
         {t`None yet. Start Skein on another machine in this network: each then shows the other here, and a click begins.`}
       </p>
     {:else}<NearbyMachines newSwarm={name} />{/if}
-    <MeetAt />
+    <JoinByAddress />
     <Diagnosis />
   </section>
   <div class="cards">
@@ -148,7 +148,7 @@
                 {t`Found it. Its screen shows these words too; if they differ, somebody sits in between: let the other side
                 turn this machine away.`}
               </p>
-              <CompareWords {words} {caution} />
+              <PairingWords {words} {caution} />
               <p class="hint">{t`Waiting until the other side lets this machine in.`}</p>{/if}
           </div>{/if}
         {#if failure?.of === 'join'}<FailureCard title={t`This machine did not join`} failure={failure.what} />{/if}

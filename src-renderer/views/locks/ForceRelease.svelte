@@ -3,14 +3,14 @@
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import ReasonField from '../parts/ReasonField.svelte';
   import CopyButton from '../../components/CopyButton.svelte';
-  import { shellWord } from '../../../shared/domain/shell-words.ts';
+  import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import type { Holder } from './kinds.ts';
+  import type { LockHolderView } from './format-lock.ts';
   import LeaseLeft from './LeaseLeft.svelte';
   import { t } from '../../../shared/language/words.ts';
 
-  const { lock, holder: asked, onclose }: { lock: Lock; holder: Holder; onclose: () => void } = $props();
+  const { lock, holder: asked, onclose }: { lock: Lock; holder: LockHolderView; onclose: () => void } = $props();
   const app = useApp();
   // The request is about the holder that was on screen when the dialog opened; a later one is refused by its token.
   // svelte-ignore state_referenced_locally
@@ -20,7 +20,7 @@
   const token = holder.token;
   let reason = $state('');
   const command = $derived(
-    `skein lock release ${shellWord(name)} --force --token ${token} --reason ${shellWord(reason.trim() === '' ? '…' : reason.trim())}`,
+    `skein lock release ${quoteShellArgument(name)} --force --token ${token} --reason ${quoteShellArgument(reason.trim() === '' ? '…' : reason.trim())}`,
   );
 
   async function release(): Promise<void> {

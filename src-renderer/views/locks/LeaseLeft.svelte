@@ -3,11 +3,11 @@
   import Meter from '../../components/Meter.svelte';
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import type { Holder } from './kinds.ts';
+  import type { LockHolderView } from './format-lock.ts';
   import { leaseLeft } from './lease-left.ts';
   import { t } from '../../../shared/language/words.ts';
 
-  const { lock, holder }: { lock: Lock; holder?: Holder } = $props();
+  const { lock, holder }: { lock: Lock; holder?: LockHolderView } = $props();
   const app = useApp();
   const left = $derived(
     leaseLeft({

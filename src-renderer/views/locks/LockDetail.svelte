@@ -5,18 +5,18 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAge, formatAgo, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { kindWords, modeWord, waitWords, type Holder } from './kinds.ts';
+  import { formatLockUsage, formatLockMode, formatLockWait, type LockHolderView } from './format-lock.ts';
   import LeaseLeft from './LeaseLeft.svelte';
   import LockState from './LockState.svelte';
   import { t, translated } from '../../../shared/language/words.ts';
 
-  const { lock, onrelease }: { lock: Lock; onrelease: (holder: Holder) => void } = $props();
+  const { lock, onrelease }: { lock: Lock; onrelease: (holder: LockHolderView) => void } = $props();
   const app = useApp();
   const now = $derived(app.clock.wallTime);
   const close = (): void => app.router.go('locks', null, app.router.route.filters);
   const why = $derived(app.canDecide ? '' : t`No majority is heard, so nobody can take the lock away now.`);
-  const waits = $derived(waitWords(lock));
-  async function giveBack({ token }: Holder): Promise<void> {
+  const waits = $derived(formatLockWait(lock));
+  async function giveBack({ token }: LockHolderView): Promise<void> {
     const { name } = lock;
     try {
       await app.client.locks.release({ names: [name], token });
@@ -31,7 +31,10 @@
     'session-ended': t`its machine was gone`,
     'attempt-ended': t`its task was over`,
   };
-  /** What is left of a delay: as the coordinator counts it, or by the wall clock with a sign that it is a guess. */
+  /**
+   * The time left of a lock delay: as the coordinator counts it, or else estimated from the wall clock and marked with
+   * ≈.
+   */
   const delayWords = (delay: Lock['delays'][number]): string =>
     delay.leftMs === null
       ? `≈ ${formatAge(Math.max(0, delay.at + delay.delayMs - now))}`
@@ -41,7 +44,7 @@
 <DetailPane title={lock.name} label={t`Details of lock ${lock.name}`} onclose={close}>
   <div class="flex flex-wrap items-center gap-2">
     <LockState {lock} />
-    {#if lock.state !== 'free'}<span class="hint">{kindWords(lock)}</span>{/if}
+    {#if lock.state !== 'free'}<span class="hint">{formatLockUsage(lock)}</span>{/if}
   </div>
 
   <div class="grid gap-2">
@@ -50,7 +53,8 @@
       <section class="holder" aria-label={t`Held by ${holder.node.name}`}>
         <div class="flex flex-wrap items-center gap-2">
           <strong>{holder.node.name}</strong>
-          {#if modeWord(holder.mode, lock) !== ''}<span class="chip tone-accent">{modeWord(holder.mode, lock)}</span
+          {#if formatLockMode(holder.mode, lock) !== ''}<span class="chip tone-accent"
+              >{formatLockMode(holder.mode, lock)}</span
             >{/if}
           {#if !holder.reachable}<span class="chip tone-warn">{t`not reachable`}</span>{/if}
           <span class="hint">{holder.label}</span>
@@ -114,7 +118,8 @@
         <li>
           <span class="place">{at + 1}</span><span class="grow"
             >{waiter.node.name}
-            {#if modeWord(waiter.mode, lock) !== ''}<span class="chip">{modeWord(waiter.mode, lock)}</span>{/if}
+            {#if formatLockMode(waiter.mode, lock) !== ''}<span class="chip">{formatLockMode(waiter.mode, lock)}</span
+              >{/if}
             <span class="hint">{waiter.label}</span>
             {#if waiter.names.length > 1}<span class="hint"
                 >· {t`together with ${waiter.names.filter((name) => name !== lock.name).join(', ')}`}</span

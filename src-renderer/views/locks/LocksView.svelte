@@ -12,7 +12,7 @@
   import NothingMatches from '../parts/NothingMatches.svelte';
   import PageHead from '../parts/PageHead.svelte';
   import ForceRelease from './ForceRelease.svelte';
-  import { kindWords, type Holder } from './kinds.ts';
+  import { formatLockUsage, type LockHolderView } from './format-lock.ts';
   import LeaseLeft from './LeaseLeft.svelte';
   import LockDetail from './LockDetail.svelte';
   import LockState from './LockState.svelte';
@@ -31,8 +31,8 @@
   );
   const opened = $derived(locks?.find((lock) => lock.name === app.router.route.item));
   let taking = $state(false);
-  /** The holder as it was when the dialog opened: a later one is refused by its token. */
-  let releasing = $state.raw<{ lock: Lock; holder: Holder } | null>(null);
+  /** The holder at the time the force-release dialog opened. If the holder changes, its token makes the release fail. */
+  let releasing = $state.raw<{ lock: Lock; holder: LockHolderView } | null>(null);
 </script>
 
 <div class="page">
@@ -89,7 +89,7 @@
                   ></td
                 >
                 <td><LockState {lock} /></td>
-                <td class="nowrap spare minor">{lock.state === 'free' ? '—' : kindWords(lock)}</td>
+                <td class="nowrap spare minor">{lock.state === 'free' ? '—' : formatLockUsage(lock)}</td>
                 <td class="wide"
                   >{#if lock.holder}<span class="nowrap"
                       >{lock.holder.node.name}{lock.holders.length > 1

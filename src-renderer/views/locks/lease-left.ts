@@ -1,21 +1,21 @@
 import type { Lock } from '../../../shared/contract/locks.ts';
-import type { Holder } from './kinds.ts';
+import type { LockHolderView } from './format-lock.ts';
 
 export type LeaseLeft =
   | { readonly state: 'none' }
   | { readonly state: 'unknown' }
-  /** It outlives its session: no lease counts down for it. */
+  /** The hold outlives its session, so no lease counts down. */
   | { readonly state: 'kept' }
   | { readonly state: 'counting'; readonly leftMs: number; readonly share: number; readonly approximate: boolean };
 
 /**
- * What is left of a holder's lease: what the coordinator last said, less the monotonic time since. Without a
- * coordinator the countdown stops, because whoever cannot hear it cannot know that the lease was renewed.
+ * The time left of a holder's lease: the coordinator's last figure minus the monotonic time since. Without a
+ * coordinator it is unknown, because this machine cannot know whether the lease was renewed.
  */
 export function leaseLeft(options: {
   readonly lock: Lock;
-  /** The first one, unless another is named. */
-  readonly holder?: Holder | null | undefined;
+  /** Defaults to the lock's first holder. */
+  readonly holder?: LockHolderView | null | undefined;
   readonly receivedAtMs: number;
   readonly frameAgeMs: number;
   readonly nowMs: number;

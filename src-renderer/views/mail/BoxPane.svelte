@@ -12,7 +12,7 @@
 
   interface Props {
     name: string;
-    /** Null while nothing is in it. */
+    /** Null while the mailbox is empty. */
     box: Mailbox | null;
   }
   const { name, box }: Props = $props();
@@ -23,7 +23,7 @@
   let messages = $state.raw<readonly MailMessage[]>([]);
   let failure = $state.raw<Failure | null>(null);
   let isClearing = $state(false);
-  /** Changes whenever something came or went. */
+  /** Changes whenever a message is added or removed, which triggers a reload. */
   const mark = $derived(box === null ? '' : `${box.messages} ${box.bytes} ${box.oldestAt}`);
 
   $effect(() => {

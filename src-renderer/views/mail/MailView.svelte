@@ -40,7 +40,7 @@
         <table class="table table-rows">
           <thead
             ><tr
-              ><th scope="col">{t`Box`}</th><th scope="col" class="number">{t`Waiting`}</th><th scope="col"
+              ><th scope="col">{t`MailboxState`}</th><th scope="col" class="number">{t`Waiting`}</th><th scope="col"
                 >{t`From`}</th
               ><th scope="col" class="spare">{t`Oldest`}</th><th scope="col" class="spare">{t`Read by a program`}</th
               ></tr

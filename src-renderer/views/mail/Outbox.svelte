@@ -21,9 +21,8 @@
     <table class="table">
       <thead
         ><tr
-          ><th scope="col">{t`To`}</th><th scope="col">{t`Box`}</th><th scope="col">{t`Sent`}</th><th scope="col"
-            >{t`Why it is here`}</th
-          ><td></td></tr
+          ><th scope="col">{t`To`}</th><th scope="col">{t`MailboxState`}</th><th scope="col">{t`ServiceHttpRequest`}</th
+          ><th scope="col">{t`Why it is here`}</th><td></td></tr
         ></thead
       >
       <tbody>

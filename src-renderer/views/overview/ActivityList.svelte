@@ -42,7 +42,7 @@
 
 <section class="card" aria-labelledby="activity-title">
   <div class="card-head justify-between">
-    <h2 id="activity-title">{t`Activity`}</h2>
+    <h2 id="activity-title">{t`ActivityFeed`}</h2>
     <select class="field pick" aria-label={t`Kind of activity`} bind:value={kind}>
       {#each kinds as option (option)}<option value={option}>{words[option]}</option>{/each}
     </select>

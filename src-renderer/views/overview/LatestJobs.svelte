@@ -13,7 +13,7 @@
   const app = useApp();
   const now = $derived(app.clock.wallTime);
 
-  /** What came out, or why it stands as it stands. */
+  /** Where a job's results are, or else its status. */
   const newsOf = ({ counts, delivery, reason }: Job): string =>
     counts.failed === 0 &&
     delivery !== null &&

@@ -9,7 +9,7 @@
   import CoordinatorCard from './CoordinatorCard.svelte';
   import LatestJobs from './LatestJobs.svelte';
   import NumberStrip from './NumberStrip.svelte';
-  import PeersTwin from './PeersTwin.svelte';
+  import PeersTable from './PeersTable.svelte';
   import SwarmRing from './SwarmRing.svelte';
   import { t, translated } from '../../../shared/language/words.ts';
 
@@ -47,10 +47,10 @@
             </h2>
             <div class="segments" role="group" aria-label={t`Show machines as`}>
               <button type="button" aria-pressed={shape === 'picture'} onclick={() => app.router.filter('as', '')}
-                >{t`Picture`}</button
+                >{t`TimelineScene`}</button
               >
               <button type="button" aria-pressed={shape === 'table'} onclick={() => app.router.filter('as', 'table')}
-                >{t`Table`}</button
+                >{t`ParsedTable`}</button
               >
             </div>
           </div>
@@ -68,7 +68,7 @@
                 <span><i class="used"></i>{t`slots in use`}</span>
                 <span><i class="cut"></i>{t`unreachable`}</span>
               </p>
-            {:else}<PeersTwin {peers} onopen={open} />{/if}
+            {:else}<PeersTable {peers} onopen={open} />{/if}
           </div>
         </section>
       </div>

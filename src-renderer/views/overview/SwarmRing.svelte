@@ -2,8 +2,8 @@
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { initials } from '../../format/names.ts';
   import { formatDuration } from '../../format/time.ts';
-  import { peerWords } from '../parts/vocabulary.ts';
-  import { arc, picture, placeOnRing, type Placed } from './ring-layout.ts';
+  import { peerStateLabel } from '../parts/state-labels.ts';
+  import { arcPath, ringViewBox, placeOnRing, type RingPosition } from './ring-layout.ts';
   import { t } from '../../../shared/language/words.ts';
 
   const { peers, onopen }: { peers: readonly Peer[]; onopen: (id: string) => void } = $props();
@@ -15,11 +15,11 @@
   let current = $state(0);
   let pointed = $state<string | null>(null);
 
-  function describe({ peer }: Placed): string {
+  function describe({ peer }: RingPosition): string {
     const role = peer.coordinator ? 'coordinator' : peer.voter ? 'voter' : peer.role;
     const slots = peer.slots === null ? t`slots unknown` : t`${peer.running} of ${peer.slots} slots used`;
     const rtt = peer.rttMs === null ? '' : t`, ${formatDuration(peer.rttMs)} away`;
-    return `${peer.name}${peer.self ? t` (you)` : ''}, ${role}, ${peerWords(peer)}, ${slots}${rtt}`;
+    return `${peer.name}${peer.self ? t` (you)` : ''}, ${role}, ${peerStateLabel(peer)}, ${slots}${rtt}`;
   }
 
   function press(event: KeyboardEvent, index: number): void {
@@ -43,7 +43,7 @@
   </p>{/if}
 <svg
   class="swarm-picture"
-  viewBox="0 0 {picture.width} {picture.height}"
+  viewBox="0 0 {ringViewBox.width} {ringViewBox.height}"
   role="group"
   aria-label={t`Machines of the swarm`}
 >
@@ -90,12 +90,12 @@
           <circle class="track" r="29" />
           {#if entry.peer.state === 'online' && entry.peer.slots !== null && entry.peer.slots > 0 && entry.peer.running > 0}<path
               class="load"
-              d={arc(29, entry.peer.running / entry.peer.slots)}
+              d={arcPath(29, entry.peer.running / entry.peer.slots)}
             />{/if}
           <circle class="body" r="23.5" />
           {#if named}<text class="name" y="47">{entry.peer.name}{entry.peer.self ? t` (you)` : ''}</text>{/if}
         </g>
-        <!-- What the button is called says it in words. -->
+        <!-- Hidden from screen readers: the button's label gives the same information. -->
         <g class="marks" aria-hidden="true">
           <text class="initials" y="5">{initials(entry.peer.name)}</text>
           {#if entry.peer.coordinator}
@@ -110,7 +110,7 @@
                 ? entry.peer.slots === null
                   ? t`slots unknown`
                   : t`${entry.peer.running}/${entry.peer.slots} slots`
-                : peerWords(entry.peer).toLowerCase()}</text
+                : peerStateLabel(entry.peer).toLowerCase()}</text
             >
           {/if}
         </g>

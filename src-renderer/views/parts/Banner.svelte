@@ -28,7 +28,7 @@
           ? t`You are the only machine here. Invite another one to share work.`
           : t`Some machines cannot be reached.`,
   );
-  /** Without a majority the banner stays: it explains every number on the screen. */
+  /** Without a majority the banner cannot be dismissed, because it explains every number on the screen. */
   const shown = $derived(kind !== 'none' && (kind === 'serious' || dismissed !== text));
 </script>
 

@@ -3,8 +3,8 @@
   import { Command, computeCommandScore } from 'bits-ui';
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { keyWords, shortcuts } from './shortcuts.ts';
-  import { peerWords } from './vocabulary.ts';
+  import { localizeKeys, shortcuts } from './shortcuts.ts';
+  import { peerStateLabel } from './state-labels.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
   const app = useApp();
@@ -13,24 +13,27 @@
     readonly note: string;
     readonly run: () => void;
   }
-  /** More of a kind than these nobody reads. */
+  /** The most rows shown per group. */
   const rowsMax = 50;
   let typed = $state('');
 
   const actions = $derived(
     shortcuts
       .filter((entry) => entry.run !== null && !['j', 'k', 'Ctrl+K', '/'].includes(entry.keys))
-      .map((entry) => ({ value: entry.what, note: keyWords(entry.keys), run: () => entry.run?.(app) })),
+      .map((entry) => ({ value: entry.what, note: localizeKeys(entry.keys), run: () => entry.run?.(app) })),
   );
   const machines = $derived(
     (app.peers.view?.peers ?? []).map((peer) => ({
       value: peer.name,
-      note: peerWords(peer),
+      note: peerStateLabel(peer),
       run: () => app.router.go('peers', peer.id),
     })),
   );
   const jobsInAll = $derived(app.jobs.view?.jobs.length ?? 0);
-  /** Thousands are compared with what is typed: not again with each step that one of them takes. */
+  /**
+   * Untracked, so that the rows of thousands of jobs are rebuilt and matched only when their number changes, not on
+   * every update.
+   */
   const jobs = $derived(jobsInAll === 0 ? [] : untrack(jobRows));
   const locks = $derived(
     (app.locks.view?.locks ?? []).map((lock) => ({
@@ -39,9 +42,9 @@
       run: () => app.router.go('locks', lock.name),
     })),
   );
-  /** The kind with the best match first. */
+  /** The groups of matches, the one with the best match first. */
   const groups = $derived(
-    [found(t`Actions`, actions), found(t`Machines`, machines), found(t`Jobs`, jobs), found(t`Locks`, locks)]
+    [found(t`Actions`, actions), found(t`Machines`, machines), found(t`JobManager`, jobs), found(t`Locks`, locks)]
       .filter(({ rows }) => rows.length > 0)
       .sort((left, right) => right.best - left.best),
   );

@@ -8,20 +8,20 @@
 
   interface Props {
     title: string;
-    /** What must be typed before the button works, and what that is; nothing for what can be undone. */
+    /** The text that must be typed to enable the button, and a description of it. Omit for actions that can be undone. */
     proof?: { readonly what: string; readonly text: string } | undefined;
-    /** Whether the fields inside are filled. */
+    /** Whether the dialog's own fields are filled in. */
     ready?: boolean;
-    /** The words of the button that goes back, of the one that acts, and of that one while it acts. */
+    /** The labels of the cancel button, the confirm button, and the confirm button while the action runs. */
     words: { readonly keep: string; readonly act: string; readonly acting: string };
-    /** `primary` for what can be undone as easily. */
+    /** Use `primary` for actions that are easy to undo. */
     tone?: 'danger' | 'primary';
     failureTitle: string | ((failure: Failure) => string);
-    /** Does it. What it throws is shown, and the dialog stays open. */
+    /** Performs the action. If it throws, the failure is shown and the dialog stays open. */
     run: () => Promise<void>;
     onclose: () => void;
     children: Snippet;
-    /** What stands between the proof and the buttons. */
+    /** Content shown between the confirmation field and the buttons. */
     after?: Snippet;
   }
   const {

@@ -2,7 +2,7 @@
   import { useApp } from '../../state/app.svelte.ts';
 
   interface Props {
-    /** The filter of the route that it writes, so that a link keeps it. */
+    /** The name of the route filter that the field writes, so that a link preserves it. */
     of: string;
     placeholder: string;
     label: string;

@@ -5,38 +5,38 @@
   import Moon from '@lucide/svelte/icons/moon';
   import Search from '@lucide/svelte/icons/search';
   import Sun from '@lucide/svelte/icons/sun';
-  import { waitsForPerson } from '../../../shared/domain/parcel.ts';
+  import { needsUserAttention } from '../../../shared/domain/user-transfer.ts';
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { formatRoute, places, type Place } from '../../state/router.svelte.ts';
+  import { formatRoute, pageIds, type PageId } from '../../state/router.svelte.ts';
   import { themes } from '../../state/theme.svelte.ts';
   import { pages } from './pages.ts';
   import Wordmark from './Wordmark.svelte';
-  import { keyWords } from './shortcuts.ts';
-  import { themeWords } from './vocabulary.ts';
+  import { localizeKeys } from './shortcuts.ts';
+  import { themeLabels } from './state-labels.ts';
   import { t } from '../../../shared/language/words.ts';
 
   const app = useApp();
   const groups = (['people', 'programs'] as const).map((group) => ({
     group,
-    members: places.filter((place) => pages[place].group === group),
+    members: pageIds.filter((place) => pages[place].group === group),
   }));
 
   const { appearance } = app;
-  // Who has used one of these pages finds them again.
+  // Once one of the developer pages has been visited, their group stays expanded.
   $effect(() => {
     if (pages[app.router.route.place].group === 'programs') appearance.setToolsShown(true);
   });
 
   const overview = $derived(app.overview.view);
-  const counts = $derived<Partial<Record<Place, number>>>({
+  const counts = $derived<Partial<Record<PageId, number>>>({
     tasks: overview === null ? 0 : overview.tasks.running + overview.tasks.waiting,
     peers: overview?.members.total ?? 0,
-    send: (app.sending.view?.parcels ?? []).filter(waitsForPerson).length,
+    send: (app.sending.view?.parcels ?? []).filter(needsUserAttention).length,
     locks: overview?.locks.held ?? 0,
   });
-  /** What waits for a person's word. */
-  const asking = $derived<Partial<Record<Place, string>>>(
+  /** The pages with something that waits for the user's decision. */
+  const asking = $derived<Partial<Record<PageId, string>>>(
     (overview?.requests.length ?? 0) > 0 ? { peers: t`A machine asks to join` } : {},
   );
   const theme = $derived(appearance.theme);
@@ -87,17 +87,17 @@
     <button
       type="button"
       class="wide"
-      aria-label="{t`Search`} {keyWords('Ctrl K')}"
+      aria-label="{t`Search`} {localizeKeys('Ctrl K')}"
       onclick={() => (app.paletteOpen = true)}
-      ><Search size={15} /><span>{t`Search`}</span> <kbd class="kbd">{keyWords('Ctrl K')}</kbd></button
+      ><Search size={15} /><span>{t`Search`}</span> <kbd class="kbd">{localizeKeys('Ctrl K')}</kbd></button
     >
     <div class="flex gap-1">
       <button
         type="button"
         class="small"
         onclick={nextTheme}
-        aria-label={t`Theme: ${themeWords[theme]}. Change`}
-        title={t`Theme: ${themeWords[theme]}`}
+        aria-label={t`Theme: ${themeLabels[theme]}. Change`}
+        title={t`Theme: ${themeLabels[theme]}`}
       >
         {#if theme === 'dark'}<Moon size={16} />{:else if theme === 'light'}<Sun size={16} />{:else}<Monitor
             size={16}

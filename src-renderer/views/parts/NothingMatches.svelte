@@ -4,7 +4,7 @@
 
   import { t } from '../../../shared/language/words.ts';
 
-  /** A list that its filters hide whole; `hidden` is how much of what: “3 jobs”. */
+  /** The empty state of a list whose filters hide every item. `hidden` says how many: “3 jobs”. */
   const { icon, title, hidden, onclear }: { icon: Icon; title: string; hidden: string; onclear: () => void } = $props();
 </script>
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Peer } from '../../../shared/contract/peers.ts';
-  import { peerWords } from './vocabulary.ts';
+  import { peerStateLabel } from './state-labels.ts';
 
   const { peer }: { peer: Pick<Peer, 'state' | 'away'> } = $props();
   const state = $derived(peer.state);
@@ -15,7 +15,7 @@
         class="hollow"
       /><path d="M3.4 8.6 8.6 3.4" class="stroke" />{:else}<circle cx="6" cy="6" r="4.2" class="dashed" />{/if}
   </svg>
-  {peerWords(peer)}
+  {peerStateLabel(peer)}
 </span>
 
 <style>

@@ -1,12 +1,12 @@
 <script lang="ts">
   import type { CoordinationPin } from '../../../shared/domain/member.ts';
-  import { pinVocabulary } from './vocabulary.ts';
+  import { pinLabels } from './state-labels.ts';
   import { t } from '../../../shared/language/words.ts';
 
-  /** `small`: the sign alone, for tables. */
+  /** With `small`, only the icon is shown, for use in tables. */
   const { pin, small = false }: { pin: CoordinationPin; small?: boolean } = $props();
-  const Mark = $derived(pinVocabulary[pin].icon);
-  const { word, about } = $derived(pinVocabulary[pin]);
+  const Mark = $derived(pinLabels[pin].icon);
+  const { word, about } = $derived(pinLabels[pin]);
 </script>
 
 {#if pin !== 'none'}

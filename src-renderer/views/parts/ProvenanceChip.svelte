@@ -8,7 +8,7 @@
   const app = useApp();
 
   const held = $derived(Math.max(0, app.clock.elapsedMs - source.receivedAtMs));
-  /** A source that goes on sending is fresh; without a line, what is shown only gets older. */
+  /** The data stays fresh while its stream is live. While disconnected or paused, its age grows. */
   const ageMs = $derived((source.provenance?.ageMs ?? 0) + (app.line.state === 'open' && !app.paused ? 0 : held));
   const kind = $derived(
     source.provenance === null ? 'unknown' : app.line.state === 'open' ? source.provenance.consistency : 'stale',

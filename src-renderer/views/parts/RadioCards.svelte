@@ -1,5 +1,5 @@
 <script lang="ts" generics="Value extends string">
-  /** One of a few choices, each with what it means. */
+  /** A radio group in which each choice has a description. */
   interface Props {
     legend: string;
     name: string;

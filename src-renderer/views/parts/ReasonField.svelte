@@ -1,6 +1,6 @@
 <script lang="ts">
   import { t } from '../../../shared/language/words.ts';
-  /** Why somebody does what cannot be undone; `note` says who reads it. */
+  /** A field for the reason for an irreversible action. `note` says who will read it. */
   let {
     value = $bindable(),
     note = '',

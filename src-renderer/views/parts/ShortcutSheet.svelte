@@ -1,7 +1,7 @@
 <script lang="ts">
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { keyWords, shortcuts } from './shortcuts.ts';
+  import { localizeKeys, shortcuts } from './shortcuts.ts';
   import { t } from '../../../shared/language/words.ts';
 
   const app = useApp();
@@ -12,7 +12,7 @@
   <dl class="sheet">
     {#each shortcuts as shortcut (shortcut.keys)}
       <dt>
-        {#each shortcut.keys.split(' ') as key, at (at)}<kbd class="kbd">{keyWords(key)}</kbd>{/each}
+        {#each shortcut.keys.split(' ') as key, at (at)}<kbd class="kbd">{localizeKeys(key)}</kbd>{/each}
       </dt>
       <dd>{shortcut.what}</dd>
     {/each}

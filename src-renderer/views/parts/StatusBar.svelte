@@ -5,12 +5,12 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { swarmStateWords } from './vocabulary.ts';
+  import { swarmStateLabels } from './state-labels.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
   const { overview }: { overview: Overview } = $props();
   const app = useApp();
-  const state = $derived(swarmStateWords[overview.state]);
+  const state = $derived(swarmStateLabels[overview.state]);
   const self = $derived(app.peers.view?.peers.find((peer) => peer.self));
   const held = $derived(app.overview.heldBack + app.jobs.heldBack + app.locks.heldBack + app.peers.heldBack);
 </script>

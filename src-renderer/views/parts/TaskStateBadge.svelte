@@ -1,10 +1,10 @@
 <script lang="ts">
   import type { TaskState } from '../../../shared/domain/task.ts';
-  import { taskVocabulary } from './vocabulary.ts';
+  import { taskStateStyles } from './state-labels.ts';
   import { translated } from '../../../shared/language/words.ts';
 
   const { state }: { state: TaskState } = $props();
-  const entry = $derived(taskVocabulary[state]);
+  const entry = $derived(taskStateStyles[state]);
   const Picture = $derived(entry.icon);
 </script>
 

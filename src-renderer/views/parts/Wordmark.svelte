@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A flight of five in formation: the drawing is the whole mark, the word beside it names it.
+  // The logo: five birds flying in formation, followed by the name.
 </script>
 
 <span class="mark">

@@ -12,19 +12,19 @@ import Settings from '@lucide/svelte/icons/settings';
 import Vote from '@lucide/svelte/icons/vote';
 import Waypoints from '@lucide/svelte/icons/waypoints';
 import type { Component } from 'svelte';
-import type { Place } from '../../state/router.svelte.ts';
+import type { PageId } from '../../state/router.svelte.ts';
 import { t } from '../../../shared/language/words.ts';
 
 interface Page {
   readonly name: string;
   readonly icon: Component<{ size?: number; strokeWidth?: number }>;
-  /** Pressed after `g`. */
+  /** The key that opens the page when pressed after `g`. */
   readonly key: string;
   readonly group: 'people' | 'programs';
 }
 
-/** The pages in the order of the rail; what each shows is in `App.svelte`. */
-export const pages: Readonly<Record<Place, Page>> = {
+/** The pages in the order of the navigation rail. `App.svelte` maps each to its component. */
+export const pages: Readonly<Record<PageId, Page>> = {
   overview: { name: t`Overview`, icon: LayoutDashboard, key: 'o', group: 'people' },
   tasks: { name: t`Tasks`, icon: ListChecks, key: 't', group: 'people' },
   send: { name: t`Send`, icon: Send, key: 'e', group: 'people' },

@@ -1,23 +1,26 @@
 import type { App } from '../../state/app.svelte.ts';
-import { places, type Place } from '../../state/router.svelte.ts';
+import { pageIds, type PageId } from '../../state/router.svelte.ts';
 import { pages } from './pages.ts';
 import { t } from '../../../shared/language/words.ts';
 
 export interface Shortcut {
-  /** As shown: keys that follow each other are separated by a space. */
+  /** The keys as displayed; the keys of a sequence are separated by a space. */
   readonly keys: string;
   readonly what: string;
   readonly run: ((app: App) => void) | null;
 }
 
 const go =
-  (place: Place, item: string | null = null) =>
+  (place: PageId, item: string | null = null) =>
   (app: App): void =>
     app.router.go(place, item);
 
-/** The one table that the listener, the sheet and the palette read. Those without `run` belong to the view they work in. */
+/**
+ * The table shared by the key listener, the shortcut sheet and the command palette. Entries without `run` are handled
+ * by their view.
+ */
 export const shortcuts: readonly Shortcut[] = [
-  ...places.map((place) => ({ keys: `g ${pages[place].key}`, what: t`Go to ${pages[place].name}`, run: go(place) })),
+  ...pageIds.map((place) => ({ keys: `g ${pages[place].key}`, what: t`Go to ${pages[place].name}`, run: go(place) })),
   { keys: 'n', what: t`New job`, run: go('tasks', 'new') },
   { keys: 'Ctrl+K', what: t`Search and commands`, run: (app) => (app.paletteOpen = true) },
   { keys: '?', what: t`Keyboard shortcuts`, run: (app) => (app.shortcutsOpen = true) },
@@ -30,12 +33,12 @@ export const shortcuts: readonly Shortcut[] = [
   { keys: 'Space', what: t`Pause or resume live updates`, run: (app) => app.togglePaused() },
 ];
 
-/** A key, or some that are pressed together, as it stands on the reader’s keyboard. */
-export const keyWords = (keys: string): string => keys.replace('Ctrl', t`Ctrl`).replace('Space', t`Space`);
+/** Localises a key or key combination to the labels on the user's keyboard. */
+export const localizeKeys = (keys: string): string => keys.replace('Ctrl', t`Ctrl`).replace('Space', t`Space`);
 
 const sequenceMs = 1_200;
 
-/** Listens for the whole window. Single keys count only while nothing that takes keys has the focus. */
+/** The window-wide key listener. Single-key shortcuts apply only while no input or dialog has the focus. */
 export function shortcutListener(app: App): (event: KeyboardEvent) => void {
   let first = '';
   let firstAt = 0;
@@ -63,7 +66,7 @@ function takesKeys(event: KeyboardEvent): boolean {
   const target = event.target;
   if (!(target instanceof HTMLElement || target instanceof SVGElement)) return false;
   if (target.closest('dialog, input, textarea, select, [contenteditable="true"]') !== null) return true;
-  // Space and Enter press the control that has the focus.
+  // Space and Enter activate the focused control.
   return (event.key === ' ' || event.key === 'Enter') && target.closest('button, a, summary, [role="button"]') !== null;
 }
 
@@ -71,7 +74,7 @@ function focusSearch(): void {
   document.querySelector<HTMLInputElement>('main input[type="search"]')?.focus();
 }
 
-/** Moves the focus through the rows of the list on screen; each row's first control stands for it. */
+/** Moves the focus through the rows of the visible list, by focusing each row's first control. */
 function moveRow(step: number): void {
   const rows = [...document.querySelectorAll<HTMLElement>('main [data-row]')];
   const at = rows.findIndex((row) => row.contains(document.activeElement));

@@ -8,7 +8,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
-  /** For whoever expects a machine and does not see it. */
+  /** Runs network diagnostics for a user who expects a machine and does not see it. */
   const app = useApp();
   let busy = $state(false);
   let asking = $state(false);

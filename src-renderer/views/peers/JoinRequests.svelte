@@ -3,10 +3,10 @@
   import type { PairingRequest } from '../../../shared/contract/swarm.ts';
   import { systemName } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import CompareWords from '../parts/CompareWords.svelte';
+  import PairingWords from '../parts/PairingWords.svelte';
   import { t, translated } from '../../../shared/language/words.ts';
 
-  /** Machines that ask to join, or let this one in, wherever the person is, until somebody has decided. */
+  /** Shows pending pairing requests, in either direction, on every page until they are decided. */
   const app = useApp();
   const requests = $derived(app.overview.view?.requests ?? []);
   let deciding = $state('');
@@ -46,7 +46,7 @@
           <strong>{request.name} {wish(request)}</strong
           >{t`, ${systemName(request.os)}, as ${translated(request.role)}. Does its screen show this?`}
         </p>
-        <CompareWords words={request.words} caution={request.caution} />
+        <PairingWords words={request.words} caution={request.caution} />
       </div>
       {#if request.agreed}
         <p>{t`Waiting for a yes at ${request.name}, too.`}</p>

@@ -4,19 +4,19 @@
   import { formatAgo, formatMinute } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { MachineLoads } from '../../state/machine-loads.svelte.ts';
-  import { outlineOf, surfaceOf, upToNow } from './load-steps.ts';
+  import { loadOutlinePath, loadAreaPath, shiftLoadToNow } from './load-chart-data.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
   const { peer }: { peer: Peer } = $props();
   const app = useApp();
   const spans = { hour: { minutes: 60, step: 1 }, day: { minutes: 1_440, step: 15 } } as const;
   let span = $state<keyof typeof spans>('hour');
-  /** A step that somebody points at; null for the latest. */
+  /** The index of the sample that the user points at; null for the latest. */
   let chosen = $state<number | null>(null);
   let range = $state<HTMLInputElement>();
   const loads = new MachineLoads();
   const { id } = $derived(peer);
-  /** Asked at once when it comes or goes, and then again and again. */
+  /** The poll interval. Polling restarts at once when the machine goes online or offline. */
   const everyMs = $derived(peer.state === 'online' ? 20_000 : 60_000);
 
   $effect(() => {
@@ -27,7 +27,7 @@
   });
 
   const load = $derived(loads.machines.get(id) ?? null);
-  const drawn = $derived(load?.told ? upToNow(load.told, app.clock.wallTime) : null);
+  const drawn = $derived(load?.told ? shiftLoadToNow(load.told, app.clock.wallTime) : null);
   const last = $derived((drawn?.at.length ?? 1) - 1);
   const at = $derived(Math.min(chosen ?? last, last));
   const memoryMost = $derived(Math.max(peer.memoryBytes ?? 0, ...(drawn?.memoryBytes ?? []).map((used) => used ?? 0)));
@@ -94,7 +94,7 @@
     </div>
   </div>
   {#if drawn !== null}
-    <!-- The pointer does here what the arrow keys do in the field over it. -->
+    <!-- Keyboard users get the same through the arrow keys in the range input that covers the charts. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <div
       class="charts"
@@ -106,8 +106,8 @@
       {#each rows as { name, values, most, said } (name)}
         <div class="name"><span>{name}</span><span class="said">{said}</span></div>
         <svg viewBox="0 0 {last + 1} 100" preserveAspectRatio="none" aria-hidden="true" focusable="false">
-          <path class="surface" d={surfaceOf(values, most)} />
-          <path class="edge" d={outlineOf(values, most)} />
+          <path class="surface" d={loadAreaPath(values, most)} />
+          <path class="edge" d={loadOutlinePath(values, most)} />
           {#if chosen !== null}<rect class="chosen" x={at} y="0" width="1" height="100" />{/if}
         </svg>
       {/each}

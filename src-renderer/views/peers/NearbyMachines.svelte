@@ -5,7 +5,10 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/words.ts';
 
-  /** Machines in the same network that could join, or let this one in: a click begins, and both screens show words. */
+  /**
+   * Lists machines on the same network that could join, or admit this one. A click starts pairing, and both screens
+   * show verification words.
+   */
   const { newSwarm = t`Home` }: { newSwarm?: string } = $props();
   const app = useApp();
   const nearby = $derived(app.overview.view?.nearby ?? []);

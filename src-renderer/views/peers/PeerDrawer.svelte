@@ -4,7 +4,7 @@
   import Unplug from '@lucide/svelte/icons/unplug';
   import UserMinus from '@lucide/svelte/icons/user-minus';
   import { failureOf } from '../../../shared/contract/client.ts';
-  import type { OutagesView } from '../../../shared/contract/outages.ts';
+  import type { DrillsView } from '../../../shared/contract/outage-drills.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import DetailPane from '../../components/DetailPane.svelte';
@@ -15,11 +15,11 @@
   import { LiveView } from '../../state/live-view.svelte.ts';
   import PeerState from '../parts/PeerState.svelte';
   import PinChip from '../parts/PinChip.svelte';
-  import AskPrograms from './AskPrograms.svelte';
+  import ProgramCheck from './ProgramCheck.svelte';
   import LoadChart from './LoadChart.svelte';
   import PinMachine from './PinMachine.svelte';
-  import OutageAccount from './OutageAccount.svelte';
-  import PullPlug from './PullPlug.svelte';
+  import DrillReport from './DrillReport.svelte';
+  import StartDrill from './StartDrill.svelte';
   import RemoveMember from './RemoveMember.svelte';
   import WakeMachine from './WakeMachine.svelte';
   import { t, translated } from '../../../shared/language/words.ts';
@@ -33,9 +33,9 @@
   let pinning = $state(false);
   let pulling = $state(false);
   let pulled = $state(false);
-  const outages = new LiveView<OutagesView>();
+  const outages = new LiveView<DrillsView>();
   $effect(() => app.followHere(outages, (client, signal) => client.outages.watch(undefined, { signal })));
-  /** The latest, for as long as people may want to read it again. */
+  /** How long the report of the latest outage drill stays visible. */
   const outageShownMs = 3_600_000;
   const outage = $derived(
     outages.view?.outages.find(
@@ -62,7 +62,7 @@
 
 <DetailPane title="{peer.name}{peer.self ? t` (you)` : ''}" label={t`Details of ${peer.name}`} onclose={close}>
   <PeerState {peer} />
-  {#if outage}<OutageAccount {outage} wanted={pulled} />{/if}
+  {#if outage}<DrillReport {outage} wanted={pulled} />{/if}
   <LoadChart {peer} />
   <dl class="facts">
     <dt>{t`Role`}</dt>
@@ -73,7 +73,7 @@
       <PinChip pin={peer.pin} />
     </dd>
     {#if peer.via}
-      <dt>{t`Connection`}</dt>
+      <dt>{t`WindowConnection`}</dt>
       <dd>{t`relayed through ${peer.via.name}`}</dd>
     {/if}
     <dt>{t`System`}</dt>
@@ -120,7 +120,7 @@
     </dd>
   </dl>
   {#if peer.wakeable}<WakeMachine {peer} wakeable={peer.wakeable} />{/if}
-  <AskPrograms {peer} />
+  <ProgramCheck {peer} />
   <div>
     <h3>{t`Addresses`}</h3>
     <ul class="addresses">
@@ -178,7 +178,7 @@
 </DetailPane>
 
 {#if pinning}<PinMachine {peer} onclose={() => (pinning = false)} />{/if}
-{#if pulling}<PullPlug {peer} onpulled={() => (pulled = true)} onclose={() => (pulling = false)} />{/if}
+{#if pulling}<StartDrill {peer} onpulled={() => (pulled = true)} onclose={() => (pulling = false)} />{/if}
 {#if removing}<RemoveMember {peer} onclose={() => (removing = false)} />{/if}
 
 <style>

@@ -2,7 +2,7 @@
   import Crown from '@lucide/svelte/icons/crown';
   import Network from '@lucide/svelte/icons/network';
   import UserPlus from '@lucide/svelte/icons/user-plus';
-  import { machinesCalled } from '../../../shared/domain/machine-names.ts';
+  import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import ListWithDetail from '../../components/ListWithDetail.svelte';
@@ -19,12 +19,12 @@
   import PinChip from '../parts/PinChip.svelte';
   import ConnectPeer from './ConnectPeer.svelte';
   import Diagnosis from './Diagnosis.svelte';
-  import LoadLine from './LoadLine.svelte';
+  import LoadSparkline from './LoadSparkline.svelte';
   import NearbyMachines from './NearbyMachines.svelte';
   import PeerDrawer from './PeerDrawer.svelte';
   import PinMachine from './PinMachine.svelte';
   import SwarmTimeline from './SwarmTimeline.svelte';
-  import { peerWords } from '../parts/vocabulary.ts';
+  import { peerStateLabel } from '../parts/state-labels.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
   const app = useApp();
@@ -32,23 +32,23 @@
   const wanted = $derived(app.router.route.filters['q'] ?? '');
   const shown = $derived(
     (peers ?? []).filter((peer) =>
-      `${peer.name} ${peer.os} ${peer.arch} ${peer.state} ${peerWords(peer)} ${peer.role} ${peer.id}`
+      `${peer.name} ${peer.os} ${peer.arch} ${peer.state} ${peerStateLabel(peer)} ${peer.role} ${peer.id}`
         .toLowerCase()
         .includes(wanted.toLowerCase()),
     ),
   );
   let pinning = $state(false);
   const self = $derived(peers?.find((peer) => peer.self));
-  /** Offered while nobody is, to those who may say so. */
+  /** Whether to suggest a home base: only to admins, and only while the swarm has none. */
   const wantsHomeBase = $derived(
     self?.role === 'admin' && (peers ?? []).length > 1 && !(peers ?? []).some((peer) => peer.pin === 'home-base'),
   );
-  const opened = $derived(machinesCalled(peers ?? [], app.router.route.item ?? '')[0]);
+  const opened = $derived(matchMachines(peers ?? [], app.router.route.item ?? '')[0]);
   const shape = $derived(app.router.route.filters['as'] === 'timeline' && opened === undefined ? 'timeline' : 'table');
 
   const loads = new MachineLoads();
   const loadEveryMs = 60_000;
-  /** The column is there only in the table, beside no page of a machine. */
+  /** The load column is shown only in the table, and only while no machine's details are open. */
   const showsLoads = $derived(app.line.state === 'open' && opened === undefined && shape === 'table');
   $effect(() => {
     if (!showsLoads) return;
@@ -68,7 +68,7 @@
   <PageHead title={t`Peers`} about={t`The machines of this swarm, and what each is ready to do.`} source={app.peers}>
     <div class="segments" role="group" aria-label={t`Show machines as`}>
       <button type="button" aria-pressed={shape === 'table'} onclick={() => app.router.filter('as', '')}
-        >{t`Table`}</button
+        >{t`ParsedTable`}</button
       >
       <button type="button" aria-pressed={shape === 'timeline'} onclick={showTimeline}>{t`Timeline`}</button>
     </div>
@@ -148,7 +148,7 @@
                   </td>
                   <td class="nowrap spare minor"
                     ><span class="load"
-                      ><LoadLine told={loads.machines.get(peer.id)?.told} />{#if peer.load === null}<span
+                      ><LoadSparkline told={loads.machines.get(peer.id)?.told} />{#if peer.load === null}<span
                           title={t`This machine has not said its load`}>—</span
                         >{:else}{Math.round(peer.load * 100)} %{/if}</span
                     ></td

@@ -4,7 +4,7 @@
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import RadioCards from '../parts/RadioCards.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { pinVocabulary } from '../parts/vocabulary.ts';
+  import { pinLabels } from '../parts/state-labels.ts';
   import { t } from '../../../shared/language/words.ts';
 
   const {
@@ -13,7 +13,7 @@
     onclose,
   }: { peer: Peer; wanted?: CoordinationPin | null; onclose: () => void } = $props();
   const app = useApp();
-  const choices = coordinationPins.map((value) => ({ value, ...pinVocabulary[value] }));
+  const choices = coordinationPins.map((value) => ({ value, ...pinLabels[value] }));
   let chosen = $derived<CoordinationPin>(wanted ?? peer.pin);
   const others = $derived(
     (app.peers.view?.peers ?? []).filter((other) => other.id !== peer.id && other.pin === 'home-base'),
@@ -21,7 +21,7 @@
 
   async function pin(): Promise<void> {
     await app.client.peers.pin({ id: peer.id, pin: chosen });
-    app.notices.good(`${peer.name}: ${pinVocabulary[chosen].word}.`, pinVocabulary[chosen].about);
+    app.notices.good(`${peer.name}: ${pinLabels[chosen].word}.`, pinLabels[chosen].about);
   }
 </script>
 

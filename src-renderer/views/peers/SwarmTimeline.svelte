@@ -3,14 +3,14 @@
   import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { FollowedTimeline } from '../../state/timeline.svelte.ts';
+  import { TimelinePoller } from '../../state/timeline-poller.svelte.ts';
   import TimelinePane from '../tasks/TimelinePane.svelte';
   import { t } from '../../../shared/language/words.ts';
 
-  /** Ids of the machines to show; null for all, also those that have left. */
+  /** The ids of the machines to show; null for all, including those that have left. */
   const { wanted }: { wanted: ReadonlySet<string> | null } = $props();
   const app = useApp();
-  const source = new FollowedTimeline<SwarmTimeline>();
+  const source = new TimelinePoller<SwarmTimeline>();
   const spans = { hour: { minutes: 60, everyMs: 3_000 }, day: { minutes: 1_440, everyMs: 15_000 } } as const;
   const span = $derived(app.router.route.filters['span'] === 'day' ? 'day' : 'hour');
 

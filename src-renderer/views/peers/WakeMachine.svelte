@@ -5,7 +5,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/words.ts';
 
-  /** A machine that is away, and whose owner lets others wake it. */
+  /** The button that wakes an offline machine whose owner allows it. */
   const { peer, wakeable }: { peer: Peer; wakeable: NonNullable<Peer['wakeable']> } = $props();
   const app = useApp();
   let calling = $state(false);

@@ -11,14 +11,14 @@
 
   interface Props {
     name: string;
-    /** Null while it is not there. */
+    /** Null while the queue does not exist. */
     queue: Queue | null;
   }
   const { name, queue }: Props = $props();
   const app = useApp();
   const shownOfEach = 50;
   const order: readonly QueueMessage['state'][] = ['failed', 'taken', 'ready', 'resting'];
-  const words = { failed: t`Failed`, taken: t`In work`, ready: t`Waiting`, resting: t`Later` } as const;
+  const words = { failed: t`Failed`, taken: t`In work`, ready: t`Waiting`, resting: t`JobSchedule` } as const;
 
   let messages = $state.raw<readonly QueueMessage[]>([]);
   let body = $state('');
@@ -29,7 +29,7 @@
       .map((state) => ({ state, members: messages.filter((message) => message.state === state) }))
       .filter(({ members }) => members.length > 0),
   );
-  /** Changes whenever something happened to the queue. */
+  /** Changes whenever the queue does, which triggers a reload. */
   const mark = $derived(queue === null ? '' : JSON.stringify(queue));
 
   $effect(() => {

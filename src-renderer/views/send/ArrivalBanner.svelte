@@ -1,27 +1,27 @@
 <script lang="ts">
   import Inbox from '@lucide/svelte/icons/inbox';
-  import { waitsForPerson } from '../../../shared/domain/parcel.ts';
+  import { needsUserAttention } from '../../../shared/domain/user-transfer.ts';
   import Meter from '../../components/Meter.svelte';
   import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import ParcelActions from './ParcelActions.svelte';
-  import { contentWords, isNews, parcelState } from './parcel-words.ts';
+  import TransferActions from './TransferActions.svelte';
+  import { formatTransferContent, isUnseenTransfer, formatTransferState } from './format-transfer.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
-  /** What other machines send, on every page, until somebody has seen it. */
+  /** Shows incoming transfers on every page until the user has seen them. */
   const app = useApp();
   const shownMax = 3;
-  const arrivals = $derived((app.sending.view?.parcels ?? []).filter(isNews).toReversed());
+  const arrivals = $derived((app.sending.view?.parcels ?? []).filter(isUnseenTransfer).toReversed());
   const more = $derived(arrivals.length - shownMax);
   const told = new Set<number>();
 
   $effect(() => {
     for (const parcel of arrivals) {
-      if (told.has(parcel.id) || !waitsForPerson(parcel)) continue;
+      if (told.has(parcel.id) || !needsUserAttention(parcel)) continue;
       told.add(parcel.id);
       app.news.tell(
         'arrivals',
-        t`${parcel.machine.name} sends ${contentWords(parcel)}`,
+        t`${parcel.machine.name} sends ${formatTransferContent(parcel)}`,
         parcel.text ?? formatBytes(parcel.bytes),
       );
     }
@@ -30,13 +30,13 @@
 
 <div class="asks" aria-live="polite">
   {#each arrivals.slice(0, shownMax) as parcel (parcel.id)}
-    <section class="ask" aria-label={t`${contentWords(parcel)} from ${parcel.machine.name}`}>
+    <section class="ask" aria-label={t`${formatTransferContent(parcel)} from ${parcel.machine.name}`}>
       <Inbox size={17} />
       <div class="ask-about">
         <p>
           <strong>{parcel.machine.name}</strong>
           {parcel.state === 'done' ? t`sent` : t`sends`}
-          {#if parcel.text === null}<strong>{contentWords(parcel)}</strong>, {formatBytes(
+          {#if parcel.text === null}<strong>{formatTransferContent(parcel)}</strong>, {formatBytes(
               parcel.bytes,
             )}{:else}{t`a text`}{/if}
         </p>
@@ -46,11 +46,11 @@
                 share={parcel.arrived / Math.max(1, parcel.bytes)}
                 widthPx={120}
               />{/if}
-            {parcelState(parcel)}
+            {formatTransferState(parcel)}
           </p>{/if}
         {#if parcel.note !== ''}<p>{translated(parcel.note)}</p>{/if}
       </div>
-      <ParcelActions {parcel} closes />
+      <TransferActions {parcel} closes />
     </section>
   {/each}
   {#if more > 0}<a class="ask" href="#/send">{t`And ${more} more`}</a>{/if}

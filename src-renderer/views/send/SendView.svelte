@@ -3,16 +3,16 @@
   import Send from '@lucide/svelte/icons/send';
   import X from '@lucide/svelte/icons/x';
   import type { Peer } from '../../../shared/contract/peers.ts';
-  import { textCharsMax } from '../../../shared/domain/parcel.ts';
+  import { transferTextCharsMax } from '../../../shared/domain/user-transfer.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import Meter from '../../components/Meter.svelte';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { chosenPlace, droppedFiles, pickedFiles, type Chosen } from '../../state/chosen-files.ts';
+  import { chosenFromPath, droppedFiles, pickedFiles, type PickedEntry } from '../../state/chosen-files.ts';
   import PageHead from '../parts/PageHead.svelte';
   import PeerState from '../parts/PeerState.svelte';
-  import ParcelList from './ParcelList.svelte';
+  import TransferList from './TransferList.svelte';
   import { t } from '../../../shared/language/words.ts';
 
   const app = useApp();
@@ -24,21 +24,21 @@
   );
   const always = $derived(app.sending.view?.always ?? []);
   let picker = $state.raw<HTMLInputElement | null>(null);
-  /** The machine that files are held over, or the page itself. */
+  /** The drop target that files are dragged over: a machine's id, or `page`. */
   let over = $state<string | null>(null);
   let busy = $state(false);
   let pickFor: Peer | null = null;
 
-  /** For a machine, to send them right away; null: to go on choosing. */
+  /** Opens the file picker. With a `peer` the files are sent at once; with null they are added to the draft. */
   async function choose(peer: Peer | null): Promise<void> {
     const { skein } = window;
     pickFor = peer;
     if (skein === undefined) return picker?.click();
     const places = await skein.pickFiles('files');
-    await take(places.map((place) => chosenPlace(place)));
+    await take(places.map((place) => chosenFromPath(place)));
   }
 
-  async function take(chosen: readonly Chosen[]): Promise<void> {
+  async function take(chosen: readonly PickedEntry[]): Promise<void> {
     if (chosen.length === 0) return;
     if (pickFor === null) draft.add(chosen);
     else await send(pickFor, chosen);
@@ -64,8 +64,8 @@
     });
   }
 
-  /** What was dropped on the machine; otherwise what stands in the form. */
-  async function send(peer: Peer, chosen: readonly Chosen[] | null = null): Promise<void> {
+  /** Sends the files dropped on a machine, or else the contents of the form. */
+  async function send(peer: Peer, chosen: readonly PickedEntry[] | null = null): Promise<void> {
     busy = true;
     const wait = peer.state !== 'online';
     await app.notices.attempt(() =>
@@ -101,7 +101,7 @@
             aria-invalid={draft.isTooLong}></textarea></label
         >
         {#if draft.isTooLong}<p class="problem" role="alert">
-            {t`A text has up to ${formatNumber(textCharsMax)} characters. Send it as a file.`}
+            {t`A text has up to ${formatNumber(transferTextCharsMax)} characters. Send it as a file.`}
           </p>{/if}
         <div class="files">
           <button type="button" class="button" onclick={() => void choose(null)}
@@ -163,7 +163,7 @@
       </ul>
     </section>
   {/if}
-  <ParcelList />
+  <TransferList />
   {#if always.length > 0}
     <section class="card" aria-labelledby="always-title">
       <div class="card-head"><h2 id="always-title">{t`Taken without a question`}</h2></div>

@@ -4,7 +4,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
-  /** A port of this machine that leads to the service, and the way to open and close it. */
+  /** Shows the local port forwarded to a service, with buttons to open and close it. */
   const { service }: { service: Service } = $props();
   const app = useApp();
   const port = $derived(app.ports.of(service.name));

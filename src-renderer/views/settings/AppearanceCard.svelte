@@ -1,8 +1,8 @@
 <script lang="ts">
   import { useApp } from '../../state/app.svelte.ts';
   import { densities, themes } from '../../state/theme.svelte.ts';
-  import { themeWords } from '../parts/vocabulary.ts';
-  import { chooseLanguage, chosenLanguage } from '../../language/chosen-language.ts';
+  import { themeLabels } from '../parts/state-labels.ts';
+  import { setLanguagePreference, storedLanguage } from '../../language/language-preference.ts';
   import { languageNames, languages } from '../../../shared/language/languages.ts';
   import { t } from '../../../shared/language/words.ts';
 
@@ -10,7 +10,7 @@
 
   let isKept = $state(true);
   const choose = ({ currentTarget }: { readonly currentTarget: HTMLSelectElement }): void => {
-    isKept = chooseLanguage(window, languageNames.find((name) => name === currentTarget.value) ?? null);
+    isKept = setLanguagePreference(window, languageNames.find((name) => name === currentTarget.value) ?? null);
   };
 
   const densityWords = { comfortable: t`Comfortable`, compact: t`Compact` } as const;
@@ -25,7 +25,7 @@
         {#each themes as theme (theme)}<button
             type="button"
             aria-pressed={app.appearance.theme === theme}
-            onclick={() => app.appearance.setTheme(theme)}>{themeWords[theme]}</button
+            onclick={() => app.appearance.setTheme(theme)}>{themeLabels[theme]}</button
           >{/each}
       </div>
     </div>
@@ -42,7 +42,7 @@
     <label
       ><span class="label">Language / Sprache</span><select
         class="field"
-        value={chosenLanguage(window) ?? ''}
+        value={storedLanguage(window) ?? ''}
         onchange={choose}
         ><option value="">{t`Like the system`}</option>{#each languageNames as name (name)}<option
             value={name}

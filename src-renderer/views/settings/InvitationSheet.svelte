@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Invitation } from '../../../shared/contract/swarm.ts';
-  import { isOnlyThisMachine } from '../../../shared/domain/address.ts';
+  import { isLoopbackOnly } from '../../../shared/domain/address.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import QrCode from '../../components/QrCode.svelte';
   import { formatAge } from '../../format/time.ts';
@@ -14,7 +14,7 @@
 </script>
 
 <div class="sheet">
-  <!-- Codes hold capitals in fewer dots, and a link means the same in them. -->
+  <!-- Upper case makes a smaller QR code, and the link is case-insensitive. -->
   <QrCode text={invitation.link.toUpperCase()} label={t`Invitation link as a code to scan`} />
   <div class="grid gap-3 min-w-0">
     <p>
@@ -37,7 +37,7 @@
       {#if isForOne && invitation.used === 0}{t`works once`}{:else}{t`${invitation.used} of ${invitation.machines} used`}{/if}
       · <span class="tabular-nums">{t`${formatAge(leftMs)} left`}</span>
     </p>
-    {#if isOnlyThisMachine(invitation.addresses)}
+    {#if isLoopbackOnly(invitation.addresses)}
       <p class="caution">
         {t`Only programs on this machine can use it: the machine is on no network now, or listens to itself alone.`}
       </p>

@@ -30,7 +30,7 @@
   let role = $state<Role>('worker');
   let machines = $state(1);
   let ttlMs = $state(10 * minuteMs);
-  /** The invitation on the sheet; empty while one chooses. */
+  /** The id of the invitation that is shown; empty while the options form is. */
   let shown = $state('');
   let invitations = $state.raw<readonly Invitation[]>([]);
   let failure = $state.raw<Failure | null>(null);

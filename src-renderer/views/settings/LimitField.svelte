@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** A limit as it is typed; what is no limit is marked. */
+  /** A text field for a limit, marked invalid unless `isRead` says that it parses. */
   let {
     label,
     none,

@@ -1,24 +1,27 @@
 <script lang="ts">
-  import { startsOthers } from '../../../shared/domain/starter-programs.ts';
+  import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
   import CheckBox from '../../components/CheckBox.svelte';
-  import type { ChosenSaved } from './chosen-saved.ts';
+  import type { AllowedSavedJobRow } from './allowed-saved-jobs.ts';
   import LimitField from './LimitField.svelte';
   import SavedChoices from './SavedChoices.svelte';
-  import { coresIn, memoryIn, type LentPart } from './typed-limits.ts';
+  import { parseCoresInput, parseMemoryInput, type SharingLimitInputs } from './limit-inputs.ts';
   import { t } from '../../../shared/language/words.ts';
 
-  /** What an owner runs of the work that is accepted: some programs and saved jobs, how much of the machine they get, and whether there is a question first. */
+  /**
+   * The owner's limits on accepted tasks: the allowed executables and saved jobs, their share of the machine, and
+   * whether each needs approval.
+   */
   let {
     only = $bindable(),
     saved = $bindable(),
     asks = $bindable(),
     part = $bindable(),
-  }: { only: string; saved: readonly ChosenSaved[]; asks: boolean; part: LentPart } = $props();
+  }: { only: string; saved: readonly AllowedSavedJobRow[]; asks: boolean; part: SharingLimitInputs } = $props();
   const starters = $derived(
     only
       .split(',')
       .map((each) => each.trim())
-      .filter(startsOthers),
+      .filter(isCommandLauncher),
   );
 </script>
 
@@ -39,11 +42,16 @@
   </p>{/if}
 <SavedChoices bind:chosen={saved} />
 <div class="short-fields">
-  <LimitField label={t`Cores for others`} none={t`all`} isRead={coresIn(part) !== undefined} bind:value={part.cores} />
+  <LimitField
+    label={t`Cores for others`}
+    none={t`all`}
+    isRead={parseCoresInput(part) !== undefined}
+    bind:value={part.cores}
+  />
   <LimitField
     label={t`Memory for others`}
     none={t`all`}
-    isRead={memoryIn(part) !== undefined}
+    isRead={parseMemoryInput(part) !== undefined}
     bind:value={part.memory}
   />
   <p class="hint">{t`Such as 4 and 8G: so much for all their work together, and only while yours leaves it free.`}</p>

@@ -1,22 +1,33 @@
 <script lang="ts">
   import { failureOf } from '../../../shared/contract/client.ts';
-  import type { SavedChoice, StandingAnswer } from '../../../shared/contract/peers.ts';
+  import type { AllowedSavedJob, StandingConsent } from '../../../shared/contract/peers.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import { filesPerSecondMin } from '../../../shared/domain/accept-limits.ts';
-  import { typedSize } from '../../../shared/domain/sizes.ts';
-  import { anyTime, type LendingTerms } from '../../../shared/domain/lending.ts';
+  import { toSizeOption } from '../../../shared/domain/byte-sizes.ts';
+  import { noSharingConditions, type SharingConditions } from '../../../shared/domain/sharing-conditions.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import RadioCards from '../parts/RadioCards.svelte';
-  import { acceptWords } from '../parts/vocabulary.ts';
-  import { choicesOf, chosenFrom, programsIn, type ChosenSaved } from './chosen-saved.ts';
-  import LendingFields from './LendingFields.svelte';
-  import { coresIn, memoryIn, partOf, sizeIn, type LentPart } from './typed-limits.ts';
+  import { describeAcceptPolicy } from '../parts/state-labels.ts';
+  import {
+    toAllowListUpdate,
+    allowedRowsFrom,
+    formatAllowedPrograms,
+    type AllowedSavedJobRow,
+  } from './allowed-saved-jobs.ts';
+  import SharingFields from './SharingFields.svelte';
+  import {
+    parseCoresInput,
+    parseMemoryInput,
+    toSharingLimitInputs,
+    parseSizeInput,
+    type SharingLimitInputs,
+  } from './limit-inputs.ts';
   import LimitField from './LimitField.svelte';
   import LimitFields from './LimitFields.svelte';
-  import StandingAnswers from './StandingAnswers.svelte';
+  import RememberedApprovals from './RememberedApprovals.svelte';
   import { formatCount } from '../../format/bytes.ts';
   import { t, understood } from '../../../shared/language/words.ts';
 
@@ -35,13 +46,13 @@
   let from = $state<From>('nobody');
   let members = $state.raw<readonly string[]>([]);
   let only = $state('');
-  let saved = $state.raw<readonly ChosenSaved[]>([]);
+  let saved = $state.raw<readonly AllowedSavedJobRow[]>([]);
   let asks = $state(false);
-  let part = $state<LentPart>({ cores: '', memory: '' });
-  let answers = $state.raw<readonly StandingAnswer[]>([]);
+  let part = $state<SharingLimitInputs>({ cores: '', memory: '' });
+  let answers = $state.raw<readonly StandingConsent[]>([]);
   let slots = $state(1);
   let network = $state('');
-  let when = $state.raw<LendingTerms>(anyTime);
+  let when = $state.raw<SharingConditions>(noSharingConditions);
   let wakes = $state(false);
   let staysAwake = $state(false);
   let tags = $state('');
@@ -53,7 +64,7 @@
     JSON.stringify([
       from,
       from === 'listed' ? members : [],
-      choicesOf(only, saved),
+      toAllowListUpdate(only, saved),
       asks,
       part,
       slots,
@@ -66,9 +77,9 @@
   );
   const changed = $derived(loaded && present !== stored);
   const slotsFit = $derived(Number.isInteger(slots) && slots >= 0 && slots <= 1_024);
-  const perSecond = $derived(sizeIn(network, filesPerSecondMin));
+  const perSecond = $derived(parseSizeInput(network, filesPerSecondMin));
   const isFit = $derived(
-    slotsFit && perSecond !== undefined && coresIn(part) !== undefined && memoryIn(part) !== undefined,
+    slotsFit && perSecond !== undefined && parseCoresInput(part) !== undefined && parseMemoryInput(part) !== undefined,
   );
 
   $effect(() => {
@@ -86,28 +97,28 @@
   function take(policy: {
     accepts: { from: From; members?: readonly string[] };
     only?: readonly string[];
-    saved?: readonly SavedChoice[];
+    saved?: readonly AllowedSavedJob[];
     asks?: boolean;
-    answers?: readonly StandingAnswer[];
+    answers?: readonly StandingConsent[];
     cores?: number | null;
     memoryBytes?: number | null;
     slots: number;
     filesPerSecond?: number | null;
-    when?: LendingTerms;
+    when?: SharingConditions;
     wakes?: boolean;
     staysAwake?: boolean | undefined;
     tags?: readonly string[];
   }): void {
     from = policy.accepts.from;
     members = policy.accepts.members ?? [];
-    only = programsIn(policy.only ?? []);
-    saved = chosenFrom(policy.saved ?? []);
+    only = formatAllowedPrograms(policy.only ?? []);
+    saved = allowedRowsFrom(policy.saved ?? []);
     asks = policy.asks ?? false;
     answers = policy.answers ?? [];
-    part = partOf(policy.cores ?? null, policy.memoryBytes ?? null);
+    part = toSharingLimitInputs(policy.cores ?? null, policy.memoryBytes ?? null);
     slots = policy.slots;
-    network = policy.filesPerSecond ? typedSize(policy.filesPerSecond) : '';
-    when = policy.when ?? anyTime;
+    network = policy.filesPerSecond ? toSizeOption(policy.filesPerSecond) : '';
+    when = policy.when ?? noSharingConditions;
     wakes = policy.wakes ?? false;
     staysAwake = policy.staysAwake ?? false;
     tags = (policy.tags ?? []).join(', ');
@@ -125,10 +136,10 @@
       const hours = understood(when.hours);
       const change = {
         accepts,
-        ...choicesOf(only, saved),
+        ...toAllowListUpdate(only, saved),
         asks,
-        cores: coresIn(part),
-        memoryBytes: memoryIn(part),
+        cores: parseCoresInput(part),
+        memoryBytes: parseMemoryInput(part),
         slots,
         filesPerSecond: perSecond,
         when: { ...when, hours },
@@ -137,7 +148,10 @@
         tags: tags.split(/[\s,]+/).filter(Boolean),
       };
       take(await app.client.policy.set(change));
-      app.notices.good(`${acceptWords(accepts)}.`, t`${formatCount(slots, 'slot')}. It counts from the next task on.`);
+      app.notices.good(
+        `${describeAcceptPolicy(accepts)}.`,
+        t`${formatCount(slots, 'slot')}. It counts from the next task on.`,
+      );
     } catch (error) {
       failure = failureOf(error);
     }
@@ -179,8 +193,8 @@
         {/if}
         {#if from !== 'nobody'}
           <LimitFields bind:only bind:saved bind:asks bind:part />
-          {#if asks}<StandingAnswers bind:answers />{/if}
-          <LendingFields bind:terms={when} bind:wakes />
+          {#if asks}<RememberedApprovals bind:answers />{/if}
+          <SharingFields bind:terms={when} bind:wakes />
         {/if}
         <fieldset class="grid gap-1">
           <legend class="label">{t`Power`}</legend>

@@ -9,7 +9,7 @@
   let busy = $state(false);
 
   $effect(() => {
-    // An earlier node does not know the question.
+    // Errors are ignored, because older nodes do not have this procedure.
     if (app.line.state === 'open' && sandbox === null)
       void app.client.sandbox.get().then(
         (found) => (sandbox = found),

@@ -1,27 +1,27 @@
 <script lang="ts">
-  import type { SavedOffer } from '../../../shared/contract/peers.ts';
+  import type { SavedJobOption } from '../../../shared/contract/peers.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t, translated } from '../../../shared/language/words.ts';
-  import { chosenNow, type ChosenSaved } from './chosen-saved.ts';
+  import { newlyAllowedRow, type AllowedSavedJobRow } from './allowed-saved-jobs.ts';
 
-  /** Saved jobs that others may run here, each with the command that this allows. */
-  let { chosen = $bindable() }: { chosen: readonly ChosenSaved[] } = $props();
+  /** Edits the saved jobs that other members may run here, and shows the commands that each allows. */
+  let { chosen = $bindable() }: { chosen: readonly AllowedSavedJobRow[] } = $props();
   const app = useApp();
-  let offers = $state.raw<readonly SavedOffer[]>([]);
-  let refused = $state.raw<SavedOffer | null>(null);
+  let offers = $state.raw<readonly SavedJobOption[]>([]);
+  let refused = $state.raw<SavedJobOption | null>(null);
   const others = $derived(offers.filter(({ name }) => !chosen.some((each) => each.name === name)));
 
   $effect(() => {
     const { client } = app.line;
     if (client === null) return;
-    // What is chosen is shown without them.
+    // Errors are ignored: the jobs already allowed can be shown without this list.
     client.policy.offers().then(
       (found) => (offers = found),
       () => undefined,
     );
   });
 
-  /** Asks anew: what is allowed is what the owner sees now. */
+  /** Fetches the saved job again, so that the owner allows exactly the version that is shown. */
   async function choose(name: string): Promise<void> {
     const found = await app.notices.attempt(() => app.client.policy.offers());
     if (found === null) return;
@@ -32,11 +32,11 @@
     if (refused !== null) return;
     const isKnown = chosen.some((each) => each.name === name);
     chosen = isKnown
-      ? chosen.map((each) => (each.name === name ? chosenNow(offer) : each))
-      : [...chosen, chosenNow(offer)];
+      ? chosen.map((each) => (each.name === name ? newlyAllowedRow(offer) : each))
+      : [...chosen, newlyAllowedRow(offer)];
   }
 
-  function blanksOf({ numbers, words }: ChosenSaved['commands'][number]): string {
+  function blanksOf({ numbers, words }: AllowedSavedJobRow['commands'][number]): string {
     return [...numbers.map((blank) => t`{${blank}} a number`), ...words.map((blank) => t`{${blank}} plain words`)].join(
       ', ',
     );

@@ -4,13 +4,13 @@
   import AppearanceCard from './AppearanceCard.svelte';
   import CommandLineCard from './CommandLineCard.svelte';
   import InviteDialog from './InviteDialog.svelte';
-  import KeptCard from './KeptCard.svelte';
+  import StorageCard from './StorageCard.svelte';
   import LeaveCard from './LeaveCard.svelte';
-  import NewsCard from './NewsCard.svelte';
+  import NotificationsCard from './NotificationsCard.svelte';
   import PauseCard from './PauseCard.svelte';
   import PolicyCard from './PolicyCard.svelte';
   import SandboxCard from './SandboxCard.svelte';
-  import StartSwitch from './StartSwitch.svelte';
+  import AutostartSwitch from './AutostartSwitch.svelte';
   import SwarmCard from './SwarmCard.svelte';
   import { t } from '../../../shared/language/words.ts';
 
@@ -22,11 +22,11 @@
   <PolicyCard />
   <SandboxCard />
   <PauseCard />
-  <StartSwitch asCard />
+  <AutostartSwitch asCard />
   <CommandLineCard />
-  <KeptCard />
+  <StorageCard />
   <SwarmCard oninvite={() => app.router.go('settings', 'invite')} />
-  <NewsCard />
+  <NotificationsCard />
   <AppearanceCard />
   <LeaveCard />
 </div>

@@ -2,7 +2,7 @@
   import type { SkeinClient } from '../../../shared/contract/client.ts';
   import { t } from '../../../shared/language/words.ts';
 
-  /** Who was asked on the way to a key, in that order. */
+  /** Lists the machines that a DHT lookup queried, in order. */
   const { lookup }: { lookup: Awaited<ReturnType<SkeinClient['table']['lookup']>> } = $props();
 
   type Step = (typeof lookup.steps)[number];

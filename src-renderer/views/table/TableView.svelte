@@ -65,7 +65,7 @@
   }
 
   async function follow(key: string, of: { readonly of?: string } = {}): Promise<void> {
-    // An earlier node does not know the question.
+    // Errors are ignored, because older nodes do not have this procedure.
     lookup = await app.client.table.lookup({ key, ...of }).catch(() => null);
   }
 

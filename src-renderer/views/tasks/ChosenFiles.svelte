@@ -5,18 +5,18 @@
   import { tick } from 'svelte';
   import Meter from '../../components/Meter.svelte';
   import { formatBytes, formatCount } from '../../format/bytes.ts';
-  import { nameList } from '../../format/names.ts';
-  import { progressWords } from '../../format/progress.ts';
-  import { chosenPlace, pickedFiles, type Chosen } from '../../state/chosen-files.ts';
+  import { formatNameSummary } from '../../format/names.ts';
+  import { formatBytesProgress } from '../../format/transfer-progress.ts';
+  import { chosenFromPath, pickedFiles, type PickedEntry } from '../../state/chosen-files.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import type { JobFiles } from '../../state/job-files.svelte.ts';
+  import type { JobInputFiles } from '../../state/job-input-files.svelte.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
   interface Props {
-    files: JobFiles;
-    /** The job still begins with them. */
+    files: JobInputFiles;
+    /** Whether the job still uses these files. */
     isUsed?: boolean;
-    ontake: (chosen: readonly Chosen[]) => void;
+    ontake: (chosen: readonly PickedEntry[]) => void;
     onleave: () => void;
   }
   const app = useApp();
@@ -24,11 +24,11 @@
   let fileButton = $state.raw<HTMLElement | null>(null);
   let filePicker = $state.raw<HTMLInputElement | null>(null);
   let folderPicker = $state.raw<HTMLInputElement | null>(null);
-  const names = $derived(nameList(files.chosen.map(({ name }) => name)));
+  const names = $derived(formatNameSummary(files.chosen.map(({ name }) => name)));
   const bytes = $derived(files.chosen.reduce((sum, one) => sum + one.bytes, 0));
   const count = $derived(files.chosen.reduce((sum, { parts }) => sum + Math.max(1, parts.length), 0));
 
-  /** As people say it: a path is long enough. */
+  /** Abbreviates the home folder in a path to `~`. */
   const shortPath = (path: string): string => {
     const home = app.places?.home ?? '';
     return home !== '' && path.startsWith(home) ? `~${path.slice(home.length)}` : path;
@@ -43,12 +43,12 @@
   async function choose(kind: 'files' | 'folder'): Promise<void> {
     const { skein } = window;
     if (skein === undefined) (kind === 'files' ? filePicker : folderPicker)?.click();
-    else ontake((await skein.pickFiles(kind)).map((place) => chosenPlace(place, kind === 'folder')));
+    else ontake((await skein.pickFiles(kind)).map((place) => chosenFromPath(place, kind === 'folder')));
   }
 
   function picked(event: Event & { readonly currentTarget: HTMLInputElement }): void {
     ontake(pickedFiles([...(event.currentTarget.files ?? [])]));
-    // The same ones may be chosen again.
+    // Reset the input, so that picking the same files again fires a change event.
     event.currentTarget.value = '';
   }
 </script>
@@ -67,7 +67,7 @@
       aria-valuenow={Math.round((100 * arrived) / Math.max(1, total))}
     >
       <Meter share={arrived / Math.max(1, total)} widthPx={160} />
-      <span class="hint">{progressWords(arrived, total, bytesPerSecond)}</span>
+      <span class="hint">{formatBytesProgress(arrived, total, bytesPerSecond)}</span>
     </div>
   {:else if isUsed && files.taken}
     <p class="names">

@@ -3,7 +3,7 @@
   import type { Job } from '../../../shared/contract/tasks.ts';
   import { t } from '../../../shared/language/words.ts';
   import { formatBytes, formatCount } from '../../format/bytes.ts';
-  import { nameList } from '../../format/names.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { formatMoment } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
 
@@ -20,7 +20,7 @@
 </script>
 
 {#if deferred !== undefined}
-  {@const machines = nameList(deferred.on.map(({ name }) => name))}
+  {@const machines = formatNameSummary(deferred.on.map(({ name }) => name))}
   <div class="caution flex flex-wrap items-center gap-x-4 gap-y-2">
     <p class="grow basis-80">
       {t`Large results (${formatCount(deferred.files, 'file')}, ${formatBytes(deferred.bytes)}) are still on ${machines}, and are deleted on ${formatMoment(deferred.expiresAt)}.`}

@@ -2,7 +2,7 @@
   import Check from '@lucide/svelte/icons/check';
   import Minus from '@lucide/svelte/icons/minus';
   import { failureOf } from '../../../shared/contract/client.ts';
-  import { roughTime } from '../../../shared/domain/rough-time.ts';
+  import { formatApproximateDuration } from '../../../shared/domain/approximate-duration.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatNumber } from '../../format/bytes.ts';
@@ -14,7 +14,7 @@
   let asked = $state(0);
   const answer = $derived(explain(selector, asked));
 
-  /** Asked anew for each number of tries. */
+  /** `_tries` is only there so that a retry triggers a new request. */
   function explain(wanted: string, _tries: number): ReturnType<typeof app.client.tasks.explain> {
     return app.client.tasks.explain({ selector: wanted });
   }
@@ -41,7 +41,9 @@
               {#if machine.eligible}<Check size={15} />{:else}<Minus size={15} />{/if}<strong
                 >{machine.node.name}</strong
               >{#if isTimed}<span class="time"
-                  >{machine.doneInMs === undefined ? '' : t`in ${translated(roughTime(machine.doneInMs))}`}</span
+                  >{machine.doneInMs === undefined
+                    ? ''
+                    : t`in ${translated(formatApproximateDuration(machine.doneInMs))}`}</span
                 >{/if}{#if isFar}<span class="time"
                   >{machine.distance === undefined ? '' : formatNumber(machine.distance)}</span
                 >{/if}<span>{translated(machine.verdict)}</span>

@@ -11,10 +11,10 @@
   interface Props {
     value: string;
     label: string;
-    /** Shown while nothing is typed: what then counts. */
+    /** The placeholder: the folder that is used if the field is left empty. */
     otherwise?: string;
     invalid?: boolean;
-    /** Results are put here. */
+    /** Whether to warn if the folder is not writable, as for a results folder. */
     mustBeWritable?: boolean;
   }
   let { value = $bindable(), label, otherwise = '', invalid = false, mustBeWritable = false }: Props = $props();
@@ -27,7 +27,7 @@
   const files = $derived(folder?.entries.filter((entry) => !entry.folder).length ?? 0);
   const folders = $derived((folder?.entries.length ?? 0) - files);
 
-  // Looked at once the typing has stopped: a half-typed path is not a mistake.
+  // The path is checked once typing has paused, so that a half-typed path shows no error.
   $effect(() => {
     const path = value.trim();
     let left = false;

@@ -5,8 +5,8 @@
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import CopyButton from '../../components/CopyButton.svelte';
-  import { listFile, submitCommandLine } from '../../format/command-line.ts';
-  import { tableText } from '../../format/table-file.ts';
+  import { listFileName, submitCommandLine } from '../../format/command-line.ts';
+  import { decodeTableFile } from '../../format/table-file.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t, translated } from '../../../shared/language/words.ts';
@@ -16,9 +16,9 @@
   const quietMs = 350;
   const isFile = $derived(app.router.route.filters['as'] === 'file');
   const command = $derived(submitCommandLine(draft.submission, draft.plan));
-  const list = $derived(listFile(draft.submission));
+  const list = $derived(listFileName(draft.submission));
   let text = $state(untrack(() => draft.steps?.text ?? ''));
-  /** The form follows the text then, and not the other way round. */
+  /** Whether the user is editing the text. The form then follows the text, rather than the other way round. */
   let isTyped = $state(false);
   let failure = $state.raw<Failure | null>(null);
 
@@ -82,7 +82,7 @@
 
   async function open(file: File | undefined): Promise<void> {
     if (file === undefined) return;
-    const read = await tableText(file);
+    const read = await decodeTableFile(file);
     if (read === null) return void app.notices.bad({ code: 'bad-input', message: t`${file.name} is not in UTF-8.` });
     app.router.filter('as', 'file');
     isTyped = true;

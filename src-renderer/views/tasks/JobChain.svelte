@@ -3,12 +3,12 @@
   import type { Job } from '../../../shared/contract/tasks.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
-  import { belonging } from './belonging.ts';
+  import { buildJobChain } from './job-chain.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
   const { job }: { job: Job } = $props();
   const app = useApp();
-  const links = $derived(belonging(job, app.jobs.view?.jobs ?? [], app.plans.view?.plans ?? []));
+  const links = $derived(buildJobChain(job, app.jobs.view?.jobs ?? [], app.plans.view?.plans ?? []));
 
   $effect(() => app.followHere(app.plans, (client, signal) => client.plans.watch(undefined, { signal })));
 </script>

@@ -1,14 +1,14 @@
 <script lang="ts">
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
   import CopyButton from '../../components/CopyButton.svelte';
-  import { shellWords } from '../../../shared/domain/shell-words.ts';
-  import { typedSize } from '../../../shared/domain/sizes.ts';
-  import { nameList } from '../../format/names.ts';
+  import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+  import { toSizeOption } from '../../../shared/domain/byte-sizes.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { formatDuration } from '../../format/time.ts';
   import { t, translated } from '../../../shared/language/words.ts';
 
   const { detail }: { detail: JobDetail } = $props();
-  const command = $derived(shellWords(detail.argv));
+  const command = $derived(quoteShellCommand(detail.argv));
   const env = $derived(Object.entries(detail.env));
 </script>
 
@@ -28,7 +28,7 @@
     <dd>
       {detail.on === undefined
         ? t`any machine`
-        : nameList(
+        : formatNameSummary(
             detail.on.map((node) => node.name),
             detail.on.length,
           )}
@@ -56,7 +56,7 @@
     <dt>{t`Time limit`}</dt>
     <dd>{detail.timeoutMs === null ? t`none` : formatDuration(detail.timeoutMs)}</dd>
     {#if detail.memoryBytes !== undefined}<dt>{t`Memory per task`}</dt>
-      <dd>{typedSize(detail.memoryBytes)}</dd>{/if}
+      <dd>{toSizeOption(detail.memoryBytes)}</dd>{/if}
     {#if detail.cores !== undefined}<dt>{t`Cores per task`}</dt>
       <dd>{detail.cores}</dd>{/if}
     <dt>{t`Slots per task`}</dt>

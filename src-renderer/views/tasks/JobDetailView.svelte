@@ -12,7 +12,7 @@
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatCount, formatNumber } from '../../format/bytes.ts';
-  import { nameList } from '../../format/names.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { formatAge, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
@@ -24,12 +24,12 @@
   import JobChain from './JobChain.svelte';
   import JobDefinition from './JobDefinition.svelte';
   import JobTimeline from './JobTimeline.svelte';
-  import JobTurn from './JobTurn.svelte';
+  import JobPriority from './JobPriority.svelte';
   import HandoverNote from './HandoverNote.svelte';
   import OwnerSwitch from './OwnerSwitch.svelte';
   import ResultList from './ResultList.svelte';
   import TaskOutputPane from './TaskOutputPane.svelte';
-  import UnaskedFiles from './UnaskedFiles.svelte';
+  import UnreturnedFiles from './UnreturnedFiles.svelte';
   import TaskTable from './TaskTable.svelte';
   import { t, translated } from '../../../shared/language/words.ts';
 
@@ -48,7 +48,7 @@
   const detail = $derived(app.jobFollowed?.selector === selector ? app.job.view : null);
   const job = $derived(detail?.job ?? null);
   const filters = $derived(app.router.route.filters);
-  /** Chosen once: what somebody looks at stays, though a task ends or a file arrives. */
+  /** The initial tab is chosen once, so that it does not switch when a task ends or a file arrives. */
   let opening: (typeof tabs)[number] | null = null;
   const tab = $derived.by(() => {
     if (detail !== null) opening ??= tabOf(detail.job);
@@ -56,13 +56,13 @@
   });
   const offset = $derived(Math.max(0, Number(filters['from'] ?? 0) || 0));
   const ended = $derived(job !== null && finalTaskStates.has(job.state));
-  /** Of a job that is over, the first of the list: whoever looks for what went wrong finds it there. */
+  /** For an ended job the default is the first task in the list, which is a failed one if any failed. */
   const taskIndex = $derived(
     Math.max(0, Number(filters['task'] ?? (ended ? detail?.tasks[0]?.index : undefined) ?? 0) || 0),
   );
   const again = $derived(job === null ? 0 : job.counts.failed + job.counts.cancelled);
   let cancelling = $state(false);
-  /** Files that a retry gets in their old state. */
+  /** The input files that changed since submission, and that a retry gets in their old state. */
   let changedInputs = $state.raw<readonly string[]>([]);
 
   $effect(() => {
@@ -71,7 +71,7 @@
     return () => app.leaveJob();
   });
 
-  /** What came out, where something did and nothing went wrong. */
+  /** The initial tab: the results, if the job succeeded and returned files. */
   function tabOf({ state, delivery, taskCount }: JobDetail['job']): (typeof tabs)[number] {
     if (state === 'succeeded' && (delivery?.delivered ?? 0) > 0) return 'results';
     return taskCount === 1 ? 'output' : 'tasks';
@@ -84,7 +84,7 @@
     changedInputs = answer.changedInputs?.paths ?? [];
   }
 
-  /** Sends it again with changes. The job itself never changes. */
+  /** Copies the job into the submit form for editing. The job itself never changes. */
   async function duplicate(): Promise<void> {
     if (detail === null) return;
     const asked = await app.notices.attempt(() => app.client.tasks.asked({ selector }));
@@ -138,7 +138,7 @@
       ><Copy size={15} />{t`Duplicate and edit`}</button
     >
     {#if ended && again === 0}{@render runAgainButton()}{/if}
-    {#if job !== null && !ended}<JobTurn {job} /><button
+    {#if job !== null && !ended}<JobPriority {job} /><button
         type="button"
         class="button button-danger"
         onclick={() => (cancelling = true)}><Ban size={15} />{t`Cancel…`}</button
@@ -178,7 +178,7 @@
       {#if changedInputs.length > 0}
         <div class="caution flex flex-wrap items-center gap-x-4 gap-y-2">
           <p class="grow basis-80">
-            {t`The retry uses the files as they were submitted. Changed since: ${nameList(changedInputs)}.`}
+            {t`The retry uses the files as they were submitted. Changed since: ${formatNameSummary(changedInputs)}.`}
           </p>
           {@render runAgainButton()}
         </div>
@@ -213,7 +213,7 @@
           <dd>
             {job.where.length === 0
               ? '—'
-              : nameList(
+              : formatNameSummary(
                   job.where.map((node) => node.name),
                   4,
                 )}
@@ -232,7 +232,7 @@
         </p>
         {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint">{translated(remark)}</p>{/each}
         <DeferredResults {job} />
-      {:else if ended && detail.outputs.length === 0 && detail.createdFiles !== true}<UnaskedFiles {job} />{/if}
+      {:else if ended && detail.outputs.length === 0 && detail.createdFiles !== true}<UnreturnedFiles {job} />{/if}
     </section>
 
     <JobChain {job} />

@@ -8,7 +8,7 @@
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatCount, formatNumber } from '../../format/bytes.ts';
-  import { nameList } from '../../format/names.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { formatAge, formatAgo, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import PlannedJobs from './PlannedJobs.svelte';
@@ -19,10 +19,10 @@
     countJobs,
     filterJobs,
     jobOrders,
-    jobOrderWords,
+    jobOrderLabels,
     jobSegments,
     jobTabs,
-    jobTabWords,
+    jobTabLabels,
     sortJobs,
   } from './job-filters.ts';
   import { t, translated } from '../../../shared/language/words.ts';
@@ -86,7 +86,7 @@
             type="button"
             aria-pressed={tab === entry}
             onclick={() => app.router.filter('tab', entry === 'all' ? '' : entry)}
-            >{jobTabWords[entry]} <span class="hint">{formatNumber(counts[entry])}</span></button
+            >{jobTabLabels[entry]} <span class="hint">{formatNumber(counts[entry])}</span></button
           >
         {/each}
       </div>
@@ -104,10 +104,10 @@
         value={order}
         onchange={({ currentTarget: { value } }) => app.router.filter('sort', value === 'newest' ? '' : value)}
       >
-        {#each jobOrders as entry (entry)}<option value={entry}>{jobOrderWords[entry]}</option>{/each}
+        {#each jobOrders as entry (entry)}<option value={entry}>{jobOrderLabels[entry]}</option>{/each}
       </select>
     </div>
-    <section class="card" aria-label={t`Jobs`}>
+    <section class="card" aria-label={t`JobManager`}>
       {#if found.length === 0}
         <NothingMatches
           icon={ListChecks}
@@ -121,7 +121,7 @@
           <table class="table table-rows jobs">
             <thead
               ><tr
-                ><th scope="col">{t`Job`}</th><th scope="col">{t`State`}</th><th scope="col">{t`Progress`}</th><th
+                ><th scope="col">{t`Job`}</th><th scope="col">{t`State`}</th><th scope="col">{t`ProgressReport`}</th><th
                   scope="col">{t`Why`}</th
                 ><th scope="col">{t`Where`}</th><th scope="col">{t`From`}</th><th scope="col">{t`Age`}</th></tr
               ></thead
@@ -149,7 +149,7 @@
                   <td class="where" class:minor={job.where.length === 0}
                     >{job.where.length === 0
                       ? '—'
-                      : nameList(
+                      : formatNameSummary(
                           job.where.map((node) => node.name),
                           2,
                         )}</td

@@ -4,7 +4,7 @@
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { FollowedTimeline } from '../../state/timeline.svelte.ts';
+  import { TimelinePoller } from '../../state/timeline-poller.svelte.ts';
   import TimelinePane from './TimelinePane.svelte';
   import { t } from '../../../shared/language/words.ts';
 
@@ -14,11 +14,11 @@
   }
   const { detail, onopen }: Props = $props();
   const app = useApp();
-  const source = new FollowedTimeline<Timeline>();
+  const source = new TimelinePoller<Timeline>();
   const { id, name } = $derived(detail.job);
   const ended = $derived(finalTaskStates.has(detail.job.state));
   const now = $derived(ended ? (detail.job.endedAt ?? app.clock.wallTime) : app.clock.wallTime);
-  /** As one of a swarm with a single job. */
+  /** The job's timeline, converted to a swarm timeline with a single job. */
   const timeline = $derived.by(() => {
     const { timeline: told } = source;
     if (told === null) return null;

@@ -3,12 +3,12 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/words.ts';
 
-  /** A job waits for what only the owner of a machine can change. */
+  /** Shown when a job waits because of settings that only a machine's owner can change. */
   const { detail, owner }: { detail: JobDetail; owner: NonNullable<JobDetail['owner']> } = $props();
   const app = useApp();
   const isHere = $derived(owner.id === app.overview.view?.self.id);
 
-  /** The form without the wish for a machine; the job that waits stays until somebody cancels it. */
+  /** Opens the submit form with this job, without its machine constraint. The waiting job stays until it is cancelled. */
   async function elsewhere(): Promise<void> {
     const asked = await app.notices.attempt(() => app.client.tasks.asked({ selector: String(detail.job.id) }));
     if (asked?.submission == null) return;

@@ -9,7 +9,7 @@
   import Zap from '@lucide/svelte/icons/zap';
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
-  import { runWords, whenWords } from '../../../shared/domain/plan.ts';
+  import { planRunLabels, describePlanTrigger } from '../../../shared/domain/plan.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatMoment } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -18,14 +18,14 @@
 
   const app = useApp();
   const runsShown = 5;
-  /** A step that has its job is there as that. */
+  /** Workflow steps that already have a job are left out, because the job list shows them. */
   const plans = $derived(
     (app.plans.view?.plans ?? []).filter(
       ({ step, runs }) => step === undefined || runs.every(({ job }) => job === null),
     ),
   );
   let removing = $state.raw<Plan | null>(null);
-  /** Whose button was pressed: the answer may take a moment. */
+  /** The id of the plan whose request is in flight. */
   let busy = $state<number | null>(null);
 
   $effect(() => app.followHere(app.plans, (client, signal) => client.plans.watch(undefined, { signal })));
@@ -59,7 +59,7 @@
     return state === 'going' || state === 'submitting' ? 'busy' : 'quiet';
   };
   const tellOf = (run: PlanRun): string =>
-    `${formatMoment(run.dueAt)}: ${translated(runWords[run.state])}${run.reason === '' ? '' : `. ${translated(run.reason)}`}`;
+    `${formatMoment(run.dueAt)}: ${translated(planRunLabels[run.state])}${run.reason === '' ? '' : `. ${translated(run.reason)}`}`;
 </script>
 
 {#if app.plans.failure}<FailureCard title={t`The planned jobs could not be read`} failure={app.plans.failure} />{/if}
@@ -72,7 +72,7 @@
         <li>
           <div class="what">
             <strong title={plan.command}>{nameOf(plan)}</strong>
-            <span class="hint">{translated(whenWords(plan.when))}</span>
+            <span class="hint">{translated(describePlanTrigger(plan.when))}</span>
           </div>
           <div class="next">
             {#if plan.nextAt === null}<span class="hint"
@@ -98,7 +98,7 @@
                   >
                 {/each}
               </span>
-              <span class:bad={toneOf(last) === 'bad'}>{translated(runWords[last.state])}</span>
+              <span class:bad={toneOf(last) === 'bad'}>{translated(planRunLabels[last.state])}</span>
               {#if last.reason !== ''}<span class="hint">{translated(last.reason)}</span>{/if}
             {/if}
           </div>

@@ -4,41 +4,42 @@
   import FolderOpen from '@lucide/svelte/icons/folder-open';
   import PackageOpen from '@lucide/svelte/icons/package-open';
   import { SvelteMap } from 'svelte/reactivity';
-  import type { ResultFile, WantedResults } from '../../../shared/contract/results.ts';
+  import type { ResultFile, ResultSelection } from '../../../shared/contract/results.ts';
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
-  import { safeTypeOf } from '../../../shared/domain/file-kinds.ts';
+  import { safeMediaType } from '../../../shared/domain/media-types.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatBytes, formatCount } from '../../format/bytes.ts';
-  import { testSummary } from '../../format/test-report.ts';
+  import { testSummary } from '../../format/junit-report.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { JobResults, saveResults } from '../../state/job-results.svelte.ts';
-  import type { Preview } from '../../state/result-preview.ts';
+  import { JobResultList, saveResults } from '../../state/job-result-list.svelte.ts';
+  import type { ResultPreviewData } from '../../state/result-preview.ts';
   import ResultPreview from './ResultPreview.svelte';
   import TestResults from './TestResults.svelte';
   import { t } from '../../../shared/language/words.ts';
 
   const { detail }: { detail: JobDetail } = $props();
   const app = useApp();
-  const results = new JobResults();
+  const results = new JobResultList();
   const desktop = window.skein;
   const selector = $derived(String(detail.job.id));
   const delivered = $derived(detail.job.delivery?.delivered ?? 0);
   let opened = $state('');
-  const previews = new SvelteMap<string, Preview>();
+  const previews = new SvelteMap<string, ResultPreviewData>();
   const keyOf = (file: ResultFile): string => `${file.task}/${file.name}`;
-  /** What somebody has changed stays with whoever did. */
+  /** Whether a result can be read. A changed file is only available on the machine where it was changed. */
   const isThere = ({ state }: ResultFile): boolean => state === 'there' || (state === 'changed' && results.at === '');
 
   $effect(() => {
-    // What has come since is in the next answer.
+    // Read these values so that the list reloads when more results arrive.
     void [delivered, detail.job.counts.succeeded];
     if (app.line.client !== null) void results.read(app.line.client, selector, 0);
   });
 
-  const save = (wanted: WantedResults): Promise<unknown> => app.notices.attempt(() => saveResults(app.client, wanted));
+  const save = (wanted: ResultSelection): Promise<unknown> =>
+    app.notices.attempt(() => saveResults(app.client, wanted));
 </script>
 
 <section class="card" aria-label={t`Results`}>
@@ -102,7 +103,7 @@
           {#if isThere(file)}
             <div class="acts">
               {#if desktop && results.folder !== null}
-                {#if safeTypeOf(file.name) !== null}<button
+                {#if safeMediaType(file.name) !== null}<button
                     type="button"
                     class="button button-small button-icon"
                     title={t`Open ${file.name}`}
@@ -119,7 +120,7 @@
               {:else if !desktop}<button
                   type="button"
                   class="button button-small button-icon"
-                  title={t`Download`}
+                  title={t`PieceDownload`}
                   aria-label={t`Download ${file.name}`}
                   onclick={() => void save({ selector, task: file.task, path: file.path })}
                   ><Download size={14} /></button

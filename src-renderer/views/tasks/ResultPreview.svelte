@@ -1,8 +1,8 @@
 <script lang="ts" module>
-  import { Turns } from '../../state/turns.ts';
+  import { UiConcurrencyLimiter } from '../../state/concurrency-limiter.ts';
 
-  /** More would keep the rest of the page waiting for its answers. */
-  const turns = new Turns(3);
+  /** Limits concurrent previews, since more would delay the rest of the page's requests. */
+  const turns = new UiConcurrencyLimiter(3);
 </script>
 
 <script lang="ts">
@@ -11,24 +11,24 @@
   import File from '@lucide/svelte/icons/file';
   import Film from '@lucide/svelte/icons/film';
   import type { ResultFile } from '../../../shared/contract/results.ts';
-  import { isVideo } from '../../../shared/domain/file-kinds.ts';
-  import { testsWith } from '../../format/test-report.ts';
+  import { isVideo } from '../../../shared/domain/media-types.ts';
+  import { testsWith } from '../../format/junit-report.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { readPreview, type Preview } from '../../state/result-preview.ts';
+  import { readPreview, type ResultPreviewData } from '../../state/result-preview.ts';
   import VideoFrames from './VideoFrames.svelte';
 
   interface Props {
     selector: string;
     file: ResultFile;
-    /** Small ones stand in a list. */
+    /** Without `large` the preview is a thumbnail for a list. */
     large?: boolean;
-    onread?: (preview: Preview) => void;
+    onread?: (preview: ResultPreviewData) => void;
   }
   const { selector, file, large = false, onread }: Props = $props();
   const app = useApp();
-  let preview = $state.raw<Preview | null>(null);
+  let preview = $state.raw<ResultPreviewData | null>(null);
 
-  /** Reads the file once it is in view and its turn has come. */
+  /** Reads the file once it is in view and the limiter has a free slot. */
   function whenSeen(node: HTMLElement): () => void {
     let isSeen = false;
     let isWaiting = false;
@@ -58,7 +58,7 @@
         onread?.(read);
       }
     } catch {
-      // The name stays, which says enough.
+      // Without a preview, the file name is still shown.
     }
   }
 

@@ -6,11 +6,11 @@
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
-  import { whenWords } from '../../../shared/domain/plan.ts';
-  import { shellWords } from '../../../shared/domain/shell-words.ts';
+  import { describePlanTrigger } from '../../../shared/domain/plan.ts';
+  import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { JobFiles } from '../../state/job-files.svelte.ts';
-  import { droppedFiles, type Chosen } from '../../state/chosen-files.ts';
+  import { JobInputFiles } from '../../state/job-input-files.svelte.ts';
+  import { droppedFiles, type PickedEntry } from '../../state/chosen-files.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import ChosenFiles from './ChosenFiles.svelte';
   import FolderField from './FolderField.svelte';
@@ -21,12 +21,12 @@
 
   const { job, onforgotten }: { job: SavedJob; onforgotten: () => void } = $props();
   const app = useApp();
-  /** Those that come with Skein speak the reader’s language, and those of people their own. */
+  /** The texts of built-in jobs are translated; those written by users are shown as they are. */
   const own = (text: string): string => (job.by === null ? translated(text) : text);
   const quietMs = 250;
   let ownFolder = $state(untrack(() => app.places?.recent[0] ?? app.places?.home ?? ''));
   let values = $state<Record<string, string>>({});
-  /** In place of those that its patterns name. */
+  /** Picked files, which replace those that the job's patterns match. */
   const files = $derived(app.savedJobFiles);
   const folder = $derived(files.taken?.folder ?? ownFolder);
   let read = $state.raw<Read | null>(null);
@@ -62,7 +62,7 @@
     };
   });
 
-  /** For the first step that begins with files. */
+  /** Applies the picked files to the first step that runs over files. */
   function withFiles(answer: Read, chosen: readonly string[]): Read {
     const first = answer.steps.find(({ submission }) => submission.each?.type === 'files');
     if (chosen.length === 0 || first === undefined) return answer;
@@ -73,7 +73,7 @@
     return { ...answer, steps };
   }
 
-  const take = (chosen: readonly Chosen[] | Promise<readonly Chosen[]>): Promise<unknown> =>
+  const take = (chosen: readonly PickedEntry[] | Promise<readonly PickedEntry[]>): Promise<unknown> =>
     app.notices.attempt(async () => {
       const some = await chosen;
       if (some.length > 0) await files.take(app.node, some);
@@ -103,7 +103,7 @@
     if (only === undefined) return;
     app.draft.fill(only.submission, later);
     app.draft.adoptFiles(files, ownFolder);
-    app.savedJobFiles = new JobFiles();
+    app.savedJobFiles = new JobInputFiles();
     app.router.go('tasks', 'new');
   }
 
@@ -158,8 +158,9 @@
     {/each}
     {#if read}
       <div class="grid gap-1" aria-live="polite">
-        <span class="label">{t`Runs ${read.later ? translated(whenWords(read.later.when)) : ''}`}</span>
-        {#each read.steps as step (step.name)}<code class="code-block">{shellWords(step.submission.argv)}</code>{/each}
+        <span class="label">{t`Runs ${read.later ? translated(describePlanTrigger(read.later.when)) : ''}`}</span>
+        {#each read.steps as step (step.name)}<code class="code-block">{quoteShellCommand(step.submission.argv)}</code
+          >{/each}
       </div>
     {/if}
     {#if failure}<p class="bad" role="alert">{translated(failure.message)} {translated(failure.hint ?? '')}</p>{/if}

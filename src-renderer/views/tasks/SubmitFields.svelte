@@ -1,11 +1,11 @@
 <script lang="ts">
   import { jobFields } from '../../../shared/domain/job-fields.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { tableText } from '../../format/table-file.ts';
+  import { decodeTableFile } from '../../format/table-file.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import ChosenFiles from './ChosenFiles.svelte';
   import FolderField from './FolderField.svelte';
-  import SavedJobOffers from './SavedJobOffers.svelte';
+  import SavedJobSuggestions from './SavedJobSuggestions.svelte';
   import WhenFields from './WhenFields.svelte';
   import type { DraftProblem, EachKind, SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t, translated } from '../../../shared/language/words.ts';
@@ -27,7 +27,7 @@
   let isUnread = $state(false);
   async function takeTable(file: File | undefined): Promise<void> {
     if (file === undefined) return;
-    const text = await tableText(file);
+    const text = await decodeTableFile(file);
     isUnread = text === null;
     if (text !== null) draft.rows = text;
   }
@@ -92,7 +92,7 @@
         ontake={(chosen) => void app.notices.attempt(() => draft.takeFiles(app.node, chosen))}
         onleave={() => draft.leaveFiles(app.node)}
       />
-      <SavedJobOffers names={draft.hasFiles || draft.files.coming ? draft.files.names : []} />
+      <SavedJobSuggestions names={draft.hasFiles || draft.files.coming ? draft.files.names : []} />
       <label
         ><span class="label">{t`Files or patterns, one per line`}</span><textarea
           class="field mono"

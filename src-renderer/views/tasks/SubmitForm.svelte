@@ -28,7 +28,7 @@
 
   $effect(() => {
     if (app.line.state !== 'open' || app.places !== null) return;
-    // Without them the form only begins empty, and its own check says what is missing.
+    // If this fails the folder field just starts empty, and validation reports it.
     app.findPlaces().catch((error: unknown) => app.notices.bad(failureOf(error)));
   });
 
@@ -54,7 +54,7 @@
     try {
       const alone = { name: '', steps: [{ name: '', submission: draft.submission }], later: draft.plan };
       await submitJobs(app, draft.steps ?? alone);
-      // What was sent is kept with the job, where “Duplicate and edit” begins from it.
+      // The form can be cleared: the submission is stored with the job, where “Duplicate and edit” restores it.
       draft.clear();
       app.trial.clear();
     } catch (error) {
@@ -64,7 +64,7 @@
     }
   }
 
-  /** One element tells what a command does, before hundreds have run. */
+  /** Runs one task as a trial, to show what the command does before hundreds have run. */
   function tryOne(): void {
     tried = true;
     if (problems.length > 0) return;
@@ -78,7 +78,10 @@
     tryButton?.focus();
   }
 
-  /** Where it is higher than the window, its end stays in sight and not its beginning: there are the buttons. */
+  /**
+   * Keeps the side column sticky. If it is taller than the window, its bottom stays visible, because the buttons are
+   * there.
+   */
   function staysInReach(side: HTMLElement): () => void {
     const view = side.closest('main');
     const place = (): void => {

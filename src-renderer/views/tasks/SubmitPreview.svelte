@@ -3,7 +3,7 @@
   import Minus from '@lucide/svelte/icons/minus';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
-  import { shellWords } from '../../../shared/domain/shell-words.ts';
+  import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { formatBytes, formatCount, formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
@@ -16,7 +16,7 @@
   const quietMs = 350;
   let shown = $state.raw<{ preview: Preview } | { failure: Failure } | null>(null);
 
-  // Asks the node process what this would do, once typing pauses; an answer that is overtaken is dropped.
+  // Requests a preview from the node once typing pauses. A superseded response is dropped.
   $effect(() => {
     const submission = draft.submission;
     const client = app.line.client;
@@ -86,8 +86,9 @@
         {#if shown.preview.first.length > 0}
           <div class="grid gap-1">
             <h3>{t`First tasks`}</h3>
-            {#each shown.preview.first.slice(0, 4) as task, at (at)}<code class="first" title={shellWords(task.argv)}
-                >{shellWords(task.argv)}</code
+            {#each shown.preview.first.slice(0, 4) as task, at (at)}<code
+                class="first"
+                title={quoteShellCommand(task.argv)}>{quoteShellCommand(task.argv)}</code
               >{/each}
             {#if shown.preview.taskCount > 4}<p class="hint">
                 {t`and ${formatNumber(shown.preview.taskCount - Math.min(4, shown.preview.first.length))} more`}

@@ -1,6 +1,6 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
-  import { shellWords } from '../../../shared/domain/shell-words.ts';
+  import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import type { DraftSteps, SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t } from '../../../shared/language/words.ts';
 
@@ -20,7 +20,7 @@
 
 <section class="card" aria-labelledby="steps-title">
   <div class="card-head justify-between">
-    <h2 id="steps-title">{steps.name === '' ? t`Steps` : steps.name}</h2>
+    <h2 id="steps-title">{steps.name === '' ? t`WorkflowSteps` : steps.name}</h2>
     <button type="button" class="button button-small" onclick={() => (draft.steps = null)}
       ><X size={14} />{t`Back to one job`}</button
     >
@@ -33,7 +33,7 @@
           <strong>{name}</strong>
           <span class="hint">{eachWords[submission.list?.type ?? submission.each?.type ?? 'once']}</span>
         </p>
-        <code>{shellWords(submission.argv)}</code>
+        <code>{quoteShellCommand(submission.argv)}</code>
         {#if gathered.length > 0}<p class="hint">{t`with the results of ${gathered.join(', ')}`}</p>{/if}
         {#if after.length > 0}<p class="hint">{t`after ${after.join(', ')}`}</p>{/if}
       </li>

@@ -40,7 +40,7 @@
   const marked = $derived(new Set(found));
   const fresh = $derived(output.lines.length - seen);
   const latest = $derived(attempts[0]?.number ?? 0);
-  /** Every line would have its style worked out anew whenever this changes: so many fill the tallest screen. */
+  /** Capped at what fills the tallest screen, because each change recalculates the style of every line. */
   const linesInSight = $derived(Math.min(output.lines.length, 200));
 
   $effect(() => {
@@ -48,7 +48,7 @@
     // A new attempt starts a new stream; `latest` must be read again then.
     if (client === null || (picked === 'latest' && latest < 0)) return;
     const source = { selector, attempt, only: stream === 'both' ? undefined : stream };
-    // Following reads what it writes; only a change of source may start it anew.
+    // Untracked, because `follow` reads state that it also writes: only a change of source may restart it.
     untrack(() => void output.follow((...call) => client.tasks.readOutput(...call), source));
     return () => output.stop();
   });
@@ -60,21 +60,21 @@
     requestAnimationFrame(keepAtEnd);
   });
 
-  /** Not by the list's own way to a row: it takes back for a while what a hand does. */
+  /** Sets `scrollTop` directly, because the list's own `scrollToIndex` overrides the user's scrolling for a while. */
   function keepAtEnd(): void {
     const log = box?.querySelector('.log-list');
     if (!following || !log) return;
     log.scrollTop = log.scrollHeight;
-    // A hand may scroll up from here before the page hears of either.
+    // The user may scroll up from here before either scroll event fires.
     lastOffset = log.scrollTop;
   }
 
-  /** Following ends when a person scrolls up and begins again at the bottom; nothing ever fights the hand. */
+  /** Following stops when the user scrolls up and resumes at the bottom, so that it never fights the user. */
   function scrolled(): void {
     if (list === undefined) return;
     const offset = list.getScrollOffset();
     const isAtEnd = list.getScrollSize() - list.getViewportSize() - offset < 24;
-    // Where lines come fast, there are new ones below before the page hears that it has scrolled to the last.
+    // With fast output, new lines are added before the scroll event fires, so only scrolling up ends following.
     if (isAtEnd || offset < lastOffset) following = isAtEnd;
     lastOffset = offset;
     if (following) seen = output.lines.length;

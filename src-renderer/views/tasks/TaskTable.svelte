@@ -18,7 +18,7 @@
   const app = useApp();
   const errors = new LastErrors();
   $effect(() => {
-    // Without them the outcome says what is known.
+    // Errors are ignored: without the error lines, the outcome is still shown.
     if (app.line.client !== null) errors.find(app.line.client, detail.job.id, detail.tasks).catch(() => undefined);
   });
   const hasMemory = $derived(detail.tasks.some(({ attempts }) => attempts.at(-1)?.peakBytes !== undefined));
@@ -90,7 +90,7 @@
         type="button"
         class="button button-small"
         disabled={last >= detail.tasksTotal}
-        onclick={() => onpage(offset + tasksPerPage)}>{t`Later`}</button
+        onclick={() => onpage(offset + tasksPerPage)}>{t`JobSchedule`}</button
       >
     </div>
   {/if}

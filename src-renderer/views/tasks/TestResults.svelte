@@ -3,7 +3,7 @@
   import CircleX from '@lucide/svelte/icons/circle-x';
   import { t } from '../../../shared/language/words.ts';
   import { formatBytes, formatCount, formatNumber } from '../../format/bytes.ts';
-  import { readablePart, testsWith, type TestReport, type TestResult } from '../../format/test-report.ts';
+  import { truncateTestMessage, testsWith, type TestReport, type TestResult } from '../../format/junit-report.ts';
 
   const { report }: { report: TestReport } = $props();
   const failed = $derived(testsWith(report, 'failed'));
@@ -16,7 +16,7 @@
     ].filter(({ tests }) => tests.length > 0),
   );
 
-  /** One line for each: there may be tens of thousands. */
+  /** Renders the tests as plain text, one line each, since there may be tens of thousands. */
   const asLines = (tests: readonly TestResult[]): string =>
     tests
       .map(({ group, name, message }) => [group, name, message.split('\n', 1)[0]].filter((part) => part).join(' · '))
@@ -29,7 +29,7 @@
     <p class="verdict bad"><CircleX size={16} />{t`${formatCount(failed.length, 'test')} failed`}</p>
     <ol>
       {#each failed.slice(0, shownMax) as { name, group, message }, at (at)}
-        {@const part = readablePart(message)}
+        {@const part = truncateTestMessage(message)}
         <li>
           <h3>{name}</h3>
           {#if group !== ''}<p class="hint">{group}</p>{/if}

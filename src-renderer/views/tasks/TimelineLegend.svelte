@@ -1,10 +1,10 @@
 <script lang="ts">
-  import { shape, type Colours } from './timeline-drawing.ts';
-  import { kinds, type Kind } from './timeline-rows.ts';
+  import { drawBarShape, type TimelineColours } from './timeline-drawing.ts';
+  import { barKinds, type BarKind } from './timeline-rows.ts';
   import { t } from '../../../shared/language/words.ts';
 
-  const { colours }: { colours: Colours } = $props();
-  const words: Readonly<Record<Kind, string>> = {
+  const { colours }: { colours: TimelineColours } = $props();
+  const words: Readonly<Record<BarKind, string>> = {
     good: t`succeeded`,
     busy: t`at work`,
     bad: t`failed`,
@@ -13,17 +13,17 @@
   };
   const box = { x: 0, y: 0, width: 20, height: 11 };
 
-  const drawn = (kind: Kind) => (canvas: HTMLCanvasElement) => {
+  const drawn = (kind: BarKind) => (canvas: HTMLCanvasElement) => {
     const context = canvas.getContext('2d');
     const scale = window.devicePixelRatio;
     [canvas.width, canvas.height] = [box.width * scale, box.height * scale];
     context?.scale(scale, scale);
-    if (context) shape(context, kind, box, colours);
+    if (context) drawBarShape(context, kind, box, colours);
   };
 </script>
 
 <ul>
-  {#each kinds.toReversed() as kind (kind)}<li>
+  {#each barKinds.toReversed() as kind (kind)}<li>
       <canvas aria-hidden="true" {@attach drawn(kind)}></canvas>{words[kind]}
     </li>{/each}
   <li><span class="before" aria-hidden="true"></span>{t`thin until its program ran`}</li>

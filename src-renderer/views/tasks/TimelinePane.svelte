@@ -6,12 +6,29 @@
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatCount, formatNumber } from '../../format/bytes.ts';
-  import { nameList } from '../../format/names.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { formatClock, formatDuration, formatMinute } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { axisHeight, coloursOf, draw, hitAt, rowHeight, type Colours, type Hit } from './timeline-drawing.ts';
-  import { busyShare, jobRunsOf } from './timeline-jobs.ts';
-  import { barAt, isSame, isSameTask, rowsOf, ticksOf, type Bar, type Row, type Stretch } from './timeline-rows.ts';
+  import {
+    axisHeight,
+    readTimelineColours,
+    drawTimeline,
+    hitAt,
+    rowHeight,
+    type TimelineColours,
+    type TimelineHit,
+  } from './timeline-drawing.ts';
+  import { busyShare, jobRunsOf } from './timeline-job-runs.ts';
+  import {
+    barAt,
+    isSameAttemptBar,
+    isSameTask,
+    buildTimelineRows,
+    ticksOf,
+    type TimelineBar,
+    type TimelineRow,
+    type TimelineRange,
+  } from './timeline-rows.ts';
   import TimelineLegend from './TimelineLegend.svelte';
   import { t, translated } from '../../../shared/language/words.ts';
 
@@ -19,54 +36,57 @@
     timeline: SwarmTimeline | null;
     failure: Failure | null;
     now: number;
-    /** The last so many milliseconds, of all jobs; null for as long as the attempts of the only job took. */
+    /** The time span to show for all jobs, in milliseconds back from now; null to fit the attempts of a single job. */
     lastMs?: number | null;
-    /** Ids of the machines to show; null for all. */
+    /** The ids of the machines to show; null for all. */
     wanted?: ReadonlySet<string> | null;
-    onopen: (bar: Bar) => void;
+    onopen: (bar: TimelineBar) => void;
     onmachine?: (id: string) => void;
-    /** Beside the buttons that zoom. */
+    /** Extra controls shown beside the zoom buttons. */
     choice?: Snippet;
-    /** Instead of the picture where nothing ran. */
+    /** Shown instead of the chart if nothing ran. */
     nothing: Snippet;
   }
   const { timeline, failure, now, lastMs = null, wanted = null, onopen, onmachine, choice, nothing }: Props = $props();
   const app = useApp();
   const isDark = new MediaQuery('(prefers-color-scheme: dark)');
-  const plainRows = $derived(timeline === null ? [] : rowsOf(timeline, wanted));
+  const plainRows = $derived(timeline === null ? [] : buildTimelineRows(timeline, wanted));
   const bars = $derived(plainRows.flatMap((row) => row.lanes.flat()));
   const jobNames = $derived(new Map(timeline?.jobs.map(({ id, name }) => [id, name])));
 
-  /** Pixels between two moments written above the picture, and that a pointer may miss a bar by. */
+  /** The distance between axis labels, and the distance by which the pointer may miss a bar, in pixels. */
   const [tickPixels, reachPixels] = [96, 4];
   const leastStretchMs = 20;
-  /** Of all that is shown: a shorter pause of a job does not part the line with its name. */
+  /** A pause in a job that is shorter than this share of the time span does not split the job's label line. */
   const pauseShare = 1 / 60;
-  /** What a browser draws at all. */
+  /** The largest canvas dimension that browsers render. */
   const canvasPixelsMax = 32_000;
   let width = $state(0);
   let canvas = $state<HTMLCanvasElement>();
   let probe = $state<HTMLElement>();
-  let colours = $state.raw<Colours | null>(null);
-  /** Null: all of it, also what is still to come. `isLatest`: it goes on with the time. */
-  let zoomed = $derived.by((): (Stretch & { readonly isLatest: boolean }) | null => {
-    // Whoever chooses another stretch of time sees all of that.
+  let colours = $state.raw<TimelineColours | null>(null);
+  /**
+   * The zoomed range; null shows everything, including future attempts. With `isLatest` the range moves along with the
+   * current time.
+   */
+  let zoomed = $derived.by((): (TimelineRange & { readonly isLatest: boolean }) | null => {
+    // Changing the time span resets the zoom.
     void lastMs;
     return null;
   });
-  let picked = $state.raw<Bar | null>(null);
-  let pointed = $state.raw<{ at: number; bar: Bar | null } | null>(null);
+  let picked = $state.raw<TimelineBar | null>(null);
+  let pointed = $state.raw<{ at: number; bar: TimelineBar | null } | null>(null);
   let dragged = false;
 
   const begin = $derived(
     lastMs === null ? bars.reduce((least, { from }) => Math.min(least, from), Infinity) : now - lastMs,
   );
-  const all = $derived.by((): Stretch => {
+  const all = $derived.by((): TimelineRange => {
     if (lastMs !== null) return { from: begin, to: now };
     const to = bars.reduce((most, bar) => Math.max(most, bar.to === Infinity ? now : bar.to), begin);
     return { from: begin, to: Math.max(to, begin + leastStretchMs) };
   });
-  const stretch = $derived.by((): Stretch => {
+  const stretch = $derived.by((): TimelineRange => {
     if (zoomed === null) return all;
     return zoomed.isLatest ? { from: all.to - (zoomed.to - zoomed.from), to: all.to } : zoomed;
   });
@@ -76,10 +96,10 @@
       runs: lastMs === null ? [] : jobRunsOf(row, lastMs * pauseShare, now),
     })),
   );
-  /** As it is by now. */
+  /** The selected bar, with its current data. */
   const chosen = $derived.by(() => {
     const bar = picked;
-    return bar === null ? null : (bars.find((each) => isSame(each, bar)) ?? null);
+    return bar === null ? null : (bars.find((each) => isSameAttemptBar(each, bar)) ?? null);
   });
   const shown = $derived(chosen ?? pointed?.bar ?? null);
   const height = $derived(rows.reduce((sum, row) => sum + rowHeight(row), axisHeight));
@@ -95,9 +115,9 @@
   });
 
   $effect(() => {
-    // Another theme has other colours.
+    // Read these values so that the colours are recomputed when the theme changes.
     void [isDark.current, app.appearance.theme];
-    if (probe !== undefined) colours = coloursOf(probe);
+    if (probe !== undefined) colours = readTimelineColours(probe);
   });
 
   $effect(() => {
@@ -109,13 +129,13 @@
     context.setTransform(scale, 0, 0, scale, 0, 0);
     const knownSince = timeline?.isWhole === false ? timeline.since : 0;
     const job = lastMs === null ? null : (chosen?.job ?? null);
-    draw(context, { rows, jobNames, stretch, knownSince, ticks, now, width, chosen: shown, job }, colours);
+    drawTimeline(context, { rows, jobNames, stretch, knownSince, ticks, now, width, chosen: shown, job }, colours);
   });
 
-  /** Where it zooms to while nothing is chosen: of all jobs, to what happens now. */
+  /** The zoom centre while no bar is selected. In the timeline of all jobs it is the current time. */
   const centre = $derived(lastMs !== null && zoomed?.isLatest !== false ? stretch.to : (stretch.from + stretch.to) / 2);
 
-  /** `around` stays where it is on the screen. */
+  /** Zooms so that the time `around` keeps its position on the screen. */
   function zoom(factor: number, around = centre): void {
     const span = Math.max(leastStretchMs, (stretch.to - stretch.from) * factor);
     if (span >= all.to - all.from) zoomed = null;
@@ -127,7 +147,7 @@
     zoomed = { from: first, to: first + span, isLatest: from >= all.to - span };
   }
 
-  function choose(bar: Bar | undefined): void {
+  function choose(bar: TimelineBar | undefined): void {
     if (bar === undefined) return;
     picked = bar;
     const span = stretch.to - stretch.from;
@@ -135,16 +155,18 @@
     if (!isSeen) show(bar.from - span / 2, span);
   }
 
-  /** The attempt before or after the chosen one on its machine, or the nearest one of the next machine above or below. */
+  /** Selects the previous or next attempt on the same machine, or the nearest one on the machine above or below. */
   function step(along: number, across: number): void {
     const busy = rows.filter(({ lanes }) => lanes.length > 0);
     if (chosen === null) return choose(busy[0]?.lanes[0]?.[0]);
     const from = chosen;
     const place = busy.findIndex(({ id }) => id === rows[from.row]?.id);
     const row = busy[place + across]?.lanes.flat().sort((left, right) => left.from - right.from) ?? [];
-    if (across === 0) return choose(row[row.findIndex((bar) => isSame(bar, from)) + along]);
-    choose(row.reduce<Bar | undefined>((best, bar) => (best && away(best) <= away(bar) ? best : bar), undefined));
-    function away(bar: Bar): number {
+    if (across === 0) return choose(row[row.findIndex((bar) => isSameAttemptBar(bar, from)) + along]);
+    choose(
+      row.reduce<TimelineBar | undefined>((best, bar) => (best && away(best) <= away(bar) ? best : bar), undefined),
+    );
+    function away(bar: TimelineBar): number {
       return Math.abs(bar.from - from.from);
     }
   }
@@ -181,8 +203,8 @@
     pointed = { at, bar: hit === null ? null : (barAt(hit.lane, at, reach) ?? namedAt(hit, at)) };
   }
 
-  /** The nearest attempt of the job whose name is there. */
-  function namedAt({ row, runs }: Hit, at: number): Bar | null {
+  /** The nearest attempt of the job whose label is under the pointer. */
+  function namedAt({ row, runs }: TimelineHit, at: number): TimelineBar | null {
     const run = runs.find(({ from, to }) => from <= at && to >= at);
     if (run === undefined) return null;
     return barAt(
@@ -206,12 +228,12 @@
   }
 
   function wheel(node: HTMLElement): () => void {
-    // Svelte's own listeners are passive: the page would zoom, too.
+    // Svelte's own listeners are passive, so the browser would zoom the page too.
     node.addEventListener('wheel', turn, { passive: false });
     return () => node.removeEventListener('wheel', turn);
   }
 
-  function words(bar: Bar): string {
+  function words(bar: TimelineBar): string {
     const tries = bar.number === 1 ? '' : t`, attempt ${bar.number}`;
     const lasted = formatDuration(Math.min(bar.to, now) - (bar.ran ?? bar.from));
     const how =
@@ -230,10 +252,10 @@
     const idle = rows.filter((_, row) => !busy.some((bar) => bar.row === row)).map(({ machine }) => machine);
     return idle.length === 0
       ? t`${formatClock(at, now)}: ${count} at work, on all machines`
-      : t`${formatClock(at, now)}: ${count} at work, nothing on ${nameList(idle)}`;
+      : t`${formatClock(at, now)}: ${count} at work, nothing on ${formatNameSummary(idle)}`;
   }
 
-  function countWords({ counts }: Row): string {
+  function countWords({ counts }: TimelineRow): string {
     const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
     const parts = [
       counts.bad > 0 ? t`${counts.bad} failed` : '',
@@ -242,8 +264,8 @@
     return [formatCount(total, 'attempt'), ...parts.filter((part) => part !== '')].join(', ');
   }
 
-  /** How much of the shown time a machine had work, as far as that is known, and what failed in it. */
-  function shareWords(row: Row): string {
+  /** Describes for what share of the shown (and known) time a machine was busy, and how many attempts failed. */
+  function shareWords(row: TimelineRow): string {
     const known = { from: Math.max(stretch.from, timeline?.since ?? 0), to: Math.min(stretch.to, now) };
     const share = busyShare(row, known);
     if (share === 0) return t`nothing ran`;

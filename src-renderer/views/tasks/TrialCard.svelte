@@ -5,7 +5,7 @@
   import FailureCard from '../../components/FailureCard.svelte';
   import { withoutAnsi } from '../../format/ansi.ts';
   import { formatNumber } from '../../format/bytes.ts';
-  import { nameList } from '../../format/names.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
@@ -13,14 +13,14 @@
 
   interface Props {
     draft: SubmitDraft;
-    /** A person waits for it, and has not gone on with the form: it stays in sight. */
+    /** Whether the user is still waiting for the trial rather than editing the form. The card is then kept in view. */
     isAwaited: () => boolean;
     onclose: () => void;
   }
   const { draft, isAwaited, onclose }: Props = $props();
   const app = useApp();
   const { trial } = app;
-  /** The end says what went wrong; the page of the job has all of it. */
+  /** Only the last lines are shown, since errors are at the end. The job's page has the whole output. */
   const linesMax = 12;
   const job = $derived(trial.detail.view?.job);
   const task = $derived(trial.detail.view?.tasks[0]);
@@ -71,7 +71,7 @@
           </p>
         {:else}
           <p>
-            {t`It made or changed`} <strong>{nameList(trial.made.files, 6)}</strong>.
+            {t`It made or changed`} <strong>{formatNameSummary(trial.made.files, 6)}</strong>.
             {isAsked
               ? ''
               : bringsAll

@@ -2,9 +2,9 @@
   import { t } from '../../../shared/language/words.ts';
   import { formatNumber } from '../../format/bytes.ts';
   import { formatDuration } from '../../format/time.ts';
-  import type { Video } from '../../state/video-frames.ts';
+  import type { VideoPreview } from '../../state/video-frames.ts';
 
-  const { video }: { video: Video } = $props();
+  const { video }: { video: VideoPreview } = $props();
 </script>
 
 <div class="video">

@@ -20,7 +20,7 @@
   };
   let answer = $state.raw<{ readonly next: readonly number[] } | { readonly wrong: string } | null>(null);
 
-  // The node reads the words, so that they mean the same here as on the command line.
+  // The node parses the schedule, so that it means the same here as on the command line.
   $effect(() => {
     const when = draft.plan?.when;
     const client = app.line.client;

@@ -5,7 +5,7 @@ import { t } from '../../../shared/language/words.ts';
 
 export const jobTabs = ['all', 'mine', 'active', 'failed'] as const;
 export type JobTab = (typeof jobTabs)[number];
-export const jobTabWords: Readonly<Record<JobTab, string>> = {
+export const jobTabLabels: Readonly<Record<JobTab, string>> = {
   all: t`All`,
   mine: t`From here`,
   active: t`Not finished`,
@@ -14,7 +14,7 @@ export const jobTabWords: Readonly<Record<JobTab, string>> = {
 
 export const jobOrders = ['newest', 'oldest', 'name', 'failures', 'longest'] as const;
 export type JobOrder = (typeof jobOrders)[number];
-export const jobOrderWords: Readonly<Record<JobOrder, string>> = {
+export const jobOrderLabels: Readonly<Record<JobOrder, string>> = {
   newest: t`Newest first`,
   oldest: t`Oldest first`,
   name: t`By name`,
@@ -22,22 +22,25 @@ export const jobOrderWords: Readonly<Record<JobOrder, string>> = {
   longest: t`Longest first`,
 };
 
-/** Lists have thousands of jobs and change ten times a second, but a job that has not changed is the same object. */
+/**
+ * A job's search text and sort key. Cached per job object, since lists have thousands of jobs and change ten times a
+ * second.
+ */
 interface Texts {
   readonly search: string;
-  /** Of equal length for each number, so that “reel 9” comes before “reel 10”. */
+  /** The name with its numbers zero-padded, so that “reel 9” sorts before “reel 10”. */
   readonly name: string;
 }
-const known = new WeakMap<Job, Texts>();
+const textCache = new WeakMap<Job, Texts>();
 function textsOf(job: Job): Texts {
-  let texts = known.get(job);
+  let texts = textCache.get(job);
   if (texts === undefined) {
     const name = job.name.toLowerCase();
     texts = {
       search: `${job.id} ${name} ${job.command.toLowerCase()}`,
       name: name.replaceAll(/\d+/g, (digits) => digits.padStart(12, '0')),
     };
-    known.set(job, texts);
+    textCache.set(job, texts);
   }
   return texts;
 }
@@ -50,7 +53,7 @@ export function countJobs(jobs: readonly Job[], self: string): Readonly<Record<J
   return counts;
 }
 
-/** `jobs` are given newest first. */
+/** Sorts jobs, which must be given newest first. */
 export function sortJobs(jobs: readonly Job[], order: JobOrder, now: number): readonly Job[] {
   const by = (keyOf: (job: Job) => number): readonly Job[] =>
     jobs.toSorted((left, right) => keyOf(right) - keyOf(left));
@@ -69,8 +72,8 @@ export function sortJobs(jobs: readonly Job[], order: JobOrder, now: number): re
 }
 
 /**
- * Reads the search language shared with the command line: `state:failed name:render peer:studio lock:nightly`, and any
- * other word as part of the name or the command.
+ * Filters by the search syntax shared with the command line: `state:failed name:render peer:studio lock:nightly`. Any
+ * other word matches part of the name or the command.
  */
 export function filterJobs(
   jobs: readonly Job[],
@@ -117,7 +120,7 @@ function matches(job: Job, word: string): boolean {
   }
 }
 
-/** The parts of a job's bar, in the order work flows. */
+/** The segments of a job's progress bar, in display order. */
 export function jobSegments(
   counts: Job['counts'],
 ): readonly { label: string; count: number; pattern: 'good' | 'busy' | 'bad' | 'quiet' }[] {

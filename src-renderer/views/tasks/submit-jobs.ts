@@ -1,22 +1,22 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { fileDefaults } from '../../../shared/domain/job-fields.ts';
-import { areFollowing, type Later } from '../../../shared/domain/plan.ts';
+import { isWorkflow, type JobSchedule } from '../../../shared/domain/plan.ts';
 import { formatBytes, formatCount } from '../../format/bytes.ts';
 import { formatMoment } from '../../format/time.ts';
 import type { App } from '../../state/app.svelte.ts';
 import { t, translated } from '../../../shared/language/words.ts';
 
-/** One job, or several steps, and when; as `jobFiles.read` answers. */
-export interface WantedJobs {
+/** One job or several steps, with an optional schedule, as `jobFiles.read` returns them. */
+export interface JobsToSubmit {
   readonly name: string;
   readonly steps: Parameters<SkeinClient['plans']['follow']>[0]['steps'];
-  readonly later?: Later | null | undefined;
+  readonly later?: JobSchedule | null | undefined;
 }
 
-/** Has this machine run them now, at their time, or one after the other; says so, and shows where they are. */
+/** Submits a job, a schedule or a workflow, shows a confirmation, and navigates to it. */
 export async function submitJobs(
   { client, notices, router }: Pick<App, 'client' | 'notices' | 'router'>,
-  { name, later, ...wanted }: WantedJobs,
+  { name, later, ...wanted }: JobsToSubmit,
 ): Promise<void> {
   const steps = wanted.steps.map((step) => ({ ...step, submission: { ...step.submission, ...fileDefaults } }));
   const [first] = steps;
@@ -28,7 +28,7 @@ export async function submitJobs(
     const next = plan.nextAt === null ? t`It is planned.` : t`It runs next on ${formatMoment(plan.nextAt)}.`;
     notices.good(next, warnings.map(translated).join(' '));
     router.go('tasks');
-  } else if (areFollowing(steps)) {
+  } else if (isWorkflow(steps)) {
     const { going, warnings } = await client.plans.follow({ name, steps });
     notices.good(
       going ? t`These steps are going already.` : t`The steps are on their way.`,

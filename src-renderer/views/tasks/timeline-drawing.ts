@@ -1,15 +1,23 @@
-import type { JobRun } from './timeline-jobs.ts';
-import { isSame, isSameTask, spansOf, type Bar, type Kind, type Row, type Stretch } from './timeline-rows.ts';
+import type { JobRun } from './timeline-job-runs.ts';
+import {
+  isSameAttemptBar,
+  isSameTask,
+  spansOf,
+  type TimelineBar,
+  type BarKind,
+  type TimelineRow,
+  type TimelineRange,
+} from './timeline-rows.ts';
 
-export interface Colours extends Readonly<Record<Kind, string>> {
+export interface TimelineColours extends Readonly<Record<BarKind, string>> {
   readonly line: string;
   readonly text: string;
   readonly surface: string;
   readonly sunken: string;
 }
 
-/** As the style sheet has them for the theme of the moment: a canvas knows none of its variables. */
-export function coloursOf(probe: HTMLElement): Colours {
+/** Resolves the current theme's colours from the style sheet, because a canvas cannot use CSS variables. */
+export function readTimelineColours(probe: HTMLElement): TimelineColours {
   const colour = (name: string): string => {
     probe.style.color = `var(--${name})`;
     return getComputedStyle(probe).color;
@@ -27,54 +35,54 @@ export function coloursOf(probe: HTMLElement): Colours {
   };
 }
 
-/** With lines above its lanes that name the jobs it was at. */
-export interface LabelledRow extends Row {
+/** A row with label lines above its lanes, which name the jobs that the machine ran. */
+export interface LabelledRow extends TimelineRow {
   readonly runs: readonly (readonly JobRun[])[];
 }
 
-export interface Picture {
+export interface TimelineScene {
   readonly rows: readonly LabelledRow[];
   readonly jobNames: ReadonlyMap<number, string>;
-  readonly stretch: Stretch;
-  /** What ended before is not known. */
+  readonly stretch: TimelineRange;
+  /** Attempts that ended before this time are not included. */
   readonly knownSince: number;
   readonly ticks: readonly { readonly at: number; readonly label: string }[];
   readonly now: number;
   readonly width: number;
-  /** All attempts of its task are marked. */
-  readonly chosen: Bar | null;
-  /** The others step back; null for none. */
+  /** The selected bar. All attempts of its task are highlighted. */
+  readonly chosen: TimelineBar | null;
+  /** The highlighted job, with all others dimmed; null for none. */
   readonly job: number | null;
 }
 
 export const axisHeight = 22;
 const rowPadding = 8;
 const runHeight = 16;
-/** Of what belongs to other jobs than the chosen one. */
+/** The opacity of jobs other than the highlighted one. */
 const othersAlpha = 0.28;
-/** Two lines of text stand beside it. */
+/** Tall enough for the two lines of text beside a row. */
 const leastRowHeight = 44;
 
-const laneHeight = ({ lanes }: Row): number => (lanes.length > 24 ? 4 : lanes.length > 6 ? 8 : 16);
+const laneHeight = ({ lanes }: TimelineRow): number => (lanes.length > 24 ? 4 : lanes.length > 6 ? 8 : 16);
 const contentHeight = (row: LabelledRow): number =>
   row.runs.length * runHeight + row.lanes.length * laneHeight(row) + rowPadding;
 export const rowHeight = (row: LabelledRow): number => Math.max(leastRowHeight, contentHeight(row));
 
-/** Where the lines of a row begin that name its jobs, and its lanes below them. */
+/** The y coordinates at which a row's job labels and its lanes start. */
 function topsOf(row: LabelledRow, top: number): { readonly runs: number; readonly lanes: number } {
   const runs = top + (rowHeight(row) - contentHeight(row) + rowPadding) / 2;
   return { runs, lanes: runs + row.runs.length * runHeight };
 }
 
-export interface Hit {
+export interface TimelineHit {
   readonly row: LabelledRow;
-  readonly lane: readonly Bar[];
-  /** Of the names above the lanes. */
+  readonly lane: readonly TimelineBar[];
+  /** The job labels in the line under the pointer. */
   readonly runs: readonly JobRun[];
 }
 
-/** What is at a height; null below all rows. */
-export function hitAt(rows: readonly LabelledRow[], y: number): Hit | null {
+/** Hit-tests a y coordinate; null below all rows. */
+export function hitAt(rows: readonly LabelledRow[], y: number): TimelineHit | null {
   let top = axisHeight;
   for (const row of rows) {
     if (y < top + rowHeight(row)) {
@@ -87,9 +95,9 @@ export function hitAt(rows: readonly LabelledRow[], y: number): Hit | null {
   return null;
 }
 
-export function draw(context: CanvasRenderingContext2D, picture: Picture, colours: Colours): void {
-  const { rows, stretch, width, ticks, knownSince } = picture;
-  const xOf = xIn(picture);
+export function drawTimeline(context: CanvasRenderingContext2D, scene: TimelineScene, colours: TimelineColours): void {
+  const { rows, stretch, width, ticks, knownSince } = scene;
+  const xOf = timeToX(scene);
   const height = rows.reduce((sum, row) => sum + rowHeight(row), axisHeight);
   context.clearRect(0, 0, width, height);
   context.font = '11px system-ui, sans-serif';
@@ -105,36 +113,36 @@ export function draw(context: CanvasRenderingContext2D, picture: Picture, colour
     if (x + 4 + context.measureText(label).width < width) context.fillText(label, x + 4, axisHeight - 8);
   }
   let top = axisHeight;
-  const chain: { readonly bar: Bar; readonly y: number }[] = [];
+  const chain: { readonly bar: TimelineBar; readonly y: number }[] = [];
   for (const row of rows) {
     context.fillStyle = colours.line;
     context.fillRect(0, top, width, 1);
     const tops = topsOf(row, top);
     for (const [line, runs] of row.runs.entries())
-      drawRuns(context, runs, { ...picture, top: tops.runs + line * runHeight }, colours);
-    drawLanes(context, row, { ...picture, top: tops.lanes }, colours);
+      drawRuns(context, runs, { ...scene, top: tops.runs + line * runHeight }, colours);
+    drawLanes(context, row, { ...scene, top: tops.lanes }, colours);
     for (const [lane, bars] of row.lanes.entries())
       for (const bar of bars)
-        if (picture.chosen !== null && isSameTask(bar, picture.chosen))
+        if (scene.chosen !== null && isSameTask(bar, scene.chosen))
           chain.push({ bar, y: tops.lanes + (lane + 0.5) * laneHeight(row) });
     top += rowHeight(row);
   }
-  drawHandOvers(context, chain, picture, colours);
+  drawHandOvers(context, chain, scene, colours);
 }
 
-const xIn =
-  ({ stretch, width }: Picture) =>
+const timeToX =
+  ({ stretch, width }: TimelineScene) =>
   (at: number): number =>
     ((at - stretch.from) / (stretch.to - stretch.from)) * width;
 
-/** From where an attempt ended to where the next one of its task began. */
+/** Draws a line from the end of each attempt to the start of the same task's next attempt. */
 function drawHandOvers(
   context: CanvasRenderingContext2D,
-  chain: readonly { readonly bar: Bar; readonly y: number }[],
-  picture: Picture,
-  colours: Colours,
+  chain: readonly { readonly bar: TimelineBar; readonly y: number }[],
+  scene: TimelineScene,
+  colours: TimelineColours,
 ): void {
-  const xOf = xIn(picture);
+  const xOf = timeToX(scene);
   const inOrder = [...chain].sort((left, right) => left.bar.number - right.bar.number);
   context.strokeStyle = colours.text;
   context.lineWidth = 1.5;
@@ -144,15 +152,15 @@ function drawHandOvers(
   }
 }
 
-/** The names of jobs over the times that they kept a machine, each with room until the next one. */
+/** Draws job names over the periods in which they ran on a machine. Each name may extend up to the next one. */
 function drawRuns(
   context: CanvasRenderingContext2D,
   runs: readonly JobRun[],
-  picture: Picture & { readonly top: number },
-  colours: Colours,
+  scene: TimelineScene & { readonly top: number },
+  colours: TimelineColours,
 ): void {
-  const { top, width, job, jobNames } = picture;
-  const xOf = xIn(picture);
+  const { top, width, job, jobNames } = scene;
+  const xOf = timeToX(scene);
   for (const run of runs) {
     const [from, to] = [Math.max(0, xOf(run.from)), Math.min(width, xOf(run.to))];
     if (to <= 0 || from >= width) continue;
@@ -162,42 +170,42 @@ function drawRuns(
     context.fillStyle = colours.text;
     context.fillRect(from, line, Math.max(1, to - from - 2), 1);
     context.fillRect(from, line, 1, 3);
-    const room = Math.min(width, xOf(next)) - from - 10;
-    context.fillText(fitting(context, jobNames.get(run.job) ?? '', room), from, line - 3);
+    const maxWidth = Math.min(width, xOf(next)) - from - 10;
+    context.fillText(truncateToWidth(context, jobNames.get(run.job) ?? '', maxWidth), from, line - 3);
     context.globalAlpha = 1;
   }
 }
 
-/** As much of a text as there is room for; nothing where that would be a few letters. */
-function fitting(context: CanvasRenderingContext2D, text: string, room: number): string {
+/** Truncates a text to fit a width; empty if only a few letters would remain. */
+function truncateToWidth(context: CanvasRenderingContext2D, text: string, maxWidth: number): string {
   const wide = context.measureText(text).width;
-  if (wide <= room) return text;
-  const letters = Math.floor((text.length * room) / wide) - 1;
+  if (wide <= maxWidth) return text;
+  const letters = Math.floor((text.length * maxWidth) / wide) - 1;
   return letters < 4 ? '' : `${text.slice(0, letters).trimEnd()}…`;
 }
 
 function drawLanes(
   context: CanvasRenderingContext2D,
-  row: Row,
-  picture: Picture & { readonly top: number },
-  colours: Colours,
+  row: TimelineRow,
+  scene: TimelineScene & { readonly top: number },
+  colours: TimelineColours,
 ): void {
-  const { stretch, width, now, top, chosen, job } = picture;
+  const { stretch, width, now, top, chosen, job } = scene;
   const height = laneHeight(row);
   const inner = height - (height > 8 ? 3 : 1);
-  const xOf = xIn(picture);
+  const xOf = timeToX(scene);
   for (const [lane, bars] of row.lanes.entries()) {
     const y = top + lane * height;
     const spans = spansOf(bars, stretch, width, now);
-    // What went wrong lies on top, and is never too narrow to be seen.
+    // Failed and moved attempts are drawn last, on top, and with a minimum width so that they stay visible.
     for (const isBad of [false, true])
       for (const { x, width: wide, bar } of spans) {
         if ((bar.kind === 'bad' || bar.kind === 'moved') !== isBad) continue;
         const shown = Math.max(isBad ? 3 : 1, wide > 4 ? wide - 1 : wide);
         context.globalAlpha = job === null || job === bar.job ? 1 : othersAlpha;
-        shape(context, bar.kind, { x, y, width: shown, height: inner }, colours);
+        drawBarShape(context, bar.kind, { x, y, width: shown, height: inner }, colours);
         const began = xOf(bar.ran ?? Math.min(bar.to, now)) - x;
-        // Files on their way: the program did not run yet.
+        // The bar is drawn thinner for the time in which inputs were fetched and the process had not started.
         if (began >= 2 && wide >= 4 && bar.kind !== 'moved') {
           context.fillStyle = colours.surface;
           context.fillRect(x, y, Math.min(began, shown), inner / 3);
@@ -206,7 +214,7 @@ function drawLanes(
         context.globalAlpha = 1;
         if (chosen === null || !isSameTask(chosen, bar)) continue;
         context.strokeStyle = colours.text;
-        context.lineWidth = isSame(bar, chosen) ? 2.5 : 1;
+        context.lineWidth = isSameAttemptBar(bar, chosen) ? 2.5 : 1;
         context.strokeRect(x, y, shown, inner);
       }
   }
@@ -219,8 +227,13 @@ interface Box {
   readonly height: number;
 }
 
-/** Each kind has a shape of its own, so that it reads without its colour. */
-export function shape(context: CanvasRenderingContext2D, kind: Kind, box: Box, colours: Colours): void {
+/** Each kind of bar has its own shape, so that it can be told apart without colour. */
+export function drawBarShape(
+  context: CanvasRenderingContext2D,
+  kind: BarKind,
+  box: Box,
+  colours: TimelineColours,
+): void {
   const { x, y, width, height } = box;
   context.fillStyle = colours[kind];
   context.strokeStyle = colours[kind];
@@ -244,7 +257,7 @@ export function shape(context: CanvasRenderingContext2D, kind: Kind, box: Box, c
     context.rect(x, y, width, height);
     context.clip();
     context.lineWidth = 1.5;
-    // Stripes, no more than a screen has room for.
+    // Diagonal stripes, drawn only across the visible part of the bar.
     for (let at = x - (x % 7); at < x + width + height; at += 7)
       path(context, [at, y + height, at + height / 2, y], true);
     context.restore();

@@ -1,11 +1,11 @@
 import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 
-/** How an attempt is drawn, the one that matters most last. */
-export const kinds = ['stopped', 'good', 'busy', 'moved', 'bad'] as const;
-export type Kind = (typeof kinds)[number];
+/** The ways of drawing an attempt, in ascending order of importance. */
+export const barKinds = ['stopped', 'good', 'busy', 'moved', 'bad'] as const;
+export type BarKind = (typeof barKinds)[number];
 
-const kindOf: Readonly<Record<TaskState, Kind>> = {
+const kindOf: Readonly<Record<TaskState, BarKind>> = {
   waiting: 'busy',
   assigned: 'busy',
   fetching: 'busy',
@@ -20,80 +20,88 @@ const kindOf: Readonly<Record<TaskState, Kind>> = {
   unknown: 'busy',
 };
 
-export interface Bar {
+export interface TimelineBar {
   readonly job: number;
   readonly task: number;
   readonly number: number;
   readonly state: TaskState;
-  readonly kind: Kind;
+  readonly kind: BarKind;
   readonly row: number;
   readonly lane: number;
   readonly from: number;
-  /** When its program began. Before that its files were on their way. */
+  /** When the process started. Before that, the inputs were being fetched. */
   readonly ran: number | null;
-  /** Infinity while it goes on. */
+  /** When the attempt ended; Infinity while it runs. */
   readonly to: number;
 }
 
-type TaskName = Pick<Bar, 'job' | 'task'>;
+type TaskName = Pick<TimelineBar, 'job' | 'task'>;
 export const isSameTask = (left: TaskName, right: TaskName): boolean =>
   left.task === right.task && left.job === right.job;
 
-type BarName = TaskName & Pick<Bar, 'number'>;
-export const isSame = (left: BarName, right: BarName): boolean =>
+type BarName = TaskName & Pick<TimelineBar, 'number'>;
+export const isSameAttemptBar = (left: BarName, right: BarName): boolean =>
   isSameTask(left, right) && left.number === right.number;
 
-/** One machine. Attempts that ran there at the same time are in different lanes; a lane is in the order of time. */
-export interface Row {
+/** One machine's row. Attempts that overlap in time are in different lanes, and each lane is in time order. */
+export interface TimelineRow {
   readonly id: string;
   readonly machine: string;
-  readonly lanes: readonly (readonly Bar[])[];
-  readonly counts: Readonly<Record<Kind, number>>;
+  readonly lanes: readonly (readonly TimelineBar[])[];
+  readonly counts: Readonly<Record<BarKind, number>>;
 }
 
-/** `wanted`: ids of machines; null for all. */
-export function rowsOf({ machines, attempts }: SwarmTimeline, wanted: ReadonlySet<string> | null): readonly Row[] {
+/** `wanted` holds the ids of the machines to include; null for all. */
+export function buildTimelineRows(
+  { machines, attempts }: SwarmTimeline,
+  wanted: ReadonlySet<string> | null,
+): readonly TimelineRow[] {
   const rows = machines
     .filter(({ id }) => wanted?.has(id) !== false)
     .map(({ id, name }) => ({
-      ...{ id, machine: name, lanes: [] as Bar[][] },
+      ...{ id, machine: name, lanes: [] as TimelineBar[][] },
       counts: { stopped: 0, good: 0, busy: 0, moved: 0, bad: 0 },
     }));
   const rowAt = machines.map(({ id }) => rows.findIndex((row) => row.id === id));
-  const inOrder = attempts.assignedAt.map((at, place) => [at, place] as const).sort(([left], [right]) => left - right);
-  for (const [from, place] of inOrder) {
-    const at = rowAt[attempts.machine[place] ?? -1] ?? -1;
-    const [row, state] = [rows[at], attempts.state[place]];
+  const inOrder = attempts.assignedAt.map((at, index) => [at, index] as const).sort(([left], [right]) => left - right);
+  for (const [from, index] of inOrder) {
+    const at = rowAt[attempts.machine[index] ?? -1] ?? -1;
+    const [row, state] = [rows[at], attempts.state[index]];
     if (row === undefined || state === undefined) continue;
     const kind = kindOf[state];
     row.counts[kind] += 1;
     const free = row.lanes.findIndex((lane) => (lane.at(-1)?.to ?? 0) <= from);
     const lane = free === -1 ? row.lanes.length : free;
     (row.lanes[lane] ??= []).push({
-      ...{ job: attempts.job[place] ?? 0, task: attempts.task[place] ?? 0, number: attempts.number[place] ?? 0 },
+      ...{ job: attempts.job[index] ?? 0, task: attempts.task[index] ?? 0, number: attempts.number[index] ?? 0 },
       ...{ state, kind, row: at, lane, from },
-      ran: attempts.startedAt[place] ?? null,
-      to: attempts.endedAt[place] ?? Infinity,
+      ran: attempts.startedAt[index] ?? null,
+      to: attempts.endedAt[index] ?? Infinity,
     });
   }
   return rows;
 }
 
-export interface Span {
+export interface PixelSpan {
   readonly x: number;
   readonly width: number;
-  /** The one that matters most of those that share a pixel. */
-  bar: Bar;
+  /** The most important of the bars that share a pixel. */
+  bar: TimelineBar;
 }
 
-export interface Stretch {
+export interface TimelineRange {
   readonly from: number;
   readonly to: number;
 }
 
-/** What of a lane is to be drawn. Bars narrower than a pixel become one: there are never more than the lane has pixels. */
-export function spansOf(lane: readonly Bar[], { from, to }: Stretch, pixels: number, now: number): readonly Span[] {
-  const spans: Span[] = [];
+/** The spans to draw for a lane. Bars narrower than a pixel are merged, so there are never more spans than pixels. */
+export function spansOf(
+  lane: readonly TimelineBar[],
+  { from, to }: TimelineRange,
+  pixels: number,
+  now: number,
+): readonly PixelSpan[] {
+  const spans: PixelSpan[] = [];
   const scale = pixels / (to - from);
   for (const bar of lane) {
     const end = Math.min(bar.to, Math.max(now, bar.from));
@@ -107,14 +115,14 @@ export function spansOf(lane: readonly Bar[], { from, to }: Stretch, pixels: num
     const last = spans.at(-1);
     const column = Math.floor(x);
     if (last?.x !== column || last.width !== 1) spans.push({ x: column, width: 1, bar });
-    else if (kinds.indexOf(bar.kind) > kinds.indexOf(last.bar.kind)) last.bar = bar;
+    else if (barKinds.indexOf(bar.kind) > barKinds.indexOf(last.bar.kind)) last.bar = bar;
   }
   return spans;
 }
 
-/** The attempt that a moment of a lane belongs to, or the nearest within `reach`. */
-export function barAt(lane: readonly Bar[], at: number, reach: number): Bar | null {
-  let [nearest, distance]: [Bar | null, number] = [null, reach];
+/** The attempt in a lane at a given time, or the nearest within `reach`. */
+export function barAt(lane: readonly TimelineBar[], at: number, reach: number): TimelineBar | null {
+  let [nearest, distance]: [TimelineBar | null, number] = [null, reach];
   for (const bar of lane) {
     const away = Math.max(0, bar.from - at, at - bar.to);
     if (away > distance) continue;
@@ -123,15 +131,15 @@ export function barAt(lane: readonly Bar[], at: number, reach: number): Bar | nu
   return nearest;
 }
 
-const steps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 15_000, 30_000].concat(
+const tickStepsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 15_000, 30_000].concat(
   [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map((minutes) => minutes * 60_000),
 );
 const dayMs = 24 * 3_600_000;
 
-/** Moments to write under a picture, counted from `zero`: round ones, and no more than fit. */
-export function ticksOf({ from, to }: Stretch, zero: number, most: number): readonly number[] {
+/** Axis ticks as round offsets from `zero`, no more than `most`. */
+export function ticksOf({ from, to }: TimelineRange, zero: number, most: number): readonly number[] {
   const least = (to - from) / most;
-  const step = steps.find((each) => each >= least) ?? Math.ceil(least / dayMs) * dayMs;
+  const step = tickStepsMs.find((each) => each >= least) ?? Math.ceil(least / dayMs) * dayMs;
   const first = Math.ceil((from - zero) / step) * step;
   return Array.from({ length: Math.floor((to - zero - first) / step) + 1 }, (_, index) => first + index * step);
 }

@@ -2,7 +2,7 @@
   import { tick, untrack } from 'svelte';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
-  import { topicOrders, topicOrderWords, type TopicOrder } from '../../../shared/domain/topic-order.ts';
+  import { topicOrders, topicOrderLabels, type TopicOrder } from '../../../shared/domain/topic-order.ts';
   import DetailPane from '../../components/DetailPane.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatClock } from '../../format/time.ts';
@@ -27,27 +27,27 @@
     return () => feed.stop();
   });
 
-  // The latest stays in view unless the reader has gone back.
+  // Keeps the latest message in view unless the user has scrolled up.
   $effect.pre(() => {
     if (feed.items.length === 0 || list === null) return;
     const isAtEnd = list.scrollHeight - list.scrollTop - list.clientHeight < 40;
     if (isAtEnd) void tick().then(() => list?.scrollTo({ top: list.scrollHeight }));
   });
 
-  /** Between looks at who listens. */
+  /** How often the topic's subscribers are polled. */
   const lookMs = 10_000;
   let heardOn = $state.raw<Awaited<ReturnType<SkeinClient['topics']['listeners']>>['machines']>([]);
 
   $effect(() => {
     if (app.line.state !== 'open') return;
-    // An earlier node does not know the question.
+    // Errors are ignored, because older nodes do not have this procedure.
     const look = (): void =>
       void app.client.topics.listeners({ topic: name }).then(
         ({ machines }) => (heardOn = machines),
         () => (heardOn = []),
       );
     const timer = setInterval(look, lookMs);
-    // This window is among them.
+    // The first poll is delayed so that it includes this window's own subscription.
     const first = setTimeout(look, 300);
     return () => {
       clearInterval(timer);
@@ -101,7 +101,7 @@
     <div class="flex flex-wrap items-center gap-2">
       <label class="grow"
         ><span class="sr-only">{t`Order`}</span><select class="field" bind:value={order}
-          >{#each topicOrders as one (one)}<option value={one}>{translated(topicOrderWords[one])}</option
+          >{#each topicOrders as one (one)}<option value={one}>{translated(topicOrderLabels[one])}</option
             >{/each}</select
         ></label
       >

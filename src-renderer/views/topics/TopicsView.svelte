@@ -1,6 +1,6 @@
 <script lang="ts">
   import RadioTower from '@lucide/svelte/icons/radio-tower';
-  import { topicOrderWords } from '../../../shared/domain/topic-order.ts';
+  import { topicOrderLabels } from '../../../shared/domain/topic-order.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import ListWithDetail from '../../components/ListWithDetail.svelte';
@@ -45,7 +45,7 @@
             ><tr
               ><th scope="col">{t`Topic`}</th><th scope="col">{t`Order`}</th><th scope="col" class="number"
                 >{t`A minute`}</th
-              ><th scope="col" class="number spare">{t`Kept`}</th><th scope="col" class="spare">{t`Last`}</th></tr
+              ><th scope="col" class="number spare">{t`DiskUsage`}</th><th scope="col" class="spare">{t`Last`}</th></tr
             ></thead
           >
           <tbody>
@@ -56,7 +56,7 @@
                     >{topic.name}</button
                   ></td
                 >
-                <td>{translated(topicOrderWords[topic.order])}</td>
+                <td>{translated(topicOrderLabels[topic.order])}</td>
                 <td class="number">{formatNumber(topic.perMinute)}</td>
                 <td class="number spare">{formatNumber(topic.kept)}</td>
                 <td class="nowrap spare"

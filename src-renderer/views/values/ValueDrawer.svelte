@@ -11,7 +11,7 @@
   import { t } from '../../../shared/language/words.ts';
 
   interface Props {
-    /** The key, or `+` for one that is to be made. */
+    /** The key, or `+` to create a new one. */
     name: string;
     entry: KvEntry | null;
     disabled: boolean;
@@ -21,7 +21,7 @@
   // svelte-ignore state_referenced_locally
   const isNew = name === '+';
   let key = $state('');
-  /** What is being typed, and the revision it is a change of; null while nothing is. */
+  /** The edited text and the revision that it is based on; null while nothing is edited. */
   let edited = $state.raw<{ text: string; revision: number } | null>(null);
   let failure = $state.raw<Failure | null>(null);
   let busy = $state(false);
@@ -43,7 +43,10 @@
     }
   }
 
-  /** Saves only over what was on screen: a change that came in between is never lost unseen. */
+  /**
+   * Saves with compare-and-set against the revision that was shown, so that a concurrent change is never overwritten
+   * unseen.
+   */
   async function save(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     const target = isNew ? key.trim() : name;

@@ -4,38 +4,38 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { failureOf, joinSwarm } from '../../../shared/contract/client.ts';
-import { eventually, overviewOf, ThreeNodes, type NodeProcess } from './node-processes.ts';
+import { eventually, overviewOf, ThreeNodeCluster, type ClusterNode } from './node-processes.ts';
 import { canOpenTerminal, openTerminal, type Terminal } from './terminal.ts';
-import { lookAt } from '../../../src-main/adapters/process/process-tree.ts';
+import { readProcessInfo } from '../../../src-main/adapters/process/process-tree.ts';
 
 const ttlMs = 4_000;
 const flags = ['--session-ttl-ms', String(ttlMs)];
 
 describe('locks, lost machines and leaving, with three node processes', () => {
-  let three: ThreeNodes;
+  let three: ThreeNodeCluster;
 
   beforeAll(async () => {
-    three = await ThreeNodes.found(flags);
+    three = await ThreeNodeCluster.found(flags);
   }, 90_000);
 
   afterAll(async () => {
-    await three.processes.end();
+    await three.processes.dispose();
   }, 30_000);
 
-  const job = async (node: NodeProcess, id: number) =>
-    (await node.line.client.tasks.show({ selector: String(id), limit: 1_000 })).view;
+  const job = async (node: ClusterNode, id: number) =>
+    (await node.connection.client.tasks.show({ selector: String(id), limit: 1_000 })).view;
 
-  it('hands a lock to the next in line, with a larger token, when its holder lets go', async () => {
+  it('grants a released lock to the next waiter, with a larger fencing token', async () => {
     const first = await hold(three.of(0), 'store');
     expect(first.events[0]?.type).toBe('granted');
     const second = await hold(three.of(1), 'store');
     expect(second.events[0]?.type).toBe('waiting');
-    first.letGo();
+    first.release();
     const granted = await second.granted(15_000);
     expect(granted.token).toBeGreaterThan((await first.granted(1_000)).token);
-    second.letGo();
+    second.release();
     await eventually('the lock is free', 15_000, async () => {
-      const { view } = await three.of(2).line.client.locks.list();
+      const { view } = await three.of(2).connection.client.locks.list();
       return view.locks.find((lock) => lock.name === 'store')?.state === 'free' ? true : null;
     });
   }, 60_000);
@@ -45,14 +45,14 @@ describe('locks, lost machines and leaving, with three node processes', () => {
     await first.granted(15_000);
     const refused = await three
       .of(1)
-      .line.client.locks.hold({ name: 'busy', wait: false })
+      .connection.client.locks.hold({ name: 'busy', wait: false })
       .then((events) => events.next())
       .then(
         () => 'granted',
         (error: unknown) => failureOf(error).code,
       );
     expect(refused).toBe('precondition-failed');
-    first.letGo();
+    first.release();
   }, 60_000);
 
   describe.skipIf(!canOpenTerminal)('skein lock in a terminal', { timeout: 60_000 }, () => {
@@ -65,7 +65,8 @@ describe('locks, lost machines and leaving, with three node processes', () => {
         ask: 'echo "asking $$"; read -r word </dev/tty; echo "got $word"; exit 7',
         signals: `n=0; trap 'n=$((n+1)); echo "interrupt $n"' INT; trap 'echo "size $(stty size)"' WINCH
           echo "ready $PPID $(tty)"; until [ -e enough ]; do sleep 0.05; done; echo "$n in all"`,
-        // Each survives SIGTERM. The first has neither a parent nor an environment, the second a session of its own.
+        // All three processes survive SIGTERM. The orphan has neither a parent nor an environment, and the daemon has
+        // its own session.
         family: `trap '' TERM HUP; (env -i sleep 600 & echo "orphan $!"); setsid sleep 600 & echo "daemon $!"
           echo "command $$ under $PPID"; wait`,
         leaver: `(env -i sleep 600 & echo "orphan $!"); setsid sh -c 'echo "daemon $$"; : >up; exec sleep 600' &
@@ -91,7 +92,7 @@ describe('locks, lost machines and leaving, with three node processes', () => {
       await terminal.shows(/got sesame\s+code 7/);
     });
 
-    it('delivers Ctrl+C, an interrupt for skein alone and a new window size once each', async () => {
+    it('delivers Ctrl+C, a SIGINT sent only to skein, and a window resize exactly once each', async () => {
       terminal.type('./sk lock tty -- ./signals; echo "code $?"\n');
       const [, cli, device = ''] = await terminal.shows(/ready (\d+) (\S+)\s/);
       terminal.type('\x03');
@@ -104,37 +105,37 @@ describe('locks, lost machines and leaving, with three node processes', () => {
       await terminal.shows(/2 in all\s+code 0/);
     });
 
-    it('ends all that the command started, but not the calling script, before a killed skein loses the lock', async () => {
+    it('kills the whole process tree of the command, but not the calling script, before a killed skein loses the lock', async () => {
       terminal.type(`sh -c './sk lock tty -- ./family; read -r word; echo "script got $word"'\n`);
       const family = [await shownPid('orphan'), await shownPid('daemon'), await shownPid('command')];
       const cli = await shownPid('under');
       const next = await hold(three.of(1), 'tty');
       process.kill(cli, 'SIGKILL');
       await next.granted(30_000);
-      expect(family.map(lookAt)).toEqual([null, null, null]);
-      next.letGo();
+      expect(family.map(readProcessInfo)).toEqual([null, null, null]);
+      next.release();
       terminal.type('sesame\n');
       await terminal.shows(/script got sesame/);
     });
 
-    it('ends the background processes of a command that has finished, except its daemons', async () => {
+    it('kills the background processes of a finished command, except its daemons', async () => {
       terminal.type('./sk lock tty -- ./leaver; echo "code $?"\n');
       const [orphan, daemon] = [await shownPid('orphan'), await shownPid('daemon')];
       await terminal.shows(/code 0/);
-      expect([lookAt(orphan), lookAt(daemon)?.pid]).toEqual([null, daemon]);
+      expect([readProcessInfo(orphan), readProcessInfo(daemon)?.pid]).toEqual([null, daemon]);
       process.kill(daemon, 'SIGKILL');
     });
   });
 
-  it('gives the lock of a machine that stops to nobody before the program under it has ended', async () => {
+  it('does not pass on the lock of a stopping machine until the guarded process has exited', async () => {
     const stopping = three.of(2);
     const first = await hold(stopping, 'press');
     const { token } = await first.granted(15_000);
     const stubborn = spawn('sh', ['-c', "trap '' TERM; while :; do sleep 0.05; done"], { detached: true });
     try {
-      await stopping.line.client.locks.guard({ name: 'press', token, pid: stubborn.pid ?? 0 });
+      await stopping.connection.client.locks.guard({ name: 'press', token, pid: stubborn.pid ?? 0 });
       stopping.child.kill('SIGTERM');
-      for await (const event of await three.of(0).line.client.locks.hold({ name: 'press' })) {
+      for await (const event of await three.of(0).connection.client.locks.hold({ name: 'press' })) {
         if (event.type !== 'granted') continue;
         expect(stubborn.signalCode).toBe('SIGKILL');
         break;
@@ -143,10 +144,10 @@ describe('locks, lost machines and leaving, with three node processes', () => {
       stubborn.kill('SIGKILL');
     }
     three.nodes[2] = await three.processes.start(stopping.name, flags);
-    await three.healthy(three.of(0), 3, 3);
+    await three.waitUntilHealthy(three.of(0), 3, 3);
   }, 90_000);
 
-  it('keeps outputs until their folder can be written, and says what is in the way', async () => {
+  it('retains outputs until their folder is writable, and reports what blocks the delivery', async () => {
     const folder = join(three.processes.folder, 'blocked');
     await mkdir(folder);
     await writeFile(join(folder, 'in.txt'), 'words\n');
@@ -158,9 +159,9 @@ describe('locks, lost machines and leaving, with three node processes', () => {
       outputs: ['made.txt'],
       outputFolder: 'out',
     };
-    const { job: id } = await three.of(1).line.client.tasks.submit(submission);
+    const { job: id } = await three.of(1).connection.client.tasks.submit(submission);
     await writeFile(out, 'a file where a folder should be\n');
-    await expect(three.of(1).line.client.tasks.submit(submission)).rejects.toThrow('out is no folder');
+    await expect(three.of(1).connection.client.tasks.submit(submission)).rejects.toThrow('out is no folder');
     const stuck = await eventually(
       'the delivery says what is in the way',
       30_000,
@@ -180,10 +181,10 @@ describe('locks, lost machines and leaving, with three node processes', () => {
     expect(await readFile(join(out, 'made.txt'), 'utf8')).toBe('words\n');
   }, 90_000);
 
-  it('runs a task again elsewhere when its machine stands still past its session', async () => {
+  it('reruns a task elsewhere when its machine is suspended until its session expires', async () => {
     const folder = join(three.processes.folder, 'frozen');
     await mkdir(folder);
-    const { job: id } = await three.of(0).line.client.tasks.submit({
+    const { job: id } = await three.of(0).connection.client.tasks.submit({
       argv: ['sh', '-c', 'sleep 3; echo done > made.txt'],
       cwd: folder,
       outputs: ['made.txt'],
@@ -215,27 +216,27 @@ describe('locks, lost machines and leaving, with three node processes', () => {
       'the machine is back with a new session',
       40_000,
       async () => {
-        const { view } = await three.of(0).line.client.peers.list();
+        const { view } = await three.of(0).connection.client.peers.list();
         return view.peers.find((peer) => peer.name === frozen.name)?.slots === 2 ? true : null;
       },
-      () => three.of(0).line.client.peers.list(),
+      () => three.of(0).connection.client.peers.list(),
     );
   }, 150_000);
 
-  it('shrinks to one voter when a machine leaves, and takes it back with a new invitation', async () => {
-    await three.healthy(three.of(0), 3, 3);
-    expect(await three.of(2).line.client.swarm.leave()).toEqual({ left: true });
+  it('shrinks to one voter when a machine leaves, and readmits the machine with a new invitation', async () => {
+    await three.waitUntilHealthy(three.of(0), 3, 3);
+    expect(await three.of(2).connection.client.swarm.leave()).toEqual({ left: true });
     expect((await overviewOf(three.of(2))).state).toBe('none');
-    await three.healthy(three.of(0), 1, 2);
-    const { link } = await three.of(0).line.client.swarm.invite({ autoApprove: true });
-    await joinSwarm(three.of(2).line.client, link);
-    await three.healthy(three.of(2), 3, 3);
+    await three.waitUntilHealthy(three.of(0), 1, 2);
+    const { link } = await three.of(0).connection.client.swarm.invite({ autoApprove: true });
+    await joinSwarm(three.of(2).connection.client, link);
+    await three.waitUntilHealthy(three.of(2), 3, 3);
   }, 120_000);
 
-  it('does not let its only admin leave the others without one', async () => {
+  it('does not let the only admin leave while other members remain', async () => {
     const refusal = await three
       .of(0)
-      .line.client.swarm.leave()
+      .connection.client.swarm.leave()
       .catch((error: unknown) => failureOf(error));
     expect(refusal).toMatchObject({ code: 'precondition-failed' });
   });
@@ -243,18 +244,18 @@ describe('locks, lost machines and leaving, with three node processes', () => {
   interface Hold {
     readonly events: { type: string; token?: number }[];
     granted(withinMs: number): Promise<{ token: number }>;
-    letGo(): void;
+    release(): void;
   }
 
-  /** Holds a lock as a client does, and resolves once the first event has come. */
-  async function hold(node: NodeProcess, name: string): Promise<Hold> {
+  /** Requests a lock through the client API, and resolves once the first event has arrived. */
+  async function hold(node: ClusterNode, name: string): Promise<Hold> {
     const ending = new AbortController();
     const events: Hold['events'] = [];
-    const iterator = await node.line.client.locks.hold({ name }, { signal: ending.signal });
+    const iterator = await node.connection.client.locks.hold({ name }, { signal: ending.signal });
     const reading = (async () => {
       for await (const event of iterator) events.push(event);
     })();
-    // Letting go ends the call from this side, which the reader sees as an error.
+    // Releasing the lock aborts the call, which makes the event iterator throw.
     reading.catch(() => undefined);
     await eventually('the first event of a hold', 15_000, async () => events[0] ?? null);
     return {
@@ -264,7 +265,7 @@ describe('locks, lost machines and leaving, with three node processes', () => {
           const token = events.find((event) => event.type === 'granted')?.token;
           return token === undefined ? null : { token };
         }),
-      letGo: () => ending.abort(),
+      release: () => ending.abort(),
     };
   }
 });

@@ -1,29 +1,30 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { eventually, overviewOf, ThreeNodes } from './node-processes.ts';
+import { eventually, overviewOf, ThreeNodeCluster } from './node-processes.ts';
 
 const ttlMs = 4_000;
 const flags = ['--session-ttl-ms', String(ttlMs)];
 
-describe('one of three node processes, alone', () => {
-  let three: ThreeNodes;
+describe('one of three node processes, without a quorum', () => {
+  let three: ThreeNodeCluster;
 
   beforeAll(async () => {
-    three = await ThreeNodes.found(flags);
+    three = await ThreeNodeCluster.found(flags);
   }, 90_000);
 
   afterAll(async () => {
-    await three.processes.end();
+    await three.processes.dispose();
   }, 30_000);
 
-  it('says so, stops what works under a lease it can no longer renew, and goes on when the others are back', async () => {
+  it('reports the lost quorum, stops work whose lease it cannot renew, and recovers when a majority is back', async () => {
     const { processes } = three;
     const survivor = three.of(0);
     const folder = join(processes.folder, 'work');
     await mkdir(folder);
-    const { job } = await survivor.line.client.tasks.submit({
-      // Writes a line every 50 ms for as long as it lives; its own folder is removed with it, so it writes outside.
+    const { job } = await survivor.connection.client.tasks.submit({
+      // The task appends a line every 50 ms while it is alive. It writes outside its working folder, which is deleted
+      // when the task ends.
       argv: ['sh', '-c', 'while true; do date +%s%N >> "$BEATS"; sleep 0.05; done'],
       env: { BEATS: join(folder, 'beats') },
       cwd: folder,
@@ -31,7 +32,7 @@ describe('one of three node processes, alone', () => {
       atOnce: 1,
     });
     await eventually('the task runs', 20_000, async () => ((await beats()) > 3 ? true : null));
-    const holding = await survivor.line.client.locks.hold({ name: 'store' });
+    const holding = await survivor.connection.client.locks.hold({ name: 'store' });
     const events: string[] = [];
     const reading = (async () => {
       for await (const event of holding) {
@@ -60,17 +61,17 @@ describe('one of three node processes, alone', () => {
     });
     expect(alone.coordinator).toBeNull();
     expect(alone.message).toContain('1 of 3 voters can be reached, 2 needed');
-    expect((await survivor.line.client.tasks.list()).provenance.consistency).toBe('stale');
+    expect((await survivor.connection.client.tasks.list()).provenance.consistency).toBe('stale');
 
     const back = await processes.start('birch', flags);
     await eventually('the swarm works again', 40_000, async () =>
       (await overviewOf(back)).coordinator === null ? null : true,
     );
     await eventually('the task runs again, as another attempt', 40_000, async () => {
-      const { view } = await survivor.line.client.tasks.show({ selector: String(job) });
+      const { view } = await survivor.connection.client.tasks.show({ selector: String(job) });
       return (view.tasks[0]?.attempts.length ?? 0) > 1 && view.job.state === 'running' ? true : null;
     });
-    expect((await survivor.line.client.tasks.cancel({ selector: String(job) })).cancelled).toBe(1);
+    expect((await survivor.connection.client.tasks.cancel({ selector: String(job) })).cancelled).toBe(1);
 
     async function beats(): Promise<number> {
       const text = await readFile(join(folder, 'beats'), 'utf8').catch(() => '');

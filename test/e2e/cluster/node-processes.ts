@@ -4,23 +4,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { joinSwarm } from '../../../shared/contract/client.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
-import { connectToNode, type NodeConnection } from '../../../src-main/hosts/cli/connection.ts';
+import { connectToNode, type NodeConnection } from '../../../src-main/hosts/cli/node-connection.ts';
 
 const program = join(import.meta.dirname, '../../../src-main/hosts/node/main.ts');
 const readyWithinMs = 20_000;
 
-/** One node process on its own home, and a line to it. */
-export interface NodeProcess {
+/** One node process with its own home, and an API connection to it. */
+export interface ClusterNode {
   readonly name: string;
   readonly home: string;
   readonly child: ChildProcess;
-  readonly line: NodeConnection;
-  /** What it wrote to its standard error, the last part. */
+  readonly connection: NodeConnection;
+  /** Returns the end of the process's standard error. */
   log(): string;
 }
 
-/** Three node processes on loopback, or however many are asked for; everything is gone after `end`. */
-export class NodeProcesses {
+/** Starts node processes on loopback. `dispose` kills them all and deletes their homes. */
+export class ClusterProcesses {
   readonly #root: string;
   readonly #alive = new Set<ChildProcess>();
 
@@ -28,17 +28,17 @@ export class NodeProcesses {
     this.#root = root;
   }
 
-  static async begin(): Promise<NodeProcesses> {
-    return new NodeProcesses(await mkdtemp(join(tmpdir(), 'skein-cluster-')));
+  static async create(): Promise<ClusterProcesses> {
+    return new ClusterProcesses(await mkdtemp(join(tmpdir(), 'skein-cluster-')));
   }
 
-  /** A folder for files of the test. */
+  /** A folder for the test's files. */
   get folder(): string {
     return this.#root;
   }
 
-  /** Starts a process on the home of that name: a new one, or the one it had. */
-  async start(name: string, flags: readonly string[] = []): Promise<NodeProcess> {
+  /** Starts a process on the home called `name`, which is created or reused. */
+  async start(name: string, flags: readonly string[] = []): Promise<ClusterNode> {
     const home = join(this.#root, name);
     const args = [
       program,
@@ -59,18 +59,18 @@ export class NodeProcesses {
     child.once('exit', () => this.#alive.delete(child));
     let log = '';
     child.stderr.setEncoding('utf8').on('data', (text: string) => (log = (log + text).slice(-20_000)));
-    await readyLine(child, () => log);
-    return { name, home, child, line: await connectToNode(home), log: () => log };
+    await waitForReady(child, () => log);
+    return { name, home, child, connection: await connectToNode(home), log: () => log };
   }
 
-  /** Ends a process as a power cut would, and resolves when it is gone. */
-  async kill(node: NodeProcess): Promise<void> {
+  /** Kills a process, as a power cut would, and resolves when it has exited. */
+  async kill(node: ClusterNode): Promise<void> {
     const gone = new Promise((resolve) => node.child.once('exit', resolve));
     node.child.kill('SIGKILL');
     await gone;
   }
 
-  async end(): Promise<void> {
+  async dispose(): Promise<void> {
     const gone = [...this.#alive].map((child) => new Promise((resolve) => child.once('exit', resolve)));
     for (const child of this.#alive) child.kill('SIGKILL');
     await Promise.all(gone);
@@ -78,39 +78,39 @@ export class NodeProcesses {
   }
 }
 
-/** A swarm of three machines that all vote and run what the others ask for. */
-export class ThreeNodes {
-  readonly processes: NodeProcesses;
-  readonly nodes: NodeProcess[];
+/** A swarm of three machines that are all voters and accept each other's tasks. */
+export class ThreeNodeCluster {
+  readonly processes: ClusterProcesses;
+  readonly nodes: ClusterNode[];
 
-  private constructor(processes: NodeProcesses, nodes: NodeProcess[]) {
+  private constructor(processes: ClusterProcesses, nodes: ClusterNode[]) {
     this.processes = processes;
     this.nodes = nodes;
   }
 
-  /** Starts them with these flags beside the usual ones, and resolves when there are three voters. */
-  static async found(flags: readonly string[]): Promise<ThreeNodes> {
-    const processes = await NodeProcesses.begin();
+  /** Starts the nodes with `flags` in addition to the defaults, and resolves when there are three voters. */
+  static async found(flags: readonly string[]): Promise<ThreeNodeCluster> {
+    const processes = await ClusterProcesses.create();
     const nodes = await Promise.all(['ash', 'birch', 'cedar'].map((name) => processes.start(name, flags)));
-    const three = new ThreeNodes(processes, nodes);
-    await three.of(0).line.client.swarm.create({ name: 'trees' });
+    const three = new ThreeNodeCluster(processes, nodes);
+    await three.of(0).connection.client.swarm.create({ name: 'trees' });
     for (const joiner of nodes.slice(1)) {
-      const { link } = await three.of(0).line.client.swarm.invite({ autoApprove: true });
-      await joinSwarm(joiner.line.client, link);
+      const { link } = await three.of(0).connection.client.swarm.invite({ autoApprove: true });
+      await joinSwarm(joiner.connection.client, link);
     }
-    for (const node of nodes) await node.line.client.policy.set({ accepts: { from: 'everyone' } });
-    await three.healthy(three.of(0), 3, 3);
+    for (const node of nodes) await node.connection.client.policy.set({ accepts: { from: 'everyone' } });
+    await three.waitUntilHealthy(three.of(0), 3, 3);
     return three;
   }
 
-  of(index: number): NodeProcess {
+  of(index: number): ClusterNode {
     const node = this.nodes[index];
     if (node === undefined) throw new Error(`there is no node ${index}`);
     return node;
   }
 
-  /** Waits until this node sees a majority of as many voters, and as many members. */
-  async healthy(node: NodeProcess, voters: number, members: number): Promise<void> {
+  /** Waits until `node` reports a healthy swarm with the given numbers of voters and members. */
+  async waitUntilHealthy(node: ClusterNode, voters: number, members: number): Promise<void> {
     await eventually(
       `${node.name} sees ${voters} voters of ${members} members`,
       40_000,
@@ -124,10 +124,10 @@ export class ThreeNodes {
   }
 }
 
-export const overviewOf = async (node: NodeProcess): Promise<Overview> =>
-  (await node.line.client.swarm.overview()).view;
+export const overviewOf = async (node: ClusterNode): Promise<Overview> =>
+  (await node.connection.client.swarm.overview()).view;
 
-function readyLine(child: ChildProcess, log: () => string): Promise<void> {
+function waitForReady(child: ChildProcess, log: () => string): Promise<void> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(
       () => reject(new Error(`the node was not ready in ${readyWithinMs} ms: ${log()}`)),
@@ -142,16 +142,16 @@ function readyLine(child: ChildProcess, log: () => string): Promise<void> {
   });
 }
 
-/** Asks again until the answer is not null. Fails with what `describe` says when the time is over. */
+/** Polls until the result is not null. On timeout, throws with the output of `describe`. */
 export async function eventually<Value>(
   what: string,
   withinMs: number,
-  ask: () => Promise<Value | null>,
+  probe: () => Promise<Value | null>,
   describe: () => Promise<unknown> = async () => '',
 ): Promise<Value> {
   const deadline = performance.now() + withinMs;
   for (;;) {
-    const answer = await ask();
+    const answer = await probe();
     if (answer !== null) return answer;
     if (performance.now() > deadline)
       throw new Error(`${what}: not within ${withinMs} ms. ${JSON.stringify(await describe())}`);

@@ -3,44 +3,44 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { failureOf, joinSwarm } from '../../../shared/contract/client.ts';
-import { eventually, NodeProcesses, overviewOf, type NodeProcess } from './node-processes.ts';
+import { eventually, ClusterProcesses, overviewOf, type ClusterNode } from './node-processes.ts';
 
 const fileCount = 30;
 
 describe('three node processes on loopback', () => {
-  let processes: NodeProcesses;
-  let nodes: NodeProcess[];
+  let processes: ClusterProcesses;
+  let nodes: ClusterNode[];
 
   beforeAll(async () => {
-    processes = await NodeProcesses.begin();
+    processes = await ClusterProcesses.create();
     nodes = await Promise.all(
       ['ash', 'birch', 'cedar'].map((name) => processes.start(name, ['--session-ttl-ms', '6000'])),
     );
   }, 60_000);
 
   afterAll(async () => {
-    await processes.end();
+    await processes.dispose();
   }, 30_000);
 
-  const of = (index: number): NodeProcess => {
+  const of = (index: number): ClusterNode => {
     const node = nodes[index];
     if (node === undefined) throw new Error(`there is no node ${index}`);
     return node;
   };
-  const job = async (node: NodeProcess, selector: string) =>
-    (await node.line.client.tasks.show({ selector, limit: 1_000 })).view;
+  const job = async (node: ClusterNode, selector: string) =>
+    (await node.connection.client.tasks.show({ selector, limit: 1_000 })).view;
 
-  it('found a swarm, join it with one-time links, and choose three voters', async () => {
-    const { id } = await of(0).line.client.swarm.create({ name: 'trees' });
+  it('create a swarm, join it with one-time links, and choose three voters', async () => {
+    const { id } = await of(0).connection.client.swarm.create({ name: 'trees' });
     for (const joiner of [of(1), of(2)]) {
-      const { link } = await of(0).line.client.swarm.invite({ autoApprove: true, role: 'admin' });
-      const joined = await joinSwarm(joiner.line.client, link);
+      const { link } = await of(0).connection.client.swarm.invite({ autoApprove: true, role: 'admin' });
+      const joined = await joinSwarm(joiner.connection.client, link);
       expect(joined.id).toBe(id);
       expect(joined.words).toHaveLength(4);
-      const refusal = await joinSwarm(of(0).line.client, link).catch((error: unknown) => failureOf(error).code);
+      const refusal = await joinSwarm(of(0).connection.client, link).catch((error: unknown) => failureOf(error).code);
       expect(refusal).toBe('already-exists');
     }
-    for (const node of nodes) await node.line.client.policy.set({ accepts: { from: 'everyone' } });
+    for (const node of nodes) await node.connection.client.policy.set({ accepts: { from: 'everyone' } });
     for (const node of nodes) {
       const view = await eventually(
         `${node.name} sees three voters`,
@@ -55,9 +55,9 @@ describe('three node processes on loopback', () => {
     }
   }, 60_000);
 
-  it('share out a job over files and bring its outputs back', async () => {
+  it('distribute a job over files and return its outputs', async () => {
     const folder = await sampleFolder('shared');
-    const submitted = await of(1).line.client.tasks.submit({
+    const submitted = await of(1).connection.client.tasks.submit({
       argv: ['gzip', '-k', '{file}'],
       cwd: folder,
       each: { type: 'files', globs: ['*.txt'] },
@@ -75,7 +75,7 @@ describe('three node processes on loopback', () => {
     const first = await overviewOf(of(0));
     const victim = nodes.find((node) => node.name === first.coordinator?.node.name) ?? of(0);
     const submitter = nodes.find((node) => node !== victim) ?? of(1);
-    const { job: id } = await submitter.line.client.tasks.submit({
+    const { job: id } = await submitter.connection.client.tasks.submit({
       argv: ['sh', '-c', 'sleep 0.3; gzip -k "$0"', '{file}'],
       cwd: folder,
       each: { type: 'files', globs: ['*.txt'] },
@@ -116,7 +116,7 @@ describe('three node processes on loopback', () => {
     return folder;
   }
 
-  async function delivered(node: NodeProcess, id: number): ReturnType<typeof job> {
+  async function delivered(node: ClusterNode, id: number): ReturnType<typeof job> {
     return eventually(
       `job ${id} is delivered`,
       60_000,

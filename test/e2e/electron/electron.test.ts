@@ -7,7 +7,7 @@ import { _electron, type ElectronApplication, type Page } from 'playwright-core'
 import { buildDesktop } from '../../../scripts/build-desktop.ts';
 import { buildRenderer } from '../../../scripts/build-renderer.ts';
 import { findElectron } from '../../../scripts/electron-binary.ts';
-import { askControl } from '../../../src-main/hosts/cli/control.ts';
+import { controlRequest } from '../../../src-main/hosts/cli/control-request.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const program = findElectron();
@@ -33,11 +33,11 @@ describe.skipIf(program === null)(
     });
     afterAll(async () => {
       await app?.close();
-      await askControl(join(folder, 'home'), 'POST', '/control/stop');
+      await controlRequest(join(folder, 'home'), 'POST', '/control/stop');
       if (folder !== '') await rm(folder, { recursive: true, force: true, maxRetries: 20 });
     });
 
-    test('the window shows the pages, filled by the node process', async () => {
+    test('the window shows the pages with data from the node process', async () => {
       await page.getByRole('button', { name: 'Create a swarm' }).waitFor();
       expect(new URL(page.url()).origin).toBe('app://skein');
     });

@@ -1,11 +1,14 @@
-/** How the desktop app starts, finds, updates and leaves its node. It runs on the stand-in, not on Electron. */
+/**
+ * Tests how the desktop app starts, finds, updates and detaches from its node. Runs on the Electron stand-in, not on
+ * real Electron.
+ */
 import { execFileSync } from 'node:child_process';
 import { chmod, cp, mkdir, readlink, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { isProcessAlive } from '../../../src-main/hosts/process-alive.ts';
-import { chromium, Computer, installApp, onLoopback, root } from './computer.ts';
+import { chromium, Computer, installApp, onLoopback, root } from './test-computer.ts';
 import type { StandInApp } from './stand-in-app.ts';
 
 describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop app and its node', () => {
@@ -27,13 +30,13 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
       () => computer.nodePid(),
       (pid) => pid !== null && pid !== before,
     );
-  /** As installers do: a new file takes the place of the old one. */
+  /** Replaces a file the way installers do, by renaming a new file over the old one. */
   const replaceFile = async (path: string): Promise<void> => {
     await cp(join(installation, path), join(installation, `${path}.new`));
     await rename(join(installation, `${path}.new`), join(installation, path));
   };
 
-  test('it joins a headless node and runs its jobs on the bundled Node; a killed node leaves no guarded program', async () => {
+  test('it joins a headless node and runs its jobs on the bundled Node; no guarded process survives a killed node', async () => {
     const other = (...args: string[]): Promise<string> => computer.skeinAt(join(computer.folder, 'other'), ...args);
     await other('daemon', 'start', '--name', 'desk', ...onLoopback);
     await other('init', 'flock');
@@ -48,7 +51,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     await computer.skein('accept', 'commands', '--from', 'everyone');
     const pid = await computer.nodePid();
     expect(await readlink(`/proc/${pid}/exe`)).toBe(join(installation, 'resources', 'skein', 'lib', 'node'));
-    // Only the login shell knows where this program is.
+    // This executable is only on the PATH of the login shell.
     expect(await other('run', '--on', 'laptop', '--', 'greet', 'desk')).toBe('hello desk\n');
 
     const script = `setsid sleep 600 & echo $$ $! >${computer.folder}/pids; wait`;
@@ -57,7 +60,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
       () => computer.read('pids'),
       (text) => text.endsWith('\n'),
     );
-    // Stopped, the app cannot start a new node that would clean up.
+    // Suspend the app so that it cannot start a new node, which would clean up the processes.
     app.signal('SIGSTOP');
     process.kill(pid ?? NaN, 'SIGKILL');
     const alive = async (): Promise<number[]> => pids.split(' ').map(Number).filter(isProcessAlive);
@@ -72,7 +75,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     await app.sees('after the crash');
   });
 
-  test('it attaches to a running node, and asks on quitting whether work goes on', async () => {
+  test('it attaches to a running node, and asks on quitting whether to keep working in the background', async () => {
     const pid = await startHeadless();
     await computer.skein('submit', '--', 'sleep', '600');
     const app = await computer.open();
@@ -92,7 +95,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     expect(await computer.nodePid()).toBeNull();
   });
 
-  test('SIGTERM and --quit end it without a question, and its node goes on', async () => {
+  test('SIGTERM and --quit exit the app without a prompt, and its node keeps running', async () => {
     expect(await computer.launch(['--quit']).ended()).toBe(0);
     expect(await computer.nodePid()).toBeNull();
     for (const end of [(app: StandInApp) => app.signal('SIGTERM'), () => computer.launch(['--quit'])]) {
@@ -123,7 +126,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     await app.traySays('in flock');
   });
 
-  test('each home has an instance of its own, also from a checkout and with a relative --home', async () => {
+  test('each home has its own app instance, also from a checkout and with a relative --home', async () => {
     const checkout = join(computer.folder, 'checkout');
     await cp(join(installation, 'resources', 'app'), checkout, { recursive: true });
     await symlink(join(root, 'scripts'), join(checkout, 'scripts'));
@@ -139,13 +142,13 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     ]);
     expect(await computer.launch([], { SKEIN_HOME: join(computer.folder, 'second') }).ended()).toBe(0);
 
-    // Outside a swarm there is nothing to ask about.
+    // The app quits without a prompt when its node is not in a swarm.
     await first.ask('pickFromTray', 'Quit');
     expect(await first.ended()).toBe(0);
     expect(await computer.nodePid()).toBeNull();
   });
 
-  test('after an update the old app hands over, and the new one restarts the node: at once if idle, else after a question', async () => {
+  test('after an update the old app hands over, and the new one restarts the node: immediately if idle, otherwise after a prompt', async () => {
     const pid = await startHeadless();
     const old = await computer.open();
     await old.traySays('in flock');
@@ -176,7 +179,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     expect(String(execFileSync('cat', [`/proc/${pid}/environ`]))).not.toContain(`${installation}/usr`);
   });
 
-  test('a node that cannot start says why, and can be tried again', async () => {
+  test('a node that cannot start reports why, and can be retried', async () => {
     await writeFile(computer.home, 'a file where the home belongs');
     const app = await computer.open();
     await app.traySays('Skein does not run');
@@ -212,7 +215,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     expect(await app.ended()).toBe(0);
   });
 
-  test('as on Windows: the login item is found under a path with a space, and the swarm hears of sleep', async () => {
+  test('as on Windows: the login item is found under a path with a space, and the swarm is notified of sleep', async () => {
     await startHeadless('--name', 'laptop');
     const other = (...args: string[]): Promise<string> => computer.skeinAt(join(computer.folder, 'other'), ...args);
     await other('daemon', 'start', '--name', 'desk', ...onLoopback);
@@ -225,7 +228,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     const peers = (): Promise<string> => other('peer', 'list');
     const pid = (await computer.nodePid()) ?? NaN;
     await app.ask('power', 'suspend');
-    // Once the other machine sees the later pause, it has heard of the sleep.
+    // The pause is sent after the sleep notice, so once the other machine shows the pause it has received both.
     await app.ask('pickFromTray', 'Pause this machine', 'Until I resume');
     await app.until(peers, (list) => /^laptop .*(paused|no tasks)/m.test(list));
     process.kill(pid, 'SIGSTOP');

@@ -2,8 +2,8 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import type { MessageBox } from './stand-in/electron.ts';
-import type { Recorded } from './stand-in/record.ts';
-import type { Order } from './stand-in/run.ts';
+import type { Recorded } from './stand-in/recorded-calls.ts';
+import type { StandInCommand } from './stand-in/run.ts';
 
 const runner = fileURLToPath(new URL('./stand-in/run.ts', import.meta.url));
 const endWithinMs = 30_000;
@@ -18,7 +18,7 @@ interface Answer {
 /** The built desktop app, running on the stand-in for Electron. */
 export class StandInApp {
   readonly #child: ChildProcess;
-  readonly #open = new Map<number, PromiseWithResolvers<unknown>>();
+  readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
   #count = 0;
   #output = '';
 
@@ -29,15 +29,15 @@ export class StandInApp {
     for (const output of [child.stdout, child.stderr])
       output?.on('data', (chunk: Buffer) => (this.#output = (this.#output + String(chunk)).slice(-8_000)));
     child.on('exit', () => {
-      for (const open of this.#open.values()) open.reject(new Error(`the app ended: ${this.#output}`));
-      this.#open.clear();
+      for (const open of this.#pending.values()) open.reject(new Error(`the app ended: ${this.#output}`));
+      this.#pending.clear();
     });
   }
 
   /** Resolves when the app is ready. */
   started(): Promise<unknown> {
     const started = Promise.withResolvers<unknown>();
-    this.#open.set(0, started);
+    this.#pending.set(0, started);
     return started.promise;
   }
 
@@ -45,27 +45,31 @@ export class StandInApp {
     return this.#output;
   }
 
-  ask(verb: Order['verb'], ...args: readonly unknown[]): Promise<unknown> {
+  ask(verb: StandInCommand['verb'], ...args: readonly unknown[]): Promise<unknown> {
     const id = ++this.#count;
     const open = Promise.withResolvers<unknown>();
-    this.#open.set(id, open);
-    this.#child.send({ id, verb, args } satisfies Order);
+    this.#pending.set(id, open);
+    this.#child.send({ id, verb, args } satisfies StandInCommand);
     return open.promise;
   }
 
-  /** Everything of one kind that the program did so far, oldest first. */
+  /** Returns the app's recorded calls of one kind, oldest first. */
   async recorded(what: string): Promise<readonly unknown[]> {
     return ((await this.ask('recorded')) as readonly Recorded[])
       .filter((entry) => entry.what === what)
       .map((entry) => entry.value);
   }
 
-  /** Asks until the answer suits; throws with the last answer when that takes longer than `withinMs`. */
-  async until<Value>(look: () => Promise<Value>, suits: (value: Value) => boolean, withinMs = 60_000): Promise<Value> {
+  /** Polls until `predicate` accepts the result. Throws with the last result after `withinMs`. */
+  async until<Value>(
+    probe: () => Promise<Value>,
+    predicate: (value: Value) => boolean,
+    withinMs = 60_000,
+  ): Promise<Value> {
     const deadline = performance.now() + withinMs;
     for (;;) {
-      const value = await look();
-      if (suits(value)) return value;
+      const value = await probe();
+      if (predicate(value)) return value;
       if (performance.now() > deadline)
         throw new Error(`still not so after ${String(withinMs)} ms: ${JSON.stringify(value)}\n${this.#output}`);
       await new Promise((resolve) => setTimeout(resolve, pollEveryMs));
@@ -100,13 +104,13 @@ export class StandInApp {
     this.#child.kill(name);
   }
 
-  /** Waits until the program has ended by itself; answers with its exit code. */
+  /** Waits until the app exits by itself, and returns its exit code. */
   async ended(): Promise<number | null> {
     if (this.#child.exitCode === null) await once(this.#child, 'exit', { signal: AbortSignal.timeout(endWithinMs) });
     return this.#child.exitCode;
   }
 
-  /** Ends the app, whatever state it is in. */
+  /** Stops the app, whatever state it is in. */
   async close(): Promise<void> {
     if (this.#child.exitCode === null && this.#child.signalCode === null) {
       const gone = once(this.#child, 'exit');
@@ -118,8 +122,8 @@ export class StandInApp {
   }
 
   #settle(answer: Answer): void {
-    const open = this.#open.get(answer.id);
-    this.#open.delete(answer.id);
+    const open = this.#pending.get(answer.id);
+    this.#pending.delete(answer.id);
     if (answer.error === undefined) open?.resolve(answer.value);
     else open?.reject(new Error(answer.error));
   }

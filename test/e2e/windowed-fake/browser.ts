@@ -22,7 +22,7 @@ export const openBrowser = (): Promise<Browser> =>
     ],
   });
 
-/** Builds the pages anew, so that what is tested is what is written; `SKEIN_PAGES_BUILT=1` trusts the last build. */
+/** Rebuilds the UI, so that the current sources are tested. `SKEIN_PAGES_BUILT=1` reuses the last build. */
 export async function buildPages(): Promise<void> {
   if (process.env['SKEIN_PAGES_BUILT'] === '1') return;
   await build({ configFile: fileURLToPath(new URL('./vite.config.ts', import.meta.url)), logLevel: 'warn' });

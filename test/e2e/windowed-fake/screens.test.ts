@@ -2,20 +2,20 @@ import type { Server } from 'node:http';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { looksOf, picturesOf } from '../pictures.ts';
+import { debugScreenshotFolder, docsScreenshotFolder } from '../screenshot-folders.ts';
 import { buildPages, builtPages, hasChromium, openBrowser } from './browser.ts';
-import { englishIn } from './english-in.ts';
-import { KeptPages, type Opened } from './kept-pages.ts';
+import { findUntranslatedText } from './untranslated-text.ts';
+import { PageCache, type OpenedPage } from './page-cache.ts';
 import { servePages } from './page-server.ts';
 import { screens, type Screen } from './screens.ts';
 
 const wide = { width: 1_360, height: 860 };
-/** Those with the same data follow each other. */
+/** The screens, ordered so that those with the same fake data variant are adjacent. */
 const byVariant = Object.values(Object.groupBy(screens, ({ variant = '' }) => variant)).flatMap((same) => same ?? []);
-const looks = looksOf('windowed-fake');
-const pictures = picturesOf('windowed-fake');
+const screenshotFolder = debugScreenshotFolder('windowed-fake');
+const pictures = docsScreenshotFolder('windowed-fake');
 
-describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
+describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () => {
   let browser: Browser;
   let server: Server;
   let address: string;
@@ -31,7 +31,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     server?.close();
   });
 
-  async function load(screen: Screen, locale: string): Promise<Opened> {
+  async function load(screen: Screen, locale: string): Promise<OpenedPage> {
     const context = await browser.newContext({
       viewport: wide,
       colorScheme: 'light',
@@ -49,13 +49,13 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     return { page, complaints };
   }
 
-  async function open(screen: Screen): Promise<Opened> {
+  async function open(screen: Screen): Promise<OpenedPage> {
     const opened = await load(screen, 'en-GB');
     await opened.page.getByText(screen.ready).first().waitFor({ timeout: 30_000 });
     return opened;
   }
 
-  const english = new KeptPages(open);
+  const english = new PageCache(open);
   for (const screen of byVariant) {
     test.concurrent(
       `${screen.name} has no accessibility violation, breaks no content policy and fits 320 to 2,560 pixels`,
@@ -66,12 +66,12 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
           const found: unknown[] = [];
           for (const theme of ['light', 'dark'] as const) {
             await page.emulateMedia({ colorScheme: theme, reducedMotion: 'reduce' });
-            // Until a frame is painted, part of the page still answers with the colours of the other theme.
+            // Wait for a frame to be painted: until then, some elements still report the colours of the previous theme.
             await page.evaluate(
               () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))),
             );
             if (screen.pictured === true) await page.screenshot({ path: `${pictures}/${screen.name}-${theme}.png` });
-            // Nothing but colours depends on the theme.
+            // Only colours depend on the theme, so the dark theme is checked for contrast only.
             found.push(...(await violationsOf(page, theme === 'light' ? null : 'color-contrast')));
           }
           const cutOffAt: number[] = [];
@@ -86,7 +86,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     );
   }
 
-  const german = new KeptPages((screen) => load(screen, 'de-AT'));
+  const german = new PageCache((screen) => load(screen, 'de-AT'));
   for (const screen of byVariant) {
     test.concurrent(
       `${screen.name} is German for a German reader, and fits 360 pixels`,
@@ -100,13 +100,17 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
             document.documentElement.lang,
             document.scrollingElement?.scrollWidth,
           ]);
-          expect({ english: await englishIn(page), lang, width }).toEqual({ english: [], lang: 'de', width: 360 });
+          expect({ english: await findUntranslatedText(page), lang, width }).toEqual({
+            english: [],
+            lang: 'de',
+            width: 360,
+          });
         }),
       180_000,
     );
   }
 
-  test('speaks the language that was chosen in its settings', async () => {
+  test('uses the language chosen in its settings', async () => {
     const { page } = await open({ name: 'language', route: '#/settings', ready: 'Appearance' });
     await page.getByLabel('Language / Sprache').selectOption('Deutsch');
     await page.getByRole('heading', { name: 'Einstellungen' }).waitFor();
@@ -115,7 +119,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     await page.context().close();
   }, 120_000);
 
-  test('forces a new quorum only with the names typed of those who are given up', async () => {
+  test('forces a new quorum only after the names of the abandoned voters are typed', async () => {
     const { page, complaints } = await open({
       name: 'force-quorum',
       route: '#/consensus',
@@ -129,14 +133,14 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     const expected = (await page.locator('dialog label code').textContent()) ?? '';
     await page.getByLabel(/Type who is given up/).fill(expected);
     const found = await violationsOf(page);
-    await page.screenshot({ path: `${looks}/force-quorum-light.png` });
+    await page.screenshot({ path: `${screenshotFolder}/force-quorum-light.png` });
     await force.click();
     await page.getByText('This machine has signed. Nothing has changed yet.').waitFor();
     await page.context().close();
     expect({ found, complaints }).toEqual({ found: [], complaints: [] });
   }, 120_000);
 
-  test('confirms in two clicks what another admin has asked for', async () => {
+  test('confirms the recovery request of another admin in two clicks', async () => {
     const { page, complaints } = await open({
       name: 'confirm-quorum',
       route: '#/consensus',
@@ -147,39 +151,39 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     const confirm = page.getByRole('button', { name: 'Confirm it' });
     await page.getByText('have votes and cannot be reached').waitFor();
     const found = await violationsOf(page);
-    await page.screenshot({ path: `${looks}/confirm-quorum-light.png` });
+    await page.screenshot({ path: `${screenshotFolder}/confirm-quorum-light.png` });
     await confirm.click();
     await page.getByText('The swarm goes on in epoch 1, from entry 48,212.').waitFor();
     await page.context().close();
     expect({ found, complaints }).toEqual({ found: [], complaints: [] });
   }, 120_000);
 
-  test('shows an invitation as a link, and as a code that fits its dialog', async () => {
+  test('shows an invitation as a link, and as a QR code that fits its dialog', async () => {
     const { page, complaints } = await open({ name: 'invitation', route: '#/settings/invite', ready: 'How many' });
     await page.getByRole('button', { name: 'Make an invitation' }).click();
     const code = page.getByRole('img', { name: 'Invitation link as a code to scan' });
     await code.waitFor();
     const found = await violationsOf(page);
-    await page.screenshot({ path: `${looks}/invitation-light.png` });
+    await page.screenshot({ path: `${screenshotFolder}/invitation-light.png` });
     await page.emulateMedia({ colorScheme: 'dark' });
-    await page.screenshot({ path: `${looks}/invitation-dark.png` });
+    await page.screenshot({ path: `${screenshotFolder}/invitation-dark.png` });
     await page.setViewportSize({ width: 320, height: 640 });
     const dialog = await page.getByRole('dialog').boundingBox();
     const narrow = await code.boundingBox();
-    await page.screenshot({ path: `${looks}/invitation-narrow.png` });
+    await page.screenshot({ path: `${screenshotFolder}/invitation-narrow.png` });
     await page.context().close();
     expect(narrow?.width).toBeLessThan(dialog?.width ?? 0);
     expect({ found, complaints }).toEqual({ found: [], complaints: [] });
   }, 120_000);
 
-  test('limits what is kept, and frees what can go', async () => {
+  test('sets the storage quota, and frees reclaimable space', async () => {
     const { page, complaints } = await open({ name: 'kept', route: '#/settings', ready: '13.4 GiB' });
     const card = page.getByRole('region', { name: 'Files kept on this machine' });
     expect(await card.getByRole('button', { name: 'Save' }).count()).toBe(0);
     await card.getByRole('button', { name: 'My own' }).click();
     expect(await card.getByLabel('Limit in GiB').inputValue()).toBe('20');
     await card.getByLabel('Limit in GiB').fill('7.5');
-    await card.screenshot({ path: `${looks}/kept-light.png` });
+    await card.screenshot({ path: `${screenshotFolder}/kept-light.png` });
     await card.getByRole('button', { name: 'Save' }).click();
     await card.getByRole('button', { name: 'Save' }).waitFor({ state: 'detached' });
     await card.getByRole('button', { name: 'Free 8.1 GiB' }).click();
@@ -189,7 +193,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     expect(complaints).toEqual([]);
   }, 120_000);
 
-  test('says why a machine is missing, on the page of the machines and before there is a swarm', async () => {
+  test('diagnoses a missing machine, both on the machines page and before there is a swarm', async () => {
     for (const [name, where] of [
       ['peers', { route: '#/peers', ready: 'render-box' }],
       ['first-run', { route: '#/', ready: 'Create a swarm', variant: 'founding' }],
@@ -198,7 +202,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
       await page.getByRole('button', { name: 'Find out why' }).click();
       await page.getByText('sudo ufw allow 41730:41739/tcp').waitFor();
       const found = await violationsOf(page);
-      await page.screenshot({ path: `${looks}/diagnosis-${name}-light.png`, fullPage: true });
+      await page.screenshot({ path: `${screenshotFolder}/diagnosis-${name}-light.png`, fullPage: true });
       await page.context().close();
       expect({ found, complaints }).toEqual({ found: [], complaints: [] });
     }
@@ -215,13 +219,13 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     expect({ left, complaints }).toEqual({ left: '', complaints: [] });
   });
 
-  test('asks once before it tells anything, and keeps what was switched off', async () => {
+  test('asks for notification permission once, and remembers which notifications are disabled', async () => {
     const { page, complaints } = await open({ name: 'news', route: '#/settings', ready: 'Tell me while' });
     const card = page.getByRole('region', { name: 'Tell me while I look at something else' });
     await page.context().grantPermissions(['notifications']);
     await card.getByRole('button', { name: 'Let Skein tell me' }).click();
     await card.getByLabel('A machine asks to join').uncheck();
-    await card.screenshot({ path: `${looks}/news-light.png` });
+    await card.screenshot({ path: `${screenshotFolder}/news-light.png` });
     await page.reload();
     await card.getByLabel('Somebody sends').waitFor();
     expect(await card.getByLabel('A machine asks to join').isChecked()).toBe(false);
@@ -229,7 +233,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     await page.context().close();
   }, 120_000);
 
-  test('goes through the timeline of a job by keys, and opens what was chosen', async () => {
+  test('navigates the timeline of a job by keyboard, and opens the selected task', async () => {
     const { page } = await open({ name: 'timeline', route: '#/tasks/214?tab=timeline', ready: 'went on elsewhere' });
     await page.getByRole('application').focus();
     await page.keyboard.press('ArrowRight');
@@ -245,7 +249,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     await page.context().close();
   }, 120_000);
 
-  test('goes through the timeline of the swarm by keys, and opens the output of a task of any job', async () => {
+  test('navigates the timeline of the swarm by keyboard, and opens the output of a task of any job', async () => {
     const { page } = await open({ name: 'timeline', route: '#/peers', ready: 'ben-laptop' });
     await page.getByRole('button', { name: 'Timeline' }).press('Enter');
     await page.getByText('nothing ran').waitFor();
@@ -261,7 +265,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     await page.context().close();
   }, 120_000);
 
-  test('steps through how busy a machine was by keys, with the values and the time of each step', async () => {
+  test('steps through the load chart of a machine by keyboard, with the values and time of each step', async () => {
     const { page } = await open({ name: 'load', route: '#/peers/studio-mac', ready: 'How busy it was' });
     const time = page.getByRole('slider', { name: 'Time' });
     await time.focus();
@@ -277,7 +281,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     await page.context().close();
   }, 120_000);
 
-  test('pulls the plug of a machine by keys, after it has said what will happen', async () => {
+  test('starts an outage drill by keyboard, after previewing its effects', async () => {
     const { page, complaints } = await open({ name: 'plug', route: '#/peers/render-box', ready: 'Pull the plug' });
     await page.getByRole('button', { name: 'Pull the plug…' }).press('Enter');
     const dialog = page.getByRole('dialog');
@@ -291,7 +295,7 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
     await page.context().close();
   }, 120_000);
 
-  test('loses no letter that is typed right after the palette was opened, on a slow machine too', async () => {
+  test('loses no character typed right after the palette opens, even on a slow machine', async () => {
     const { page } = await open({ name: 'palette', route: '#/tasks', ready: 'Tasks' });
     const line = await page.context().newCDPSession(page);
     await line.send('Emulation.setCPUThrottlingRate', { rate: 20 });
@@ -304,9 +308,10 @@ describe.skipIf(!hasChromium)('the window over the fake, in Chromium', () => {
   }, 120_000);
 });
 
-/** By one rule, or by all. */
+/** Returns the page's accessibility violations of one axe rule, or of all rules if `rule` is null. */
 async function violationsOf(page: Page, rule: string | null = null): Promise<unknown[]> {
-  // Without frames of other origins it needs no second page for its findings; to describe what is well takes a third of the time.
+  // Legacy mode avoids opening a second page and suffices without cross-origin frames. Only violations are collected,
+  // because describing the passes takes a third of the time.
   const axe = new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] });
   const { violations } = await (rule === null ? axe : axe.withRules(rule)).analyze();
   return violations.map((violation) => ({

@@ -1,10 +1,13 @@
-/** The screens that are looked at, by the name of their picture. `ready` is a text that must be on the page first. */
+/** A screen to check, named after its screenshot. `ready` is a text that must appear on the page first. */
 export interface Screen {
   readonly name: string;
   readonly route: string;
   readonly ready: string;
   readonly variant?: string;
-  /** Kept in `docs/screenshots`; the others are only checked there, and pictured on a real swarm. */
+  /**
+   * Whether the screenshot is saved in `docs/screenshots`. The other screens are only checked here; their screenshots
+   * come from a real swarm.
+   */
   readonly pictured?: boolean;
 }
 

@@ -5,7 +5,10 @@ import { defineConfig } from 'vite';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** The window over the fake, built as the product is, into a folder of its own: the fake never reaches the product. */
+/**
+ * Builds the UI with the fake backend the same way as the product, but into a separate folder so that the fake is never
+ * shipped.
+ */
 export default defineConfig({
   root: here('.'),
   base: './',

@@ -10,11 +10,11 @@ import { joinSwarm } from '../../../shared/contract/client.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 
-const patiently = { timeout: 60_000 };
-/** A picture of one pixel. */
+const longTimeout = { timeout: 60_000 };
+/** A one-pixel PNG, in base64. */
 const onePixel = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==';
 
-describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
+describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
   let folder: string;
   let work: string;
   let browser: Browser;
@@ -39,7 +39,7 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   });
 
-  it('show what a job brought back, with small pictures and the beginning of texts, and let a browser save it', async () => {
+  it('show the results of a job, with thumbnails and text previews, and let the browser download them', async () => {
     const { page } = window;
     const script = `mkdir -p out; printf %s ${onePixel} | base64 -d > out/dot.png; echo '<b>5 rows</b>' > out/report.html`;
     const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script], cwd: work, outputs: ['out'] });
@@ -49,10 +49,10 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     });
     await window.go(`#/tasks/${job}`);
     await window.sees('2 files in');
-    await expect.poll(() => page.locator('canvas:visible').count(), patiently).toBe(1);
-    expect.soft(await window.picture('results')).toEqual([]);
+    await expect.poll(() => page.locator('canvas:visible').count(), longTimeout).toBe(1);
+    expect.soft(await window.screenshot('results')).toEqual([]);
     await page.getByRole('button', { name: 'out/report.html', exact: true }).click();
-    await expect.poll(() => page.locator('.whole pre').innerText(), patiently).toContain('<b>5 rows</b>');
+    await expect.poll(() => page.locator('.whole pre').innerText(), longTimeout).toContain('<b>5 rows</b>');
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'Download out/report.html' }).click(),
@@ -75,7 +75,7 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     expect(['out/dot.png', 'out/report.html', '<b>5 rows</b>'].every((text) => archive.includes(text))).toBe(true);
   });
 
-  it('show nothing that a link leads to, and say what has gone since', async () => {
+  it('do not follow symlinks out of the results folder, and mark files that no longer exist', async () => {
     const elsewhere = join(folder, 'elsewhere');
     await mkdir(elsewhere);
     await writeFile(join(elsewhere, 'report.html'), 'private');
@@ -93,7 +93,7 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     await expect(node.api.results.read({ selector, task: 0, path: '../a.csv' })).rejects.toThrow('is not in');
   });
 
-  it('say beside the reports of tests what came out, and name those that failed once opened', async () => {
+  it('summarise test reports in the list, and name the failed tests when a report is opened', async () => {
     const { page } = window;
     const reports = fileURLToPath(new URL('../../fixtures/test-reports', import.meta.url));
     const { job } = await node.api.tasks.submit({
@@ -118,23 +118,23 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
       ['pytest', '4 tests, 2 failed, 1 skipped, 105 ms'],
       ['vitest', '4 tests, 1 failed, 1 skipped, 20 ms'],
     ] as const)
-      await expect.poll(() => beside(name), patiently).toMatch(new RegExp(`${summary}$`));
+      await expect.poll(() => beside(name), longTimeout).toMatch(new RegExp(`${summary}$`));
     await page.getByRole('button', { name: 'reports/pytest.xml', exact: true }).click();
     const whole = page.locator('.whole');
-    await expect.poll(() => whole.getByRole('listitem').count(), patiently).toBe(2);
+    await expect.poll(() => whole.getByRole('listitem').count(), longTimeout).toBe(2);
     expect(await whole.innerText()).toMatch(/test_discount.*assert 17\.99 == 18\.0.*test_receipt.*no printer red/s);
     await whole.scrollIntoViewIfNeeded();
-    expect.soft(await window.picture('test-reports')).toEqual([]);
+    expect.soft(await window.screenshot('test-reports')).toEqual([]);
   });
 
-  it('show frames of a video with their times, and say why there are none', async () => {
+  it('show frames of a video with their timestamps, or explain why there are none', async () => {
     const { page } = window;
     const videos = fileURLToPath(new URL('../../fixtures/videos', import.meta.url));
     const script = `cp -r "$0" videos; cd videos; head -c 3000 vp9.webm > cut-off.webm; head -c 3000 h265.mp4 > cut-off.mp4`;
     const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script, videos], cwd: work, outputs: ['videos'] });
     await window.go(`#/tasks/${job}?tab=results`);
     await page.locator('li', { hasText: 'videos/vp9.webm' }).scrollIntoViewIfNeeded();
-    await expect.poll(() => page.locator('canvas:visible').count(), patiently).toBe(2);
+    await expect.poll(() => page.locator('canvas:visible').count(), longTimeout).toBe(2);
     const opened = async (name: string, last: string): Promise<string> => {
       await page.getByRole('button', { name: `videos/${name}`, exact: true }).click();
       const whole = page.locator('.whole');
@@ -143,7 +143,7 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     };
     const times = '1.0 s 3.0 s 5.0 s 7.0 s 9.0 s 11 s 13 s 15 s';
     expect(await opened('vp9.webm', '15 s')).toBe(`16 s · 160 × 90 pixels ${times}`);
-    expect.soft(await window.picture('video')).toEqual([]);
+    expect.soft(await window.screenshot('video')).toEqual([]);
     const cutOff = 'This video seems to be damaged or cut off.';
     expect(await opened('cut-off.webm', cutOff)).toBe(`16 s · 160 × 90 pixels 1.0 s 2.0 s ${cutOff}`);
     expect(await opened('cut-off.mp4', cutOff)).toBe(cutOff);
@@ -151,31 +151,31 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     expect(await opened('h265.mp4', unknown)).toBe(`16 s · 160 × 90 pixels ${unknown}`);
   });
 
-  it('name the files that nobody asked for, and how to have them', async () => {
+  it('list uncollected files, and offer a rerun that collects them', async () => {
     const { page } = window;
     const each = { type: 'files' as const, globs: ['a.csv', 'b.csv'] };
     const { job } = await node.api.tasks.submit({ argv: ['gzip', '-k', '{file}'], each, cwd: work });
     await window.go(`#/tasks/${job}`);
     await window.sees('a.csv.gz and b.csv.gz');
     await page.getByRole('button', { name: 'Run again and bring back {file}.gz' }).click();
-    await expect.poll(() => page.getByLabel('Bring back').inputValue(), patiently).toBe('{file}.gz');
+    await expect.poll(() => page.getByLabel('Bring back').inputValue(), longTimeout).toBe('{file}.gz');
     await expect.poll(() => page.getByRole('textbox', { name: 'Command' }).inputValue()).toBe('gzip -k {file}');
   });
 
-  it('say what keeps a job waiting, and lead to the switch', async () => {
+  it('explain why a job is waiting, and link to the setting', async () => {
     const { page } = window;
     await node.api.policy.set({ slots: 1 });
     const { job } = await node.api.tasks.submit({ argv: ['true'], cwd: work, slots: 2 });
     await page.setViewportSize({ width: 360, height: 780 });
     await window.go('#/tasks');
-    // The name of the job lies over its whole row.
+    // The click is forced because the job's name link covers the whole row.
     await page.getByText('studio may not run it: has 1 slot, a task of this job takes 2').click({ force: true });
-    await expect.poll(() => page.evaluate(() => location.hash), patiently).toBe(`#/tasks/${job}`);
+    await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toBe(`#/tasks/${job}`);
     await page.getByRole('button', { name: 'Change what may run here' }).click();
     await window.sees('Run work from');
   });
 
-  it('follow a program to its last line, however fast it writes, until a person scrolls up', async () => {
+  it('follow task output to its last line, however fast it is written, until the user scrolls up', async () => {
     const { page } = window;
     const script = `let at = 0;
     const say = (lines) => console.log(Array.from({ length: lines }, () => 'this is line ' + ++at).join('\\n'));
@@ -183,7 +183,7 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     const more = setInterval(() => { say(50); if (at === 70_000) clearInterval(more); }, 10);`;
     const { job } = await node.api.tasks.submit({ argv: [process.execPath, '-e', script], cwd: work });
     const follow = page.getByRole('button', { name: 'Follow' });
-    // It stands there whenever the page has stopped by itself, be it for a moment.
+    // The Follow button appears whenever the view stops following, even briefly, so count its appearances.
     const stops = await page.evaluateHandle(() => {
       const seen = { count: 0 };
       const look = (): void => void (seen.count += document.querySelector('button.follow') === null ? 0 : 1);
@@ -208,7 +208,7 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     }
     await page.mouse.wheel(0, -300);
     await follow.waitFor();
-    // Lines go on to come, and leave the page where it is.
+    // New lines keep arriving, but must not change the scroll position.
     const offset = (): Promise<number> => page.getByRole('log').evaluate(({ scrollTop }) => scrollTop);
     const before = await offset();
     await page.getByRole('button', { name: /^Follow · [\d,]+ new$/ }).waitFor();
@@ -231,7 +231,7 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
       await window.page.setViewportSize({ width: 1_360, height: 860 });
       await window.go(`#/tasks/${job}`);
       await window.sees('are still on attic');
-      expect(await window.picture('deferred-results')).toEqual([]);
+      expect(await window.screenshot('deferred-results')).toEqual([]);
       await window.page.getByRole('button', { name: 'Fetch results' }).click();
       await window.sees('1 task back in');
       expect(await readFile(join(work, 'large', 'report.txt'), 'utf8')).toBe('done\n');
@@ -240,7 +240,7 @@ describe.skipIf(!hasChromium)('the pages of jobs, on one real node', () => {
     }
   });
 
-  it('broke no content policy and complained about nothing on the way', () => {
-    expect(window.complaints).toEqual([]);
+  it('caused no CSP violation or console error in the tests above', () => {
+    expect(window.consoleErrors).toEqual([]);
   });
 });

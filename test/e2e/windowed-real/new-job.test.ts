@@ -9,7 +9,7 @@ import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 
-const patiently = { timeout: 60_000 };
+const longTimeout = { timeout: 60_000 };
 
 describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real node', () => {
   let folder: string;
@@ -43,9 +43,9 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   });
 
-  it('takes files that are dropped, shows them coming, and lets go of them again', async () => {
+  it('uploads dropped files with progress, and deletes them when they are cancelled or removed', async () => {
     const { page } = window;
-    // As slow as a line to another house.
+    // Simulate a slow remote connection.
     await page.route('**/api/upload?*', async (route) => {
       await new Promise((resolve) => setTimeout(resolve, 400));
       await route.continue().catch(() => undefined);
@@ -63,19 +63,19 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     };
     await drop('large.raw', 9_000_000);
     await window.sees(/iB\/s/);
-    expect.soft(await window.picture('new-job-coming')).toEqual([]);
+    expect.soft(await window.screenshot('new-job-coming')).toEqual([]);
     await page.getByRole('button', { name: 'Give up' }).click();
     expect(await window.focused()).toBe('Choose files…');
     await page.unroute('**/api/upload?*');
-    await expect.poll(() => readdir(join(folder, 'studio', 'sending', 'uploads')), patiently).toEqual([]);
+    await expect.poll(() => readdir(join(folder, 'studio', 'sending', 'uploads')), longTimeout).toEqual([]);
     await drop('small.raw', 5);
     await window.sees('1 file, 5 B');
     await page.getByRole('button', { name: 'Leave them out' }).click();
-    await expect.poll(() => readdir(join(folder, 'studio', 'sending', 'for-jobs')), patiently).toEqual([]);
+    await expect.poll(() => readdir(join(folder, 'studio', 'sending', 'for-jobs')), longTimeout).toEqual([]);
     expect(await page.getByLabel('Folder on this machine', { exact: true }).inputValue()).toBe(person);
   }, 120_000);
 
-  it('tries a command with the first file of a folder, and brings back what that made', async () => {
+  it('runs a trial with the first file of a folder, and offers to collect the files it created', async () => {
     const { page } = window;
     const notes = join(folder, 'notes');
     await mkdir(join(notes, 'more'), { recursive: true });
@@ -91,21 +91,21 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await command.fill('gzip --no-such-flag {file}');
     await page.getByRole('button', { name: 'Try with one' }).click();
     await window.sees('Nothing else has run');
-    expect.soft(await window.picture('new-job-trial-failed')).toEqual([]);
+    expect.soft(await window.screenshot('new-job-trial-failed')).toEqual([]);
     await command.fill('gzip -k {file}');
     await window.sees('The job has changed since');
     await page.getByRole('button', { name: 'Try with one' }).click();
     await window.sees('It made or changed');
     await page.getByRole('button', { name: 'Bring back {file}.gz' }).click();
     expect(await page.getByRole('textbox', { name: 'Bring back' }).inputValue()).toBe('{file}.gz');
-    expect.soft(await window.picture('new-job-trial')).toEqual([]);
+    expect.soft(await window.screenshot('new-job-trial')).toEqual([]);
     await page.setViewportSize({ width: 360, height: 780 });
     await page.getByRole('heading', { name: 'Trial run' }).scrollIntoViewIfNeeded();
-    expect.soft(await window.picture('new-job-narrow')).toEqual([]);
+    expect.soft(await window.screenshot('new-job-narrow')).toEqual([]);
     await page.setViewportSize({ width: 1_360, height: 860 });
   }, 120_000);
 
-  it('puts the results where a person finds them, and runs the job again while its files are kept', async () => {
+  it('puts the results in the Downloads folder, and reruns the job while its uploads are retained', async () => {
     const { page } = window;
     await page.getByRole('button', { name: 'Submit', exact: true }).click();
     await window.sees('3 tasks back in');
@@ -121,15 +121,15 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await window.sees('First tasks');
     await page.goBack();
     await page.getByRole('button', { name: 'Run again' }).click();
-    // After two trials and the first run.
-    await expect.poll(() => page.evaluate(() => location.hash), patiently).toBe('#/tasks/4');
+    // The rerun is job 4, after two trials and the first run.
+    await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toBe('#/tasks/4');
     await window.sees('3 tasks back in');
     await rm(join(folder, 'studio', 'sending', 'for-jobs'), { recursive: true });
     await page.getByRole('button', { name: 'Run again' }).click();
     await window.sees('The files of this job came from a browser. They were kept for a week, and are gone.');
   }, 120_000);
 
-  it('offers the saved job that such files are for, which runs with them', async () => {
+  it('suggests a saved job that matches the chosen files, and runs it with them', async () => {
     const { page } = window;
     await window.go('#/tasks/new');
     await page.getByRole('button', { name: 'Each file' }).click();
@@ -138,14 +138,14 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await page.getByRole('button', { name: 'Use “word counts”' }).click();
     await window.sees('letter.txt');
     await window.sees('wc -w');
-    expect.soft(await window.picture('saved-job-files')).toEqual([]);
+    expect.soft(await window.screenshot('saved-job-files')).toEqual([]);
     await page.getByRole('button', { name: 'Submit', exact: true }).click();
     await window.sees('1 task back in');
     const count = await readFile(join(person, 'Downloads', 'Skein', 'letter.count'), 'utf8');
     expect(count.trim()).toBe('2 letter.txt');
   }, 120_000);
 
-  it('broke no content policy and complained about nothing on the way', () => {
-    expect(window.complaints).toEqual([]);
+  it('caused no CSP violation or console error in the tests above', () => {
+    expect(window.consoleErrors).toEqual([]);
   });
 });

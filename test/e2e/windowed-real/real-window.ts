@@ -1,23 +1,23 @@
 import { join } from 'node:path';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Browser, Page } from 'playwright-core';
-import { picturesOf } from '../pictures.ts';
+import { docsScreenshotFolder } from '../screenshot-folders.ts';
 
-const pictures = picturesOf('windowed-real');
+const pictures = docsScreenshotFolder('windowed-real');
 
-/** A page that a real node serves, as a person has it before them, and all it complains about. */
+/** A browser page served by a real node, with the errors and warnings that it reports. */
 export class RealWindow {
-  /** Of all windows together, so that whoever measures what people do can leave it out. */
-  static picturesTookMs = 0;
+  /** Total time spent on screenshots in all windows, so that timing tests can subtract it. */
+  static screenshotTimeMs = 0;
   readonly page: Page;
-  readonly complaints: string[] = [];
+  readonly consoleErrors: string[] = [];
 
   private constructor(page: Page) {
     this.page = page;
     page.on('console', (message) => {
-      if (message.type() === 'error' || message.type() === 'warning') this.complaints.push(message.text());
+      if (message.type() === 'error' || message.type() === 'warning') this.consoleErrors.push(message.text());
     });
-    page.on('pageerror', (error) => this.complaints.push(error.message));
+    page.on('pageerror', (error) => this.consoleErrors.push(error.message));
   }
 
   /** Opens the one-time address that a node announced. */
@@ -45,7 +45,7 @@ export class RealWindow {
     return keys.reduce((before, key) => before.then(() => this.page.keyboard.press(key)), Promise.resolve());
   }
 
-  /** What has the focus, as a screen reader would name it. */
+  /** Returns the focused element's name, as a screen reader would announce it. */
   focused(): Promise<string> {
     return this.page.evaluate(() => {
       const element = document.activeElement;
@@ -53,12 +53,12 @@ export class RealWindow {
     });
   }
 
-  /** Keeps a picture in both themes, and answers with the serious accessibility violations in the light one. */
-  async picture(name: string): Promise<readonly string[]> {
+  /** Saves a screenshot in both themes, and returns the serious accessibility violations in the light theme. */
+  async screenshot(name: string): Promise<readonly string[]> {
     const from = performance.now();
     for (const theme of ['dark', 'light'] as const) {
       await this.page.emulateMedia({ colorScheme: theme, reducedMotion: 'reduce' });
-      // Until what the change of theme set in motion has ended, part of the page still has the colours of the other one.
+      // Wait for the theme's transitions to end; until then, parts of the page still have the other theme's colours.
       await this.page.evaluate(async () => {
         await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
         const moving = document.getAnimations().map((animation) => animation.finished.catch(() => null));
@@ -67,7 +67,7 @@ export class RealWindow {
       await this.page.screenshot({ path: join(pictures, `${name}-${theme}.png`) });
     }
     const violations = await seriousViolations(this.page);
-    RealWindow.picturesTookMs += performance.now() - from;
+    RealWindow.screenshotTimeMs += performance.now() - from;
     return violations;
   }
 

@@ -37,7 +37,7 @@ describe.skipIf(!hasChromium)('sending between the windows of two machines', () 
     await swarm?.dispose();
   }, 60_000);
 
-  it('brings a file and a text that were chosen on a page, once the other person has said yes', async () => {
+  it('transfers a file and a text chosen on the page, once the recipient accepts', async () => {
     const bytes = randomBytes(3_500_000);
     await ada.go('#/send');
     await ada.page
@@ -53,7 +53,7 @@ describe.skipIf(!hasChromium)('sending between the windows of two machines', () 
     await ada.sees('Taken');
   }, 120_000);
 
-  it('sends what is dropped on a machine at once', async () => {
+  it('immediately sends files dropped on a machine', async () => {
     const dropped = await ada.page.evaluateHandle(() => {
       const transfer = new DataTransfer();
       transfer.items.add(new File(['dropped'], 'dropped.txt'));
@@ -67,6 +67,6 @@ describe.skipIf(!hasChromium)('sending between the windows of two machines', () 
       .dispatchEvent('drop', { dataTransfer: dropped });
     await ben.page.getByRole('button', { name: 'Always accept from ada' }).click();
     await until('the file', 30_000, () => readFile(downloads('dropped.txt'), 'utf8').catch(() => null));
-    expect([...ada.complaints, ...ben.complaints]).toEqual([]);
+    expect([...ada.consoleErrors, ...ben.consoleErrors]).toEqual([]);
   }, 120_000);
 });

@@ -8,11 +8,11 @@ import { WebSocket } from 'ws';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildRenderer } from '../../../scripts/build-renderer.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
-import { askControl } from '../../../src-main/hosts/cli/control.ts';
+import { controlRequest } from '../../../src-main/hosts/cli/control-request.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 
-/** A server of somebody else on this machine, and all that it is told. */
-async function neighbour(port = 0): Promise<{ server: Server; port: number; heard: IncomingMessage[] }> {
+/** Starts an HTTP server that stands for another user's server on this machine and records every request it receives. */
+async function startOtherServer(port = 0): Promise<{ server: Server; port: number; heard: IncomingMessage[] }> {
   const heard: IncomingMessage[] = [];
   const server = createServer((request, response) => {
     heard.push(request);
@@ -52,8 +52,8 @@ describe.skipIf(!hasChromium)('a browser signs in', () => {
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   });
 
-  it('through the private page that it is started with', async () => {
-    const { page: address } = await askControl(node.home, 'POST', '/control/ui-page');
+  it('through the private redirect page that it is opened with', async () => {
+    const { page: address } = await controlRequest(node.home, 'POST', '/control/ui-page');
     const page = await open(String(address));
     await isIn(page);
     expect(page.url()).toBe(`${origin()}/#/`);
@@ -62,7 +62,7 @@ describe.skipIf(!hasChromium)('a browser signs in', () => {
   });
 
   it('once, for every tab, bookmark and second click of the same link', async () => {
-    const { address } = await askControl(node.home, 'POST', '/control/ui-address');
+    const { address } = await controlRequest(node.home, 'POST', '/control/ui-address');
     for (const place of [origin(), String(address), String(address)]) await isIn(await open(place));
     const stranger = await browser.newContext();
     for (const [place, message] of [
@@ -75,8 +75,8 @@ describe.skipIf(!hasChromium)('a browser signs in', () => {
     await stranger.close();
   });
 
-  it('and tells nothing of it to other servers of this machine', async () => {
-    const { server, port, heard } = await neighbour();
+  it('without leaking credentials to other servers on this machine', async () => {
+    const { server, port, heard } = await startOtherServer();
     await open(`http://127.0.0.1:${port}/`);
     expect(heard[0]?.headers.host).toBe(`127.0.0.1:${port}`);
     expect(heard[0]?.headers.cookie).toBeUndefined();
@@ -84,12 +84,12 @@ describe.skipIf(!hasChromium)('a browser signs in', () => {
     server.close();
   });
 
-  it('so that its page is in again after a restart, and whoever had the port meanwhile is not', async () => {
+  it('and reconnects after a node restart, while a server that held the port meanwhile cannot replay its credentials', async () => {
     const page = await open(origin());
     await isIn(page);
     const port = Number(new URL(origin()).port);
     await node.stop();
-    const { server, heard } = await neighbour(port);
+    const { server, heard } = await startOtherServer(port);
     const asked = (): IncomingMessage | undefined => heard.find(({ headers }) => headers.upgrade !== undefined);
     await expect.poll(asked, { timeout: 60_000 }).toBeDefined();
     const told = (asked()?.headers['sec-websocket-protocol'] ?? '').split(/, */);
@@ -110,7 +110,7 @@ describe.skipIf(!hasChromium)('a browser signs in', () => {
     await isIn(page);
   });
 
-  it('until it is told to forget', async () => {
+  it('until the session is deleted', async () => {
     const page = await open(origin());
     await isIn(page);
     await page.evaluate(() => fetch('/api/session', { method: 'DELETE' }));

@@ -8,8 +8,8 @@ import { NodeProcess, until } from '../../../scripts/swarm/node-process.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 
-/** Machines that test are often busy with other work. */
-const patiently = { timeout: 60_000 };
+/** A generous timeout, because test machines are often busy with other work. */
+const longTimeout = { timeout: 60_000 };
 const flags = ['--slots', '2', '--session-ttl-ms', '12000'];
 
 describe.skipIf(!hasChromium)('the window on a real swarm of three node processes', () => {
@@ -24,13 +24,13 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     return node;
   };
 
-  /** What somebody new does in the first hour, with the seconds that each step takes. */
+  /** Report lines for a new user's first hour: each step with its duration in seconds. */
   const firstHour: string[] = [];
   const step = (what: string, does: string, work: () => Promise<void>): void =>
     it(`${what}: ${does}`, async () => {
-      const [from, paused] = [performance.now(), RealWindow.picturesTookMs];
+      const [from, paused] = [performance.now(), RealWindow.screenshotTimeMs];
       await work();
-      const tookMs = performance.now() - from - (RealWindow.picturesTookMs - paused);
+      const tookMs = performance.now() - from - (RealWindow.screenshotTimeMs - paused);
       firstHour.push(`${(tookMs / 1_000).toFixed(1).padStart(6)} s  ${what}`);
     });
 
@@ -54,7 +54,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
   step('found', 'founds a swarm, and shows that there is no second copy of it', async () => {
     const { page } = studio;
     await studio.sees('Create a swarm');
-    expect.soft(await studio.picture('first-run')).toEqual([]);
+    expect.soft(await studio.screenshot('first-run')).toEqual([]);
     await page.getByLabel('Name of the swarm').fill('Workshop');
     await page.getByRole('button', { name: 'Create a swarm' }).click();
     await studio.sees('You are the only machine here');
@@ -76,16 +76,16 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       const words = await wordsOf(joiner);
       expect(words.length).toBeGreaterThan(2);
       expect(await wordsOf(studio)).toEqual(words);
-      if (node === of(1)) expect.soft(await joiner.picture('joining')).toEqual([]);
+      if (node === of(1)) expect.soft(await joiner.screenshot('joining')).toEqual([]);
       await page.getByRole('button', { name: 'Same words: let it in' }).click();
       await joiner.sees('This machine belongs to “Workshop” now.');
       await joiner.page.getByRole('button', { name: 'Yes, from everyone' }).click();
       await joiner.sees('Runs work from everyone');
       return joiner;
     };
-    expect.soft(await studio.picture('invite')).toEqual([]);
+    expect.soft(await studio.screenshot('invite')).toEqual([]);
     const joined = await join(of(1));
-    expect(joined.complaints).toEqual([]);
+    expect(joined.consoleErrors).toEqual([]);
     await joined.close();
     attic = await join(of(2));
     await studio.press('Escape');
@@ -97,7 +97,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     });
     await studio.go('#/overview');
     await studio.sees('3 of 3 voters reachable');
-    expect.soft(await studio.picture('overview')).toEqual([]);
+    expect.soft(await studio.screenshot('overview')).toEqual([]);
   });
 
   step('`hostname` on another machine', 'runs a command on a machine that is chosen by its name', async () => {
@@ -107,10 +107,10 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByRole('combobox', { name: 'Machine', exact: true }).selectOption('render-box');
     await studio.press('Control+Enter');
     await studio.sees('succeeded on render-box');
-    await expect.poll(() => page.getByRole('log').innerText(), patiently).toContain(hostname());
+    await expect.poll(() => page.getByRole('log').innerText(), longTimeout).toContain(hostname());
   });
 
-  /** The job over files with odd names, and what is in its folder. */
+  /** The id of the job over files with unusual names. */
   let oddJob = 0;
   const oddNames = [
     ...[
@@ -144,7 +144,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByLabel('Name (optional)').fill('Odd names');
     await studio.sees('60 tasks');
     await studio.press('Control+Enter');
-    await expect.poll(() => page.evaluate(() => location.hash), patiently).toMatch(/#\/tasks\/\d+/);
+    await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toMatch(/#\/tasks\/\d+/);
     oddJob = Number(/\d+/.exec(await page.evaluate(() => location.hash))?.[0]);
     await until('it to be at work everywhere', 60_000, async () => {
       const { view } = await of(0).api.tasks.show({ selector: String(oddJob) });
@@ -157,7 +157,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.go(`#/tasks/${oddJob}?tab=timeline`);
     await studio.sees('all 60 tasks succeeded');
     await studio.sees(/\d went on elsewhere/);
-    expect.soft(await studio.picture('timeline')).toEqual([]);
+    expect.soft(await studio.screenshot('timeline')).toEqual([]);
     const result = (name: string) => () =>
       readFile(join(folder, 'odd names', `${name}.done`), 'utf8').catch(() => null);
     for (const name of sixty) expect(await until('a result', 60_000, result(name))).toBe(name);
@@ -168,7 +168,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     const { view } = await of(0).api.swarm.overview();
     const victim = nodes.find(({ name }) => name === view.coordinator?.node.name) ?? of(0);
     const witness = victim === of(2) ? studio : attic;
-    // The page of a machine that is off complains, and rightly so.
+    // Leave the page first: it would correctly log connection errors while its node is down.
     if (victim === of(0)) await studio.page.goto('about:blank');
     await victim.kill();
     await witness.go('#/tasks/new');
@@ -189,14 +189,14 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByRole('button', { name: 'Ping' }).click();
     await studio.sees(/answered in/);
     expect(await page.locator('tbody tr').count()).toBe(3);
-    expect.soft(await studio.picture('peers')).toEqual([]);
+    expect.soft(await studio.screenshot('peers')).toEqual([]);
   });
 
-  it('begins the form with a folder, checks what is typed, and lets one choose another', async () => {
+  it('prefills the form with a folder, validates the typed path, and lets the user choose another', async () => {
     const { page } = studio;
     await studio.go('#/tasks/new');
     const field = page.getByRole('combobox', { name: 'Folder on this machine' });
-    await expect.poll(() => field.inputValue(), patiently).not.toBe('');
+    await expect.poll(() => field.inputValue(), longTimeout).not.toBe('');
     await field.fill(join(folder, 'nowhere'));
     await studio.sees(`There is no folder ${join(folder, 'nowhere')}`);
     await field.fill(folder);
@@ -204,9 +204,9 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByRole('button', { name: 'Choose: Folder on this machine' }).click();
     await page.getByRole('button', { name: 'attic', exact: true }).click();
     await studio.sees('journal');
-    expect.soft(await studio.picture('choose-folder')).toEqual([]);
+    expect.soft(await studio.screenshot('choose-folder')).toEqual([]);
     await page.getByRole('button', { name: 'Use this folder' }).click();
-    await expect.poll(() => field.inputValue(), patiently).toBe(join(folder, 'attic'));
+    await expect.poll(() => field.inputValue(), longTimeout).toBe(join(folder, 'attic'));
   });
 
   it('submits a job over files with the form, shows it done and its results back in their folder', async () => {
@@ -222,14 +222,14 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByLabel('Files or patterns, one per line').fill('*.txt');
     await page.getByLabel('Bring back').fill('{stem}.gz');
     await studio.sees('12 tasks');
-    expect.soft(await studio.picture('new-job')).toEqual([]);
+    expect.soft(await studio.screenshot('new-job')).toEqual([]);
     await studio.press('Control+Enter');
     await studio.sees('all 12 tasks succeeded');
     await until('the results', 60_000, () => readFile(join(work, 'take-12.gz')).catch(() => null));
-    expect.soft(await studio.picture('job')).toEqual([]);
+    expect.soft(await studio.screenshot('job')).toEqual([]);
   });
 
-  it('shows the output of a task that runs elsewhere from its first line, and goes on as it comes', async () => {
+  it('shows the output of a remote task from its first line, and streams new output', async () => {
     const { page } = studio;
     const gate = join(folder, 'gate');
     const script = `for i in $(seq 1 40); do echo "frame $i of 400 rendered"; done; while [ ! -e ${gate} ]; do sleep 0.1; done; echo "the last frame"`;
@@ -241,8 +241,8 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     });
     await studio.go(`#/tasks/${job}?tab=output`);
     await studio.sees('frame 40 of 400 rendered');
-    expect.soft(await studio.picture('output')).toEqual([]);
-    // The pane follows the end; whoever scrolls up finds the beginning, and is left there.
+    expect.soft(await studio.screenshot('output')).toEqual([]);
+    // The pane follows the end of the output. Scrolling up must reach the first line and stay there.
     await page.getByText('frame 40 of 400 rendered').hover();
     await page.mouse.wheel(0, -20_000);
     await studio.sees('frame 1 of 400 rendered');
@@ -252,7 +252,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await expect.poll(() => page.getByText('succeeded on render-box').count(), { timeout: 60_000 }).toBe(1);
   });
 
-  it('says at once that a program is nowhere, with the exit code of a shell', async () => {
+  it('reports immediately that no machine has the executable, with exit code 127', async () => {
     const { job } = await of(0).api.tasks.submit({ argv: ['no-such-program-anywhere'], cwd: folder, retries: 3 });
     await studio.go(`#/tasks/${job}`);
     await studio.sees(/none of .* has no-such-program-anywhere/);
@@ -263,7 +263,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     expect(view.tasks[0]?.attempts.at(-1)).toMatchObject({ exitCode: 127 });
     await studio.go('#/tasks');
     await studio.sees('Render the trailer');
-    expect.soft(await studio.picture('tasks')).toEqual([]);
+    expect.soft(await studio.screenshot('tasks')).toEqual([]);
   });
 
   step(
@@ -287,14 +287,14 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       await studio.go('#/locks/nightly-backup');
       await studio.sees('backup.sh --full');
       await studio.sees('backup.sh --photos');
-      expect.soft(await studio.picture('locks')).toEqual([]);
+      expect.soft(await studio.screenshot('locks')).toEqual([]);
       await page.getByRole('button', { name: 'Take it away…' }).click();
       const release = page.getByRole('button', { name: 'Take it away', exact: true });
       expect(await release.isDisabled()).toBe(true);
       await page.getByLabel('Why').fill('The machine hangs');
       await page.getByLabel(/Type the lock’s name/).fill('nightly-backup');
       await studio.sees(`--token ${granted.token}`);
-      expect.soft(await studio.picture('force-release')).toEqual([]);
+      expect.soft(await studio.screenshot('force-release')).toEqual([]);
       await release.click();
       expect((await first.next()).value).toMatchObject({ type: 'lost' });
       const next = (await second.next()).value as { type: string; token: number };
@@ -325,9 +325,9 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       await studio.sees('1 failed, 2 succeeded');
       const first = page.locator('tbody tr').first();
       await expect
-        .poll(() => first.innerText(), patiently)
+        .poll(() => first.innerText(), longTimeout)
         .toMatch(/c\.csv[\s\S]*no column “price” in c\.csv\s*exit code 3/);
-      expect.soft(await studio.picture('failed-job')).toEqual([]);
+      expect.soft(await studio.screenshot('failed-job')).toEqual([]);
       await first.getByRole('button').click();
       await studio.sees('2 lines');
       expect(await page.getByRole('log').innerText()).toMatch(/reading c\.csv[\s\S]*err\s*no column “price” in c\.csv/);
@@ -361,11 +361,11 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     const { page } = studio;
     await studio.go(`#/tasks/${oddJob}`);
     await page.getByRole('button', { name: 'Run again' }).click();
-    await expect.poll(() => page.evaluate(() => location.hash), patiently).not.toBe(`#/tasks/${oddJob}`);
+    await expect.poll(() => page.evaluate(() => location.hash), longTimeout).not.toBe(`#/tasks/${oddJob}`);
     await studio.sees('all 60 tasks succeeded');
   });
 
-  it('takes a lock by hand, which a program elsewhere cannot have before it is given back', async () => {
+  it('acquires a lock manually, which blocks a client on another machine until it is released', async () => {
     const { page } = studio;
     await studio.go('#/locks');
     await page.getByRole('button', { name: 'Take a lock' }).click();
@@ -379,14 +379,14 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       return locks.find(({ name }) => name === 'archive disk')?.holder?.label === 'I sort the old tapes' ? true : null;
     });
     await expect(api.locks.acquire({ name: 'archive disk' })).rejects.toThrow();
-    expect.soft(await studio.picture('lock-by-hand')).toEqual([]);
+    expect.soft(await studio.screenshot('lock-by-hand')).toEqual([]);
     await page.getByRole('button', { name: 'Give it back' }).click();
     await studio.sees('“archive disk” was given back.');
     const { token } = await api.locks.acquire({ name: 'archive disk' });
     await api.locks.release({ names: ['archive disk'], token });
   });
 
-  it('shows values, takes one over only while it is as it was seen, and follows changes made elsewhere', async () => {
+  it('shows values, saves an edit only if the value is unchanged, and follows changes made elsewhere', async () => {
     const { page } = studio;
     await of(1).api.kv.put({ key: 'release/current', value: 'trailer-7' });
     await of(2).api.kv.put({ key: 'render/quality', value: 'high' });
@@ -406,21 +406,21 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       return entry?.value === 'trailer-8' ? entry : null;
     });
     await studio.sees('Changes while you look');
-    expect.soft(await studio.picture('values')).toEqual([]);
+    expect.soft(await studio.screenshot('values')).toEqual([]);
   });
 
-  it('shows how the machines agree: ballot, voters with lag and disk, history and the end of the log', async () => {
+  it('shows the consensus state: ballot, voters with lag and disk latency, history and log tail', async () => {
     const { page } = studio;
     await studio.go('#/consensus');
     await studio.sees('One of 3 voters may be off, and work goes on.');
     await expect.poll(() => page.getByRole('row').count(), { timeout: 60_000 }).toBe(4);
     await expect.poll(() => page.locator('tbody').innerText(), { timeout: 60_000 }).toMatch(/render-box[\s\S]* ms/);
     await studio.sees(/has coordinated for/);
-    expect.soft(await studio.picture('consensus')).toEqual([]);
+    expect.soft(await studio.screenshot('consensus')).toEqual([]);
     await page.getByRole('button', { name: 'Log', exact: true }).click();
     await of(1).api.kv.put({ key: 'seen/in-the-log', value: 'yes' });
     await studio.sees('seen/in-the-log');
-    expect.soft(await studio.picture('consensus-log')).toEqual([]);
+    expect.soft(await studio.screenshot('consensus-log')).toEqual([]);
   });
 
   it('can be driven by the keyboard alone', async () => {
@@ -431,14 +431,14 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.press('g', 't');
     await studio.sees('Compress the recordings');
     await studio.press('j', 'j', 'Enter');
-    await expect.poll(() => page.evaluate(() => location.hash), patiently).toMatch(/#\/tasks\/\d+/);
+    await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toMatch(/#\/tasks\/\d+/);
     await studio.press('Escape');
-    await expect.poll(() => page.evaluate(() => location.hash), patiently).toBe('#/tasks');
+    await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toBe('#/tasks');
     await studio.press('Control+k');
     await page.keyboard.type('attic');
-    expect.soft(await studio.picture('palette')).toEqual([]);
+    expect.soft(await studio.screenshot('palette')).toEqual([]);
     await studio.press('Enter');
-    await expect.poll(() => page.evaluate(() => location.hash), patiently).toMatch(/#\/peers\//);
+    await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toMatch(/#\/peers\//);
     await studio.sees('Addresses');
     await studio.press('n');
     await studio.sees('What to run');
@@ -452,14 +452,14 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.press('Escape');
   });
 
-  it('says honestly that there is no majority, and how old what it shows is', async () => {
+  it('reports a lost majority, and the age of the data shown', async () => {
     const { page } = studio;
     const leave = new AbortController();
     const held = await of(0).api.locks.hold(
       { name: 'nightly-backup', label: 'backup.sh --full' },
       { signal: leave.signal },
     );
-    // Read by hand: a loop that is left would end the call, and with it the hold.
+    // Call the iterator directly: leaving a `for await` loop would end the call and release the lock.
     const events = held[Symbol.asyncIterator]();
     let granted = false;
     while (!granted) {
@@ -471,17 +471,17 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.sees(/No majority/);
     await studio.sees(/Last known · \d+/);
     await studio.sees('unknown');
-    expect.soft(await studio.picture('locks-no-majority')).toEqual([]);
+    expect.soft(await studio.screenshot('locks-no-majority')).toEqual([]);
     await studio.go('#/overview');
     await studio.sees(/Last known · \d+/);
-    expect.soft(await studio.picture('no-majority')).toEqual([]);
+    expect.soft(await studio.screenshot('no-majority')).toEqual([]);
     await studio.go('#/consensus');
     await studio.sees(/Everybody waits for/);
     await studio.sees(/1 of 3 voters can be reached and 2 are needed/);
-    expect.soft(await studio.picture('consensus-no-majority')).toEqual([]);
+    expect.soft(await studio.screenshot('consensus-no-majority')).toEqual([]);
     await page.getByRole('button', { name: 'Go on without them…' }).click();
     await studio.sees(/have votes and cannot be reached/);
-    expect.soft(await studio.picture('force-quorum')).toEqual([]);
+    expect.soft(await studio.screenshot('force-quorum')).toEqual([]);
     await page.getByRole('button', { name: 'Keep waiting' }).click();
     await studio.go('#/locks/nightly-backup');
     expect(await page.getByRole('button', { name: 'Take it away…' }).isDisabled()).toBe(true);
@@ -492,14 +492,14 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       .waitFor({ state: 'detached', timeout: 90_000 });
   });
 
-  it('removes a member only with its name typed', async () => {
+  it('removes a member only after its name is typed', async () => {
     const { page } = studio;
     await studio.go('#/peers/attic');
     await page.getByRole('button', { name: 'Remove from the swarm…' }).click();
     const remove = page.getByRole('button', { name: 'Remove', exact: true });
     expect(await remove.isDisabled()).toBe(true);
     await page.getByLabel(/Type the machine’s name/).fill('attic');
-    expect.soft(await studio.picture('remove-member')).toEqual([]);
+    expect.soft(await studio.screenshot('remove-member')).toEqual([]);
     await remove.click();
     await studio.sees('attic is no member any more.');
     await until('the removal everywhere', 60_000, async () => {
@@ -508,7 +508,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     });
   });
 
-  it('broke no content policy and complained about nothing on the way', () => {
-    expect(studio.complaints).toEqual([]);
+  it('caused no CSP violation or console error in the tests above', () => {
+    expect(studio.consoleErrors).toEqual([]);
   });
 });

@@ -7,8 +7,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { connectToNode } from '../../../src-main/hosts/cli/connection.ts';
-import { askControl } from '../../../src-main/hosts/cli/control.ts';
+import { connectToNode } from '../../../src-main/hosts/cli/node-connection.ts';
+import { controlRequest } from '../../../src-main/hosts/cli/control-request.ts';
 import { controlAddress, socketPathBytesMax } from '../../../src-main/hosts/control-address.ts';
 import { homeFolder } from '../../../src-main/hosts/home-folder.ts';
 import { isNodeAnswering } from '../../../src-main/hosts/node/control-socket.ts';
@@ -41,19 +41,19 @@ describe('the home folder', () => {
 });
 
 describe('claiming a home', () => {
-  it.runIf(process.platform === 'linux')('is refused where the system lets nobody make a folder', async () => {
+  it.runIf(process.platform === 'linux')('is refused where the system does not allow creating a folder', async () => {
     const refused = await claimHome('/proc/skein-home', () => Promise.resolve(false)).catch((error: unknown) => error);
     expect(refused).toMatchObject({ message: expect.stringContaining('/proc/skein-home') as string });
   });
 
-  it('makes it, for this user alone', async () => {
+  it('creates the folder, accessible only to this user', async () => {
     const made = join(home, 'new', 'one');
     const claim = await claimHome(made, async () => false);
     if (posix) expect((await stat(made)).mode & 0o077).toBe(0);
     await claim.release();
   });
 
-  it('fails while another process holds it, and works once that is gone', async () => {
+  it('fails while another process holds the home, and succeeds once that process has exited', async () => {
     const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
     await writeFile(join(home, 'node.lock'), `${other.pid} abc\n`);
     await expect(claimHome(home, async () => false)).rejects.toMatchObject({
@@ -66,11 +66,11 @@ describe('claiming a home', () => {
     await expect(stat(join(home, 'node.lock'))).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
-  it('lets only one of many at once have it after a crash', async () => {
+  it('lets only one of several concurrent processes win after a crash', async () => {
     const gone = spawnSync(process.execPath, ['-e', '']);
     await writeFile(join(home, 'node.lock'), `${gone.pid} abc\n`);
     const module = new URL('../../../src-main/hosts/node/home-claim.ts', import.meta.url).href;
-    // Winners stay until their input ends, so that none gets it after another.
+    // Each process stays alive until its stdin closes, so that a second one cannot win after the first has exited.
     const script = `const { claimHome } = await import(${JSON.stringify(module)});
       await claimHome(${JSON.stringify(home)}, async () => false).then(() => console.log('won'), (error) => console.log(error.failure.code));
       process.stdin.resume();`;
@@ -92,30 +92,30 @@ describe('claiming a home', () => {
 });
 
 describe('the control socket', () => {
-  it('is for this user alone and goes when the node stops', async () => {
+  it('is accessible only to this user and is removed when the node stops', async () => {
     const host = await startHost(home);
     if (posix) expect((await stat(host.control.path)).mode & 0o777).toBe(0o600);
     expect(await isNodeAnswering(home)).toBe(true);
-    expect(await askControl(home, 'GET', '/control/status')).toMatchObject({ pid: process.pid, home });
+    expect(await controlRequest(home, 'GET', '/control/status')).toMatchObject({ pid: process.pid, home });
     await host.stop();
     expect(await isNodeAnswering(home)).toBe(false);
     await expect(connectToNode(home)).rejects.toMatchObject({ failure: { code: 'not-running' } });
   });
 
-  it('describes what it can be asked', async () => {
+  it('serves its OpenAPI description', async () => {
     const host = await startHost(home);
     const [answer] = await once(get({ socketPath: host.control.path, path: '/api/openapi.json' }), 'response');
     expect(await json(answer)).toMatchObject({ paths: { '/kv/get': { post: {} } } });
     await host.stop();
   });
 
-  it('is not taken from a node that answers', async () => {
+  it('is not taken over from a running node', async () => {
     const host = await startHost(home);
     await expect(startHost(home)).rejects.toMatchObject({ failure: { code: 'already-exists' } });
     await host.stop();
   });
 
-  it.runIf(posix)('replaces one that a killed node left behind', async () => {
+  it.runIf(posix)('replaces a stale socket left by a killed node', async () => {
     const path = controlAddress(home).path;
     const script = `require('net').createServer().listen(${JSON.stringify(path)}, () => process.kill(process.pid, 'SIGKILL'))`;
     spawnSync(process.execPath, ['-e', script]);
@@ -125,20 +125,23 @@ describe('the control socket', () => {
     await host.stop();
   });
 
-  it.runIf(posix)('lies elsewhere when the home’s path is too long for one, and is found there', async () => {
-    const deep = join(home, 'd'.repeat(socketPathBytesMax));
-    await mkdir(deep);
-    const host = await startHost(deep);
-    expect(host.control.path.startsWith(deep)).toBe(false);
-    expect(JSON.parse(await readFile(join(deep, 'control.json'), 'utf8'))).toMatchObject({ path: host.control.path });
-    const node = await connectToNode(deep);
-    expect((await node.client.swarm.overview()).view.state).toBe('healthy');
-    node.close();
-    await host.stop();
-    await rm(controlAddress(deep).folder ?? '', { recursive: true, force: true });
-  });
+  it.runIf(posix)(
+    'is created elsewhere when the home’s path is too long for a socket, and is found there',
+    async () => {
+      const deep = join(home, 'd'.repeat(socketPathBytesMax));
+      await mkdir(deep);
+      const host = await startHost(deep);
+      expect(host.control.path.startsWith(deep)).toBe(false);
+      expect(JSON.parse(await readFile(join(deep, 'control.json'), 'utf8'))).toMatchObject({ path: host.control.path });
+      const node = await connectToNode(deep);
+      expect((await node.client.swarm.overview()).view.state).toBe('healthy');
+      node.close();
+      await host.stop();
+      await rm(controlAddress(deep).folder ?? '', { recursive: true, force: true });
+    },
+  );
 
-  it('ends what a caller has open when the caller is gone', async () => {
+  it('closes the subscriptions of a client that disconnects', async () => {
     const left = Promise.withResolvers<void>();
     const host = await startHost(home, {
       swarm: { watch: (call: { signal: AbortSignal }) => stayOpen([framed(overview)], call, () => left.resolve()) },
@@ -150,7 +153,7 @@ describe('the control socket', () => {
     await host.stop();
   });
 
-  it('tells something that is no node from a node', async () => {
+  it('does not mistake another server for a node', async () => {
     const path = controlAddress(home).path;
     const deaf = createServer((socket) => socket.end('what?\n'));
     await new Promise<void>((resolve) => deaf.listen(path, () => resolve()));

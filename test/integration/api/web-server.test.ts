@@ -8,11 +8,11 @@ import { text } from 'node:stream/consumers';
 import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SessionAnswer } from '../../../shared/contract/browser-pass.ts';
+import type { SessionResponse } from '../../../shared/contract/browser-auth.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { createSkeinClient } from '../../../shared/contract/client.ts';
 import { BrowserSessions } from '../../../src-main/hosts/node/browser-sessions.ts';
-import { readApiToken } from '../../../src-main/hosts/node/home-secrets.ts';
+import { readApiToken } from '../../../src-main/hosts/node/web-state-files.ts';
 import { startNodeHost, type NodeHost } from '../../../src-main/hosts/node/node-host.ts';
 import { fakeServices, framed, overview, stayOpen } from '../../unit/api/fake-services.ts';
 
@@ -50,17 +50,17 @@ afterAll(async () => {
   await rm(home, { recursive: true, force: true });
 });
 
-interface Answer {
+interface HttpReply {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
 }
 
-/** Asks without the rules that fetch puts on Host and Origin. */
-function ask(
+/** Sends a request with node:http, because fetch restricts the Host and Origin headers. */
+function sendRequest(
   path: string,
   options: { method?: string; headers?: Record<string, string>; body?: string } = {},
-): Promise<Answer> {
+): Promise<HttpReply> {
   return new Promise((resolve, reject) => {
     const asked = request(
       {
@@ -84,26 +84,27 @@ function ask(
 
 const bearer = () => ({ authorization: `Bearer ${token}`, 'content-type': 'application/json' });
 const tokenOf = (address: string): string => new URL(address).hash.replace('#token=', '');
-const signIn = (oneTime: string): Promise<Answer> =>
-  ask('/api/session', {
+const signIn = (oneTime: string): Promise<HttpReply> =>
+  sendRequest('/api/session', {
     method: 'POST',
     headers: { origin: host.web.origin, 'content-type': 'application/json' },
     body: JSON.stringify({ token: oneTime }),
   });
 
-/** What a page that signed in shows to this run of the node. */
-async function passShown(): Promise<string> {
-  const { pass } = JSON.parse((await signIn(tokenOf(host.web.newAddress()))).text) as SessionAnswer;
+/** Signs in and returns the credential that a page presents to the current run of the node. */
+async function signInForProof(): Promise<string> {
+  const { pass } = JSON.parse((await signIn(tokenOf(host.web.newAddress()))).text) as SessionResponse;
   if (pass === undefined) throw new Error('there is no pass');
-  return shownTo(pass, await runOf());
+  return proofFor(pass, await runOf());
 }
 
-const shownTo = (pass: { name: string; secret: string }, run: string): string =>
+const proofFor = (pass: { name: string; secret: string }, run: string): string =>
   `${pass.name}.${createHmac('sha256', pass.secret).update(run).digest('hex')}`;
 
-const runOf = async (): Promise<string> => (JSON.parse((await ask('/api/session')).text) as SessionAnswer).run;
+const runOf = async (): Promise<string> =>
+  (JSON.parse((await sendRequest('/api/session')).text) as SessionResponse).run;
 
-/** The status a WebSocket is refused with, or 101. */
+/** Returns the HTTP status of a WebSocket upgrade: 101 if it is accepted. */
 function upgradeStatus(headers: Record<string, string>, path = '/api/ws', pass?: string): Promise<number> {
   return new Promise((resolve) => {
     const protocols = pass === undefined ? [] : ['skein', `skein.pass.${pass}`];
@@ -121,15 +122,15 @@ function upgradeStatus(headers: Record<string, string>, path = '/api/ws', pass?:
   });
 }
 
-describe('files of people', () => {
+describe('uploads', () => {
   const body = 'straße';
-  const put = (headers: Record<string, string>, path = 'trip/a b.txt'): Promise<Answer> =>
-    ask(`/api/upload?${new URLSearchParams({ upload: 'u', path, offset: '7', modifiedMs: '9' })}`, {
+  const put = (headers: Record<string, string>, path = 'trip/a b.txt'): Promise<HttpReply> =>
+    sendRequest(`/api/upload?${new URLSearchParams({ upload: 'u', path, offset: '7', modifiedMs: '9' })}`, {
       ...{ method: 'PUT', headers, body },
     });
 
-  it('are taken from pages that are signed in, and from nobody else', async () => {
-    const authorization = `Skein-Pass ${await passShown()}`;
+  it('are accepted only from signed-in pages', async () => {
+    const authorization = `Skein-Pass ${await signInForProof()}`;
     expect((await put({})).status).toBe(401);
     expect((await put({ authorization: `${authorization}0` })).status).toBe(401);
     expect((await put({ authorization, origin: 'http://elsewhere.example' })).status).toBe(403);
@@ -141,9 +142,9 @@ describe('files of people', () => {
   });
 });
 
-describe('files', () => {
-  it('are served with a policy that allows nothing foreign', async () => {
-    const { status, headers, text } = await ask('/');
+describe('static files', () => {
+  it('are served with a content security policy that allows no external resources', async () => {
+    const { status, headers, text } = await sendRequest('/');
     expect([status, text]).toEqual([200, '<!doctype html><title>Skein</title>']);
     expect(headers['content-security-policy']).toContain("default-src 'none'");
     expect(headers['content-security-policy']).not.toContain('unsafe');
@@ -151,13 +152,13 @@ describe('files', () => {
     expect(headers['referrer-policy']).toBe('no-referrer');
   });
 
-  it('are kept for good when their names hold their hash', async () => {
-    expect((await ask('/assets/app-1a2b.js')).headers['cache-control']).toContain('immutable');
-    expect((await ask('/')).headers['cache-control']).toBe('no-cache');
+  it('are cached as immutable when their names contain their hash', async () => {
+    expect((await sendRequest('/assets/app-1a2b.js')).headers['cache-control']).toContain('immutable');
+    expect((await sendRequest('/')).headers['cache-control']).toBe('no-cache');
   });
 
-  it('answer places inside the app with its page', async () => {
-    expect((await ask('/tasks/81')).text).toContain('<title>Skein</title>');
+  it('fall back to index.html for routes of the app', async () => {
+    expect((await sendRequest('/tasks/81')).text).toContain('<title>Skein</title>');
   });
 
   it.each([
@@ -171,28 +172,28 @@ describe('files', () => {
     '/linked.txt',
     '/missing.js',
   ])('never come from outside the folder: %s', async (path) => {
-    const { status, text } = await ask(path);
+    const { status, text } = await sendRequest(path);
     expect(status).toBe(404);
     expect(text).not.toContain(token);
   });
 });
 
-describe('who may ask', () => {
+describe('access control', () => {
   it.each(['evil.example', 'evil.example:80', '127.0.0.1', '127.0.0.1:1'])(
     'refuses the host name “%s”',
     async (name) => {
-      const { status, text } = await ask('/', { headers: { host: name } });
+      const { status, text } = await sendRequest('/', { headers: { host: name } });
       expect(status).toBe(403);
       expect(text).not.toContain('<title>');
     },
   );
 
-  it('answers for localhost', async () => {
-    expect((await ask('/', { headers: { host: `localhost:${host.web.port}` } })).status).toBe(200);
+  it('accepts the host name localhost', async () => {
+    expect((await sendRequest('/', { headers: { host: `localhost:${host.web.port}` } })).status).toBe(200);
   });
 
-  it('refuses pages of other sites, whatever they know', async () => {
-    const { status } = await ask('/api/v1/swarm/overview', {
+  it('refuses requests from other origins, even with a valid token', async () => {
+    const { status } = await sendRequest('/api/v1/swarm/overview', {
       method: 'POST',
       headers: { ...bearer(), origin: 'http://evil.example' },
     });
@@ -204,16 +205,16 @@ describe('who may ask', () => {
     ['a wrong token', { authorization: 'Bearer wrong' }],
     ['another scheme', { authorization: 'Basic abc' }],
   ])('refuses scripts with %s', async (_what, headers) => {
-    const { status, text } = await ask('/api/v1/swarm/overview', { method: 'POST', headers });
+    const { status, text } = await sendRequest('/api/v1/swarm/overview', { method: 'POST', headers });
     expect(status).toBe(401);
     expect(JSON.parse(text)).toMatchObject({
       error: { code: 'not-authorised', hint: expect.stringContaining('api-token') },
     });
   });
 
-  it('does not take the pass of a page for what scripts do', async () => {
-    const headers = { authorization: `Skein-Pass ${await passShown()}` };
-    expect((await ask('/api/v1/swarm/overview', { method: 'POST', headers })).status).toBe(401);
+  it('does not accept a browser pass for the script API', async () => {
+    const headers = { authorization: `Skein-Pass ${await signInForProof()}` };
+    expect((await sendRequest('/api/v1/swarm/overview', { method: 'POST', headers })).status).toBe(401);
   });
 });
 
@@ -223,7 +224,7 @@ describe('signing in', () => {
     const first = await signIn(oneTime);
     expect(first.status).toBe(200);
     expect(JSON.parse(first.text)).toMatchObject({ signedIn: true, pass: { secret: expect.any(String) } });
-    // Browsers send cookies to every port of this machine.
+    // No cookie may be set, because browsers send cookies to every port of a host.
     expect(first.headers['set-cookie']).toBeUndefined();
     expect((await signIn(oneTime)).status).toBe(401);
   });
@@ -234,10 +235,10 @@ describe('signing in', () => {
     expect(text).not.toContain('pass');
   });
 
-  it('tells whether one is signed in', async () => {
+  it('reports whether the caller is signed in', async () => {
     const signedIn = async (headers: Record<string, string>): Promise<boolean> =>
-      (JSON.parse((await ask('/api/session', { headers })).text) as SessionAnswer).signedIn;
-    const shown = await passShown();
+      (JSON.parse((await sendRequest('/api/session', { headers })).text) as SessionResponse).signedIn;
+    const shown = await signInForProof();
     expect(await signedIn({ authorization: `Skein-Pass ${shown}` })).toBe(true);
     expect(await signedIn({ authorization: `Skein-Pass 9${shown}` })).toBe(false);
     expect(await signedIn({ authorization: `Skein-Pass ${shown}0` })).toBe(false);
@@ -245,35 +246,35 @@ describe('signing in', () => {
     expect(await signedIn({})).toBe(false);
   });
 
-  it('ends when the browser is told to forget it', async () => {
-    const { headers, text } = await ask('/api/session', { method: 'DELETE' });
+  it('is undone by deleting the session, which clears the storage of the browser', async () => {
+    const { headers, text } = await sendRequest('/api/session', { method: 'DELETE' });
     expect([headers['clear-site-data'], JSON.parse(text)]).toMatchObject(['"storage"', { signedIn: false }]);
   });
 
-  it('counts for a week, one port and one run of the node', () => {
+  it('lasts a week, and each proof is valid for one port and one run of the node', () => {
     let now = 1_000;
     const wall = (): number => now;
     const [first, next, elsewhere] = [4_711, 4_711, 4_712].map((port) => new BrowserSessions('home', port, wall));
     if (first === undefined || next === undefined || elsewhere === undefined) throw new Error('there are three');
     const pass = first.exchange(first.issueToken());
     if (pass === null) throw new Error('there is no pass');
-    expect(first.isSignedIn(shownTo(pass, first.run))).toBe(true);
-    expect(next.isSignedIn(shownTo(pass, next.run))).toBe(true);
-    expect(next.isSignedIn(shownTo(pass, first.run))).toBe(false);
-    expect(elsewhere.isSignedIn(shownTo(pass, elsewhere.run))).toBe(false);
+    expect(first.isSignedIn(proofFor(pass, first.run))).toBe(true);
+    expect(next.isSignedIn(proofFor(pass, next.run))).toBe(true);
+    expect(next.isSignedIn(proofFor(pass, first.run))).toBe(false);
+    expect(elsewhere.isSignedIn(proofFor(pass, elsewhere.run))).toBe(false);
     now += 7 * 86_400_000;
-    expect(first.isSignedIn(shownTo(pass, first.run))).toBe(false);
+    expect(first.isSignedIn(proofFor(pass, first.run))).toBe(false);
   });
 });
 
 describe('the WebSocket', () => {
-  it('lets in our own page with its pass, and scripts with the token', async () => {
-    expect(await upgradeStatus({ origin: host.web.origin }, '/api/ws', await passShown())).toBe(101);
+  it('accepts the page of the app with its pass, and scripts with the token', async () => {
+    expect(await upgradeStatus({ origin: host.web.origin }, '/api/ws', await signInForProof())).toBe(101);
     expect(await upgradeStatus(bearer())).toBe(101);
   });
 
-  it('refuses everybody else', async () => {
-    const pass = await passShown();
+  it('refuses all other clients', async () => {
+    const pass = await signInForProof();
     const own = { origin: host.web.origin };
     expect(await upgradeStatus(own)).toBe(401);
     expect(await upgradeStatus(own, '/api/ws', `${pass}0`)).toBe(401);
@@ -283,7 +284,7 @@ describe('the WebSocket', () => {
     expect(await upgradeStatus(bearer(), '/other')).toBe(404);
   });
 
-  it('carries calls and live views, and tells the source when its reader is gone', async () => {
+  it('carries calls and live views, and notifies the source when the subscriber disconnects', async () => {
     const socket = new WebSocket(`ws://127.0.0.1:${host.web.port}/api/ws`, { headers: bearer() });
     const client = createSkeinClient(new RPCLink({ websocket: socket as unknown as globalThis.WebSocket }));
     expect((await client.swarm.overview()).view.state).toBe('healthy');
@@ -295,16 +296,16 @@ describe('the WebSocket', () => {
 });
 
 describe('plain HTTP', () => {
-  it('answers JSON under /api/v1 and describes it', async () => {
-    const { status, text } = await ask('/api/v1/swarm/overview', { method: 'POST', headers: bearer() });
+  it('serves JSON under /api/v1, and an OpenAPI description', async () => {
+    const { status, text } = await sendRequest('/api/v1/swarm/overview', { method: 'POST', headers: bearer() });
     expect([status, JSON.parse(text)]).toMatchObject([200, { view: { swarm: { name: 'workshop' } } }]);
-    const described = JSON.parse((await ask('/api/openapi.json', { headers: bearer() })).text);
+    const described = JSON.parse((await sendRequest('/api/openapi.json', { headers: bearer() })).text);
     expect(Object.keys(described.paths)).toContain('/tasks/submit');
-    expect((await ask('/api/openapi.json')).status).toBe(200);
+    expect((await sendRequest('/api/openapi.json')).status).toBe(200);
   });
 
-  it('names the field of a wrong input', async () => {
-    const { status, text } = await ask('/api/v1/swarm/create', {
+  it('names the field of an invalid input', async () => {
+    const { status, text } = await sendRequest('/api/v1/swarm/create', {
       method: 'POST',
       headers: bearer(),
       body: '{"name":""}',
@@ -316,7 +317,7 @@ describe('plain HTTP', () => {
 
   it('refuses a body that is too long', async () => {
     const body = JSON.stringify({ name: 'x'.repeat(33 * 1_024 * 1_024) });
-    const { status } = await ask('/api/v1/swarm/create', {
+    const { status } = await sendRequest('/api/v1/swarm/create', {
       method: 'POST',
       headers: { ...bearer(), 'content-length': String(body.length) },
       body,
@@ -324,14 +325,14 @@ describe('plain HTTP', () => {
     expect(status).toBe(413);
   });
 
-  it('says so when there is no such thing', async () => {
-    expect((await ask('/api/nothing')).status).toBe(404);
-    expect((await ask('/api/v1/nothing', { method: 'POST', headers: bearer() })).status).toBe(404);
+  it('returns 404 for unknown paths', async () => {
+    expect((await sendRequest('/api/nothing')).status).toBe(404);
+    expect((await sendRequest('/api/v1/nothing', { method: 'POST', headers: bearer() })).status).toBe(404);
   });
 });
 
 describe('the port', () => {
-  it('that is taken is named', async () => {
+  it('is named in the error when it is in use', async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', () => resolve()));
     const { port } = other.address() as AddressInfo;
@@ -352,7 +353,7 @@ describe('the port', () => {
     await rm(second, { recursive: true, force: true });
   });
 
-  it('is kept from one start to the next', async () => {
+  it('stays the same across restarts', async () => {
     const second = await mkdtemp(join(tmpdir(), 'skein-web-'));
     const options = { home: second, services: fakeServices(), webPort: null, uiFolder: null, requestStop: silent, log };
     const first = await startNodeHost(options);

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { isUsable, programNames } from '../../../scripts/example-programs.ts';
+import { isUsable, programNames } from '../../../scripts/example-tools.ts';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../../scripts/swarm/node-process.ts';
 import { examples, jobFiles } from './doc-examples.ts';
@@ -20,11 +20,11 @@ it('every exception and setup is for a command that the docs still show', () => 
   expect(setups.filter((setup) => !runnable.some(({ command }) => setupOf(command) === setup))).toEqual([]);
 });
 
-/** The example in its setup, as one script. */
+/** Returns a shell script that runs the example command together with its setup. */
 function scriptOf(command: string, setup: Setup | undefined): string {
   let typed = replacements.reduce((text, [from, to]) => text.replace(from, to), command);
   if (setup?.value !== undefined) {
-    // Within single quotes the variable has to step out of them.
+    // Inside single quotes, close and reopen the quotes so that the variable is expanded.
     typed = typed.replace(new RegExp(setup.value), (_, at: number) =>
       typed.slice(0, at).split("'").length % 2 === 0 ? `'"$VALUE"'` : '"$VALUE"',
     );
@@ -34,7 +34,7 @@ function scriptOf(command: string, setup: Setup | undefined): string {
   return [functions, 'OUT=~/out', setup?.before, 'find . > ~/files-before', example, setup?.after].join('\n');
 }
 
-/** The example with the job files that it names. */
+/** Returns the command followed by the text of the job files that it names. */
 function withJobFiles(command: string): string {
   const words = command.split(/[\s/;()]/);
   const named = Object.keys(jobFiles).filter((name) => words.includes(name) || words.includes(basename(name, '.yaml')));
@@ -83,12 +83,12 @@ describe.skipIf(process.platform === 'win32')('the docs', () => {
   const linesOf = async (name: string): Promise<readonly string[]> =>
     (await readFile(join(shell.home, name), 'utf8')).split('\n');
 
-  /** Runs schedules at once, waits for all steps, and removes both. */
+  /** Triggers schedules immediately, and waits for the workflow steps to end. */
   async function finishPlans(): Promise<void> {
     for (const { id, step, runs } of (await desk.api.plans.list()).view.plans) {
       const selector = String(id);
       if (step === undefined && runs.length === 0) await desk.api.plans.now({ selector });
-      // A step for the case of a failure keeps waiting.
+      // A step that only runs after a failure never starts, so do not wait for it.
       if (step === undefined || step.after.some(({ end }) => end === 'failed')) continue;
       const over = await until(`step ${id} to end`, 40_000, async () => {
         const { plan } = await desk.api.plans.show({ selector });

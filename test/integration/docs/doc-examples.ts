@@ -4,7 +4,7 @@ import { root } from './user-shell.ts';
 
 export interface Example {
   readonly page: string;
-  /** As it is shown, without its comment. */
+  /** The command as shown, without its trailing comment. */
   readonly command: string;
 }
 
@@ -15,7 +15,7 @@ const pages = [
     .map((name) => `docs/${name}`),
 ].map((page) => ({ page, text: readFileSync(join(root, page), 'utf8') }));
 
-/** One command of a shell: it goes on over line breaks that are quoted or escaped, and ends at a comment. */
+/** Matches one shell command, which continues over quoted or escaped line breaks and ends at a comment. */
 const shellCommand = /^[ \t]*((?:'[^']*'|"[^"]*"|\\[^]|[^'"\\\n#]|(?<=\S)#)*).*$/gm;
 
 function commandsIn(text: string): readonly string[] {
@@ -25,17 +25,17 @@ function commandsIn(text: string): readonly string[] {
   const inSentences = [...text.replaceAll(/```.*?```/gs, '').matchAll(/`(skein [^`]+)`/g)].map(([, command = '']) =>
     command.replaceAll('\\|', '|').replaceAll('\n', ' '),
   );
-  // A sentence that only names a command or one of its flags, or leaves a part out, gives no example.
+  // Inline code that only names a command or a flag, or omits a part, is not an example.
   const isMention = (command: string): boolean => /^[a-z -]+$/.test(command) || command.includes('…');
   return [...inBlocks.filter((command) => command !== ''), ...inSentences.filter((command) => !isMention(command))];
 }
 
-/** Every command that the README and the user's guide show, each once. */
+/** Every distinct command shown in the README and the user guide. */
 export const examples: readonly Example[] = pages
   .flatMap(({ page, text }) => commandsIn(text).map((command) => ({ page, command })))
   .filter(({ command }, at, all) => all.findIndex((other) => other.command === command) === at);
 
-/** The job files that they show, by the name in their first line. */
+/** The job files shown in the docs, by the file name in their first line. */
 export const jobFiles: Readonly<Record<string, string>> = Object.fromEntries(
   pages.flatMap(({ text }) =>
     [...text.matchAll(/```yaml\n(# (\S+\.yaml)\n.*?)```/gs)].map(([, yaml = '', name = '']) => [name, yaml]),

@@ -1,8 +1,9 @@
 /**
- * What the examples in the docs take for granted. Each runs on the machine `desk`, in a fresh folder with the files below, in a swarm
- * with `laptop` and `render-box`; `tablet` runs but is no member. A script that an example calls as `./name` is made for it.
+ * The preconditions of the examples in the docs. Each example runs on the machine `desk`, in a fresh folder with the
+ * files below, in a swarm with `laptop` and `render-box`. `tablet` is running but is not a member. Scripts that an
+ * example calls as `./name` are generated.
  */
-import type { ProgramName } from '../../../scripts/example-programs.ts';
+import type { ProgramName } from '../../../scripts/example-tools.ts';
 
 export const notRun: readonly (readonly [commands: RegExp, reason: string])[] = [
   [/^(sudo|npm|npx|tar|cd) /, 'installs, builds or changes the firewall; test:install and test:deb install for real'],
@@ -23,7 +24,7 @@ export const textFiles: Readonly<Record<string, string>> = {
   Makefile: 'built: main.c\n\tcp main.c built\n',
 };
 
-/** Scripts that make the other files, where the program is installed. */
+/** Scripts that generate the other files, if the tool is installed. */
 export const madeFiles: Readonly<Partial<Record<ProgramName, string>>> = {
   convert: 'mkdir holiday; for f in photo.jpg holiday.jpg one.png two.png holiday/beach.png; do convert rose: $f; done',
   ffmpeg: 'ffmpeg -v error -f lavfi -i testsrc=size=64x48:duration=0.2 film.mov',
@@ -33,13 +34,13 @@ scene.render.resolution_x = scene.render.resolution_y = 16; scene.frame_end = 2
 bpy.ops.wm.save_as_mainfile(filepath='$PWD/scene.blend')"`,
 };
 
-/** Programs that would act on the desktop or the databases of whoever runs the tests. */
+/** Stubs for tools that would act on the desktop or the databases of the person running the tests. */
 export const standIns: Readonly<Record<string, string>> = {
   'notify-send': '#!/bin/sh\n',
   pg_dump: '#!/bin/sh\necho "CREATE TABLE orders ();"\n',
 };
 
-/** What is changed in every example, so that it fits a small machine and reaches only servers of the test. */
+/** Substitutions applied to every example, so that it fits a small machine and contacts only the test's own servers. */
 export const replacements: readonly (readonly [RegExp, string])[] = [
   [/--array 1-\d+/, '--array 1-2'],
   [/--memory \d+G/, '--memory 1G'],
@@ -52,19 +53,20 @@ export const replacements: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * All texts are bash. Beside `on` and `eventually` they can call `job ARGUMENTS…`, which submits a job that need not succeed and sets
- * `$JOB`, `prints PATTERN COMMAND…`, and `called NAME` for a script `./NAME`. The example's standard output is in the file `$OUT`.
+ * All scripts are bash. Besides `on` and `eventually`, they can call `job ARGUMENTS…` (submits a job that need not
+ * succeed and sets `$JOB`), `prints PATTERN COMMAND…`, and `called NAME` (checks that the script `./NAME` ran). The
+ * example's standard output is in the file `$OUT`.
  */
 export interface Setup {
-  /** The examples that it is for. The first setup that matches is used. */
+  /** The examples that this setup applies to. The first matching setup is used. */
   readonly for: RegExp;
   readonly before?: string;
-  /** The word of the example that `$VALUE` stands for, which `before` sets. */
+  /** The part of the example to replace with `$VALUE`, which `before` sets. */
   readonly value?: string;
   readonly on?: string;
-  /** The example does not end by itself, so `after` runs beside it. */
+  /** The example does not exit by itself, so `after` runs concurrently. */
   readonly keepsRunning?: true;
-  /** Checks its effect, and undoes what would disturb other examples. */
+  /** Checks the example's effect, and undoes anything that would disturb other examples. */
   readonly after?: string;
 }
 

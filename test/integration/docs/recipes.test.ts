@@ -1,17 +1,17 @@
 import { readdir, rm } from 'node:fs/promises';
 import { basename, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isUsable, type ProgramName } from '../../../scripts/example-programs.ts';
+import { isUsable, type ProgramName } from '../../../scripts/example-tools.ts';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { root, UserShell, writeFiles } from './user-shell.ts';
 
-/** A user in an empty folder. */
+/** A simulated user working in an initially empty folder. */
 interface User {
   readonly folder: string;
-  /** Runs bash there, and returns its output without the last line break. */
+  /** Runs a bash script in the folder, and returns its output without the trailing newline. */
   readonly sh: (script: string) => Promise<string>;
-  /** Runs the recipe to its end, and returns the files that are new. */
+  /** Runs the recipe to completion, and returns the new files. */
   readonly submit: (args?: string) => Promise<readonly string[]>;
 }
 
@@ -20,13 +20,17 @@ interface RecipeTest {
   readonly run: (user: User) => Promise<void>;
 }
 
-/** What a command prints for each file, which it gets as `$f`. */
-async function measured({ sh }: User, files: readonly string[], command: string): Promise<Record<string, string>> {
+/** Runs `command` once per file, with the file's path in `$f`, and returns the output by file name. */
+async function runForEachFile(
+  { sh }: User,
+  files: readonly string[],
+  command: string,
+): Promise<Record<string, string>> {
   const lines = await sh(`for f in ${files.map((file) => `'./${file}'`).join(' ')}; do echo $(${command}); done`);
   return Object.fromEntries(lines.split('\n').map((line, at) => [files[at] ?? '', line]));
 }
 
-/** An EXIF segment that says: turn this picture by 90° clockwise. */
+/** An EXIF segment whose orientation tag rotates the picture 90° clockwise. */
 const exifRotation = String.raw`\xff\xe1\0\x22Exif\0\0MM\0\x2a\0\0\0\x08\0\x01\x01\x12\0\x03\0\0\0\x01\0\x06\0\0\0\0\0\0`;
 
 const recipes: Readonly<Record<string, RecipeTest>> = {
@@ -49,7 +53,7 @@ const recipes: Readonly<Record<string, RecipeTest>> = {
         'my%20dog [1]-small.webp': '100x50',
         'turned-small.webp': '50x100',
       };
-      expect(await measured(user, await user.submit('size=100'), size)).toEqual(sizes);
+      expect(await runForEachFile(user, await user.submit('size=100'), size)).toEqual(sizes);
 
       const jpegs = Object.keys(sizes).map((name) => name.replace('.webp', '.jpg'));
       expect(await user.submit('size=100 format=jpg')).toEqual(jpegs.toSorted());
@@ -71,7 +75,7 @@ const recipes: Readonly<Record<string, RecipeTest>> = {
           ffmpeg -v error -i a.mov -c copy -metadata:s:v rotate=90 turned.mov`);
       const streams = 'ffprobe -v error -show_entries stream=codec_name,width,height,pix_fmt -of csv=p=0 "$f"';
       const results = await user.submit('height=144');
-      expect(await measured(user, results, streams)).toEqual({
+      expect(await runForEachFile(user, results, streams)).toEqual({
         'a-mov-144p.mp4': 'h264,256,144,yuv420p aac',
         'a-mp4-144p.mp4': expect.stringMatching(/^h264,8[02],144,yuv420p$/),
         '-odd 10:30-144p.mp4': 'h264,100,74,yuv420p',
@@ -133,7 +137,7 @@ const recipes: Readonly<Record<string, RecipeTest>> = {
       await writeFiles(folder, {
         'package.json': '{ "type": "module" }',
         'vitest.config.js': 'export default { test: { globals: true } };',
-        // The real Vitest, without sending its many files.
+        // A wrapper script that runs the real Vitest, so that its many files need not be transferred.
         'node_modules/.bin/vitest': `#!/bin/sh\nexec node '${join(root, 'node_modules/vitest/vitest.mjs')}' "$@"\n`,
         ...Object.fromEntries(['a', 'b', 'c'].map((name) => [`${name}.test.js`, test(name)])),
       });
@@ -191,7 +195,7 @@ describe.skipIf(process.platform === 'win32')('the shipped recipe', () => {
     },
   );
 
-  it('runs on a machine whose owner allows nothing but the recipes', async ({ skip }) => {
+  it('runs on a machine whose owner allows only the recipes', async ({ skip }) => {
     skip(!isUsable('convert'), 'needs convert');
     const { sh, submit } = await userOf('pictures');
     await sh(`on laptop skein accept commands --only saved:pictures,saved:videos,saved:text-of-scans,saved:sort

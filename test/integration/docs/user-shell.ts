@@ -17,7 +17,7 @@ eventually() { local end=$((SECONDS + 30)); until "$@"; do ((SECONDS < end)) || 
 /** A user's terminal for tests: bash with `skein` in its PATH, and a home folder of its own. */
 export class UserShell {
   readonly home: string;
-  /** Also for the nodes, so that tasks find the programs that a test has put into `~/bin`. */
+  /** The shell's environment. Nodes get it too, so that tasks find the executables that a test has put into `~/bin`. */
   readonly environment: Readonly<Record<string, string>>;
   readonly #groups: number[] = [];
 
@@ -42,8 +42,8 @@ export class UserShell {
   }
 
   /**
-   * Runs a script as the user of the node in `skeinHome` and returns what it printed. Throws with a trace if any of its commands
-   * fails. What it leaves running in the background goes on until `stopAll`.
+   * Runs a script as the user of the node in `skeinHome` and returns its output. Throws with a trace if any command
+   * fails. Background processes keep running until `stopAll`.
    */
   async run(script: string, cwd: string, skeinHome: string): Promise<string> {
     // Files instead of pipes, which background processes would hold open.
@@ -81,7 +81,7 @@ function stopGroup(leader: number): void {
   try {
     process.kill(-leader, 'SIGTERM');
   } catch (error) {
-    // Nothing is left of the group; macOS says EPERM when only zombies are.
+    // The process group is gone. macOS reports EPERM when only zombies are left.
     if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
 }

@@ -1,12 +1,12 @@
 import type { ConsensusView, LogEntry, ReplicaView } from '../../../shared/contract/consensus.ts';
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
-import { nodes, type Asked, type Variant } from './demo-swarm.ts';
+import { nodes, type RecoveryVariant, type DemoVariant } from './demo-swarm.ts';
 
 const secondMs = 1_000;
 const minuteMs = 60 * secondMs;
 
-/** Coordination of the demonstration swarm: three voters, one learner that lags, one that is away. */
-export function demoConsensus(variant: Variant, now: number): ConsensusView {
+/** The demo swarm's consensus view: three voters, one lagging learner and one that is offline. */
+export function demoConsensus(variant: DemoVariant, now: number): ConsensusView {
   const away = variant === 'no-quorum';
   const replica = (node: ReplicaView['node'], change: Partial<ReplicaView>): ReplicaView => ({
     node,
@@ -108,8 +108,8 @@ export function demoConsensus(variant: Variant, now: number): ConsensusView {
   };
 }
 
-/** Another admin's wish to go on without two voters, or this machine's own. */
-export function demoRecovery(asked: Asked): RecoveryOrderView {
+/** A request to recover without two voters, from another admin or from this machine. */
+export function demoRecovery(asked: RecoveryVariant): RecoveryOrderView {
   const own = asked === 'asking';
   return {
     by: own ? nodes.desk : nodes.attic,

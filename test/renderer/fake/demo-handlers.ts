@@ -1,24 +1,24 @@
 import type { FakeHandlers } from '../../../src-renderer/api/fake-transport.ts';
 import { fakeFailure } from '../../../src-renderer/api/fake-transport.ts';
 import { submissionSchema } from '../../../shared/contract/tasks.ts';
-import { jobText } from '../../../src-main/services/job-files/write-job.ts';
+import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
 import { demoConsensus, demoLog, demoRecovery } from './demo-consensus.ts';
 import { demoLoads } from './demo-loads.ts';
 import { demoLetters, demoMail } from './demo-mail.ts';
 import { demoTimeline, jobDetail, sweepResults } from './demo-jobs.ts';
 import { demoNights, demoPlans, demoSavedJobs } from './demo-plans.ts';
 import { demoSavedChoices, demoSavedOffers } from './demo-saved-choices.ts';
-import { demoSending } from './demo-sending.ts';
-import { demoOutages } from './demo-outages.ts';
+import { demoSending } from './demo-transfers.ts';
+import { demoOutages } from './demo-drills.ts';
 import { demoMessages, demoQueues } from './demo-queues.ts';
 import { demoSwarmTimeline } from './demo-swarm-timeline.ts';
-import { demoTable } from './demo-table.ts';
+import { demoTable } from './demo-dht.ts';
 import { demoListeners, demoPosts, demoTopics } from './demo-topics.ts';
 import { demoServices } from './demo-services.ts';
 import { demoValues } from './demo-values.ts';
 import {
   demoJobs,
-  demoKept,
+  demoDiskUsage,
   demoLocks,
   demoNearby,
   demoOverview,
@@ -26,10 +26,10 @@ import {
   demoQuestion,
   demoRequest,
   nodes,
-  type Asked,
-  type Sending,
-  type Unplugged,
-  type Variant,
+  type RecoveryVariant,
+  type ActivityVariant,
+  type DrillVariant,
+  type DemoVariant,
 } from './demo-swarm.ts';
 
 const demoVerdicts: Readonly<Record<string, { readonly verdict: string; readonly doneInMs?: number }>> = {
@@ -38,10 +38,13 @@ const demoVerdicts: Readonly<Record<string, { readonly verdict: string; readonly
   'ben-laptop': { verdict: 'its owner does not accept work from the submitting machine' },
 };
 
-const isUnplugged = (shown: string): shown is Unplugged => /^(un)?plugged$|^own-plug$/.test(shown);
+const isUnplugged = (shown: string): shown is DrillVariant => /^(un)?plugged$|^own-plug$/.test(shown);
 
 /** Handlers for the whole contract over the demonstration data. Live views send a frame a second. */
-export function demoHandlers(shown: Variant | Asked | Sending, now: () => number = Date.now): FakeHandlers {
+export function demoHandlers(
+  shown: DemoVariant | RecoveryVariant | ActivityVariant,
+  now: () => number = Date.now,
+): FakeHandlers {
   const asked = shown === 'asked' || shown === 'asking' ? shown : null;
   const variant =
     shown === 'asked' || shown === 'asking'
@@ -159,7 +162,7 @@ export function demoHandlers(shown: Variant | Asked | Sending, now: () => number
           code: 'precondition-failed',
           message: 'Other voters than the order names cannot be reached from there.',
         });
-      // Alone it waits for a second admin; that one's word carries it out.
+      // A first request waits for a second admin, whose confirmation carries it out.
       const opened = asked === 'asked' ? { epoch: 1, from: 48_212, voters: [nodes.desk] } : null;
       return { opened, order: demoRecovery('asking') };
     },
@@ -195,7 +198,7 @@ export function demoHandlers(shown: Variant | Asked | Sending, now: () => number
     }),
     'jobFiles.write': (input) => {
       const submission = submissionSchema.parse(field(input, 'submission'));
-      return { text: jobText(submission, undefined) };
+      return { text: formatJobFile(submission, undefined) };
     },
     'plans.times': () => ({ next: demoNights(now()) }),
     'queues.watch': live(() => demoQueues(variant)),
@@ -207,7 +210,7 @@ export function demoHandlers(shown: Variant | Asked | Sending, now: () => number
     'table.find': () => demoTable(now()).holders,
     'topics.watch': live(() => demoTopics(variant, now())),
     'topics.listeners': () => demoListeners,
-    'topics.subscribe': (_input, signal) => told(demoPosts(now()), signal),
+    'topics.subscribe': (_input, signal) => yieldThenWait(demoPosts(now()), signal),
     'mail.watch': live(() => demoMail(variant, now())),
     'mail.show': () => demoLetters(now()),
     'services.watch': live(() => demoServices(variant, now())),
@@ -249,12 +252,12 @@ export function demoHandlers(shown: Variant | Asked | Sending, now: () => number
     'sandbox.get': () => ({ on: true, network: false, flaw: null }),
     'sandbox.set': (input) => ({ on: true, network: false, flaw: null, ...Object(input) }),
     'disk.kept': () => ({
-      ...demoKept,
+      ...demoDiskUsage,
       freeableBytes: 8.1 * 1_024 ** 3,
       stays: ['4.6 GiB are needed by 2 unfinished jobs.', '716.8 MiB stay for a week, to run 1 failed job again.'],
     }),
     'disk.free': () => ({
-      ...demoKept,
+      ...demoDiskUsage,
       bytes: 5.3 * 1_024 ** 3,
       freedBytes: 8.1 * 1_024 ** 3,
       freeableBytes: 0,
@@ -334,8 +337,8 @@ function field(input: unknown, name: string): unknown {
 
 const frameEveryMs = 1_000;
 
-/** All at once, then nothing more. */
-async function* told(items: readonly unknown[], signal: AbortSignal | undefined): AsyncGenerator<unknown> {
+/** Yields all items at once, then stays open until aborted. */
+async function* yieldThenWait(items: readonly unknown[], signal: AbortSignal | undefined): AsyncGenerator<unknown> {
   yield* items;
   if (signal?.aborted !== true)
     await new Promise<void>((resolve) => signal?.addEventListener('abort', () => resolve()));

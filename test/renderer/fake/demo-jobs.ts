@@ -227,7 +227,10 @@ export const sweepResults: readonly ResultFile[] = [
   state: state as ResultFile['state'],
 }));
 
-/** 20 slots of three machines, one of which went away after nine minutes; its tasks begin anew on the others. */
+/**
+ * A timeline of 20 slots on three machines. One machine went offline after nine minutes, and its tasks restart on the
+ * others.
+ */
 export function demoTimeline(now: number, { render, studio, attic }: Nodes): Timeline {
   const [begin, gone] = [now - 22 * minuteMs, now - 13 * minuteMs];
   const attempts: Timeline['attempts'] = {

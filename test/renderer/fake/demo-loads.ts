@@ -3,7 +3,10 @@ import type { Peer } from '../../../shared/contract/peers.ts';
 
 const minuteMs = 60_000;
 
-/** How busy the machines of the demonstration were: each in a rhythm of its own, one slept, one is away, one is of an earlier version. */
+/**
+ * Load history of the demo machines, each with its own pattern. One slept, one is offline, and one runs an older
+ * version.
+ */
 export const demoLoads = (peers: readonly Peer[], input: unknown, now: number): { machines: MachineLoad[] } => {
   const { machines, minutes = 60, step = 1 } = input as { machines?: string[]; minutes?: number; step?: number };
   const asked = peers.filter(({ id }) => machines?.includes(id) ?? true);
@@ -12,7 +15,7 @@ export const demoLoads = (peers: readonly Peer[], input: unknown, now: number): 
 
 function loadOf(
   { id, name, state, load, memoryBytes, running }: Peer,
-  place: number,
+  index: number,
   { minutes, step, now }: { readonly minutes: number; readonly step: number; readonly now: number },
 ): MachineLoad {
   if (name === 'ben-laptop') return { id, name, state: 'older', told: null };
@@ -20,8 +23,8 @@ function loadOf(
   const count = Math.ceil(minutes / step);
   const level = load ?? 0.3;
   const steps = Array.from({ length: count }, (_, at) => {
-    const wave = Math.sin((at / count) * 9 + place * 2) * 0.3 + Math.sin(at * 1.7 + place) * 0.07;
-    const slept = place === 1 && at > count * 0.3 && at < count * 0.45;
+    const wave = Math.sin((at / count) * 9 + index * 2) * 0.3 + Math.sin(at * 1.7 + index) * 0.07;
+    const slept = index === 1 && at > count * 0.3 && at < count * 0.45;
     return slept ? null : Math.min(1, Math.max(0.02, level * 0.75 + wave * (0.4 + level / 2)));
   });
   return {

@@ -1,9 +1,9 @@
 import type { MailMessage, MailView } from '../../../shared/contract/mail.ts';
-import { nodes, type Variant } from './demo-swarm.ts';
+import { nodes, type DemoVariant } from './demo-swarm.ts';
 
 const minuteMs = 60_000;
 
-export function demoMail(variant: Variant, now: number): MailView {
+export function demoMail(variant: DemoVariant, now: number): MailView {
   if (variant === 'empty') return { boxes: [], outbox: [] };
   const waiting = { isGivenUp: false, bytes: 210 };
   return {

@@ -4,7 +4,7 @@ import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 
-/** Two in the morning, the next three times. */
+/** Returns the next three occurrences of 02:00. */
 export function demoNights(now: number): number[] {
   const next = new Date(now).setHours(26, 0, 0, 0);
   return [0, 1, 2].map((days) => next + days * dayMs);
@@ -16,11 +16,11 @@ export function demoPlans(now: number): Plan[] {
     ...{ dueAt: night - days * dayMs, state: 'succeeded', job: 214 - days, reason: '' },
     ...run,
   });
-  const usual = { folder: '/home/ada', missed: 'run', overlap: false } as const;
+  const defaults = { folder: '/home/ada', missed: 'run', overlap: false } as const;
   const when = (text: string) => ({ type: 'every' as const, text, timeZone: 'Europe/Berlin' });
   return [
     {
-      ...{ ...usual, id: 1, name: 'Back up the pictures', command: './backup.sh {file}', state: 'active' },
+      ...{ ...defaults, id: 1, name: 'Back up the pictures', command: './backup.sh {file}', state: 'active' },
       ...{ when: when('day at 02:00'), nextAt: night },
       runs: [
         nightly(1),
@@ -31,7 +31,7 @@ export function demoPlans(now: number): Plan[] {
       ],
     },
     {
-      ...{ ...usual, id: 2, name: 'Weekly report', command: './report.py', state: 'paused' },
+      ...{ ...defaults, id: 2, name: 'Weekly report', command: './report.py', state: 'paused' },
       ...{ when: when('monday at 9:00'), nextAt: null },
       runs: [
         nightly(6, {
@@ -42,7 +42,7 @@ export function demoPlans(now: number): Plan[] {
       ],
     },
     {
-      ...{ ...usual, id: 3, name: 'reel/contact-sheet', command: 'montage {results} sheet.png', state: 'active' },
+      ...{ ...defaults, id: 3, name: 'reel/contact-sheet', command: 'montage {results} sheet.png', state: 'active' },
       ...{ when: { type: 'after', text: '214' }, nextAt: null, runs: [] },
       step: { group: 3, after: [{ job: 214, end: 'succeeded' }], waits: 'It waits until job 214 has succeeded.' },
     },

@@ -1,12 +1,12 @@
 import type { Queue, QueueMessage } from '../../../shared/contract/queues.ts';
-import { nodes, type Variant } from './demo-swarm.ts';
+import { nodes, type DemoVariant } from './demo-swarm.ts';
 
 const queue = (name: string, change: Partial<Queue>): Queue => ({
   ...{ name, ready: 0, taken: 0, resting: 0, failed: 0, done: 0, waiting: 0, bytes: 4_096 },
   ...change,
 });
 
-export const demoQueues = (variant: Variant): { queues: Queue[] } => ({
+export const demoQueues = (variant: DemoVariant): { queues: Queue[] } => ({
   queues:
     variant === 'empty'
       ? []

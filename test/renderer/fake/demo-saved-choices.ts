@@ -1,4 +1,4 @@
-import type { SavedChoice, SavedOffer } from '../../../shared/contract/peers.ts';
+import type { AllowedSavedJob, SavedJobOption } from '../../../shared/contract/peers.ts';
 
 const pictures = {
   command: "convert {file} -auto-orient -resize '{size}x{size}>' {stem}-small.webp",
@@ -8,12 +8,12 @@ const pictures = {
 };
 const check = { command: "sh -c 'cd reels && md5sum -c sums.txt'", numbers: [], words: [], starter: 'sh' };
 
-export const demoSavedChoices: readonly SavedChoice[] = [
+export const demoSavedChoices: readonly AllowedSavedJob[] = [
   { name: 'pictures', commands: [pictures], state: 'same' },
   { name: 'nightly check', commands: [check], state: 'changed' },
 ];
 
-export const demoSavedOffers: readonly SavedOffer[] = [
+export const demoSavedOffers: readonly SavedJobOption[] = [
   { name: 'pictures', about: '', commands: [pictures], mark: 'a', refusal: null },
   {
     name: 'nightly check',

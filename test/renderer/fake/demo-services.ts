@@ -1,10 +1,10 @@
 import type { Service } from '../../../shared/contract/services.ts';
-import { nodes, type Variant } from './demo-swarm.ts';
+import { nodes, type DemoVariant } from './demo-swarm.ts';
 
 type Instance = Service['instances'][number];
 
-/** What the machines of the demonstration swarm offer. */
-export function demoServices(variant: Variant, now: number): { services: Service[] } {
+/** The services registered in the demo swarm. */
+export function demoServices(variant: DemoVariant, now: number): { services: Service[] } {
   const instance = (id: string, node: Instance['node'], change: Partial<Instance> = {}): Instance => ({
     ...{ id, node, speaks: 'http', version: '', tags: [], since: now - 5_400_000 },
     ...{ roundTripMs: 0.7, open: 0, done: 0, failed: 0, restsMs: 0 },

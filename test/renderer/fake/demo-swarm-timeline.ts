@@ -1,6 +1,6 @@
 import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
-import { demoJobs, demoPeers, nodes, type Variant } from './demo-swarm.ts';
+import { demoJobs, demoPeers, nodes, type DemoVariant } from './demo-swarm.ts';
 
 const minuteMs = 60_000;
 
@@ -9,10 +9,10 @@ interface Work {
   /** Minutes ago. */
   readonly from: number;
   readonly to: number;
-  /** Slots that it has on each machine. */
+  /** The number of slots that the job uses on each machine. */
   readonly on: Partial<Record<keyof typeof nodes, number>>;
   readonly taskSeconds: number;
-  /** The machine that went away at the end; its tasks went on at the next one. */
+  /** The machine that went offline at the end. Its tasks were rerun on another. */
   readonly lostOn?: keyof typeof nodes;
 }
 
@@ -26,8 +26,8 @@ const works: readonly Work[] = [
   { job: 212, from: 12, to: 0, on: { desk: 2 }, taskSeconds: 900 },
 ];
 
-/** What the demonstration jobs did: one machine had nothing to do, and one was lost. */
-export function demoSwarmTimeline(variant: Variant, now: number, minutes: number): SwarmTimeline {
+/** The timeline of the demo jobs. One machine was idle, and one was lost. */
+export function demoSwarmTimeline(variant: DemoVariant, now: number, minutes: number): SwarmTimeline {
   const since = now - minutes * minuteMs;
   const machines = demoPeers(variant, now).map(({ id, name }) => ({ id, name }));
   const attempts: SwarmTimeline['attempts'] = {
@@ -53,15 +53,15 @@ export function demoSwarmTimeline(variant: Variant, now: number, minutes: number
     attempts.endedAt.push(to);
   };
   for (const { job, lostOn, ...work } of known.length === 0 ? [] : works)
-    for (const [place, slots = 0] of Object.entries(work.on))
+    for (const [machineKey, slots = 0] of Object.entries(work.on))
       for (let slot = 0; slot < slots; slot++) {
-        const on = nodes[place as keyof typeof nodes].name;
+        const on = nodes[machineKey as keyof typeof nodes].name;
         const last = now - work.to * minuteMs;
         for (let from = now - work.from * minuteMs + slot * 700; from < last;) {
           const task = nextTask.get(job) ?? 0;
           nextTask.set(job, task + 1);
           const end = from + work.taskSeconds * (600 + ((task * 37) % 80) * 10);
-          const isLost = place === lostOn && end > last;
+          const isLost = machineKey === lostOn && end > last;
           const state = isLost ? 'lost' : end > now ? 'running' : task % 83 === 41 ? 'failed' : 'succeeded';
           add({ job, on }, { task, number: 1 }, state, [from, isLost ? last : end > now ? null : end]);
           if (isLost)

@@ -1,10 +1,13 @@
 import type { Lock } from '../../../shared/contract/locks.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
-import type { OwnerQuestion } from '../../../shared/contract/peers.ts';
+import type { ConsentRequest } from '../../../shared/contract/peers.ts';
 import type { Overview, PairingRequest } from '../../../shared/contract/swarm.ts';
 import { jobs } from './demo-jobs.ts';
 
-/** A believable swarm of five machines for screenshots and tests. All instants hang on `now`, so it never looks old. */
+/**
+ * A realistic swarm of five machines for screenshots and tests. All times are relative to `now`, so the data never
+ * looks old.
+ */
 
 const secondMs = 1_000;
 const minuteMs = 60 * secondMs;
@@ -20,25 +23,25 @@ export const nodes = {
   attic: { id: identity('attic5'), name: 'attic' },
 } as const;
 
-export type Variant = 'full' | 'no-quorum' | 'empty' | 'founding' | 'error' | 'unpinned';
-/** Without a majority, and somebody has asked to go on: another machine, or this one. */
-export type Asked = 'asked' | 'asking';
+export type DemoVariant = 'full' | 'no-quorum' | 'empty' | 'founding' | 'error' | 'unpinned';
+/** Variants without a majority in which recovery was requested, by another machine (`asked`) or this one (`asking`). */
+export type RecoveryVariant = 'asked' | 'asking';
 
 /**
- * The same swarm as `full`, where people send each other things, a machine asks to join, this one has just joined, or a plug is or
- * was pulled.
+ * Variants of `full` in which users send files, a machine asks to join, this machine has just joined, a job awaits
+ * approval, or a drill is running or over.
  */
-export type Sending = 'sending' | 'joining' | 'joined' | 'lending' | Unplugged;
-export type Unplugged = 'unplugged' | 'plugged' | 'own-plug';
+export type ActivityVariant = 'sending' | 'joining' | 'joined' | 'lending' | DrillVariant;
+export type DrillVariant = 'unplugged' | 'plugged' | 'own-plug';
 
-/** A machine without a swarm, and what it sees in its network. */
+/** The nearby machines seen by a machine that has no swarm. */
 export const demoNearby = [
   { id: identity('kitch6'), name: 'kitchen-pc', os: 'win32 x64', swarm: null },
   { id: nodes.desk.id, name: nodes.desk.name, os: 'linux x64', swarm: 'Studio Lindqvist' },
 ];
 
-/** What another machine wants to run here. */
-export const demoQuestion = (now: number): OwnerQuestion => ({
+/** A request to approve another machine's job. */
+export const demoQuestion = (now: number): ConsentRequest => ({
   id: 219,
   jobs: [219, 220],
   name: 'Title sequence',
@@ -63,7 +66,7 @@ const facts = (processor: string, cores: number, graphics: string[], tags: strin
   ...{ graphics, tags },
 });
 
-export function demoPeers(variant: Variant, now: number): Peer[] {
+export function demoPeers(variant: DemoVariant, now: number): Peer[] {
   const common = { committed: 48_211, lastSeen: now - secondMs, loadAgeMs: 2_100 } as const;
   const peers: Peer[] = [
     {
@@ -203,15 +206,15 @@ export function demoPeers(variant: Variant, now: number): Peer[] {
   );
 }
 
-/** What work has left on the machine that is looked at. */
-export const demoKept = {
+/** The disk space used by retained blobs on the displayed machine. */
+export const demoDiskUsage = {
   folder: '/home/ada/.local/state/skein/content',
   bytes: 13.4 * 1_024 ** 3,
   limitBytes: 20 * 1_024 ** 3,
   stays: [],
 };
 
-export function demoOverview(variant: Variant, now: number): Overview {
+export function demoOverview(variant: DemoVariant, now: number): Overview {
   const voter = (node: { id: string; name: string }, rank: number, reachable: boolean) => ({ node, rank, reachable });
   const full: Overview = {
     version: '0.1.0',
@@ -246,7 +249,7 @@ export function demoOverview(variant: Variant, now: number): Overview {
     log: { committed: 48_211, applied: 48_211, configId: 3 },
     tasks: { waiting: 214, running: 38, succeeded: 1_862, failed: 3, slotsUsed: 38, slotsTotal: 48 },
     locks: { held: 2, waiting: 2 },
-    kept: demoKept,
+    kept: demoDiskUsage,
     requests: [],
     nearby: [],
     insight:
@@ -341,7 +344,7 @@ export function demoOverview(variant: Variant, now: number): Overview {
   }
 }
 
-export function demoLocks(variant: Variant, now: number): Lock[] {
+export function demoLocks(variant: DemoVariant, now: number): Lock[] {
   if (variant === 'empty' || variant === 'founding') return [];
   const uncertain = variant === 'no-quorum';
   const holder = (
@@ -507,5 +510,5 @@ export function demoLocks(variant: Variant, now: number): Lock[] {
   return [...plain, graphics, lost];
 }
 
-export const demoJobs = (variant: Variant, now: number) =>
+export const demoJobs = (variant: DemoVariant, now: number) =>
   variant === 'empty' || variant === 'founding' ? [] : jobs(variant === 'no-quorum', now, nodes);

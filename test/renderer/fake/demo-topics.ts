@@ -1,9 +1,9 @@
-import type { Topic, TopicNews } from '../../../shared/contract/topics.ts';
-import { nodes, type Variant } from './demo-swarm.ts';
+import type { Topic, TopicEvent } from '../../../shared/contract/topics.ts';
+import { nodes, type DemoVariant } from './demo-swarm.ts';
 
 const minuteMs = 60_000;
 
-export function demoTopics(variant: Variant, now: number): { topics: Topic[] } {
+export function demoTopics(variant: DemoVariant, now: number): { topics: Topic[] } {
   if (variant === 'empty') return { topics: [] };
   return {
     topics: [
@@ -14,14 +14,14 @@ export function demoTopics(variant: Variant, now: number): { topics: Topic[] } {
   };
 }
 
-export const demoPosts = (now: number): TopicNews[] => [
+export const demoPosts = (now: number): TopicEvent[] => [
   post(nodes.render, now - 14 * minuteMs, 'reel-07: frame 1,200 of 4,800'),
   post(nodes.studio, now - 11 * minuteMs, 'reel-08 is in the queue'),
   { type: 'missed', sender: nodes.attic, count: 2 },
   post(nodes.render, now - 12_000, 'reel-07: done, 4,800 frames in 38 min'),
 ];
 
-const post = (sender: Topic['lastBy'], at: number, body: string): TopicNews => ({
+const post = (sender: Topic['lastBy'], at: number, body: string): TopicEvent => ({
   ...{ type: 'post', sender, at, body },
   ...{ order: 'sender', number: 1 },
 });

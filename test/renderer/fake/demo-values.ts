@@ -1,8 +1,8 @@
 import type { KvEntry } from '../../../shared/contract/kv.ts';
-import { nodes, type Variant } from './demo-swarm.ts';
+import { nodes, type DemoVariant } from './demo-swarm.ts';
 
 /** A few values of the demonstration swarm. */
-export function demoValues(variant: Variant, now: number): { entries: KvEntry[]; total: number; next: null } {
+export function demoValues(variant: DemoVariant, now: number): { entries: KvEntry[]; total: number; next: null } {
   const entry = (key: string, value: string, change: Partial<KvEntry> = {}): KvEntry => ({
     key,
     value,

@@ -1,14 +1,14 @@
 import { execFileSync } from 'node:child_process';
 import fc from '../../seeded-check.ts';
 import { describe, expect, test } from 'vitest';
-import { shellWord, shellWords } from '../../../shared/domain/shell-words.ts';
-import { splitCommandLine } from '../../../shared/domain/split-words.ts';
+import { quoteShellArgument, quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import { splitCommandLine } from '../../../shared/domain/split-command-line.ts';
 import { submitCommandLine } from '../../../src-renderer/format/command-line.ts';
 
 const printable = fc.string({ unit: 'grapheme', maxLength: 24 }).filter((text) => !text.includes('\0'));
 
 describe('a command edited as one line', () => {
-  test('is split by shell quotes, and nothing else of the shell', () => {
+  test('is split by shell quoting rules, with no other shell expansion', () => {
     expect(splitCommandLine(`ffmpeg -i {file} 'two words' "a \\"b\\"" one\\ word $HOME *.png ''`)).toEqual({
       ok: true,
       argv: ['ffmpeg', '-i', '{file}', 'two words', 'a "b"', 'one word', '$HOME', '*.png', ''],
@@ -41,16 +41,16 @@ describe('a command edited as one line', () => {
     expect(splitCommandLine(line)).toEqual({ ok: true, argv });
   });
 
-  test('says which quote is open instead of guessing', () => {
+  test('reports an unclosed quote instead of guessing', () => {
     expect(splitCommandLine(`echo 'open`)).toEqual({ ok: false, message: `The ' at character 6 is never closed.` });
     expect(splitCommandLine('echo "open')).toEqual({ ok: false, message: 'The " at character 6 is never closed.' });
     expect(splitCommandLine('echo \\')).toEqual({ ok: false, message: 'The line ends with a lone backslash.' });
   });
 
-  test('comes back whole after joining and splitting, whatever is in it', () => {
+  test('survives a round trip of joining and splitting, whatever it contains', () => {
     fc.assert(
       fc.property(fc.array(printable, { maxLength: 6 }), (argv) => {
-        expect(splitCommandLine(shellWords(argv))).toEqual({ ok: true, argv });
+        expect(splitCommandLine(quoteShellCommand(argv))).toEqual({ ok: true, argv });
       }),
     );
   });
@@ -69,19 +69,19 @@ describe('a command edited as one line', () => {
       '{file}',
       '{a,b}',
     ];
-    const read = execFileSync('/bin/sh', ['-c', `printf '%s\\0' ${shellWords(awkward)}`], { encoding: 'utf8' });
+    const read = execFileSync('/bin/sh', ['-c', `printf '%s\\0' ${quoteShellCommand(awkward)}`], { encoding: 'utf8' });
     expect(read.split('\0').slice(0, -1)).toEqual(awkward);
   });
 });
 
 describe('the command line of a submission', () => {
-  test('names only what differs from the defaults', () => {
+  test('includes only the options that differ from the defaults', () => {
     expect(submitCommandLine({ argv: ['make'], each: { type: 'once' }, retries: 0, slots: 1, policy: 'fastest' })).toBe(
       'skein submit -- make',
     );
   });
 
-  test('carries every part of the form', () => {
+  test('includes every field of the form', () => {
     const when = { type: 'every' as const, text: 'day at 02:00' };
     expect(submitCommandLine({ argv: ['make'] }, { when, missed: 'skip', overlap: true })).toBe(
       "skein submit --every 'day at 02:00' --missed skip --overlap -- make",
@@ -132,6 +132,6 @@ describe('the command line of a submission', () => {
       'skein submit --array 1,3,5 -- x',
     );
     expect(submitCommandLine({ argv: ['x'], lock: '-odd' })).toBe('skein submit --lock=-odd -- x');
-    expect(shellWord('')).toBe("''");
+    expect(quoteShellArgument('')).toBe("''");
   });
 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { tableText } from '../../../src-renderer/format/table-file.ts';
+import { decodeTableFile } from '../../../src-renderer/format/table-file.ts';
 
-test('a table is read as spreadsheets save it, or not at all', async () => {
-  expect(await tableText(new Blob([Buffer.from('\ufeffname\nZoë')]))).toBe('name\nZoë');
-  expect(await tableText(new Blob([Buffer.from('\ufeffname\nZoë', 'utf16le')]))).toBe('name\nZoë');
-  expect(await tableText(new Blob([Buffer.from('name\nZoë', 'latin1')]))).toBeNull();
+test('a table is decoded from UTF-8 or UTF-16 as spreadsheets save it, and rejected otherwise', async () => {
+  expect(await decodeTableFile(new Blob([Buffer.from('\ufeffname\nZoë')]))).toBe('name\nZoë');
+  expect(await decodeTableFile(new Blob([Buffer.from('\ufeffname\nZoë', 'utf16le')]))).toBe('name\nZoë');
+  expect(await decodeTableFile(new Blob([Buffer.from('name\nZoë', 'latin1')]))).toBeNull();
 });

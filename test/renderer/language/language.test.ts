@@ -3,8 +3,8 @@ import { german } from '../../../shared/language/german/german.ts';
 import { readersLanguage } from '../../../shared/language/languages.ts';
 import { Sentences } from '../../../shared/language/sentences.ts';
 import { phrase, speak, understood } from '../../../shared/language/words.ts';
-import { readTimes } from '../../../src-main/services/plans/times.ts';
-import { valueOf } from '../../../shared/domain/failure.ts';
+import { parseSchedule } from '../../../src-main/services/plans/parse-schedule.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
 
 const sentences = new Sentences(german.sentences, ',');
@@ -27,16 +27,16 @@ test.each([
   ],
   ['exit code 137: killed, probably out of memory', 'Rückgabewert 137: abgewürgt, wahrscheinlich fehlte Speicher'],
   ['There is no job 81. List the jobs with “skein ps”.', 'Es gibt keinen Auftrag 81. Alle Aufträge zeigt „skein ps“.'],
-])('says in German what the node process has put together: %s', (english, text) => {
+])('translates a message composed by the node process into German: %s', (english, text) => {
   expect(sentences.translate(english)).toBe(text);
 });
 
-test('leaves a sentence whole in English that it cannot say whole in German, and names as they are', () => {
+test('leaves a sentence in English if it cannot be fully translated, and leaves names unchanged', () => {
   for (const text of ['A new kind of trouble with 3 tasks of this job.', 'attic'])
     expect(sentences.translate(text)).toBe(text);
 });
 
-test('follows the first language of the reader that the window speaks, unless one was chosen', () => {
+test('uses the first supported language of the user, unless one was chosen', () => {
   expect(readersLanguage(['fr', 'de-AT', 'en-GB'], null)).toEqual({ language: 'de', locale: 'de-AT' });
   expect(readersLanguage(['de-AT', 'en-GB'], 'en')).toEqual({ language: 'en', locale: 'en-GB' });
   expect(readersLanguage(['fr'], null)).toEqual({ language: 'en', locale: 'fr' });
@@ -51,17 +51,17 @@ test.each([
   ['every', 'weekday at 18:30'],
   ['every', 'monday at 9:00'],
   ['every', 'hour'],
-] as const)('reads the German for a time as what it stands for: %s %s', (type, english) => {
+] as const)('parses a German time expression like its English equivalent: %s %s', (type, english) => {
   speak('de', german);
   const since = wallTime(Date.UTC(2026, 0, 1));
   const next = (text: string): unknown =>
-    valueOf(readTimes({ type, text, timeZone: 'Europe/Berlin' }, since)).after(since);
+    unwrapResult(parseSchedule({ type, text, timeZone: 'Europe/Berlin' }, since)).after(since);
   expect(phrase(english)).not.toBe(english);
   expect(next(understood(phrase(english)))).toBe(next(english));
   expect(understood('am 24.12.2026 um 18:00 Uhr')).toBe('2026-12-24 at 18:00');
 });
 
-test('is soon done with what a program has written, however many ways there are to cut it', () => {
+test('translates task output quickly, however many ways there are to split it', () => {
   const written = 'a, b and c: d or e; '.repeat(15);
   expect(sentences.translate(`running on attic, 18 %: ${written}odd thing here`)).toMatch(
     /^läuft auf attic, 18 %: a, b and c/,

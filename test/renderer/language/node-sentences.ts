@@ -6,25 +6,25 @@ import { sentencesIn } from '../../../shared/language/sentences.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Rooms and files whose words reach nobody who looks at the window: they are for the log, the disk, the wire or a terminal. */
-const notForPeople =
-  /^shared\/language\/|^src-main\/(hosts|wire|ports|list-file|windows\/(win32|code-page))|^src-main\/core\/(state-machine\/snapshot|levels\/)|^src-main\/adapters\/(disk\/journal|disk\/segment|disk\/process-lock|process\/(c-library|quick-start|logind|bubblewrap|battery|graphics|sleep-inhibitor))|^src-main\/swarm\/(words|records)\.ts|contract\/desktop|firewall-rules|-line\.ts$/;
-/** What is handed to these is for the log, for ourselves, or for the other machine. */
-const notForPeopleCalls =
+/** Folders and files whose strings never reach the UI: they are for the log, the disk, the wire or a terminal. */
+const nonUiFiles =
+  /^shared\/language\/|^src-main\/(hosts|wire|ports|os\/read-list-file|windows\/(win32|code-page))|^src-main\/core\/(state-machine\/snapshot|levels\/)|^src-main\/adapters\/(disk\/journal|disk\/segment|disk\/process-lock|process\/(libc|posix-spawn|logind|bubblewrap|battery|graphics|sleep-inhibitor))|^src-main\/swarm\/(verification-words|signed-records)\.ts|contract\/desktop|firewall-rules|(bulk-connection|rpc-server|wait-queue|(blob|mail|transfer)-protocol|recovery-rpc)\.ts$/;
+/** Calls whose string arguments are for the log, for internal use or for another machine. */
+const nonUiCalls =
   /^(assert|malformed|corrupt|assertNever|new (Error|RegExp|AssertionError|Map)|.*\.(warn|info|debug|error|trace|abort|close|update|func|exec|startsWith|includes|regex|from|of|addEventListener|describe))$/;
 
-/** Texts with spaces that are no words: names of files and messages, lists of programs, lines for a shell. */
-const notWords =
+/** Strings that contain spaces but are not prose: names of files and messages, lists of executables, and shell commands. */
+const notProse =
   /^(--why=|\/usr\/|\/\{1\} \(deleted\)|skein-pairing|exec |r\{1\}=|\.\{1\} |\(\?:|(lock|message) \{1\}\/|(result|received|delivered|private list of) \{1\}[^a-z]*$|(sh|python|env|make|awk|blender) \w+ |Not in this archive|month on the last)/;
 
-/** Every sentence, or part of one, that the sources of the node process and the contract make, with where it is made. */
+/** Returns every sentence or sentence fragment in the sources of the node process and the contract, with its file. */
 export function nodeSentences(): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  const files = ['src-main', 'shared'].flatMap((room) =>
-    readdirSync(`${root}${room}`, { recursive: true, encoding: 'utf8' }).map((name) => `${room}/${name}`),
+  const files = ['src-main', 'shared'].flatMap((folder) =>
+    readdirSync(`${root}${folder}`, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`),
   );
   for (const file of files) {
-    if (!file.endsWith('.ts') || file.endsWith('.d.ts') || notForPeople.test(file)) continue;
+    if (!file.endsWith('.ts') || file.endsWith('.d.ts') || nonUiFiles.test(file)) continue;
     const source = ts.createSourceFile(file, readFileSync(`${root}${file}`, 'utf8'), ts.ScriptTarget.Latest, true);
     for (const text of textsIn(source)) for (const one of sentencesOf(text)) if (!found.has(one)) found.set(one, file);
   }
@@ -32,7 +32,7 @@ export function nodeSentences(): ReadonlyMap<string, string> {
   return found;
 }
 
-/** What the saved jobs that come with Skein say of themselves and their fields. */
+/** The descriptions of the saved jobs that ship with Skein, and of their fields. */
 const savedJobTexts = (): readonly string[] =>
   readdirSync(`${root}examples/jobs`).flatMap((name) => {
     const job = parse(readFileSync(`${root}examples/jobs/${name}`, 'utf8')) as SavedJob;
@@ -51,7 +51,7 @@ function textsIn(source: ts.SourceFile): readonly string[] {
     if (ts.isPropertyAssignment(node) && /^(help|flag)$/.test(node.name.getText(source))) return;
     if (ts.isCallExpression(node) || ts.isNewExpression(node)) {
       const name = `${ts.isNewExpression(node) ? 'new ' : ''}${node.expression.getText(source)}`;
-      if (notForPeopleCalls.test(name)) return;
+      if (nonUiCalls.test(name)) return;
     }
     const text = isText(node) && !isText(node.parent) ? textOf(node) : '';
     if (text !== '') texts.push(text);
@@ -61,7 +61,7 @@ function textsIn(source: ts.SourceFile): readonly string[] {
   return texts;
 }
 
-/** Whether it is a text, or put together of some. */
+/** Whether the node is a string, a template, or a concatenation that includes one. */
 const isText = (node: ts.Node): boolean =>
   ts.isStringLiteralLike(node) ||
   ts.isTemplateExpression(node) ||
@@ -77,8 +77,8 @@ function textOf(node: ts.Node): string {
 }
 
 /**
- * Only what has a space between words: what has none is a name or a word of the contract. Where a capital follows, a hole is a
- * sentence of its own.
+ * Splits a string into sentences, keeping only those with a space between words; the others are names or contract
+ * values. A placeholder followed by a capital letter counts as a sentence of its own.
  */
 const sentencesOf = (text: string): readonly string[] =>
   sentencesIn(
@@ -90,7 +90,7 @@ const sentencesOf = (text: string): readonly string[] =>
     .map((sentence) => numbered(sentence.trim().replace(/^[,;:] /, '')))
     .filter(
       (sentence) =>
-        /\p{L}{2}/u.test(sentence.replaceAll(/\{\d\}/g, '')) && sentence.includes(' ') && !notWords.test(sentence),
+        /\p{L}{2}/u.test(sentence.replaceAll(/\{\d\}/g, '')) && sentence.includes(' ') && !notProse.test(sentence),
     );
 
 function numbered(text: string): string {

@@ -3,22 +3,22 @@ import { fileURLToPath } from 'node:url';
 import { parse, type AST } from 'svelte/compiler';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-/** The pages, and what the desktop app says around them. */
-const rooms = ['src-renderer', 'src-main/hosts/electron'];
+/** The UI, and the desktop app's own texts around it. */
+const folders = ['src-renderer', 'src-main/hosts/electron'];
 
-/** What people read of an element or a part, besides its content. */
-const readAttributes =
+/** Attributes and props whose values users read. */
+const visibleAttributes =
   /^(title|placeholder|alt|about|label|legend|note|caption|text|otherwise|failureTitle|aria-label)$/;
-/** Their content is typed, or drawn. */
-const notWords = /^(code|kbd|style|script)$/;
-/** Names, commands and what is typed: the same in every language. */
+/** Elements whose content is code or styling rather than prose. */
+const nonProseElements = /^(code|kbd|style|script)$/;
+/** Names, commands and example input, which are the same in every language. */
 const sameEverywhere =
   /^(Skein|Language \/ Sprache|V|GiB|&[a-z]+;|skein[ :].*|ffmpeg.*|\*\..*|settings\.json|name,size\nholiday,1200|photos|node_modules|nightly-backup|config\/colour|studio, fast|gpu, ram.*|command: .*|cwebp .*|\{stem\}.*)$/s;
 
 export interface WindowTexts {
-  /** The English of every text that is given in the reader's language, and a file that has it. */
+  /** The English source of every translated text, with a file that contains it. */
   readonly keys: ReadonlyMap<string, string>;
-  /** Texts that a page shows as they are. */
+  /** Texts that are shown without translation. */
   readonly bare: readonly string[];
 }
 
@@ -27,8 +27,8 @@ type Node = Readonly<Record<string, unknown>> & { readonly type: string };
 export function windowTexts(): WindowTexts {
   const keys = new Map<string, string>();
   const bare: string[] = [];
-  const files = rooms.flatMap((room) =>
-    readdirSync(`${root}${room}`, { recursive: true, encoding: 'utf8' }).map((file) => `${room}/${file}`),
+  const files = folders.flatMap((folder) =>
+    readdirSync(`${root}${folder}`, { recursive: true, encoding: 'utf8' }).map((file) => `${folder}/${file}`),
   );
   for (const file of files.filter((each) => /\.(svelte|ts)$/.test(each))) {
     const text = readFileSync(`${root}${file}`, 'utf8');
@@ -40,19 +40,19 @@ export function windowTexts(): WindowTexts {
   return { keys, bare };
 }
 
-function visit(value: unknown, add: (key: string) => void, complain: (text: string) => void): void {
-  if (Array.isArray(value)) return value.forEach((each) => visit(each, add, complain));
+function visit(value: unknown, add: (key: string) => void, reportBare: (text: string) => void): void {
+  if (Array.isArray(value)) return value.forEach((each) => visit(each, add, reportBare));
   if (!isNode(value)) return;
   for (const key of keysIn(value)) add(key);
-  for (const text of bareIn(value)) complain(text);
-  if (value.type === 'RegularElement' && notWords.test(String(value['name'])))
-    return visit(value['attributes'], add, complain);
-  for (const [name, child] of Object.entries(value)) if (name !== 'metadata') visit(child, add, complain);
+  for (const text of bareIn(value)) reportBare(text);
+  if (value.type === 'RegularElement' && nonProseElements.test(String(value['name'])))
+    return visit(value['attributes'], add, reportBare);
+  for (const [name, child] of Object.entries(value)) if (name !== 'metadata') visit(child, add, reportBare);
 }
 
 const isNode = (value: unknown): value is Node => typeof value === 'object' && value !== null && 'type' in value;
 
-/** What is looked up for t`…`, `phrase('…')` and `formatCount(3, 'task')`. */
+/** Returns the translation keys of t`…` and `formatCount(3, 'task')`. */
 function keysIn(node: Node): readonly string[] {
   if (node.type === 'TaggedTemplateExpression' && nameOf(node['tag']) === 't') {
     const { quasis } = node['quasi'] as { readonly quasis: readonly { readonly value: { readonly cooked: string } }[] };
@@ -72,17 +72,17 @@ function keysIn(node: Node): readonly string[] {
 const nameOf = (node: unknown): unknown => (isNode(node) ? node['name'] : undefined);
 
 function bareIn(node: Node): readonly string[] {
-  if (node.type === 'Attribute' && readAttributes.test(String(node['name'])))
-    return [node['value']].flat().flatMap((part) => (isNode(part) ? wordsIn(part) : []));
-  return node.type === 'Fragment' ? (node['nodes'] as readonly Node[]).flatMap(wordsIn) : [];
+  if (node.type === 'Attribute' && visibleAttributes.test(String(node['name'])))
+    return [node['value']].flat().flatMap((part) => (isNode(part) ? literalTextsIn(part) : []));
+  return node.type === 'Fragment' ? (node['nodes'] as readonly Node[]).flatMap(literalTextsIn) : [];
 }
 
-/** What a page shows of it without looking for it in another language, also where it chooses between texts. */
-function wordsIn(node: unknown): readonly string[] {
+/** Returns the literal texts that a node shows untranslated, including those in conditional branches. */
+function literalTextsIn(node: unknown): readonly string[] {
   if (!isNode(node)) return [];
-  if (node.type === 'ExpressionTag') return wordsIn(node['expression']);
-  if (node.type === 'ConditionalExpression') return [node['consequent'], node['alternate']].flatMap(wordsIn);
-  if (node.type === 'LogicalExpression') return [node['left'], node['right']].flatMap(wordsIn);
+  if (node.type === 'ExpressionTag') return literalTextsIn(node['expression']);
+  if (node.type === 'ConditionalExpression') return [node['consequent'], node['alternate']].flatMap(literalTextsIn);
+  if (node.type === 'LogicalExpression') return [node['left'], node['right']].flatMap(literalTextsIn);
   const text = node.type === 'Text' ? node['data'] : node.type === 'Literal' ? node['value'] : '';
   return typeof text === 'string' && /\p{L}{2}/u.test(text) && !sameEverywhere.test(text.trim()) ? [text.trim()] : [];
 }

@@ -1,10 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Upload } from '../../../src-renderer/api/connect.ts';
-import { chosenPlace, pickedFiles, type Chosen } from '../../../src-renderer/state/chosen-files.ts';
+import { chosenFromPath, pickedFiles, type PickedEntry } from '../../../src-renderer/state/chosen-files.ts';
 import { SubmitDraft } from '../../../src-renderer/state/submit-draft.svelte.ts';
 
-/** A node that notes what it is told. `upload` is how a browser hands its files over. */
+/**
+ * Returns a fake node that records which uploads it is asked to discard. `upload` is the browser's upload function, or
+ * null in the desktop app.
+ */
 function nodeWith(upload: Upload | null) {
   const forgotten: string[] = [];
   const files = {
@@ -33,17 +36,17 @@ test('a table without a header keeps its first row when the form is filled from 
 });
 
 describe('files for a new job', () => {
-  test.each<[readonly Chosen[], string, string]>([
-    [[chosenPlace('/home/ada/a.txt'), chosenPlace('/home/ada/trip/b.txt')], '/home/ada', 'a.txt\ntrip/b.txt'],
-    [[chosenPlace('/home/ada/trip', true)], '/home/ada/trip', '**'],
-    [[chosenPlace('C:\\trip\\a.txt'), chosenPlace('C:\\trip\\more', true)], 'C:\\trip', 'a.txt\nmore/**'],
-  ])('are taken where they lie in the desktop app: %j', async (chosen, cwd, globs) => {
+  test.each<[readonly PickedEntry[], string, string]>([
+    [[chosenFromPath('/home/ada/a.txt'), chosenFromPath('/home/ada/trip/b.txt')], '/home/ada', 'a.txt\ntrip/b.txt'],
+    [[chosenFromPath('/home/ada/trip', true)], '/home/ada/trip', '**'],
+    [[chosenFromPath('C:\\trip\\a.txt'), chosenFromPath('C:\\trip\\more', true)], 'C:\\trip', 'a.txt\nmore/**'],
+  ])('are used in place in the desktop app: %j', async (chosen, cwd, globs) => {
     const draft = draftAt('/home');
     await draft.takeFiles(nodeWith(null).node, chosen);
     expect([draft.each, draft.cwd, draft.globs, draft.problems]).toEqual(['files', cwd, globs, []]);
   });
 
-  test('are handed over by a browser first, and until then the job waits', async () => {
+  test('are uploaded first in a browser, and the job cannot be submitted until then', async () => {
     const parts: string[] = [];
     const there = Promise.withResolvers<void>();
     const { node, forgotten } = nodeWith(async ({ path, offset }) => {
@@ -62,12 +65,12 @@ describe('files for a new job', () => {
     expect([draft.cwd, draft.globs, draft.problems]).toEqual(['/state/for-jobs/0123abcd/trip', '**', []]);
     expect(draft.files.taken?.results).toBe('/home/ada/Downloads/Skein/trip');
 
-    // The next job begins where this one would have, and nobody takes the files from it.
+    // Clearing the form restores the original folder, and must not discard the upload that the submitted job uses.
     draft.clear();
     expect([draft.cwd, forgotten]).toEqual(['/home', []]);
   });
 
-  test('that are given up on their way do not come back into the form', async () => {
+  test('whose upload is cancelled do not reappear in the form', async () => {
     const there = Promise.withResolvers<void>();
     const { node, forgotten } = nodeWith(() => there.promise);
     const draft = draftAt('/home');
@@ -78,15 +81,15 @@ describe('files for a new job', () => {
     expect([draft.cwd, draft.globs, draft.files.failure, forgotten.length]).toEqual(['/home', '', null, 1]);
   });
 
-  test('that cannot come say why', async () => {
+  test('that cannot be used report why', async () => {
     const draft = draftAt('/home');
     await draft.takeFiles(nodeWith(null).node, pickedFiles([browserFile('a.txt', 'one')]));
     expect(draft.files.failure?.message).toBe('These files lie nowhere on this machine.');
   });
 
-  test('go to another job with whoever takes them there', async () => {
+  test('can be passed on to another job', async () => {
     const draft = draftAt('/home');
-    await draft.takeFiles(nodeWith(null).node, [chosenPlace('/home/ada/a.txt')]);
+    await draft.takeFiles(nodeWith(null).node, [chosenFromPath('/home/ada/a.txt')]);
     const files = draft.passFiles();
     expect([files.taken?.files, draft.files.taken, draft.globs]).toEqual([['a.txt'], null, '']);
   });

@@ -2,14 +2,14 @@ import type { Lock } from '../../../shared/contract/locks.ts';
 import { describe, expect, test } from 'vitest';
 import { createFakeClient, fakeFailure } from '../../../src-renderer/api/fake-transport.ts';
 import { LastErrors } from '../../../src-renderer/state/last-errors.svelte.ts';
-import { Line } from '../../../src-renderer/state/line.svelte.ts';
+import { ReconnectingClient } from '../../../src-renderer/state/reconnecting-client.svelte.ts';
 import { LiveView, type Frame } from '../../../src-renderer/state/live-view.svelte.ts';
 import { formatRoute, parseRoute } from '../../../src-renderer/state/router.svelte.ts';
 import { SubmitDraft } from '../../../src-renderer/state/submit-draft.svelte.ts';
 import { findLines, TaskOutput, type OutputLine } from '../../../src-renderer/state/task-output.svelte.ts';
-import { kindWords, modeWord, waitWords } from '../../../src-renderer/views/locks/kinds.ts';
+import { formatLockUsage, formatLockMode, formatLockWait } from '../../../src-renderer/views/locks/format-lock.ts';
 import { leaseLeft } from '../../../src-renderer/views/locks/lease-left.ts';
-import { findInvitation } from '../../../src-renderer/views/first-run/invitation-text.ts';
+import { findInvitation } from '../../../src-renderer/views/first-run/find-invitation.ts';
 import { filterJobs, jobOrders, sortJobs } from '../../../src-renderer/views/tasks/job-filters.ts';
 import { submissionSchema, type Output, type Submission, type Task } from '../../../shared/contract/tasks.ts';
 import { failureOf } from '../../../shared/contract/client.ts';
@@ -23,8 +23,8 @@ const frame = (sequence: number, view: string): Frame<string> => ({
   provenance: { consistency: 'quorum', ageMs: 0, slot: sequence },
 });
 
-/** Plays one list of frames per subscription; the view ends when the lists do. */
-function played(
+/** Feeds the view one list of frames per subscription, and stops the view after the last list. */
+function playFrames(
   view: LiveView<string>,
   lists: readonly (readonly Frame<string>[] | Error)[],
 ): { opened: () => number; done: Promise<void> } {
@@ -46,30 +46,30 @@ function played(
 const noWait = (): Promise<void> => Promise.resolve();
 
 describe('a live view', () => {
-  test('shows the latest frame and takes a skipped number, since each frame is whole', async () => {
+  test('shows the latest frame and accepts a gap in the sequence, since each frame is complete', async () => {
     const view = new LiveView<string>(noWait);
-    const run = played(view, [[frame(1, 'a'), frame(5, 'b')]]);
+    const run = playFrames(view, [[frame(1, 'a'), frame(5, 'b')]]);
     await run.done;
     expect([view.view, view.provenance?.slot, view.failure]).toEqual(['b', 5, null]);
   });
 
-  test('subscribes anew when the numbers go back, and does not show the older frame', async () => {
+  test('resubscribes when the sequence goes backwards, and does not show the older frame', async () => {
     const view = new LiveView<string>(noWait);
     const seen: (string | null)[] = [];
-    const run = played(view, [[frame(3, 'new'), frame(2, 'old'), frame(4, 'never read')], [frame(1, 'fresh')]]);
+    const run = playFrames(view, [[frame(3, 'new'), frame(2, 'old'), frame(4, 'never read')], [frame(1, 'fresh')]]);
     await run.done;
     seen.push(view.view);
     expect([seen, run.opened()]).toEqual([['fresh'], 3]);
   });
 
-  test('keeps what it had when the call fails, says why, and tries again', async () => {
+  test('keeps its last view when the call fails, reports the failure, and retries', async () => {
     const view = new LiveView<string>(noWait);
-    const run = played(view, [[frame(1, 'kept')], fakeFailure({ code: 'no-quorum', message: 'No majority.' })]);
+    const run = playFrames(view, [[frame(1, 'kept')], fakeFailure({ code: 'no-quorum', message: 'No majority.' })]);
     await run.done;
     expect([view.view, view.failure?.code, run.opened()]).toEqual(['kept', 'no-quorum', 3]);
   });
 
-  test('passes over what came while it was drawn, but for the newest', async () => {
+  test('skips all but the newest of the frames that arrive during rendering', async () => {
     const drawn = Promise.withResolvers<void>();
     const shown: (string | null)[] = [];
     const view = new LiveView<string>(() => drawn.promise);
@@ -89,9 +89,9 @@ describe('a live view', () => {
 
   test('holds frames back while paused, counts them, and shows the last one on resume', async () => {
     const view = new LiveView<string>(noWait);
-    await played(view, [[frame(1, 'a')]]).done;
+    await playFrames(view, [[frame(1, 'a')]]).done;
     view.setPaused(true);
-    await played(view, [[frame(1, 'b'), frame(2, 'c')]]).done;
+    await playFrames(view, [[frame(1, 'b'), frame(2, 'c')]]).done;
     expect([view.view, view.heldBack]).toEqual(['a', 2]);
     view.setPaused(false);
     expect([view.view, view.heldBack]).toEqual(['c', 0]);
@@ -99,11 +99,11 @@ describe('a live view', () => {
 });
 
 describe('the line to the node process', () => {
-  test('is opened again after it was cut, and says why it was cut meanwhile', async () => {
+  test('reconnects after a disconnect, and reports the reason meanwhile', async () => {
     const client = createFakeClient({});
     const cut = Promise.withResolvers<string>();
     let opened = 0;
-    const line = new Line(() =>
+    const line = new ReconnectingClient(() =>
       Promise.resolve(
         ok({
           client,
@@ -128,12 +128,12 @@ describe('the line to the node process', () => {
   });
 });
 
-describe('the fake', () => {
-  test('fails by name when a call has no handler', async () => {
+describe('the fake client', () => {
+  test('names the procedure when a call has no handler', async () => {
     await expect(createFakeClient({}).swarm.leave()).rejects.toThrow('The fake has no handler for swarm.leave.');
   });
 
-  test('carries a failure whole', async () => {
+  test('passes a failure through unchanged', async () => {
     const client = createFakeClient({
       'swarm.leave': () => {
         throw fakeFailure({ code: 'no-quorum', message: 'm', hint: 'h' });
@@ -148,7 +148,7 @@ describe('the fake', () => {
 });
 
 describe('task output', () => {
-  /** What is shown of parts that come one by one. */
+  /** Returns the lines displayed when `parts` arrive one at a time. */
   async function shown(parts: readonly Output['parts'][number][]): Promise<readonly OutputLine[]> {
     let at = 0;
     const client = createFakeClient({
@@ -171,7 +171,7 @@ describe('task output', () => {
   const out = (text: string, missingBytes = 0) => ({ stream: 'stdout' as const, text, missingBytes });
   const err = (text: string) => ({ stream: 'stderr' as const, text, missingBytes: 0 });
 
-  test('shows whole lines of both streams in their order, whatever they are cut into', async () => {
+  test('shows whole lines of both streams in order, however they are chunked', async () => {
     const parts = [
       out('one\nt'),
       err('careful\nno '),
@@ -189,7 +189,7 @@ describe('task output', () => {
     ]);
   });
 
-  test('says where the middle of much output is not kept', async () => {
+  test('marks where the middle of a long output was dropped', async () => {
     const lines = await shown([out('first'), out('last', 2_048)]);
     expect(lines.map(({ text }) => text)).toEqual(['first', '… 2 KiB are not kept here …', 'last']);
   });
@@ -201,8 +201,8 @@ describe('task output', () => {
   });
 });
 
-describe('where the window is', () => {
-  test('survives the address bar', () => {
+describe('the route', () => {
+  test('survives a round trip through the URL', () => {
     const route = { place: 'locks', item: 'a/b c?', filters: { q: 'state:held x' } } as const;
     expect(parseRoute(formatRoute(route))).toEqual(route);
     expect(parseRoute('#/nowhere/%E0%A4%A')).toEqual({ place: 'overview', item: null, filters: {} });
@@ -210,7 +210,7 @@ describe('where the window is', () => {
 });
 
 describe('the submit form', () => {
-  test('plans a job for the time that is said, in words', () => {
+  test('builds a schedule from the time entered as text', () => {
     const draft = new SubmitDraft();
     expect(draft.plan).toBeNull();
     draft.when = 'every';
@@ -224,7 +224,7 @@ describe('the submit form', () => {
     expect(draft.plan).toBeNull();
   });
 
-  test('has a job back as it was asked for, whatever its tasks are made of', () => {
+  test('is filled from a submission without loss, for every kind of task list', () => {
     const rest = {
       argv: ['wc', '-w', '{}'],
       cwd: '/home/ada',
@@ -250,7 +250,7 @@ describe('the submit form', () => {
     }
   });
 
-  test('has room for everything that the command line can say of a job', () => {
+  test('has a field for every job option of the command line', () => {
     const said = {
       ...{ name: 'pages', cwd: '/home/ada', env: { A: '1' }, inputs: ['a'], outputs: ['b'], outputFolder: '/out' },
       ...{
@@ -274,7 +274,7 @@ describe('the submit form', () => {
       ...{ timeoutUsual: 5, once: true, atOnce: 1, slots: 2, priority: 'low', private: true, stopAfter: '10%' },
       ...{ memoryBytes: 1_500_000_000, cores: 1, exclude: ['*.log'], gitignore: true, ...fileDefaults },
     } as const;
-    // These two take the place of outputs and of the policy.
+    // These two fields are left out above because they are alternatives to `outputs` and `policy`.
     expect(Object.keys(jobFields).filter((field) => !(field in said))).toEqual(['noOutput', 'assign']);
     const asked = submissionSchema.parse({ ...said, argv: ['true'], each: { type: 'files', globs: ['*.txt'] } });
     const draft = new SubmitDraft();
@@ -311,7 +311,7 @@ describe('the submit form', () => {
     expect(draft.problems.map((problem) => problem.field)).toEqual(['command', 'cwd', 'numbers', 'env', 'timeout']);
   });
 
-  test('names what a job without the coordinator cannot have', () => {
+  test('flags the options that a job without the coordinator cannot use', () => {
     const draft = new SubmitDraft();
     Object.assign(draft, { command: 'true', cwd: '/home/ada', each: 'messages', queue: 'new', lock: 'x', after: '81' });
     expect(draft.problems).toEqual([]);
@@ -325,7 +325,7 @@ describe('a lock’s lease', () => {
   if (lock === undefined) throw new Error('The demonstration has no lock.');
   const at = (nowMs: number, heard = true) => leaseLeft({ lock, receivedAtMs: 1_000, frameAgeMs: 0, nowMs, heard });
 
-  test('counts down from what the coordinator said, to nothing and not below', () => {
+  test('counts down from the time reported by the coordinator, and stops at zero', () => {
     expect([at(1_000), at(9_200), at(60_000)]).toEqual([
       { state: 'counting', leftMs: 16_400, share: 0.82, approximate: false },
       { state: 'counting', leftMs: 8_200, share: 0.41, approximate: true },
@@ -333,7 +333,7 @@ describe('a lock’s lease', () => {
     ]);
   });
 
-  test('is unknown, not counted, when no coordinator or no line is heard', () => {
+  test('is unknown when the coordinator or the node is unreachable', () => {
     const [uncertain] = demoLocks('no-quorum', 0);
     if (uncertain === undefined) throw new Error('The demonstration has no lock.');
     expect([
@@ -343,35 +343,35 @@ describe('a lock’s lease', () => {
   });
 });
 
-describe('a lock in words', () => {
+describe('the description of a lock', () => {
   const named = (name: string, variant: 'full' | 'no-quorum' = 'full'): Lock => {
     const found = demoLocks(variant, 0).find((lock) => lock.name === name);
     if (found === undefined) throw new Error(`The demonstration has no lock ${name}.`);
     return found;
   };
 
-  test('says how it is used: alone, by readers, by permits', () => {
+  test('gives its mode: exclusive, shared or with permits', () => {
     const alone = named('nightly-backup');
     const [holder] = alone.holders;
     if (holder === undefined) throw new Error('The lock has no holder.');
     const reader = { ...holder, mode: 'shared' as const };
     expect([
-      kindWords(alone),
-      kindWords({ ...alone, holders: [reader, reader] }),
-      kindWords(named('graphics-cards')),
+      formatLockUsage(alone),
+      formatLockUsage({ ...alone, holders: [reader, reader] }),
+      formatLockUsage(named('graphics-cards')),
     ]).toEqual(['one at a time', '2 readers', '2 of 2 permits']);
-    expect([modeWord('exclusive', alone), modeWord('exclusive', { ...alone, holders: [reader] })]).toEqual([
+    expect([formatLockMode('exclusive', alone), formatLockMode('exclusive', { ...alone, holders: [reader] })]).toEqual([
       '',
       'writes',
     ]);
   });
 
-  test('says who waits for whom, and what a loss or a missing majority has to do with it', () => {
+  test('says who waits for whom, and explains waits caused by a lost holder or a missing majority', () => {
     expect([
-      waitWords(named('nightly-backup')),
-      waitWords(named('catalogue')),
-      waitWords(named('nightly-backup', 'no-quorum')),
-      waitWords(named('scanner')),
+      formatLockWait(named('nightly-backup')),
+      formatLockWait(named('catalogue')),
+      formatLockWait(named('nightly-backup', 'no-quorum')),
+      formatLockWait(named('scanner')),
     ]).toEqual([
       'ada-desk waits for studio-mac.',
       'ada-desk waits until the place of ben-laptop is given free; it asks for scanner at the same time.',
@@ -391,15 +391,15 @@ describe('a lock in words', () => {
   });
 });
 
-describe('small readings', () => {
-  test('an invitation is found among other words', () => {
+describe('parsing, filtering and sorting helpers', () => {
+  test('an invitation is found in surrounding text', () => {
     expect(findInvitation('Here: “skein://join/abc234” <- paste')).toBe('skein://join/abc234');
     expect(findInvitation('Use skein://join/abc. It works once.')).toBe('skein://join/abc');
     expect(findInvitation('Typed: Skein://Join/ABC')).toBe('Skein://Join/ABC');
     expect(findInvitation('nothing')).toBeNull();
   });
 
-  test('jobs are filtered by the words of the search language', () => {
+  test('jobs are filtered by search terms', () => {
     const ids = (search: string) =>
       filterJobs(demoJobs('full', 0), { tab: 'all', search, self: nodes.desk.id }).map((job) => job.id);
     expect([
@@ -411,7 +411,7 @@ describe('small readings', () => {
     ]).toEqual([[211], [210], [213], [214], []]);
   });
 
-  test('jobs are sorted as asked, with numbers in names as people count', () => {
+  test('jobs are sorted in the requested order, with names in natural order', () => {
     const [first] = demoJobs('full', 0);
     if (first === undefined) throw new Error('there are no jobs');
     const counts = { ...first.counts, failed: 0 };
@@ -431,7 +431,7 @@ describe('small readings', () => {
   });
 });
 
-test('why tasks failed is asked again after a question that failed, and then no more', async () => {
+test('task errors are requested again after a failed request, and then cached', async () => {
   let asked = 0;
   const client = createFakeClient({
     'tasks.lastErrors': () => {

@@ -8,8 +8,8 @@ const whole: Submission = {
   ...{ name: 'pack', outputs: ['*.gz'], after: ['81'], resultsTo: 'done', retries: 3, needs: 'gpu' },
 };
 
-/** A node whose trial is over at once. */
-function nodeThat(answer: { readonly state: string; readonly submit?: () => Promise<{ job: number }> }) {
+/** Returns a fake node that immediately reports the trial job in `answer.state`, and records submit and cancel calls. */
+function fakeNode(answer: { readonly state: string; readonly submit?: () => Promise<{ job: number }> }) {
   const calls: [string, unknown][] = [];
   const tasks = {
     submit: (asked: unknown) => {
@@ -33,8 +33,8 @@ function nodeThat(answer: { readonly state: string; readonly submit?: () => Prom
   return { calls, client: { tasks } as unknown as SkeinClient };
 }
 
-test('a trial is the first element alone: nothing waits for it, and it waits for nothing', async () => {
-  const { calls, client } = nodeThat({ state: 'succeeded' });
+test('a trial runs only the first element, without dependencies or a results queue', async () => {
+  const { calls, client } = fakeNode({ state: 'succeeded' });
   const trial = new TrialRun();
   await trial.run(client, 'Trial: pack', whole);
   const { argv, cwd, each, needs } = whole;
@@ -42,7 +42,7 @@ test('a trial is the first element alone: nothing waits for it, and it waits for
   expect(calls).toEqual([['submit', { argv, cwd, each, needs, ...alone, name: 'Trial: pack' }]]);
   await expect.poll(() => trial.state).toBe('succeeded');
   expect(trial.made?.patterns).toEqual(['{file}.gz']);
-  // What is to come back is no change of what was tried.
+  // Changing only the outputs does not make the trial stale.
   expect([trial.isOf({ ...whole, outputs: ['{file}.gz'] }), trial.isOf({ ...whole, argv: ['xz'] })]).toEqual([
     true,
     false,
@@ -51,8 +51,8 @@ test('a trial is the first element alone: nothing waits for it, and it waits for
   expect([trial.job, calls.length]).toEqual([null, 1]);
 });
 
-test('a trial that is left while it runs is cancelled, and says nothing more', async () => {
-  const { calls, client } = nodeThat({ state: 'running' });
+test('a trial that is left while it runs is cancelled, and its state is cleared', async () => {
+  const { calls, client } = fakeNode({ state: 'running' });
   const trial = new TrialRun();
   const running = trial.run(client, 'Trial: pack', whole);
   await expect.poll(() => trial.state).toBe('running');
@@ -62,9 +62,9 @@ test('a trial that is left while it runs is cancelled, and says nothing more', a
   expect([trial.job, trial.made, trial.failure]).toEqual([null, undefined, null]);
 });
 
-test('a trial that cannot begin says why', async () => {
+test('a trial that cannot start reports why', async () => {
   const submit = () => Promise.reject(new Error('Nothing matches *.txt.'));
   const trial = new TrialRun();
-  await trial.run(nodeThat({ state: 'waiting', submit }).client, 'Trial: pack', whole);
+  await trial.run(fakeNode({ state: 'waiting', submit }).client, 'Trial: pack', whole);
   expect([trial.isOver, trial.failure?.message]).toEqual([true, 'Nothing matches *.txt.']);
 });

@@ -9,9 +9,9 @@ import {
   Output,
 } from 'mediabunny';
 import { expect, test } from 'vitest';
-import { readVideo, timesNear, type Video } from '../../../src-renderer/state/video-frames.ts';
+import { readVideo, snapToKeyFrames, type VideoPreview } from '../../../src-renderer/state/video-frames.ts';
 
-/** One frame a second, each `bytesEach` long; every tenth stands for itself. */
+/** Builds an MP4 with one frame per second, each `bytesEach` bytes long. Every tenth frame is a key frame. */
 async function makeVideo(seconds: number, bytesEach: number): Promise<Uint8Array> {
   const target = new BufferTarget();
   const output = new Output({ format: new Mp4OutputFormat({ fastStart: false }), target });
@@ -27,19 +27,22 @@ async function makeVideo(seconds: number, bytesEach: number): Promise<Uint8Array
   return new Uint8Array(target.buffer ?? new ArrayBuffer());
 }
 
-async function toldOf(bytes: number, read: (from: number, to: number) => Promise<Uint8Array>): Promise<Video[]> {
-  const told: Video[] = [];
+async function collectUpdates(
+  bytes: number,
+  read: (from: number, to: number) => Promise<Uint8Array>,
+): Promise<VideoPreview[]> {
+  const told: VideoPreview[] = [];
   for await (const video of readVideo({ bytes, read }, { at: [0.1], pixelsMax: 100 })) told.push(video);
   return told;
 }
 
-test('where a frame near by stands for itself, it is taken instead of one that needs all before it', async () => {
+test('a nearby key frame is preferred to a frame that depends on earlier ones', async () => {
   const input = new Input({ source: new BufferSource(await makeVideo(100, 10)), formats: [MP4] });
   const track = await input.getPrimaryVideoTrack();
-  expect(track && (await timesNear(track, [2, 7, 53, 99.5], 5))).toEqual([0, 7, 50, 99.5]);
+  expect(track && (await snapToKeyFrames(track, [2, 7, 53, 99.5], 5))).toEqual([0, 7, 50, 99.5]);
 });
 
-test('of a large video only a small part is read, and its length and size are known also where nothing can decode it', async () => {
+test('only a small part of a large video is read, and its duration and dimensions are known even without a decoder', async () => {
   const video = await makeVideo(300, 10_000);
   let bytesRead = 0;
   const read = async (from: number, to: number): Promise<Uint8Array> => {
@@ -47,13 +50,15 @@ test('of a large video only a small part is read, and its length and size are kn
     return video.subarray(from, to);
   };
   const lack = 'This video cannot be decoded here.';
-  expect(await toldOf(video.length, read)).toEqual([{ seconds: 300, width: 640, height: 360, frames: [], lack }]);
+  expect(await collectUpdates(video.length, read)).toEqual([
+    { seconds: 300, width: 640, height: 360, frames: [], lack },
+  ]);
   expect(bytesRead).toBeLessThan(video.length / 10);
 });
 
-test('a video that cannot be read says why', async () => {
-  const damaged = await toldOf(50, async () => new Uint8Array(50));
+test('a video that cannot be read reports why', async () => {
+  const damaged = await collectUpdates(50, async () => new Uint8Array(50));
   expect(damaged.map(({ lack }) => lack)).toEqual(['This video seems to be damaged or cut off.']);
-  const asleep = await toldOf(50, () => Promise.reject(new Error('studio is asleep')));
+  const asleep = await collectUpdates(50, () => Promise.reject(new Error('studio is asleep')));
   expect(asleep.map(({ lack }) => lack)).toEqual(['studio is asleep']);
 });

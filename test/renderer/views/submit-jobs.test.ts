@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { submitJobs, type WantedJobs } from '../../../src-renderer/views/tasks/submit-jobs.ts';
+import { submitJobs, type JobsToSubmit } from '../../../src-renderer/views/tasks/submit-jobs.ts';
 
 const submission = { argv: ['sort', '{file}'], cwd: '/home/ada', createdFiles: true, namedFiles: true };
 
-/** What the node was asked for, and where the window goes. */
-async function asked(wanted: WantedJobs) {
+/** Runs `submitJobs` against a fake app, and returns the API calls and navigations that it made. */
+async function recordCalls(wanted: JobsToSubmit) {
   const calls: unknown[][] = [];
   const noted =
     (name: string, answer: object) =>
@@ -29,20 +29,20 @@ async function asked(wanted: WantedJobs) {
 
 test('a job from the window sends the files that it names and returns those that it creates', async () => {
   const { argv, cwd } = submission;
-  const [call] = await asked({ name: '', steps: [{ name: '', submission: { argv, cwd } }] });
+  const [call] = await recordCalls({ name: '', steps: [{ name: '', submission: { argv, cwd } }] });
   expect(call).toEqual(['submit', submission]);
 });
 
-test('a job runs now, at the time that its file says, or once others are done', async () => {
+test('a job runs now, at the time given in its file, or after other jobs', async () => {
   const one = { name: '', steps: [{ name: '', submission }] };
-  expect(await asked(one)).toEqual([
+  expect(await recordCalls(one)).toEqual([
     ['submit', submission],
     ['go', 'tasks', '81'],
   ]);
 
   const later = { when: { type: 'every', text: 'day at 02:00' }, missed: 'skip', overlap: false } as const;
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  expect(await asked({ ...one, later })).toEqual([
+  expect(await recordCalls({ ...one, later })).toEqual([
     ['plan', { submission, ...later, when: { ...later.when, timeZone } }],
     ['go', 'tasks'],
   ]);
@@ -50,7 +50,7 @@ test('a job runs now, at the time that its file says, or once others are done', 
   const gathering = { name: '', steps: [{ name: '', submission: { ...submission, gather: ['81'] } }] };
   const steps = { name: 'report', steps: [{ name: 'pieces', submission }] };
   for (const wanted of [gathering, steps])
-    expect(await asked(wanted)).toEqual([
+    expect(await recordCalls(wanted)).toEqual([
       ['follow', wanted],
       ['go', 'tasks'],
     ]);

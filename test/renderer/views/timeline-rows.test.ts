@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
-import { busyShare, jobRunsOf } from '../../../src-renderer/views/tasks/timeline-jobs.ts';
-import { barAt, rowsOf, spansOf, ticksOf } from '../../../src-renderer/views/tasks/timeline-rows.ts';
+import { busyShare, jobRunsOf } from '../../../src-renderer/views/tasks/timeline-job-runs.ts';
+import { barAt, buildTimelineRows, spansOf, ticksOf } from '../../../src-renderer/views/tasks/timeline-rows.ts';
 
 type Attempt = readonly [task: number, machine: number, state: TaskState, from: number, to: number | null];
 
@@ -22,8 +22,8 @@ const timelineOf = (attempts: readonly Attempt[], jobs: readonly number[] = []):
 });
 
 describe('a timeline', () => {
-  it('has a row for each machine, and a lane for each attempt that ran beside others', () => {
-    const [attic, studio] = rowsOf(
+  it('has a row for each machine, and separate lanes for overlapping attempts', () => {
+    const [attic, studio] = buildTimelineRows(
       timelineOf([
         [2, 0, 'running', 15, null],
         [0, 0, 'succeeded', 0, 10],
@@ -43,7 +43,7 @@ describe('a timeline', () => {
     expect(barAt(attic?.lanes[0] ?? [], 12, 1)).toBeNull();
   });
 
-  it('names the jobs that kept a machine, the longest first, and says how much of the time it had work', () => {
+  it('lists the jobs that ran on a machine, longest first, and gives its share of busy time', () => {
     const timeline = timelineOf(
       [
         [0, 1, 'succeeded', 0, 30],
@@ -55,7 +55,7 @@ describe('a timeline', () => {
       ],
       [7, 7, 8, 8, 9, 7],
     );
-    const [studio, ...others] = rowsOf(timeline, new Set(['studio']));
+    const [studio, ...others] = buildTimelineRows(timeline, new Set(['studio']));
     if (studio === undefined) throw new Error('no row');
     expect(others).toEqual([]);
     expect(jobRunsOf(studio, 5, 70)).toEqual([
@@ -69,18 +69,18 @@ describe('a timeline', () => {
     expect(busyShare(studio, { from: 30, to: 33 })).toBe(0);
   });
 
-  it('joins what is narrower than a pixel, and never hides that something failed', () => {
+  it('merges bars narrower than a pixel, and never hides a failure', () => {
     const tasks = Array.from({ length: 10_000 }, (_, index): Attempt => {
       return [index, 0, index === 5_000 ? 'failed' : 'succeeded', index * 10, index * 10 + 10];
     });
-    const [lane = []] = rowsOf(timelineOf(tasks), null)[0]?.lanes ?? [];
+    const [lane = []] = buildTimelineRows(timelineOf(tasks), null)[0]?.lanes ?? [];
     const spans = spansOf(lane, { from: 0, to: 100_000 }, 500, 100_000);
     expect(spans).toHaveLength(500);
     expect(spans.flatMap(({ x, bar }) => (bar.kind === 'bad' ? [[x, bar.task]] : []))).toEqual([[250, 5_000]]);
     expect(spansOf(lane, { from: 50_000, to: 50_100 }, 500, 100_000).map(({ bar }) => bar.task)).toContain(5_000);
   });
 
-  it('is marked at round moments, however long it is', () => {
+  it('has ticks at round times, whatever its length', () => {
     expect(ticksOf({ from: 1_000, to: 1_450 }, 1_000, 5)).toEqual([0, 100, 200, 300, 400]);
     expect(ticksOf({ from: 1_000, to: 601_000 }, 1_000, 6)).toEqual([0, 120_000, 240_000, 360_000, 480_000, 600_000]);
     expect(ticksOf({ from: 0, to: 40 * 86_400_000 }, 0, 8)).toHaveLength(9);

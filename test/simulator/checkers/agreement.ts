@@ -1,21 +1,21 @@
-import { canonical } from './canonical.ts';
-import type { AgreedEntry, Applied, Broken, Checker, Run } from './checker.ts';
+import { toCanonicalJson } from './canonical-json.ts';
+import type { AgreedEntry, AppliedEvent, ReportViolation, Checker, NodeRun } from './checker.ts';
 
 /**
- * P1: no two replicas apply different entries, or get different results, at one slot; and each replica applies every
- * slot once, in order (prefix). Feeds the checkers that look at the one agreed log.
+ * Checks P1: no two replicas apply different entries or get different results at the same slot, and each replica
+ * applies every slot once, in order. Passes each agreed entry on to the checkers that inspect the agreed log.
  */
-export class Agreement implements Checker {
+export class AgreementChecker implements Checker {
   readonly name = 'agreement';
-  readonly #broken: Broken;
+  readonly #fail: ReportViolation;
   readonly #onAgreed: (entry: AgreedEntry) => void;
-  /** What the first node had at each slot, as text. */
+  /** The first entry applied at each slot by any node, as JSON. */
   readonly #texts: string[] = [];
   readonly #log: AgreedEntry[] = [];
   readonly #last = new Map<string, number>();
 
-  constructor(broken: Broken, onAgreed: (entry: AgreedEntry) => void) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation, onAgreed: (entry: AgreedEntry) => void) {
+    this.#fail = fail;
     this.#onAgreed = onAgreed;
   }
 
@@ -24,36 +24,36 @@ export class Agreement implements Checker {
     return this.#log;
   }
 
-  onBoot(run: Run): void {
+  onBoot(run: NodeRun): void {
     this.#last.set(run.node, run.machine.committed);
     if (run.machine.committed > this.#log.length) {
-      this.#broken(
+      this.#fail(
         'prefix',
         `${run.node} recovers ${run.machine.committed}, but only ${this.#log.length} slots are agreed`,
       );
     }
   }
 
-  onStep(run: Run, _input: unknown, effects: Parameters<NonNullable<Checker['onStep']>>[2]): void {
+  onStep(run: NodeRun, _input: unknown, effects: Parameters<NonNullable<Checker['onStep']>>[2]): void {
     for (const effect of effects) {
       if (effect.type === 'emit' && effect.event.type === 'state-replaced') this.#last.set(run.node, effect.event.slot);
     }
   }
 
-  onApplied(run: Run, applied: Applied): void {
+  onApplied(run: NodeRun, applied: AppliedEvent): void {
     const expected = (this.#last.get(run.node) ?? 0) + 1;
-    if (applied.slot !== expected) this.#broken('prefix', `${run.node} applies slot ${applied.slot}, not ${expected}`);
+    if (applied.slot !== expected) this.#fail('prefix', `${run.node} applies slot ${applied.slot}, not ${expected}`);
     this.#last.set(run.node, applied.slot);
     const text = JSON.stringify([applied.request, applied.result, applied.events]);
     const known = this.#texts[applied.slot - 1];
     if (known === undefined) this.#agree(run, applied, text);
-    else if (known !== text && canonical(JSON.parse(known)) !== canonical(JSON.parse(text)))
-      this.#broken('agreement', `slot ${applied.slot}: ${run.node} has ${text}, others ${known}`);
+    else if (known !== text && toCanonicalJson(JSON.parse(known)) !== toCanonicalJson(JSON.parse(text)))
+      this.#fail('agreement', `slot ${applied.slot}: ${run.node} has ${text}, others ${known}`);
   }
 
-  #agree(run: Run, { slot, request, result, events }: Applied, text: string): void {
+  #agree(run: NodeRun, { slot, request, result, events }: AppliedEvent, text: string): void {
     if (slot !== this.#texts.length + 1) {
-      this.#broken('prefix', `${run.node} applies slot ${slot}, but slot ${this.#texts.length + 1} was never applied`);
+      this.#fail('prefix', `${run.node} applies slot ${slot}, but slot ${this.#texts.length + 1} was never applied`);
       return;
     }
     const entry = { slot, request, result, events };

@@ -1,38 +1,38 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { lowestLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import { levelOf } from '../older-program.ts';
-import type { AgreedEntry, Applied, Broken, Checker, Run } from './checker.ts';
+import { expectedFeatureLevel } from '../older-version.ts';
+import type { AgreedEntry, AppliedEvent, ReportViolation, Checker, NodeRun } from './checker.ts';
 
 export interface MixedWorld {
-  /** Members that have been so from the beginning: whoever is admitted anew may not be known to the coordinator yet. */
+  /** Returns the machines that have been members from the start. The coordinator may not know of readmitted ones yet. */
   readonly settledMembers: () => readonly NodeId[];
-  /** What each machine's program supports now; a machine that was downgraded has said more than that. */
+  /** Returns the level that a machine supports now. A downgraded machine has announced a higher one. */
   readonly supportedBy: (node: NodeId) => number;
   readonly wasDowngraded: (node: NodeId) => boolean;
 }
 
 /**
- * U1: what a feature level brought is in no log before that level is; the level never falls; it is reached only once
- * every member has said that it supports it; and a machine whose program does not support it goes no further.
+ * Checks U1: no log holds a command before its feature level is reached, the level never falls, a level is reached only
+ * after every member has announced support, and a machine that does not support the level stops taking part.
  */
-export class FeatureLevels implements Checker {
+export class FeatureLevelChecker implements Checker {
   readonly name = 'feature levels';
-  readonly #broken: Broken;
+  readonly #fail: ReportViolation;
   readonly #world: MixedWorld;
-  readonly #said = new Map<NodeId, number>();
-  /** The level that each run had last. */
-  readonly #seen = new WeakMap<Run, number>();
-  /** Requests of which somebody was told that they came too early. */
+  readonly #announced = new Map<NodeId, number>();
+  /** The last level seen in each run. */
+  readonly #seen = new WeakMap<NodeRun, number>();
+  /** Requests that were refused because their feature level had not been reached. */
   readonly #refused = new Set<string>();
   #level: number;
 
-  constructor(broken: Broken, foundedLevel: number, world: MixedWorld) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation, foundedLevel: number, world: MixedWorld) {
+    this.#fail = fail;
     this.#level = foundedLevel;
     this.#world = world;
   }
 
-  /** As the agreed log has it. */
+  /** The feature level according to the agreed log. */
   get level(): number {
     return this.#level;
   }
@@ -45,39 +45,40 @@ export class FeatureLevels implements Checker {
     if (request === null) return;
     const { command } = request;
     if (command.type === 'session-opened' && result.type === 'done')
-      this.#said.set(command.node, command.program?.supports ?? lowestLevel);
+      this.#announced.set(command.node, command.program?.supports ?? lowestLevel);
     for (const event of events) if (event.type === 'level-raised') this.#raised(slot, event.level);
-    const level = levelOf(command);
+    const level = expectedFeatureLevel(command);
     if (level === lowestLevel) return;
     if (this.#level < level)
-      this.#broken('gated entry', `slot ${slot} holds what level ${level} brought, at level ${this.#level}`);
+      this.#fail('gated entry', `slot ${slot} holds what level ${level} brought, at level ${this.#level}`);
     if (this.#refused.has(`${request.client}/${request.sequence}`))
-      this.#broken('gated entry', `slot ${slot} holds a request whose client was told that it came too early`);
+      this.#fail('gated entry', `slot ${slot} holds a request whose client was told that it came too early`);
   }
 
   #raised(slot: number, level: number): void {
-    if (level <= this.#level) this.#broken('level falls', `from ${this.#level} to ${level} at slot ${slot}`);
+    if (level <= this.#level) this.#fail('level falls', `from ${this.#level} to ${level} at slot ${slot}`);
     this.#level = level;
     for (const node of this.#world.settledMembers()) {
-      const said = this.#said.get(node) ?? 0;
-      if (said < level) this.#broken('level too high', `${level} at slot ${slot}, but ${node} has said ${said}`);
+      const announced = this.#announced.get(node) ?? 0;
+      if (announced < level)
+        this.#fail('level too high', `${level} at slot ${slot}, but ${node} has said ${announced}`);
       const supports = this.#world.supportedBy(node);
       if (supports < level && !this.#world.wasDowngraded(node))
-        this.#broken('level too high', `${level} at slot ${slot}, but ${node} supports ${supports}`);
+        this.#fail('level too high', `${level} at slot ${slot}, but ${node} supports ${supports}`);
     }
   }
 
-  onStep(run: Run): void {
+  onStep(run: NodeRun): void {
     const { level } = run.machine.state.levels;
     const before = this.#seen.get(run) ?? 0;
-    if (level < before) this.#broken('level falls', `from ${before} to ${level} at ${run.node}`);
+    if (level < before) this.#fail('level falls', `from ${before} to ${level} at ${run.node}`);
     this.#seen.set(run, level);
     if (level > run.supports && run.machine.outdated === null)
-      this.#broken('goes on too old', `${run.node} supports ${run.supports} and takes part at level ${level}`);
+      this.#fail('goes on too old', `${run.node} supports ${run.supports} and takes part at level ${level}`);
   }
 
-  onApplied(run: Run, { slot, request }: Applied): void {
-    if (request !== null && run.supports < levelOf(request.command))
-      this.#broken('gated entry', `${run.node} applies slot ${slot} with a program of level ${run.supports}`);
+  onApplied(run: NodeRun, { slot, request }: AppliedEvent): void {
+    if (request !== null && run.supports < expectedFeatureLevel(request.command))
+      this.#fail('gated entry', `${run.node} applies slot ${slot} with a program of level ${run.supports}`);
   }
 }

@@ -3,81 +3,90 @@ import type { KvAnswer } from '../../../src-main/core/kv/records.ts';
 import type { CommandResult, Request } from '../../../src-main/core/state-machine/command.ts';
 import type { StateEvent } from '../../../src-main/core/state-machine/events.ts';
 import type { Fields, Operation } from '../../checkers/history.ts';
-import { checkWindows } from '../../checkers/windows.ts';
-import { checkWitness } from '../../checkers/witness.ts';
-import type { AgreedEntry, Broken, Checker } from './checker.ts';
+import { checkWindows } from '../../checkers/windowed-linearizability.ts';
+import { checkWitness } from '../../checkers/log-order-witness.ts';
+import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
-/** An operation whose end may still move: until its client hears of it, it ends where the log has it first. */
+/**
+ * An operation whose end time may still change. Until its client gets the reply, it ends when the entry was first
+ * applied.
+ */
 type Draft = { -readonly [Field in keyof Operation]: Operation[Field] };
 
 const bySwarm = { client: 'swarm' };
 
-/** What one part of a transaction told: the value, when it was a look. */
-const seenIn = (answer: KvAnswer | undefined): Fields =>
+/** Returns the result of one part of a transaction: the value, if the part was a read. */
+const resultFields = (answer: KvAnswer | undefined): Fields =>
   answer?.type === 'got' ? { value: answer.entry?.value ?? null } : {};
 
-/** Commands whose requests are operations of a history. Months of renewals are not remembered. */
-const told: ReadonlySet<string> = new Set(['lock-requested', 'lock-released', 'job-submitted', 'kv-transacted']);
-/** What is recorded of one run; a prefix of a history is judged as well as the whole. */
+/** The commands that are recorded as operations. Renewals are left out, because a run may have months of them. */
+const recordedCommands: ReadonlySet<string> = new Set([
+  'lock-requested',
+  'lock-released',
+  'job-submitted',
+  'kv-transacted',
+]);
+/** Limit on recorded operations per run. A prefix of a history can be checked just like the whole. */
 const operationsMax = 200_000;
-/** Steps of the search in one window. */
+/** Limit on search steps per window. */
 const configurationsMax = 50_000;
 
-/** How names of locks begin that are not only exclusive. */
-export const otherKinds = 'any/';
+/** The name prefix of locks that are used in other modes besides exclusive. */
+export const mixedLockPrefix = 'any/';
 
 const nameOf = ({ client, sequence }: Pick<Request, 'client' | 'sequence'>): string => `${client}/${sequence}`;
 
 /**
- * P5: what clients asked and were told, as the history of independent objects, judged by models that share nothing
- * with the product: the witness check over all of it, the search over short windows.
+ * Checks P5: records the clients' requests and replies as histories of independent objects, and checks them against
+ * models that share no code with the product. The witness check covers everything, and the linearizability search
+ * covers short windows.
  */
-export class Histories implements Checker {
+export class HistoryChecker implements Checker {
   readonly name = 'histories';
-  readonly #broken: Broken;
-  readonly #asked = new Map<string, number>();
+  readonly #fail: ReportViolation;
+  readonly #requestedAt = new Map<string, number>();
   readonly #seen = new Set<string>();
   readonly #drafts = new Map<string, Draft[]>();
   readonly #operations: Draft[] = [];
-  /** When the request of each waiting owner began. */
+  /** The start time of each waiting owner's request. */
   readonly #waiting = new Map<string, number>();
   /** Tokens of locks that were lost, by lock and slot. */
   readonly #delayed = new Map<string, number>();
 
-  constructor(broken: Broken) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation) {
+    this.#fail = fail;
   }
 
   get operations(): readonly Operation[] {
     return this.#operations;
   }
 
-  asked(client: string, sequence: number, now: number): void {
-    this.#asked.set(nameOf({ client, sequence }), now);
+  onRequest(client: string, sequence: number, now: number): void {
+    this.#requestedAt.set(nameOf({ client, sequence }), now);
   }
 
-  answered(client: string, sequence: number, result: Result<CommandResult>, now: number): void {
+  onResponse(client: string, sequence: number, result: Result<CommandResult>, now: number): void {
     const name = nameOf({ client, sequence });
     const drafts = this.#drafts.get(name) ?? [];
-    this.#asked.delete(name);
+    this.#requestedAt.delete(name);
     this.#drafts.delete(name);
     if (!result.ok) return;
     for (const [part, draft] of drafts.entries()) {
       draft.end = now;
-      // What the client was really told is what is judged.
+      // Check the reply that the client actually received.
       if (result.value.type === 'lock-granted') draft.result = { token: result.value.token };
       if (result.value.type === 'job-accepted') draft.result = { job: result.value.job };
-      if (result.value.type === 'kv-transacted') draft.result = seenIn(result.value.answers[part]);
+      if (result.value.type === 'kv-transacted') draft.result = resultFields(result.value.answers[part]);
     }
   }
 
-  /** A linearizable read ended here: what it saw of a key, in a state that has everything up to `index`. */
+  /** Records a completed linearizable read of a key, from a state that includes everything up to `index`. */
   read(client: string, key: string, value: string | null, index: number, start: number, now: number): void {
     this.#push({ client, kind: 'get', key, arguments: {}, result: { value }, start, end: now, index });
   }
 
   onAgreed({ slot, request, result, events }: AgreedEntry, now: number): void {
-    if (request !== null && told.has(request.command.type) && !this.#seen.has(nameOf(request))) {
+    if (request !== null && recordedCommands.has(request.command.type) && !this.#seen.has(nameOf(request))) {
       this.#seen.add(nameOf(request));
       this.#ofRequest(slot, request, result, now);
     }
@@ -93,17 +102,17 @@ export class Histories implements Checker {
       else if (result.type === 'lock-waiting' || (refusal === 'precondition-failed' && !command.wait))
         this.#draft(request, 'acquire', command.name, {}, { held: true }, slot, now);
       if (result.type === 'lock-waiting')
-        this.#waiting.set(`${command.session} ${command.owner}`, this.#asked.get(nameOf(request)) ?? now);
+        this.#waiting.set(`${command.session} ${command.owner}`, this.#requestedAt.get(nameOf(request)) ?? now);
     } else if (command.type === 'lock-released') {
       const released = result.type === 'done' ? true : refusal === 'precondition-failed' ? false : null;
       if (released !== null)
         this.#draft(request, 'release', command.name, { token: command.token }, { released }, slot, now);
     } else if (command.type === 'kv-transacted' && result.type === 'kv-transacted') {
-      // Its parts, each on its own key, all at one place of the log.
+      // Record each part of the transaction as an operation on its own key, all at the same log position.
       const branch = result.succeeded ? command.thenOperations : command.elseOperations;
       for (const [part, operation] of branch.entries()) {
-        const given: Fields = operation.type === 'put' ? { value: operation.value } : {};
-        this.#draft(request, operation.type, operation.key, given, seenIn(result.answers[part]), slot, now);
+        const args: Fields = operation.type === 'put' ? { value: operation.value } : {};
+        this.#draft(request, operation.type, operation.key, args, resultFields(result.answers[part]), slot, now);
       }
     } else if (command.type === 'job-submitted' && result.type === 'job-accepted') {
       this.#draft(request, 'submit', 'jobs', { tasks: command.taskCount }, { job: result.job }, slot, now);
@@ -112,8 +121,8 @@ export class Histories implements Checker {
 
   #ofEvent(index: number, request: Request | null, event: StateEvent, now: number): void {
     const command = request?.command;
-    // Locks of other kinds have a model of their own.
-    if ('name' in event && event.name.startsWith(otherKinds)) return;
+    // Locks with other modes have their own model.
+    if ('name' in event && event.name.startsWith(mixedLockPrefix)) return;
     if (event.type === 'kv-changed') {
       for (const change of event.changes) {
         if (change.type !== 'removed' || change.cause !== 'session-ended') continue;
@@ -132,10 +141,10 @@ export class Histories implements Checker {
       const token = this.#delayed.get(`${event.name}@${event.since}`);
       if (token !== undefined) this.#ended(event.name, token, index, now);
     } else if (event.type === 'lock-ended' && event.delayMs > 0) {
-      // To everyone else a lost lock is held until its delay is over.
+      // To all other clients, a lost lock stays held until its delay is over.
       this.#delayed.set(`${event.name}@${index}`, event.token);
     } else if (event.type === 'lock-granted') {
-      // One that was granted at once is the client's own operation.
+      // An immediate grant was already recorded as the client's own operation.
       if (command?.type === 'lock-requested' && command.owner === event.owner) return;
       const waiter = `${event.session} ${event.owner}`;
       this.#push({
@@ -154,13 +163,13 @@ export class Histories implements Checker {
   }
 
   #ended(key: string, token: number, index: number, now: number): void {
-    const told = { arguments: { token }, result: { released: true }, start: now, end: now, index };
-    this.#push({ client: 'swarm', kind: 'release', key, ...told });
+    const recordedCommands = { arguments: { token }, result: { released: true }, start: now, end: now, index };
+    this.#push({ client: 'swarm', kind: 'release', key, ...recordedCommands });
   }
 
-  #draft(request: Request, kind: string, key: string, given: Fields, result: Fields, index: number, now: number): void {
-    const start = this.#asked.get(nameOf(request)) ?? now;
-    const draft: Draft = { client: request.client, kind, key, arguments: given, result, start, end: now, index };
+  #draft(request: Request, kind: string, key: string, args: Fields, result: Fields, index: number, now: number): void {
+    const start = this.#requestedAt.get(nameOf(request)) ?? now;
+    const draft: Draft = { client: request.client, kind, key, arguments: args, result, start, end: now, index };
     this.#drafts.set(nameOf(request), [...(this.#drafts.get(nameOf(request)) ?? []), draft]);
     this.#push(draft);
   }
@@ -170,17 +179,18 @@ export class Histories implements Checker {
   }
 
   /**
-   * Judges the whole run. Called once, at its end. Windows in which too much overlaps for the search are counted, not
-   * broken: the witness check has judged their operations. Its bound is a number of steps, so that a seed stays a seed.
+   * Checks the whole run, once at its end. Windows with too much concurrency for the search are counted but are not
+   * violations, because the witness check has covered them. The search is bounded by steps rather than time, so that a
+   * seed stays reproducible.
    */
-  judge(): { readonly windows: number; readonly undecided: number } {
+  check(): { readonly windows: number; readonly undecided: number } {
     const [problem] = checkWitness(this.#operations);
-    if (problem !== undefined) this.#broken('witness', problem);
+    if (problem !== undefined) this.#fail('witness', problem);
     const { verdict, detail, windows, undecided } = checkWindows(this.#operations, {
       withinMs: Number.POSITIVE_INFINITY,
       configurationsMax,
     });
-    if (verdict === 'violation') this.#broken('linearizability', detail);
+    if (verdict === 'violation') this.#fail('linearizability', detail);
     return { windows, undecided };
   }
 }

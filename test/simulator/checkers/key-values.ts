@@ -4,10 +4,10 @@ import type { KvCommand, KvCompare, KvOperation } from '../../../src-main/core/k
 import type { KvAnswer, KvChange } from '../../../src-main/core/kv/records.ts';
 import { keyOf, revisionOf } from '../../../src-main/core/kv/records.ts';
 import type { CommandResult } from '../../../src-main/core/state-machine/command.ts';
-import { canonical } from './canonical.ts';
-import type { AgreedEntry, Broken, Checker } from './checker.ts';
+import { toCanonicalJson } from './canonical-json.ts';
+import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
-interface Held {
+interface StoredValue {
   readonly value: string;
   readonly created: number;
   readonly revision: number;
@@ -18,27 +18,28 @@ interface Held {
 const brief = (change: KvChange): string => `${change.type} ${keyOf(change)}@${revisionOf(change)}`;
 
 /**
- * P5 for keys and values, by witness: the log is the order, so every answer is what a plain map gives at its slot, and
- * a request that was asked after another was answered has a later slot. Watchers are told each change once, in order.
+ * Checks P5 for the key-value store, with the log order as the witness: every reply equals what a plain map gives at
+ * its slot, and a request sent after another was acknowledged has a later slot. Watchers receive each change once, in
+ * order.
  */
-export class KeyValues implements Checker {
+export class KeyValueChecker implements Checker {
   readonly name = 'key-values';
-  readonly #broken: Broken;
-  readonly #map = new Map<KvKey, Held>();
+  readonly #fail: ReportViolation;
+  readonly #map = new Map<KvKey, StoredValue>();
   readonly #locks = new Map<string, number>();
   readonly #changes: KvChange[] = [];
-  /** The latest slot whose answer anybody has, and what it was when a request was asked. */
+  /** The highest slot acknowledged to any client. `#askedAfter` records its value when each request was sent. */
   #answered = 0;
   readonly #askedAfter = new Map<string, number>();
   readonly #slots = new Map<string, number>();
 
-  constructor(broken: Broken) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation) {
+    this.#fail = fail;
   }
 
   onAgreed({ slot, request, result, events }: AgreedEntry): void {
-    this.#order(slot, request);
-    const told = events.flatMap((event) => (event.type === 'kv-changed' ? event.changes : []));
+    this.#checkRealTimeOrder(slot, request);
+    const reported = events.flatMap((event) => (event.type === 'kv-changed' ? event.changes : []));
     const expected: string[] = [];
     if (
       request?.command.type === 'kv-transacted' &&
@@ -52,13 +53,13 @@ export class KeyValues implements Checker {
       if (event.type === 'lock-granted') this.#locks.set(event.name, event.token);
       if (event.type === 'lock-ended') this.#locks.delete(event.name);
     }
-    if (canonical(told.map(brief)) !== canonical(expected)) {
-      this.#broken('key-value changes', `slot ${slot} changes ${told.map(brief).join()}, not ${expected.join()}`);
+    if (toCanonicalJson(reported.map(brief)) !== toCanonicalJson(expected)) {
+      this.#fail('key-value changes', `slot ${slot} changes ${reported.map(brief).join()}, not ${expected.join()}`);
     }
-    this.#changes.push(...told);
+    this.#changes.push(...reported);
   }
 
-  asked(client: string, sequence: number): void {
+  onRequest(client: string, sequence: number): void {
     this.#askedAfter.set(`${client}/${sequence}`, this.#answered);
   }
 
@@ -67,26 +68,23 @@ export class KeyValues implements Checker {
     if (result.ok && at !== undefined) this.#answered = Math.max(this.#answered, at);
   }
 
-  /** A watcher that has come up to `next` is told these. */
-  watched(who: string, next: number, changes: readonly KvChange[]): void {
+  /** Checks the `changes` delivered to a watcher whose next expected revision is `next`. */
+  onWatchDelivery(who: string, next: number, changes: readonly KvChange[]): void {
     const start = this.#changes.findIndex((change) => revisionOf(change) >= next);
     const expected = start < 0 ? [] : this.#changes.slice(start, start + changes.length);
-    if (canonical(expected) !== canonical(changes)) {
-      this.#broken(
-        'watch without gap',
-        `${who} is told ${changes.map(brief).join()}, not ${expected.map(brief).join()}`,
-      );
+    if (toCanonicalJson(expected) !== toCanonicalJson(changes)) {
+      this.#fail('watch without gap', `${who} is told ${changes.map(brief).join()}, not ${expected.map(brief).join()}`);
     }
   }
 
-  #order(slot: number, request: AgreedEntry['request']): void {
+  #checkRealTimeOrder(slot: number, request: AgreedEntry['request']): void {
     if (request === null || request.sequence === 0) return;
     const name = `${request.client}/${request.sequence}`;
     const after = this.#askedAfter.get(name);
     if (this.#slots.has(name)) return;
     this.#slots.set(name, slot);
     if (after !== undefined && slot <= after)
-      this.#broken('real-time order', `${name} has slot ${slot}, but slot ${after} was answered before it was asked`);
+      this.#fail('real-time order', `${name} has slot ${slot}, but slot ${after} was answered before it was asked`);
   }
 
   #isRepeat(slot: number, request: NonNullable<AgreedEntry['request']>): boolean {
@@ -97,12 +95,12 @@ export class KeyValues implements Checker {
     const succeeded = command.compares.every((compare) => this.#holds(compare));
     const operations = succeeded ? command.thenOperations : command.elseOperations;
     const changes: string[] = [];
-    const answers = operations.map((operation) => this.#carryOut(slot, operation, changes));
-    const given = result.answers.map(shortAnswer);
-    if (result.succeeded !== succeeded || canonical(given) !== canonical(answers)) {
-      this.#broken(
+    const answers = operations.map((operation) => this.#execute(slot, operation, changes));
+    const actual = result.answers.map(shortAnswer);
+    if (result.succeeded !== succeeded || toCanonicalJson(actual) !== toCanonicalJson(answers)) {
+      this.#fail(
         'key-value answers',
-        `slot ${slot} answers ${result.succeeded} ${canonical(given)}, not ${succeeded} ${canonical(answers)}`,
+        `slot ${slot} answers ${result.succeeded} ${toCanonicalJson(actual)}, not ${succeeded} ${toCanonicalJson(answers)}`,
       );
     }
     return changes;
@@ -120,7 +118,7 @@ export class KeyValues implements Checker {
     return { equal: sign === 0, 'not-equal': sign !== 0, less: sign < 0, greater: sign > 0 }[compare.relation];
   }
 
-  #carryOut(slot: number, operation: KvOperation, changes: string[]): unknown {
+  #execute(slot: number, operation: KvOperation, changes: string[]): unknown {
     const { key } = operation;
     const held = this.#map.get(key);
     if (operation.type === 'get') return ['got', key, held?.value ?? null, held?.revision ?? 0];

@@ -1,9 +1,9 @@
 import type { FencingToken, LockName, SessionId } from '../../../shared/domain/ids.ts';
 import type { LockOwner } from '../../../src-main/core/locks/commands.ts';
 import type { StateEvent } from '../../../src-main/core/state-machine/events.ts';
-import type { AgreedEntry, Broken, Checker } from './checker.ts';
+import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
-/** A program at work under an exclusive lock, in the time of the world. */
+/** A client working under an exclusive lock, in simulated real time. */
 export interface LockUse {
   readonly name: LockName;
   readonly session: SessionId;
@@ -17,52 +17,52 @@ export interface LockUse {
 const claimOf = ({ session, owner }: Pick<LockUse, 'session' | 'owner'>): string => `${session}/${owner}`;
 
 /**
- * L6: whoever passes locks on without asking the log does what the log would have done. One program at a time uses a lock,
- * in the order of the line and with the token that the log gives it. Whoever lost a lock, or its session, may not
- * know it yet: tokens are for that.
+ * Checks L6: passing locks on locally has the same outcome as going through the log. One client at a time uses a lock,
+ * in wait queue order and with the token that the log assigns. A client that lost its lock or session may not know yet,
+ * which is what fencing tokens are for.
  */
-export class LockUses implements Checker {
+export class LockUseChecker implements Checker {
   readonly name = 'lock uses';
-  readonly #broken: Broken;
+  readonly #fail: ReportViolation;
   #count = 0;
   readonly #uses = new Map<LockName, LockUse[]>();
-  /** Largest token with which somebody began to use a lock. */
+  /** The highest token with which each lock has been used. */
   readonly #highest = new Map<LockName, FencingToken>();
-  /** Tokens by lock and claim, as programs were told and as the log has them. */
-  readonly #told = new Map<string, FencingToken>();
+  /** Tokens by lock and claim, both as given to clients and as recorded in the log. */
+  readonly #tokens = new Map<string, FencingToken>();
   readonly #open = new Set<SessionId>();
   readonly #lost = new Set<string>();
-  /** Until when nobody may have a lock that was lost while somebody used it. */
+  /** For a lock that was lost while in use, the time until which it must not be granted. */
   readonly #delayed = new Map<LockName, number>();
-  /** Clocks may be this much too fast, relatively. */
+  /** The fraction by which clocks may run fast. */
   readonly #drift: number;
 
-  constructor(broken: Broken, drift: number) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation, drift: number) {
+    this.#fail = fail;
     this.#drift = drift;
   }
 
-  /** How often somebody began to use a lock. */
+  /** The number of lock uses that have started. */
   get count(): number {
     return this.#count;
   }
 
-  began(use: LockUse): void {
+  recordStart(use: LockUse): void {
     this.#count += 1;
-    // A machine that lags does not know yet that its session is over, or that the lock was taken away.
+    // A lagging machine does not know yet that its session has ended or that the lock was taken away.
     if (!this.#open.has(use.session) || this.#lost.has(`${use.name} ${claimOf(use)}`)) return;
     const { name, token } = use;
-    const present = this.#present(name);
+    const present = this.#liveUses(name);
     const [other] = present;
-    if (other !== undefined) this.#broken('alone', `${claimOf(use)} uses ${name} beside ${claimOf(other)}`);
+    if (other !== undefined) this.#fail('alone', `${claimOf(use)} uses ${name} beside ${claimOf(other)}`);
     const highest = this.#highest.get(name) ?? 0;
-    if (token <= highest) this.#broken('in line', `${claimOf(use)} uses ${name} with ${token} after ${highest}`);
+    if (token <= highest) this.#fail('in line', `${claimOf(use)} uses ${name} with ${token} after ${highest}`);
     this.#highest.set(name, token);
     this.#uses.set(name, [...present, use]);
     this.#compare(name, claimOf(use), token);
   }
 
-  ended(name: LockName, session: SessionId, owner: LockOwner): void {
+  recordEnd(name: LockName, session: SessionId, owner: LockOwner): void {
     this.#remove(name, (use) => use.session === session && use.owner === owner);
   }
 
@@ -77,13 +77,13 @@ export class LockUses implements Checker {
       for (const name of this.#uses.keys()) this.#loseSession(name, event, now);
     } else if (event.type === 'lock-ended' && event.cause !== 'released') {
       this.#lost.add(`${event.name} ${claimOf(event)}`);
-      this.ended(event.name, event.session, event.owner);
+      this.recordEnd(event.name, event.session, event.owner);
     } else if (event.type === 'lock-granted' && event.mode.type === 'exclusive') {
-      const other = this.#present(event.name).find(({ session }) => session !== event.session);
+      const other = this.#liveUses(event.name).find(({ session }) => session !== event.session);
       if (other !== undefined)
-        this.#broken('alone', `${event.name} is granted to ${claimOf(event)} while ${claimOf(other)} uses it`);
+        this.#fail('alone', `${event.name} is granted to ${claimOf(event)} while ${claimOf(other)} uses it`);
       if (now < (this.#delayed.get(event.name) ?? 0))
-        this.#broken(
+        this.#fail(
           'lock delay',
           `${event.name} is granted to ${claimOf(event)} while whoever lost it may still use it`,
         );
@@ -92,7 +92,7 @@ export class LockUses implements Checker {
   }
 
   #loseSession(name: LockName, { session, expired }: { session: SessionId; expired: boolean }, now: number): void {
-    for (const use of this.#present(name)) {
+    for (const use of this.#liveUses(name)) {
       if (use.session !== session || !expired) continue;
       const until = now + use.delayMs * (1 - 2 * this.#drift) - 1;
       this.#delayed.set(name, Math.max(until, this.#delayed.get(name) ?? 0));
@@ -102,13 +102,13 @@ export class LockUses implements Checker {
 
   #compare(name: LockName, claim: string, token: FencingToken): void {
     const key = `${name} ${claim}`;
-    const known = this.#told.get(key);
+    const known = this.#tokens.get(key);
     if (known !== undefined && known !== token)
-      this.#broken('one token', `${claim} has ${name} with ${known} and with ${token}`);
-    this.#told.set(key, token);
+      this.#fail('one token', `${claim} has ${name} with ${known} and with ${token}`);
+    this.#tokens.set(key, token);
   }
 
-  #present(name: LockName): readonly LockUse[] {
+  #liveUses(name: LockName): readonly LockUse[] {
     return (this.#uses.get(name) ?? []).filter((use) => use.isLive());
   }
 

@@ -1,7 +1,7 @@
 import type { FencingToken, LockName, SessionId } from '../../../shared/domain/ids.ts';
 import type { StateEvent } from '../../../src-main/core/state-machine/events.ts';
-import type { AgreedEntry, Broken, Checker } from './checker.ts';
-import { otherKinds } from './histories.ts';
+import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
+import { mixedLockPrefix } from './histories.ts';
 
 interface Tenure {
   readonly session: SessionId;
@@ -11,30 +11,30 @@ interface Tenure {
 interface Lease {
   renewal: number;
   readonly ttlMs: number;
-  /** When the last renewal was first applied anywhere, in the time of the world. */
+  /** When the latest renewal was first applied on any node, in simulated real time. */
   since: number;
 }
 
 /**
- * L1: between a grant and its end no other grant. L2: the tokens of a lock strictly grow. L3: a resource that checks
- * tokens sees only tokens that were granted to whoever shows them. L4: no session expires early or after a renewal.
+ * Checks L1: no other grant happens between a grant and its end. L2: a lock's tokens strictly increase. L3: a fenced
+ * resource sees only tokens that were granted to the writer. L4: no session expires early or despite a renewal.
  */
-export class Locks implements Checker {
+export class LockChecker implements Checker {
   readonly name = 'locks';
-  readonly #broken: Broken;
+  readonly #fail: ReportViolation;
   readonly #holders = new Map<LockName, Tenure>();
   readonly #highest = new Map<LockName, FencingToken>();
   readonly #granted = new Map<string, SessionId>();
   readonly #leases = new Map<SessionId, Lease>();
-  /** Also of sessions that have ended. */
+  /** The leases of all sessions, including those that have ended. */
   readonly #everLeased = new Map<SessionId, Lease>();
-  /** The resources: the highest token each has seen. */
+  /** The highest token that each fenced resource has seen. */
   readonly #seen = new Map<LockName, FencingToken>();
-  /** Clocks may be this much too fast, relatively. */
+  /** The fraction by which clocks may run fast. */
   readonly #drift: number;
 
-  constructor(broken: Broken, drift: number) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation, drift: number) {
+    this.#fail = fail;
     this.#drift = drift;
   }
 
@@ -43,21 +43,21 @@ export class Locks implements Checker {
     for (const event of entry.events) this.#onEvent(entry, event, now);
   }
 
-  /** A machine was told that its session is renewed. */
+  /** Checks a session renewal that was acknowledged to a machine. */
   renewed(session: SessionId, renewal: number): void {
     const agreed = this.#everLeased.get(session)?.renewal ?? 0;
     if (agreed < renewal)
-      this.#broken('acknowledged is durable', `${session} was told of renewal ${renewal}; the log has ${agreed}`);
+      this.#fail('acknowledged is durable', `${session} was told of renewal ${renewal}; the log has ${agreed}`);
   }
 
-  /** Somebody writes to what the lock protects. Answers whether the resource let it. */
-  effect(name: LockName, session: SessionId, token: FencingToken): boolean {
+  /** Simulates a write to the resource that a lock protects. Returns whether the resource accepted it. */
+  fencedWrite(name: LockName, session: SessionId, token: FencingToken): boolean {
     const highest = this.#seen.get(name);
     if (highest !== undefined && token < highest) return false;
     this.#seen.set(name, token);
     const owner = this.#granted.get(`${name}@${token}`);
     if (owner !== session)
-      this.#broken(
+      this.#fail(
         'fenced effects',
         `${session} writes under ${name} with token ${token}, granted to ${owner ?? 'nobody'}`,
       );
@@ -65,40 +65,40 @@ export class Locks implements Checker {
   }
 
   #onEvent({ slot }: AgreedEntry, event: StateEvent, now: number): void {
-    // Locks with several holders have a checker of their own.
-    if ('name' in event && event.name.startsWith(otherKinds)) return;
+    // Locks that can have several holders have their own checker.
+    if ('name' in event && event.name.startsWith(mixedLockPrefix)) return;
     if (event.type === 'lock-granted') {
       const holder = this.#holders.get(event.name);
       if (holder !== undefined)
-        this.#broken(
+        this.#fail(
           'lock exclusion',
           `slot ${slot} grants ${event.name} to ${event.session}, held by ${holder.session}`,
         );
       const highest = this.#highest.get(event.name) ?? 0;
       if (event.token <= highest)
-        this.#broken('token growth', `slot ${slot} grants ${event.name} with ${event.token} after ${highest}`);
+        this.#fail('token growth', `slot ${slot} grants ${event.name} with ${event.token} after ${highest}`);
       if (!this.#leases.has(event.session))
-        this.#broken('lock exclusion', `slot ${slot} grants ${event.name} to ${event.session}, which has ended`);
+        this.#fail('lock exclusion', `slot ${slot} grants ${event.name} to ${event.session}, which has ended`);
       this.#holders.set(event.name, event);
       this.#highest.set(event.name, event.token);
       this.#granted.set(`${event.name}@${event.token}`, event.session);
     } else if (event.type === 'lock-ended') {
       const holder = this.#holders.get(event.name);
       if (holder?.token !== event.token)
-        this.#broken('lock exclusion', `slot ${slot} ends ${event.name} of token ${event.token}, not held`);
+        this.#fail('lock exclusion', `slot ${slot} ends ${event.name} of token ${event.token}, not held`);
       this.#holders.delete(event.name);
     } else if (event.type === 'session-ended') {
       this.#endSession(event.session, event.expired, now, slot);
     }
   }
 
-  /** Such an entry names sessions by their place, so it must meet the sessions that it was made for. */
+  /** A batched renewal identifies sessions by position, so it must be applied to the same session list it was built for. */
   #followJointRenewals(renewals: readonly number[], now: number): void {
     const leases = [...this.#leases].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, lease]) => lease);
-    const fits = leases.every(({ renewal }, place) => renewals[place] === 0 || renewals[place] === renewal + 1);
+    const fits = leases.every(({ renewal }, index) => renewals[index] === 0 || renewals[index] === renewal + 1);
     if (!fits || leases.length !== renewals.length)
-      this.#broken('expiry safety', `renewals ${renewals.join()} meet ${leases.map(({ renewal }) => renewal).join()}`);
-    for (const lease of leases.filter((_, place) => renewals[place] !== 0)) {
+      this.#fail('expiry safety', `renewals ${renewals.join()} meet ${leases.map(({ renewal }) => renewal).join()}`);
+    for (const lease of leases.filter((_, index) => renewals[index] !== 0)) {
       lease.renewal += 1;
       lease.since = now;
     }
@@ -120,7 +120,7 @@ export class Locks implements Checker {
     } else if (command?.type === 'session-expired' && result.type === 'done') {
       const lease = this.#leases.get(command.session);
       if (lease !== undefined && lease.renewal !== command.renewal) {
-        this.#broken(
+        this.#fail(
           'expiry safety',
           `${command.session} expires for renewal ${command.renewal}, but was renewed as ${lease.renewal}`,
         );
@@ -130,9 +130,9 @@ export class Locks implements Checker {
 
   #endSession(session: SessionId, expired: boolean, now: number, slot: number): void {
     const lease = this.#leases.get(session);
-    if (lease === undefined) this.#broken('expiry safety', `slot ${slot} ends ${session}, which is not open`);
+    if (lease === undefined) this.#fail('expiry safety', `slot ${slot} ends ${session}, which is not open`);
     else if (expired && now - lease.since < lease.ttlMs * (1 - 2 * this.#drift) - 1) {
-      this.#broken(
+      this.#fail(
         'expiry safety',
         `${session} expires ${now - lease.since} ms after its renewal, before ${lease.ttlMs} ms`,
       );

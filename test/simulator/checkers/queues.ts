@@ -1,24 +1,24 @@
-import type { AgreedEntry, Broken, Checker } from './checker.ts';
+import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
 interface Message {
   token: number;
-  /** Whose it is; null while it waits. */
+  /** The session that holds the message, or null while it is queued. */
   session: string | null;
   isDone: boolean;
 }
 
 /**
- * Q1: a message is with one program at a time, its token only grows, and after a word that it is done nobody gets it again.
- * A word without the latest token changes nothing.
+ * Checks Q1: a message is held by one consumer at a time, its token only increases, and it is never delivered again
+ * once acknowledged as done. Settling it without the latest token changes nothing.
  */
-export class Queues implements Checker {
+export class QueueChecker implements Checker {
   readonly name = 'queues';
-  readonly #broken: Broken;
+  readonly #fail: ReportViolation;
   readonly #messages = new Map<string, Message>();
   readonly #seen = new Set<string>();
 
-  constructor(broken: Broken) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation) {
+    this.#fail = fail;
   }
 
   onAgreed({ slot, request, result, events }: AgreedEntry): void {
@@ -30,10 +30,7 @@ export class Queues implements Checker {
       const isCurrent = message?.session === session && message.token === token && !message.isDone;
       const isRefused = result.type === 'refused';
       if (isCurrent === isRefused && !(isRefused && result.failure.code === 'not-authorised'))
-        this.#broken(
-          'queues',
-          `slot ${slot}: a word on message ${id} of ${queue} is ${isRefused ? 'refused' : 'taken'}`,
-        );
+        this.#fail('queues', `slot ${slot}: a word on message ${id} of ${queue} is ${isRefused ? 'refused' : 'taken'}`);
       if (message !== undefined && !isRefused) {
         message.session = null;
         message.isDone = outcome.type === 'done';
@@ -45,9 +42,13 @@ export class Queues implements Checker {
       if (event.type !== 'message-taken') continue;
       const name = `${event.queue} ${event.message}`;
       const known = this.#messages.get(name);
-      const isTold = known?.session === event.session && known.token === event.token;
-      if (known !== undefined && !isTold && (known.isDone || known.session !== null || event.token <= known.token))
-        this.#broken(
+      const isSameDelivery = known?.session === event.session && known.token === event.token;
+      if (
+        known !== undefined &&
+        !isSameDelivery &&
+        (known.isDone || known.session !== null || event.token <= known.token)
+      )
+        this.#fail(
           'queues',
           `slot ${slot}: message ${name} is given to ${event.session}, but ${JSON.stringify(known)}`,
         );

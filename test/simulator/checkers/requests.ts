@@ -1,47 +1,50 @@
 import type { Result } from '../../../shared/domain/failure.ts';
 import type { CommandResult, Request } from '../../../src-main/core/state-machine/command.ts';
-import { canonical } from './canonical.ts';
-import type { AgreedEntry, Broken, Checker } from './checker.ts';
+import { toCanonicalJson } from './canonical-json.ts';
+import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
 const nameOf = ({ client, sequence }: Pick<Request, 'client' | 'sequence'>): string => `${client}/${sequence}`;
 
-/** P2: a named request takes effect once. P3: whatever was acknowledged is in the agreed log, with that result. */
-export class Requests implements Checker {
+/**
+ * Checks P2: a request with a client id and sequence number takes effect at most once. Checks P3: every acknowledged
+ * request is in the agreed log with the same result.
+ */
+export class RequestChecker implements Checker {
   readonly name = 'requests';
-  readonly #broken: Broken;
+  readonly #fail: ReportViolation;
   readonly #effects = new Map<string, { readonly slot: number; readonly result: string }>();
 
-  constructor(broken: Broken) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation) {
+    this.#fail = fail;
   }
 
   onAgreed({ slot, request, result, events }: AgreedEntry): void {
     if (request === null || request.sequence === 0) return;
     const name = nameOf(request);
     const known = this.#effects.get(name);
-    const told = canonical(result);
+    const resultJson = toCanonicalJson(result);
     if (known === undefined) {
-      this.#effects.set(name, { slot, result: told });
+      this.#effects.set(name, { slot, result: resultJson });
       return;
     }
     const forgotten = result.type === 'refused' && result.failure.code === 'unknown-outcome';
-    if (events.length > 0 || (known.result !== told && !forgotten)) {
-      this.#broken(
+    if (events.length > 0 || (known.result !== resultJson && !forgotten)) {
+      this.#fail(
         'at most once',
-        `${name} takes effect at slot ${known.slot} as ${known.result} and at slot ${slot} as ${told}`,
+        `${name} takes effect at slot ${known.slot} as ${known.result} and at slot ${slot} as ${resultJson}`,
       );
     }
   }
 
-  /** A client was told this about its request. */
+  /** Checks the result that a client received for its request. */
   acknowledged(client: string, sequence: number, result: Result<CommandResult>): void {
     if (!result.ok) return;
     const known = this.#effects.get(nameOf({ client, sequence }));
-    const told = canonical(result.value);
-    if (known?.result !== told) {
-      this.#broken(
+    const resultJson = toCanonicalJson(result.value);
+    if (known?.result !== resultJson) {
+      this.#fail(
         'acknowledged is durable',
-        `${client}/${sequence} was answered ${told}; the log has ${known?.result ?? 'nothing'}`,
+        `${client}/${sequence} was answered ${resultJson}; the log has ${known?.result ?? 'nothing'}`,
       );
     }
   }

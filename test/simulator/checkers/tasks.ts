@@ -1,17 +1,17 @@
 import type { JobId } from '../../../shared/domain/ids.ts';
 import type { AttemptKey } from '../../../src-main/core/tasks/commands.ts';
-import type { AgreedEntry, Broken, Checker } from './checker.ts';
+import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
 const taskOf = ({ job, index }: AttemptKey): string => `${job}.${index}`;
-const attemptWords = (key: AttemptKey): string => `${taskOf(key)}#${key.attempt} ${key.token}`;
+const attemptId = (key: AttemptKey): string => `${taskOf(key)}#${key.attempt} ${key.token}`;
 
 /**
- * T2: at most one accepted completion per task, by an open attempt; T3: no second attempt while the session of the first lives;
- * T1: no accepted job is lost.
+ * Checks T1: no accepted job is lost. T2: each task has at most one accepted completion, from an open attempt. T3: no
+ * second attempt starts while the first one's session is alive.
  */
-export class Tasks implements Checker {
+export class TaskChecker implements Checker {
   readonly name = 'tasks';
-  readonly #broken: Broken;
+  readonly #fail: ReportViolation;
   /** The session of each open attempt, by task and token. */
   readonly #live = new Map<string, Map<number, string>>();
   readonly #expired = new Set<string>();
@@ -19,11 +19,11 @@ export class Tasks implements Checker {
   readonly #succeeded = new Map<string, number>();
   readonly #accepted = new Set<JobId>();
   readonly #retried = new Set<JobId>();
-  /** Reports seen; a repetition answers the same and changes nothing. */
+  /** Result reports already seen. A repeated one gets the same reply and changes nothing. */
   readonly #finished = new Set<string>();
 
-  constructor(broken: Broken) {
-    this.#broken = broken;
+  constructor(fail: ReportViolation) {
+    this.#fail = fail;
   }
 
   /** Every job the log accepted and did not remove. */
@@ -31,7 +31,7 @@ export class Tasks implements Checker {
     return this.#accepted;
   }
 
-  /** Grows with every attempt that ends and every job that changes: what stands still is stuck. */
+  /** A progress counter that increases whenever an attempt ends. If it stops increasing, the jobs are stuck. */
   get changes(): number {
     return this.#changes;
   }
@@ -44,7 +44,7 @@ export class Tasks implements Checker {
     if (command?.type === 'tasks-retried') this.#retried.add(command.job);
     for (const event of events) {
       if (event.type === 'job-submitted') {
-        if (this.#accepted.has(event.job)) this.#broken('job numbers', `slot ${slot} numbers job ${event.job} again`);
+        if (this.#accepted.has(event.job)) this.#fail('job numbers', `slot ${slot} numbers job ${event.job} again`);
         this.#accepted.add(event.job);
       } else if (event.type === 'job-removed') this.#accepted.delete(event.job);
       else if (event.type === 'session-ended' && event.expired) this.#expired.add(event.session);
@@ -60,15 +60,15 @@ export class Tasks implements Checker {
       return;
     this.#finished.add(`${request.client}/${request.sequence}`);
     if (result.type === 'tasks-changed') {
-      // The end of one may end others: where a job stops early, and where others were to follow it.
-      const reported = new Set(command.results.map(attemptWords));
+      // Count only reported attempts: one result can end others, when a job stops early or other jobs depend on it.
+      const reported = new Set(command.results.map(attemptId));
       const ended = events.filter(
-        (event) => event.type === 'attempt-ended' && reported.has(attemptWords(event.key)),
+        (event) => event.type === 'attempt-ended' && reported.has(attemptId(event.key)),
       ).length;
       if (ended !== result.count)
-        this.#broken('completion', `slot ${slot} says ${result.count} results were accepted, events say ${ended}`);
+        this.#fail('completion', `slot ${slot} says ${result.count} results were accepted, events say ${ended}`);
       if (result.count > ofLive)
-        this.#broken('stale result', `slot ${slot} accepts ${result.count} results, of live attempts are ${ofLive}`);
+        this.#fail('stale result', `slot ${slot} accepts ${result.count} results, of live attempts are ${ofLive}`);
     }
   }
 
@@ -81,13 +81,13 @@ export class Tasks implements Checker {
     const open = this.#live.get(task) ?? new Map<number, string>();
     const [live] = [...open].find(([, other]) => !this.#expired.has(other)) ?? [];
     if (live !== undefined)
-      this.#broken('one live attempt', `slot ${slot} assigns ${task} while attempt with token ${live} lives`);
-    if (key.token !== slot) this.#broken('token growth', `slot ${slot} assigns ${task} with token ${key.token}`);
+      this.#fail('one live attempt', `slot ${slot} assigns ${task} while attempt with token ${live} lives`);
+    if (key.token !== slot) this.#fail('token growth', `slot ${slot} assigns ${task} with token ${key.token}`);
     const attempt = this.#attempts.get(task) ?? 0;
     if (key.attempt !== attempt + 1)
-      this.#broken('attempt numbers', `slot ${slot} starts attempt ${key.attempt} of ${task} after ${attempt}`);
+      this.#fail('attempt numbers', `slot ${slot} starts attempt ${key.attempt} of ${task} after ${attempt}`);
     if (this.#succeeded.has(task) && !this.#retried.has(key.job))
-      this.#broken('completion', `slot ${slot} assigns ${task}, which has succeeded`);
+      this.#fail('completion', `slot ${slot} assigns ${task}, which has succeeded`);
     this.#live.set(task, open.set(key.token, session));
     this.#attempts.set(task, key.attempt);
   }
@@ -95,11 +95,11 @@ export class Tasks implements Checker {
   #end(key: AttemptKey, state: string, slot: number): void {
     const task = taskOf(key);
     if (!this.#isLive(key))
-      this.#broken('completion', `slot ${slot} ends ${task} for token ${key.token}, which is not live`);
+      this.#fail('completion', `slot ${slot} ends ${task} for token ${key.token}, which is not live`);
     this.#live.get(task)?.delete(key.token);
     if (state !== 'succeeded') return;
     if (this.#succeeded.has(task) && !this.#retried.has(key.job))
-      this.#broken('completion', `slot ${slot} completes ${task} again`);
+      this.#fail('completion', `slot ${slot} completes ${task} again`);
     this.#succeeded.set(task, key.token);
   }
 }

@@ -1,11 +1,11 @@
-import { judge } from '../../../scripts/bench/household/judge.ts';
+import { checkObservations } from '../../../scripts/bench/household/check-observations.ts';
 import { alwaysOn, drawSchedule, machineNames, slotsPerMachine } from '../../../scripts/bench/household/schedule.ts';
 import { nodeId, slot, wallTime } from '../../../shared/domain/ids.ts';
 import { assigners } from '../../../shared/domain/task.ts';
 import { applyCommand } from '../../../src-main/core/state-machine/command-table.ts';
-import { JobWorld } from './world.ts';
+import { JobWorld } from './job-world.ts';
 
-/** The hour of `npm run bench -- household` in simulated time, before the same judge. */
+/** Runs the hour of `npm run bench -- household` in simulated time, with the same checks. */
 export async function simulateHousehold(seed: number) {
   const schedule = drawSchedule(seed, 60);
   const world = new JobWorld(seed, machineNames, slotsPerMachine);
@@ -52,7 +52,7 @@ export async function simulateHousehold(seed: number) {
     ] as const;
   });
   world.end();
-  return judge({
+  return checkObservations({
     ...{
       schedule,
       attempts,

@@ -2,48 +2,48 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { JobId } from '../../../shared/domain/ids.ts';
 import { assigners, type JobSpec } from '../../../shared/domain/task.ts';
 import type { CommandOf } from '../../../src-main/core/state-machine/command.ts';
-import { abandonment } from '../../../src-main/services/jobs/assign/housekeeping.ts';
+import { cancelAbandonedCommand } from '../../../src-main/services/jobs/assign/job-reconciler.ts';
 import { simulateHousehold } from './household.ts';
-import { simulateJobs, ways, weathers } from './run.ts';
+import { simulateJobs, assignmentModes, jobFaultProfiles } from './run.ts';
 import type { SimMachine } from './sim-machine.ts';
-import { JobWorld, names } from './world.ts';
+import { JobWorld, simMachineNames } from './job-world.ts';
 
-const storm = weathers['all of it, and crashes']!;
+const allFaults = jobFaultProfiles['all of it, and crashes']!;
 
-describe('random trouble', { timeout: 60_000 }, () => {
-  it.each(ways.flatMap((way, at) => [1, 2].map((seed) => ({ way, seed: 2 * at + seed }))))(
-    'breaks no rule: $way, seed $seed',
+describe('jobs under random faults', { timeout: 60_000 }, () => {
+  it.each(assignmentModes.flatMap((way, at) => [1, 2].map((seed) => ({ way, seed: 2 * at + seed }))))(
+    'violates no invariant: $way, seed $seed',
     async ({ way, seed }) => {
-      expect((await simulateJobs(seed, way, storm)).violations).toEqual([]);
+      expect((await simulateJobs(seed, way, allFaults)).violations).toEqual([]);
     },
   );
 
-  it('keeps to --at-once when a machine learns of an assignment only after its lease has ended', async () => {
-    expect((await simulateJobs(118, 'balanced', storm)).violations).toEqual([]);
+  it('respects --at-once when a machine learns of an assignment only after its lease has expired', async () => {
+    expect((await simulateJobs(118, 'balanced', allFaults)).violations).toEqual([]);
   });
 
-  it.each(assigners)('lets %s jobs end once in a swarm that is not fully updated', async (way) => {
-    expect((await simulateJobs(3, way, storm, 32)).violations).toEqual([]);
+  it.each(assigners)('completes %s jobs exactly once in a swarm that is not fully updated', async (way) => {
+    expect((await simulateJobs(3, way, allFaults, 32)).violations).toEqual([]);
   });
 
   it('meets the limits of the household bench for an hour', async () => {
     expect((await simulateHousehold(1)).violations).toEqual([]);
   });
 
-  it('takes the same course for the same seed', async () => {
-    expect(await simulateJobs(5, 'coordinator', storm)).toEqual(await simulateJobs(5, 'coordinator', storm));
+  it('is deterministic for the same seed', async () => {
+    expect(await simulateJobs(5, 'coordinator', allFaults)).toEqual(await simulateJobs(5, 'coordinator', allFaults));
   });
 });
 
-describe.each(ways)('with %s assignment', (way) => {
+describe.each(assignmentModes)('with %s assignment', (way) => {
   let world: JobWorld;
   let ada: SimMachine, ben: SimMachine, cleo: SimMachine;
   const pass = (seconds: number) => world.pass(1_000 * seconds);
-  const places = (job: JobId) => world.runsOf(job).map(({ node, end }) => `${node} ${end ?? 'runs'}`);
+  const runSummaries = (job: JobId) => world.runsOf(job).map(({ node, end }) => `${node} ${end ?? 'runs'}`);
 
   /** Three machines with one slot each. Cleo coordinates. */
-  async function begin(): Promise<void> {
-    world = new JobWorld(1, names.slice(0, 3), 1);
+  async function setUpWorld(): Promise<void> {
+    world = new JobWorld(1, simMachineNames.slice(0, 3), 1);
     [ada, ben, cleo] = world.machines as [SimMachine, SimMachine, SimMachine];
     await pass(1);
   }
@@ -68,7 +68,7 @@ describe.each(ways)('with %s assignment', (way) => {
   /** A task that runs on ben, and could run on cleo. */
   const onBen = (seconds: number) => submit(ada, 1, seconds, { prefer: [ben.node], notOn: [ada.node] });
 
-  beforeEach(begin);
+  beforeEach(setUpWorld);
 
   afterEach(() => {
     world.end();
@@ -93,7 +93,7 @@ describe.each(ways)('with %s assignment', (way) => {
       expect(ada.job(job)?.state).toMatch(/running|succeeded/);
     }
     await pass(40);
-    expect([places(job), world.isSettled]).toEqual([['ben succeeded'], true]);
+    expect([runSummaries(job), world.isSettled]).toEqual([['ben succeeded'], true]);
   });
 
   it('a result made offline counts, also after a restart', async () => {
@@ -103,19 +103,19 @@ describe.each(ways)('with %s assignment', (way) => {
     ben.crash();
     ben.start();
     await pass(15);
-    expect([places(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
+    expect([runSummaries(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
   });
 
   it.each([
     { leave: 'dropWifi', runs: ['ben succeeded', 'cleo killed'], winner: 'ben' },
     { leave: 'sleep', runs: ['ben killed', 'cleo succeeded'], winner: 'cleo' },
-  ] as const)('of two attempts the first to finish wins: $winner', async ({ leave, runs, winner }) => {
+  ] as const)('of two attempts, the first to finish wins: $winner', async ({ leave, runs, winner }) => {
     const job = await onBen(150);
     ben[leave](100_000);
     await pass(110);
-    expect(places(job)).toEqual(['ben runs', 'cleo runs']);
+    expect(runSummaries(job)).toEqual(['ben runs', 'cleo runs']);
     await pass(120);
-    expect([places(job), ada.task(job)?.attempts.at(-1)?.node]).toEqual([runs, winner]);
+    expect([runSummaries(job), ada.task(job)?.attempts.at(-1)?.node]).toEqual([runs, winner]);
   });
 
   it('a task that has run longer is duplicated later', async () => {
@@ -123,9 +123,9 @@ describe.each(ways)('with %s assignment', (way) => {
     await pass(100);
     ben.sleep(1e6);
     await pass(400);
-    expect(places(job)).toHaveLength(1);
+    expect(runSummaries(job)).toHaveLength(1);
     await pass(80);
-    expect(places(job)).toHaveLength(2);
+    expect(runSummaries(job)).toHaveLength(2);
   });
 
   it('a duplicate takes no slot from waiting work, even of another machine', async () => {
@@ -155,7 +155,7 @@ describe.each(ways)('with %s assignment', (way) => {
     expect(world.isSettled).toBe(true);
   });
 
-  it('a machine alone starts jobs, and all list them afterwards', async () => {
+  it('an isolated machine starts jobs, and all machines list them afterwards', async () => {
     for (const machine of [ada, cleo]) machine.crash();
     const jobs = [await submit(ben, 2, 1), await submit(ben, 1, 1, { once: true })];
     await pass(5);
@@ -168,9 +168,9 @@ describe.each(ways)('with %s assignment', (way) => {
     await submit(cleo, 1, 20, { on: ben.node });
     const job = await submit(ada, 1, 1, { on: ben.node }, true);
     ada.dropWifi(60_000);
-    ada.propose(abandonment(job) as CommandOf<'tasks-cancelled'>);
+    ada.propose(cancelAbandonedCommand(job) as CommandOf<'tasks-cancelled'>);
     await pass(70);
-    expect([places(job), ben.job(job)?.state]).toEqual([[], 'cancelled']);
+    expect([runSummaries(job), ben.job(job)?.state]).toEqual([[], 'cancelled']);
   });
 
   it('an interrupted run does not start on a machine that wakes up later', async () => {
@@ -178,12 +178,12 @@ describe.each(ways)('with %s assignment', (way) => {
     ben.sleep(60_000);
     const job = await submit(ada, 1, 1, { on: ben.node }, true);
     ada.dropWifi(120_000);
-    ada.propose(abandonment(job) as CommandOf<'tasks-cancelled'>);
+    ada.propose(cancelAbandonedCommand(job) as CommandOf<'tasks-cancelled'>);
     await pass(130);
-    expect([places(job), ben.job(job)?.state]).toEqual([[], 'cancelled']);
+    expect([runSummaries(job), ben.job(job)?.state]).toEqual([[], 'cancelled']);
   });
 
-  it('a job whose program only the submitter has waits for it', async () => {
+  it('a job whose executable only the submitter has waits for the submitter', async () => {
     await submit(ada, 3, 20);
     ben.fault = cleo.fault = { type: 'broken', reason: 'no such program', retryable: true, exitCode: 127 };
     const job = await submit(ada, 5, 1);
@@ -197,17 +197,17 @@ describe.each(ways)('with %s assignment', (way) => {
     cleo.fault = { type: 'broken', reason: 'unreadable', retryable: false };
     ben.dropWifi(80_000);
     await pass(120);
-    expect([places(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
+    expect([runSummaries(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
   });
 
-  it('a task that is to run once moves past a machine where it cannot start', async () => {
+  it('a run-once task moves on from a machine where it cannot start', async () => {
     ben.fault = { type: 'broken', reason: 'no room', retryable: true };
     const job = await submit(ada, 1, 1, { once: true, prefer: [ben.node] }, true);
     await pass(3);
     expect(ada.task(job)).toMatchObject({ state: 'succeeded', attemptCount: 2 });
   });
 
-  it('a job follows one of another machine, or is cancelled', async () => {
+  it('a job that depends on a job of another machine runs after it, or is cancelled', async () => {
     const first = await submit(ben, 1, 20);
     const [next, never] = [
       await submit(ada, 1, 1, { after: [`${first}:succeeded`] }),
@@ -239,7 +239,7 @@ describe.each(ways)('with %s assignment', (way) => {
       ben.start();
     }
     await pass(50);
-    expect(places(job)).toHaveLength(6);
+    expect(runSummaries(job)).toHaveLength(6);
     await pass(60);
     expect(ada.job(job)?.state).toBe('succeeded');
   });
@@ -250,6 +250,6 @@ describe.each(ways)('with %s assignment', (way) => {
     ada.disks.clear();
     ada.start();
     await pass(40);
-    expect([places(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
+    expect([runSummaries(job), ada.job(job)?.state]).toEqual([['ben succeeded'], 'succeeded']);
   });
 });

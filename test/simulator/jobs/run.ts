@@ -2,57 +2,65 @@ import type { JobId } from '../../../shared/domain/ids.ts';
 import { assigners } from '../../../shared/domain/task.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { needsSubmitter } from '../../../src-main/core/tasks/job.ts';
-import { waitingFor } from '../../../src-main/core/tasks/placement.ts';
-import { between, chance, exponential, Forks, pick } from '../forks.ts';
+import { schedulableJobs } from '../../../src-main/core/tasks/placement.ts';
+import { between, chance, exponential, RandomStreams, pick } from '../random-streams.ts';
 import { simulateHousehold } from './household.ts';
 import type { SimMachine } from './sim-machine.ts';
-import { JobWorld, names, type ProgramRun } from './world.ts';
+import { JobWorld, simMachineNames, type TaskExecution } from './job-world.ts';
 
-/** The mean time between troubles of each kind. */
-interface Weather {
+/** The mean time between faults of each kind. */
+interface FaultRates {
   readonly crashMs?: number;
   readonly sleepMs?: number;
   readonly wifiMs?: number;
-  /** The machines fall into two groups that do not hear each other. */
+  /** Partitions that split the machines into two groups. */
   readonly cutMs?: number;
 }
 
-export const weathers: Readonly<Record<string, Weather>> = {
+export const jobFaultProfiles: Readonly<Record<string, FaultRates>> = {
   'nothing happens': {},
   'sleep and Wi-Fi drops': { sleepMs: 120_000, wifiMs: 120_000 },
   partitions: { cutMs: 90_000 },
   'all of it, and crashes': { crashMs: 60_000, sleepMs: 60_000, wifiMs: 60_000, cutMs: 90_000 },
 };
 
-export const ways = ['coordinator', ...assigners] as const;
+export const assignmentModes = ['coordinator', ...assigners] as const;
 
-const stormMs = 600_000;
+const faultPhaseMs = 600_000;
 const idleSecondsMax = 10;
 
-/** Six jobs from random machines during ten minutes of trouble. After that nothing goes wrong, and all must end. */
-export async function simulateJobs(seed: number, way: (typeof ways)[number], weather: Weather, level = supportedLevel) {
-  const random = new Forks(seed).named('troubles');
-  const world = new JobWorld(seed, names.slice(0, 2 + random.below(5)), 1 + random.below(3), level);
+/**
+ * Submits six jobs from random machines during ten minutes of faults. After that there are no more faults, and all jobs
+ * must end.
+ */
+export async function simulateJobs(
+  seed: number,
+  way: (typeof assignmentModes)[number],
+  rates: FaultRates,
+  level = supportedLevel,
+) {
+  const random = new RandomStreams(seed).named('troubles');
+  const world = new JobWorld(seed, simMachineNames.slice(0, 2 + random.below(5)), 1 + random.below(3), level);
   const { queue, streams, machines } = world;
-  const every = (meanMs: number | undefined, trouble: (machine: SimMachine) => void): void => {
-    for (let at = 0; meanMs !== undefined && (at += exponential(random, meanMs)) < stormMs;) {
+  const every = (meanMs: number | undefined, inject: (machine: SimMachine) => void): void => {
+    for (let at = 0; meanMs !== undefined && (at += exponential(random, meanMs)) < faultPhaseMs;) {
       const machine = pick(random, machines);
-      queue.at(at, () => machine.isAwake && machine.isOnline && trouble(machine));
+      queue.at(at, () => machine.isAwake && machine.isOnline && inject(machine));
     }
   };
-  every(weather.sleepMs, (machine) => machine.sleep(exponential(random, 60_000)));
-  every(weather.wifiMs, (machine) => machine.dropWifi(exponential(random, 20_000)));
-  every(weather.crashMs, (machine) => {
+  every(rates.sleepMs, (machine) => machine.sleep(exponential(random, 60_000)));
+  every(rates.wifiMs, (machine) => machine.dropWifi(exponential(random, 20_000)));
+  every(rates.crashMs, (machine) => {
     machine.crash();
     queue.after(exponential(random, 20_000), () => machine.start());
   });
-  every(weather.cutMs, () => {
+  every(rates.cutMs, () => {
     streams.cut(machines.filter(() => chance(random, 0.5)).map(({ node }) => node));
     queue.after(exponential(random, 60_000), () => streams.cut([]));
   });
   const accepted: JobId[] = [];
   for (let count = 0; count < 6; count++)
-    queue.at(between(random, 1_000, stormMs / 2), () => {
+    queue.at(between(random, 1_000, faultPhaseMs / 2), () => {
       const machine = pick(random, machines);
       const isStrict = way === 'balanced' && count < 2 && level === supportedLevel;
       const limits = !isStrict ? { retries: 5 } : count === 0 ? { once: true } : { atOnce: 2 };
@@ -61,11 +69,11 @@ export async function simulateJobs(seed: number, way: (typeof ways)[number], wea
         void machine.submit(1 + random.below(20), 10 + random.below(50), change).then((id) => id && accepted.push(id));
     });
   const idleSeconds = new Map<SimMachine, number>();
-  while (queue.now < 6 * stormMs && (queue.now < stormMs || !world.isSettled)) {
+  while (queue.now < 6 * faultPhaseMs && (queue.now < faultPhaseMs || !world.isSettled)) {
     await world.pass(1_000);
     for (const machine of machines) {
       idleSeconds.set(machine, isIdle(world, machine) ? (idleSeconds.get(machine) ?? 0) + 1 : 0);
-      // A longer wait is only wrong if no second trouble has come on top of the first.
+      // Allow twice the limit, because a second fault may come on top of the first.
       if (idleSeconds.get(machine) === 2 * idleSecondsMax && level === supportedLevel)
         world.violate(`${machine.node} idles while a task waits`);
     }
@@ -75,11 +83,11 @@ export async function simulateJobs(seed: number, way: (typeof ways)[number], wea
   for (const [at, job] of jobs.entries())
     if (
       job?.state !== 'succeeded' &&
-      !(job?.spec.once === true && weather.crashMs !== undefined) &&
+      !(job?.spec.once === true && rates.crashMs !== undefined) &&
       level === supportedLevel
     )
       world.violate(`job ${accepted[at]} is ${job?.state ?? 'gone'}`);
-  const seconds = (runs: readonly ProgramRun[]): number => runs.reduce((sum, run) => sum + run.seconds, 0);
+  const seconds = (runs: readonly TaskExecution[]): number => runs.reduce((sum, run) => sum + run.seconds, 0);
   world.end();
   return {
     violations: world.violations,
@@ -88,23 +96,23 @@ export async function simulateJobs(seed: number, way: (typeof ways)[number], wea
   };
 }
 
-/** Whether it has a free slot and knows of a task that nobody has started. */
+/** Whether the machine has a free slot and knows of a task that no machine has started. */
 const isIdle = ({ slots }: JobWorld, { isAwake, isOnline, programs, jobs }: SimMachine): boolean =>
   isAwake &&
   isOnline &&
   programs.size < slots &&
   (jobs?.stores.all ?? []).some((store) =>
-    waitingFor(store.state).some((job) => !needsSubmitter(job, store) && job.touched.size < job.taskCount),
+    schedulableJobs(store.state).some((job) => !needsSubmitter(job, store) && job.touched.size < job.taskCount),
   );
 
-/** Prints a line for each kind of trouble and way of assigning. Returns whether all rules held. */
+/** Prints a line for each fault profile and assignment mode. Returns whether all invariants held. */
 export async function runJobs(firstSeed: number, seeds: number): Promise<boolean> {
   let failed = 0;
-  for (const [name, weather] of Object.entries(weathers))
-    for (const way of ways) {
+  for (const [name, rates] of Object.entries(jobFaultProfiles))
+    for (const way of assignmentModes) {
       let [all, wasted] = [0, 0];
       for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-        const { violations, seconds, wastedSeconds } = await simulateJobs(seed, way, weather);
+        const { violations, seconds, wastedSeconds } = await simulateJobs(seed, way, rates);
         all += seconds;
         wasted += wastedSeconds;
         failed += violations.length;

@@ -1,41 +1,48 @@
-import { ok, unlessFailure } from '../../../shared/domain/failure.ts';
+import { ok, fallbackOnFailure } from '../../../shared/domain/failure.ts';
 import { contentHash, nodeId, sessionId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { AttemptOutcome, JobSpec } from '../../../shared/domain/task.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
-import { rulesOf } from '../../../src-main/core/state-machine/state.ts';
+import { taskRulesOf } from '../../../src-main/core/state-machine/state.ts';
 import type { AttemptKey } from '../../../src-main/core/tasks/commands.ts';
 import type { Job, Task } from '../../../src-main/core/tasks/job.ts';
-import { offerOf, shareOf } from '../../../src-main/core/tasks/share.ts';
+import { machineCapacity, resourcesPerTask } from '../../../src-main/core/tasks/task-resources.ts';
 import type { Clock } from '../../../src-main/ports/clock.ts';
 import type { Journal } from '../../../src-main/ports/journal.ts';
 import { pause } from '../../../src-main/services/common/backoff.ts';
-import { Jobs } from '../../../src-main/services/jobs/jobs.ts';
+import { JobManager } from '../../../src-main/services/jobs/job-manager.ts';
 import { JobStores, type JobStore } from '../../../src-main/services/jobs/log/job-store.ts';
-import type { LogFolder } from '../../../src-main/services/jobs/log/log-disk.ts';
-import type { AttemptEnd } from '../../../src-main/services/jobs/run/attempt.ts';
-import { Backlog } from '../../../src-main/services/jobs/run/backlog.ts';
-import { roomForQueued } from '../../../src-main/services/jobs/run/room-elsewhere.ts';
-import { Room } from '../../../src-main/services/jobs/run/room.ts';
-import { isOpenIn, Supervisor, type Supervised } from '../../../src-main/services/jobs/run/supervisor.ts';
+import type { JobLogFolder } from '../../../src-main/services/jobs/log/job-log-storage.ts';
+import type { AttemptEnd } from '../../../src-main/services/jobs/run/run-attempt.ts';
+import { TaskBacklog } from '../../../src-main/services/jobs/run/task-backlog.ts';
+import { capacityForQueuedTasks } from '../../../src-main/services/jobs/run/capacity-elsewhere.ts';
+import { ResourceLimiter } from '../../../src-main/services/jobs/run/resource-limiter.ts';
+import {
+  isAttemptOpen,
+  AttemptSupervisor,
+  type SupervisedAttempt,
+} from '../../../src-main/services/jobs/run/attempt-supervisor.ts';
 import { capacity, spec } from '../../unit/core/state-machine/harness.ts';
 import { silentLogger } from '../../unit/services/fakes.ts';
-import { SimDisk } from '../disk.ts';
-import { between, chance } from '../forks.ts';
+import { SimDisk } from '../sim-disk.ts';
+import { between, chance } from '../random-streams.ts';
 import { SimClock } from '../sim-clock.ts';
-import type { JobWorld, ProgramRun } from './world.ts';
+import type { JobWorld, TaskExecution } from './job-world.ts';
 
 const stopped: AttemptEnd = { outcome: { type: 'broken', reason: 'stopped', retryable: true }, outputs: null };
 
-/** A machine with the shipped job logs, scheduler and supervisor. Its programs only take time, and it has no files. */
+/**
+ * A simulated machine that runs the real job logs, scheduler and supervisor. Its tasks only take time, and it has no
+ * files.
+ */
 export class SimMachine {
   readonly node: NodeId;
   readonly disks = new Map<NodeId, SimDisk>();
-  readonly programs = new Set<ProgramRun>();
-  /** Null while it is off. */
-  jobs: Jobs | null = null;
+  readonly programs = new Set<TaskExecution>();
+  /** Null while the machine is off. */
+  jobs: JobManager | null = null;
   #outages = 0;
   copiesInputs = true;
-  /** How every attempt ends here before its program starts; null on a healthy machine. */
+  /** If set, every attempt on this machine ends with this outcome before its process starts. */
   fault: AttemptOutcome | null = null;
   readonly #world: JobWorld;
   readonly #clock: SimClock;
@@ -68,11 +75,11 @@ export class SimMachine {
     const consensus = world.consensusFor(self);
     stores.add(consensus);
     const legacy = nodeId('legacy');
-    const folderOf = (owner: NodeId): LogFolder => ({
+    const folderOf = (owner: NodeId): JobLogFolder => ({
       open: () => this.#open(owner, isAlive),
       setAside: async () => void this.disks.delete(owner),
     });
-    const jobs: Jobs = new Jobs({
+    const jobs: JobManager = new JobManager({
       ...{ self, stores, consensus, clock, logger },
       run: sessionId(`${self}#1.${++this.#boot}`),
       name: () => self,
@@ -97,19 +104,25 @@ export class SimMachine {
       },
     });
     this.jobs = jobs;
-    const room = new Room(() => ({ all: offerOf(world.slots, null), lent: offerOf(world.slots, null) }));
-    const isLive = (key: AttemptKey): boolean => stores.all.some((store) => isOpenIn(store, key));
-    const backlog = new Backlog({ clock, isLive, roomElsewhere: () => roomForQueued(jobs.view, self) });
-    const run = (attempt: Supervised): Promise<AttemptEnd> => {
+    const slotPool = new ResourceLimiter(() => ({
+      all: machineCapacity(world.slots, null),
+      lent: machineCapacity(world.slots, null),
+    }));
+    const isLive = (key: AttemptKey): boolean => stores.all.some((store) => isAttemptOpen(store, key));
+    const backlog = new TaskBacklog({ clock, isLive, roomElsewhere: () => capacityForQueuedTasks(jobs.view, self) });
+    const run = (attempt: SupervisedAttempt): Promise<AttemptEnd> => {
       const { work, stop, isResilient } = attempt;
       const leaveQueue = backlog.add(work, (reason) => stop.abort(reason), isResilient);
       const begin = (): Promise<AttemptEnd> => {
         leaveQueue();
         return this.#run(attempt, clock, isAlive);
       };
-      return room.use(shareOf(work.spec), false, stop.signal, begin).catch(unlessFailure(stopped)).finally(leaveQueue);
+      return slotPool
+        .use(resourcesPerTask(work.spec), false, stop.signal, begin)
+        .catch(fallbackOnFailure(stopped))
+        .finally(leaveQueue);
     };
-    const supervisor = new Supervisor({
+    const supervisor = new AttemptSupervisor({
       self,
       stores,
       clock,
@@ -136,11 +149,11 @@ export class SimMachine {
     this.programs.clear();
     for (const disk of this.disks.values()) disk.crash();
     this.#world.streams.leave(this.node);
-    // This reaches neither a disk nor the network. It only ends what would wait in vain.
+    // This touches neither disk nor network. It only cancels operations that would wait forever.
     void dead?.logs.stop();
   }
 
-  /** The lid is closed: nothing runs, and nobody is told. */
+  /** Simulates closing the lid: nothing runs, and no peer is notified. */
   sleep(forMs: number): void {
     this.#clock.sleep(forMs);
     this.dropWifi(forMs);
@@ -183,14 +196,14 @@ export class SimMachine {
 
   #copyInputs(store: JobStore): void {
     const { session, state } = store;
-    if (!this.copiesInputs || session === null || !rulesOf(state).isResilient) return;
+    if (!this.copiesInputs || session === null || !taskRulesOf(state).isResilient) return;
     for (const { id, endedAt, copies, taskCount, submitter } of state.tasks.jobs())
       if (endedAt === null && submitter !== this.node && !copies.has(this.node))
         void store.propose({ type: 'inputs-copied', session, job: id, tasks: taskCount, bytesLeft: 0, error: '' });
   }
 
   async #run(
-    { work, stop: { signal }, progressed }: Supervised,
+    { work, stop: { signal }, progressed }: SupervisedAttempt,
     clock: Clock,
     isAlive: () => boolean,
   ): Promise<AttemptEnd> {
@@ -198,11 +211,11 @@ export class SimMachine {
     if (this.fault !== null) return { outcome: this.fault, outputs: null };
     const { random, queue } = this.#world;
     const from = queue.now / 1_000;
-    const run: ProgramRun = { ...work, from, to: from, node: this.node, seconds: 0, end: null };
-    this.#world.began(run);
+    const run: TaskExecution = { ...work, from, to: from, node: this.node, seconds: 0, end: null };
+    this.#world.recordStart(run);
     this.programs.add(run);
     progressed('running');
-    // Second by second, so that sleep does not count as work.
+    // Count second by second, so that time spent asleep does not count as work.
     const seconds = Number(
       work.spec.env['SECONDS']?.split(',')[work.key.index] ?? Number(work.spec.argv[1]) * between(random, 0.9, 1.1),
     );
@@ -210,7 +223,7 @@ export class SimMachine {
     this.programs.delete(run);
     run.to = queue.now / 1_000;
     if (run.seconds < seconds) {
-      if (isAlive()) this.#world.killed(this, run);
+      if (isAlive()) this.#world.recordKill(this, run);
       return stopped;
     }
     run.end = work.spec.retries > 0 && chance(random, 0.02) ? 'failed' : 'succeeded';

@@ -4,12 +4,12 @@ import type { Random } from '../../../src-main/core/machine/random.ts';
 import type { ByteStream, ByteStreams } from '../../../src-main/ports/streams.ts';
 import { streamPair } from '../../../src-main/services/common/stream-pair.ts';
 import type { EventQueue } from '../event-queue.ts';
-import { exponential } from '../forks.ts';
+import { exponential } from '../random-streams.ts';
 
 type Handler = (stream: ByteStream) => Promise<void>;
 
-/** One run of a machine, as the network knows it. */
-interface Station {
+/** The network endpoint of one run of a machine. */
+interface Endpoint {
   readonly handlers: Map<string, Handler>;
 }
 
@@ -18,19 +18,19 @@ interface Link {
   readonly break: (reason: string) => void;
 }
 
-/** Before a machine that is off, asleep or cut off is missed, where nothing says so. */
-const noticeMs = 4_000;
+/** How long it takes to detect a machine that went off, to sleep or out of reach without warning. */
+const failureDetectionMs = 4_000;
 const delayMs = 3;
-/** What does not get through is sent again, as long as nobody has given up. */
-const againMs = 200;
+/** Interval at which undelivered data is retransmitted until the stream breaks. */
+const retransmitMs = 200;
 
-/** Streams between machines: in order and whole, until they break. */
+/** Simulated byte streams between machines: reliable and ordered, until they break. */
 export class SimStreams {
   readonly #queue: EventQueue;
   readonly #random: Random;
-  readonly #stations = new Map<NodeId, Station>();
+  readonly #endpoints = new Map<NodeId, Endpoint>();
   readonly #links = new Set<Link>();
-  /** The side of each machine while the network is cut in two. */
+  /** Each machine's side of the current partition. */
   readonly #sides = new Map<NodeId, number>();
   readonly #asleep = new Set<NodeId>();
 
@@ -39,56 +39,59 @@ export class SimStreams {
     this.#random = random;
   }
 
-  /** A machine starts; what its earlier run had is broken. */
+  /** Attaches a starting machine to the network. The endpoint of its previous run stops working. */
   join(self: NodeId): ByteStreams {
-    const station: Station = { handlers: new Map() };
-    this.#stations.set(self, station);
+    const endpoint: Endpoint = { handlers: new Map() };
+    this.#endpoints.set(self, endpoint);
     return {
-      handle: (service, handler) => void station.handlers.set(service, handler),
+      handle: (service, handler) => void endpoint.handlers.set(service, handler),
       open: async (to, service) => {
-        const handler = this.reaches(self, to) ? this.#stations.get(to)?.handlers.get(service) : undefined;
-        if (handler === undefined || this.#stations.get(self) !== station) throw gone(to);
+        const handler = this.reaches(self, to) ? this.#endpoints.get(to)?.handlers.get(service) : undefined;
+        if (handler === undefined || this.#endpoints.get(self) !== endpoint) throw gone(to);
         return this.#open(self, to, handler);
       },
     };
   }
 
   leave(self: NodeId): void {
-    this.#stations.delete(self);
+    this.#endpoints.delete(self);
     this.#break((ends) => ends.includes(self), 'the machine has stopped');
   }
 
   reaches(one: NodeId, other: NodeId): boolean {
-    const isUp = [one, other].every((node) => this.#stations.has(node) && !this.#asleep.has(node));
+    const isUp = [one, other].every((node) => this.#endpoints.has(node) && !this.#asleep.has(node));
     return isUp && (this.#sides.get(one) ?? 0) === (this.#sides.get(other) ?? 0);
   }
 
-  /** As the transport believes it: a machine that has vanished is only missed after a while. */
+  /**
+   * Returns the peers that the transport believes to be connected. A machine that has vanished stays listed for a
+   * while.
+   */
   connected(self: NodeId): readonly NodeId[] {
     const lingering = new Set([...this.#links].flatMap(({ ends }) => (ends.includes(self) ? ends : [])));
-    return [...this.#stations.keys()].filter(
+    return [...this.#endpoints.keys()].filter(
       (node) => node !== self && (this.reaches(self, node) || lingering.has(node)),
     );
   }
 
-  /** Machines of the second side hear none of the first. Empty: the network is whole. */
+  /** Partitions the machines in `second` from all others. An empty list heals the network. */
   cut(second: readonly NodeId[]): void {
     this.#sides.clear();
     for (const node of second) this.#sides.set(node, 1);
-    this.#notice();
+    this.#scheduleFailureDetection();
   }
 
   sleep(node: NodeId): void {
     this.#asleep.add(node);
-    this.#notice();
+    this.#scheduleFailureDetection();
   }
 
   wake(node: NodeId): void {
     this.#asleep.delete(node);
   }
 
-  #notice(): void {
-    this.#queue.after(noticeMs, () =>
+  #scheduleFailureDetection(): void {
+    this.#queue.after(failureDetectionMs, () =>
       this.#break(([one, other]) => !this.reaches(one, other), 'nothing is heard any more'),
     );
   }
@@ -107,19 +110,19 @@ export class SimStreams {
       },
     };
     this.#links.add(link);
-    handler(this.#slowed(atRight, link)).catch((error: unknown) => link.break(String(error)));
-    return this.#slowed(atLeft, link);
+    handler(this.#withLatency(atRight, link)).catch((error: unknown) => link.break(String(error)));
+    return this.#withLatency(atLeft, link);
   }
 
-  #slowed(stream: ByteStream, link: Link): ByteStream {
-    const underWay: (() => unknown)[] = [];
+  #withLatency(stream: ByteStream, link: Link): ByteStream {
+    const inFlight: (() => unknown)[] = [];
     const deliver = (): void => {
       if (!this.#links.has(link)) return;
-      if (this.reaches(...link.ends)) underWay.shift()?.();
-      else this.#queue.after(againMs, deliver);
+      if (this.reaches(...link.ends)) inFlight.shift()?.();
+      else this.#queue.after(retransmitMs, deliver);
     };
     const arrive = (act: () => unknown): void => {
-      underWay.push(act);
+      inFlight.push(act);
       this.#queue.after(exponential(this.#random, delayMs), deliver);
     };
     return {

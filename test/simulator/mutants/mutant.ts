@@ -1,18 +1,18 @@
-/** A deliberate fault: an exact piece of one source file and what stands there instead. */
+/** A deliberate bug: an exact snippet of a source file, and its replacement. */
 export interface Mutant {
   readonly name: string;
-  /** What would be wrong if it shipped. */
+  /** Describes the bug. */
   readonly fault: string;
-  /** From the root of the repository. */
+  /** Relative to the repository root. */
   readonly file: string;
   readonly original: string;
   readonly mutated: string;
-  /** What must go with it where the same rule is guarded twice. */
+  /** Further replacements, needed where the same rule is enforced in two places. */
   readonly also?: readonly { readonly file: string; readonly original: string; readonly mutated: string }[];
-  /** Only a recovery shows it. */
+  /** The bug shows only in a forced recovery. */
   readonly drill?: boolean;
-  /** Only altered memory shows it. */
+  /** The bug shows only with memory corruption. */
   readonly alteration?: boolean;
-  /** Seeds within which it must be caught. */
+  /** The number of seeds within which the mutant must be caught. */
   readonly seedsMax: number;
 }

@@ -11,7 +11,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'send-before-persist',
     fault: 'the outbox lets messages leave before their facts are on disk',
-    file: 'src-main/runtime/outbox.ts',
+    file: 'src-main/runtime/effect-queue.ts',
     original: "(first.type === 'barrier' && first.number > this.#durableBarrier)",
     mutated: 'false',
     seedsMax: 100,
@@ -24,9 +24,9 @@ export const mutants: readonly Mutant[] = [
       this.#promised = ballot;
       this.#out.persist({ type: 'promised', ballot });
     }
-    this.#answerPromise(from, ballot);`,
+    this.#sendPromise(from, ballot);`,
     mutated: `    this.#promised = ballot;
-    this.#answerPromise(from, ballot);`,
+    this.#sendPromise(from, ballot);`,
     seedsMax: 100,
   },
   {
@@ -35,9 +35,9 @@ export const mutants: readonly Mutant[] = [
     file: `${paxos}/acceptor.ts`,
     original: `    this.#promised = ballot;
     this.#out.persist({ type: 'promised', ballot });
-    this.#answerPromise(this.#self.node, ballot);`,
+    this.#sendPromise(this.#self.node, ballot);`,
     mutated: `    this.#promised = ballot;
-    this.#answerPromise(this.#self.node, ballot);`,
+    this.#sendPromise(this.#self.node, ballot);`,
     seedsMax: 100,
   },
   {
@@ -51,17 +51,17 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'votes-forgotten-on-restart',
     fault: 'recovery passes over votes',
-    file: `${paxos}/recovery.ts`,
-    original: '          log.restoreVote(slot(fact.firstSlot + index), fact.ballot, entry);',
+    file: `${paxos}/journal-replay.ts`,
+    original: '          log.restoreVote(slot(record.firstSlot + index), record.ballot, entry);',
     mutated: '          void entry; void index;',
     seedsMax: 100,
   },
   {
     name: 'promise-forgotten-on-restart',
     fault: 'recovery passes over promises',
-    file: `${paxos}/recovery.ts`,
-    original: "if (fact.type === 'promised' || fact.type === 'accepted') {",
-    mutated: "if (fact.type === 'promised' && fact.type !== fact.type) {",
+    file: `${paxos}/journal-replay.ts`,
+    original: "if (record.type === 'promised' || record.type === 'accepted') {",
+    mutated: "if (record.type === 'promised' && record.type !== record.type) {",
     seedsMax: 100,
   },
   {
@@ -167,7 +167,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'two-voters',
     fault: 'where a third machine is missing, two vote',
-    file: 'src-main/core/membership/voter-choice.ts',
+    file: 'src-main/core/membership/voter-selection.ts',
     original: 'return staying.length + settled.length >= 3 ? 3 : 1;',
     mutated: 'return Math.min(3, staying.length + settled.length);',
     also: [
@@ -198,7 +198,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'read-without-a-round',
     fault: 'a coordinator answers reads without asking whether a quorum still follows',
-    file: 'src-main/core/node/read-rounds.ts',
+    file: 'src-main/core/node/read-index-rounds.ts',
     original: 'if (replica.confirmedBeat < round.beat) return [];',
     mutated: '',
     seedsMax: 200,
@@ -206,7 +206,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'read-by-an-older-round',
     fault: 'a heartbeat answered before the question came confirms it',
-    file: 'src-main/core/node/read-rounds.ts',
+    file: 'src-main/core/node/read-index-rounds.ts',
     original: 'if (replica.confirmedBeat < round.beat) return [];',
     mutated: 'if (replica.confirmedBeat < round.beat - 1) return [];',
     seedsMax: 300,
@@ -214,7 +214,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'read-index-reused-on-retry',
     fault: 'the answer to an earlier attempt is taken for reads that began after it',
-    file: 'src-main/core/node/reads.ts',
+    file: 'src-main/core/node/pending-reads.ts',
     original: 'if (attempt?.number !== answer.attempt || attempt.to !== from) return;',
     mutated: 'if (attempt === null) return; void from;',
     seedsMax: 200,
@@ -222,7 +222,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'read-before-applied',
     fault: 'a read does not wait until the own state has come to its index',
-    file: 'src-main/core/node/reads.ts',
+    file: 'src-main/core/node/pending-reads.ts',
     original: '      if (index > committed) continue;\n',
     mutated: '      void committed;\n',
     seedsMax: 100,
@@ -230,7 +230,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'amnesiac-confirms-a-round',
     fault: 'a machine whose disk was lost is counted as a voter that follows its coordinator',
-    file: `${paxos}/following.ts`,
+    file: `${paxos}/follower.ts`,
     original: 'const seated = !behind && hasSeat();',
     mutated: 'const seated = true;',
     seedsMax: 200,
@@ -239,14 +239,14 @@ export const mutants: readonly Mutant[] = [
     name: 'living-coordinator-deposed',
     fault: 'a voter that hears a coordinator promises whoever asks: a joiner of higher rank pre-empts',
     file: `${paxos}/acceptor.ts`,
-    original: 'if (followed !== null && followed.node !== from && !left) {',
-    mutated: 'if (followed !== null && followed.node !== from && !left && this.#promised === null) {',
+    original: 'if (followed !== null && followed.node !== from && !isPermitted) {',
+    mutated: 'if (followed !== null && followed.node !== from && !isPermitted && this.#promised === null) {',
     seedsMax: 200,
   },
   {
     name: 'old-heartbeat-obeyed',
     fault: 'a heartbeat of an old ballot counts as a sign of life',
-    file: `${paxos}/following.ts`,
+    file: `${paxos}/follower.ts`,
     original: 'if (from !== ballot.voter || (!behind && !acceptor.onHeartbeat(from, ballot))) return;',
     mutated:
       'if (from !== ballot.voter || (!behind && !acceptor.onHeartbeat(from, ballot) && outcome.heard !== null)) return;',
@@ -256,14 +256,14 @@ export const mutants: readonly Mutant[] = [
     name: 'pre-vote-by-a-learner',
     fault: 'a machine without a seat answers pre-votes and is counted',
     file: 'src-main/core/election/bully.ts',
-    original: 'if (!this.#hasSeat || !this.#voters.some(({ node }) => node === from)) return;',
+    original: 'if (!this.#selfIsVoter || !this.#voters.some(({ node }) => node === from)) return;',
     mutated: '',
     seedsMax: 200,
   },
   {
     name: 'failed-disk-ignored',
     fault: 'answers leave although the disk refused what they promise',
-    file: 'src-main/runtime/outbox.ts',
+    file: 'src-main/runtime/effect-queue.ts',
     original: 'if (failure !== undefined) {',
     mutated: "if (failure !== undefined && failure.code !== 'disk-failed') {",
     seedsMax: 200,
@@ -271,7 +271,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'full-disk-swallowed',
     fault: 'answers leave although there was no room for what they promise',
-    file: 'src-main/runtime/outbox.ts',
+    file: 'src-main/runtime/effect-queue.ts',
     original: 'if (failure !== undefined) {',
     mutated: "if (failure !== undefined && failure.code !== 'disk-full') {",
     seedsMax: 200,
@@ -314,7 +314,7 @@ export const mutants: readonly Mutant[] = [
     name: 'tail-dropped-silently',
     fault: 'what a returning voter had and the new epoch has not is gone without a word',
     file: `${paxos}/replica.ts`,
-    original: '    this.#change.setTailAside(snapshot.config);',
+    original: '    this.#epochChange.setTailAside(snapshot.config);',
     mutated: '',
     drill: true,
     seedsMax: 100,

@@ -11,15 +11,18 @@ interface Verdict {
   readonly claim: string;
 }
 
-/** Runs every mutant in a process of its own until a checker catches it, and prints who did. False if one survives. */
+/**
+ * Runs each mutant in its own process until a checker catches it, and prints which one did. Returns false if any
+ * survives.
+ */
 export function runMutants(names: readonly string[]): boolean {
   const seedsNeeded: number[] = [];
   const chosen = mutants.filter((mutant) => names.length === 0 || names.includes(mutant.name));
   for (const mutant of chosen) {
-    const verdict = judge(mutant);
+    const verdict = runMutant(mutant);
     if (verdict.caught) seedsNeeded.push(verdict.seeds);
-    const word = verdict.caught ? `caught by seed ${verdict.seeds}` : `SURVIVED ${mutant.seedsMax} seeds`;
-    console.log(`${mutant.name.padEnd(34)} ${word.padEnd(22)} ${verdict.claim}`);
+    const outcome = verdict.caught ? `caught by seed ${verdict.seeds}` : `SURVIVED ${mutant.seedsMax} seeds`;
+    console.log(`${mutant.name.padEnd(34)} ${outcome.padEnd(22)} ${verdict.claim}`);
   }
   seedsNeeded.sort((left, right) => left - right);
   const median = seedsNeeded[Math.floor(seedsNeeded.length / 2)] ?? 0;
@@ -28,7 +31,7 @@ export function runMutants(names: readonly string[]): boolean {
   return seedsNeeded.length === chosen.length;
 }
 
-function judge(mutant: Mutant): Verdict {
+function runMutant(mutant: Mutant): Verdict {
   const { stdout, stderr } = spawnSync(
     process.execPath,
     [

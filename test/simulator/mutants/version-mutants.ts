@@ -6,9 +6,9 @@ export const versionMutants: readonly Mutant[] = [
     name: 'level-raised-by-majority',
     fault: 'the level rises once most members support it',
     file: 'src-main/core/node/level-gate.ts',
-    original: '  const level = Math.min(supports, ...said);',
+    original: '  const level = Math.min(supports, ...supported);',
     mutated:
-      '  const level = Math.min(supports, said.sort((left, right) => right - left)[Math.floor(said.length / 2)] ?? 0);',
+      '  const level = Math.min(supports, supported.sort((left, right) => right - left)[Math.floor(supported.length / 2)] ?? 0);',
     seedsMax: 50,
   },
   {

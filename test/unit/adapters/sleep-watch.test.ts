@@ -17,10 +17,10 @@ const program = async (name: string, script: string): Promise<void> => {
 const noted = (): Promise<string> => readFile(join(folder, 'notes'), 'utf8').catch(() => '');
 
 describe.skipIf(process.platform !== 'linux')('a machine that systemd puts to sleep', () => {
-  it('waits until the swarm knows, and holds up its next sleep, too', async () => {
+  it('delays sleep until the swarm is notified, and takes the inhibitor lock again after waking', async () => {
     const notes = join(folder, 'notes');
     await program('systemd-inhibit', `echo locked >> ${notes}; cat; echo released >> ${notes}`);
-    // What gdbus 2.74 prints of them, each once a file asks for it.
+    // The signals as gdbus 2.74 prints them. Each is printed once its trigger file exists.
     const signal = (is: boolean): string =>
       `until [ -e ${folder}/${is} ]; do sleep 0.01; done; echo '/org/freedesktop/login1: org.freedesktop.login1.Manager.PrepareForSleep (${is},)'`;
     await program('gdbus', `echo 'Monitoring signals'; ${signal(true)}; ${signal(false)}; exec sleep 60`);
@@ -48,7 +48,7 @@ describe.skipIf(process.platform !== 'linux')('a machine that systemd puts to sl
     await expect.poll(noted).toBe('locked\nreleased\nlocked\nreleased\n');
   });
 
-  it('says what the system lacks to tell it, and goes on', async () => {
+  it('reports missing system tools and carries on', async () => {
     await symlink('/bin/sh', join(folder, 'sh'));
     const heard: string[] = [];
     const end = watchSleep({
@@ -61,7 +61,7 @@ describe.skipIf(process.platform !== 'linux')('a machine that systemd puts to sl
     expect(end).not.toThrow();
   });
 
-  it('lets the machine sleep though the swarm could not be told', async () => {
+  it('lets the machine sleep even if the swarm could not be notified', async () => {
     await program('systemd-inhibit', `cat; echo released >> ${folder}/notes`);
     await program('gdbus', "echo 'Manager.PrepareForSleep (true,)'; exec sleep 60");
     const heard: string[] = [];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parseProcessList } from '../../../src-main/adapters/process/tracked-tree.ts';
 
 describe('the process list of macOS', () => {
-  it('gives parents, groups and marks, and omits zombies', () => {
+  it('is parsed into parents, groups and marks, without zombies', () => {
     const output = [
       '    1     0     1 Ss   /sbin/launchd',
       '  812   640   640 S+   vim my notes.txt TERM=xterm SKEIN_TREE=outer.1,lock-a.2. HOME=/Users/anna',

@@ -1,4 +1,4 @@
-import type { SkeinServices } from '../../../src-main/api/services.ts';
+import type { SkeinServices } from '../../../src-main/api/service-interfaces.ts';
 
 /** A machine whose folders are all empty. */
 export const fakeFiles: SkeinServices['files'] = {

@@ -1,11 +1,11 @@
-import type { SkeinServices } from '../../../src-main/api/services.ts';
-import { readJobs } from '../../../src-main/services/job-files/read-job.ts';
-import { jobText } from '../../../src-main/services/job-files/write-job.ts';
+import type { SkeinServices } from '../../../src-main/api/service-interfaces.ts';
+import { parseJobFile } from '../../../src-main/services/job-files/read-job.ts';
+import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
 
-/** Reads and writes texts as they are, in a swarm that keeps none. */
+/** Parses and formats job files with the real code, in a swarm that has no saved jobs. */
 export const fakeJobFiles: SkeinServices['jobFiles'] = {
-  read: readJobs,
-  write: async ({ submission, later }) => ({ text: jobText(submission, later) }),
+  read: parseJobFile,
+  write: async ({ submission, later }) => ({ text: formatJobFile(submission, later) }),
   saved: async () => ({ jobs: [] }),
   save: async () => ({}),
   forget: async () => ({}),

@@ -1,4 +1,4 @@
-import type { SkeinServices } from '../../../src-main/api/services.ts';
+import type { SkeinServices } from '../../../src-main/api/service-interfaces.ts';
 
 /** One machine that slept, and then worked. */
 export const fakeLoads =

@@ -2,7 +2,7 @@ import type { Queue } from '../../../shared/contract/queues.ts';
 import type { Topic } from '../../../shared/contract/topics.ts';
 import type { Service } from '../../../shared/contract/services.ts';
 import type { ConsensusView, LogEntry } from '../../../shared/contract/consensus.ts';
-import type { Call, SkeinServices } from '../../../src-main/api/services.ts';
+import type { Call, SkeinServices } from '../../../src-main/api/service-interfaces.ts';
 import type { Job, JobDetail, Task } from '../../../shared/contract/tasks.ts';
 import type { Lock } from '../../../shared/contract/locks.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
@@ -10,9 +10,9 @@ import type { Peer } from '../../../shared/contract/peers.ts';
 import { fakeJobFiles } from './fake-job-files.ts';
 import { fakeFiles } from './fake-files.ts';
 import { fakeLoads } from './fake-loads.ts';
-import { fakeTable, refuse } from './fake-table.ts';
-import { fakeOutages } from './fake-outages.ts';
-import { planned } from './planned.ts';
+import { fakeTable, notStubbed } from './fake-dht.ts';
+import { fakeOutages } from './fake-drills.ts';
+import { samplePlan } from './sample-plan.ts';
 
 /** 2026-11-23T12:00:00Z */
 export const noon = 1_795_435_200_000;
@@ -22,7 +22,12 @@ const provenance = { consistency: 'quorum', ageMs: 40, slot: 120 } as const;
 
 export const framed = <View>(view: View, sequence = 1) => ({ sequence, provenance, view });
 
-const kept = { folder: '/home/anna/skein/content', bytes: 3.2 * 1_024 ** 3, limitBytes: 20 * 1_024 ** 3, stays: [] };
+const diskUsage = {
+  folder: '/home/anna/skein/content',
+  bytes: 3.2 * 1_024 ** 3,
+  limitBytes: 20 * 1_024 ** 3,
+  stays: [],
+};
 
 export const overview: Overview = {
   version: '0.1.0',
@@ -57,7 +62,7 @@ export const overview: Overview = {
   log: { committed: 120, applied: 120, configId: 2 },
   tasks: { waiting: 12, running: 3, succeeded: 80, failed: 1, slotsUsed: 3, slotsTotal: 12 },
   locks: { held: 1, waiting: 0 },
-  kept,
+  kept: diskUsage,
   requests: [],
   nearby: [],
   insight: '',
@@ -176,7 +181,7 @@ export const lock: Lock = {
   history: [],
 };
 
-/** Frames that stay open after the last one until the reader leaves, as live views do. */
+/** Yields the frames and then stays open until the reader disconnects, as live views do. */
 export async function* stayOpen<Frame>(
   frames: readonly Frame[],
   call: Call,
@@ -250,14 +255,16 @@ export const logEntries: LogEntry[] = [
   { slot: 499, at: noon, type: 'session-renewed', node: anna, text: 'renewal 7 of anna', outcome: '', refused: false },
 ];
 
-export const queued: Queue[] = [
+export const sampleQueues: Queue[] = [
   { name: 'letters', ready: 12, taken: 2, resting: 1, failed: 3, done: 148, waiting: 0, bytes: 2_048 },
 ];
 
-export const told: Topic[] = [{ name: 'builds', order: 'sender', kept: 12, perMinute: 3, lastAt: noon, lastBy: anna }];
+export const sampleTopics: Topic[] = [
+  { name: 'builds', order: 'sender', kept: 12, perMinute: 3, lastAt: noon, lastBy: anna },
+];
 
-const tallies = { roundTripMs: 0.6, open: 0, done: 0, failed: 0, restsMs: 0 };
-export const offered: Service[] = [
+const callStats = { roundTripMs: 0.6, open: 0, done: 0, failed: 0, restsMs: 0 };
+export const sampleServices: Service[] = [
   {
     name: 'resize',
     instances: [
@@ -270,7 +277,7 @@ export const offered: Service[] = [
           tags: ['photos'],
           since: noon,
         },
-        ...{ ...tallies, open: 2, done: 148 },
+        ...{ ...callStats, open: 2, done: 148 },
       },
       {
         ...{
@@ -281,7 +288,7 @@ export const offered: Service[] = [
           tags: ['photos'],
           since: noon,
         },
-        ...{ ...tallies, done: 96, failed: 3, restsMs: 4_000 },
+        ...{ ...callStats, done: 96, failed: 3, restsMs: 4_000 },
       },
     ],
   },
@@ -290,7 +297,7 @@ export const offered: Service[] = [
     instances: [
       {
         ...{ id: 'skein/services/db/b/2', node: berta, speaks: 'tcp', version: '', tags: [], since: noon },
-        ...{ ...tallies, open: 1, done: 12 },
+        ...{ ...callStats, open: 1, done: 12 },
       },
     ],
   },
@@ -298,7 +305,7 @@ export const offered: Service[] = [
 
 export type Fakes = { readonly [Area in keyof SkeinServices]?: Partial<SkeinServices[Area]> };
 
-/** Services that answer with the fixtures above, except where a test says otherwise. */
+/** Services that return the fixtures above, unless a test overrides them. */
 export function fakeServices(fakes: Fakes = {}): SkeinServices {
   return {
     swarm: {
@@ -313,11 +320,11 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       }),
       invitations: async () => [],
       uninvite: async () => ({ withdrawn: true }),
-      join: refuse('swarm.join'),
-      recoverPlan: refuse('swarm.recoverPlan'),
-      recover: refuse('swarm.recover'),
-      recoverObject: refuse('swarm.recoverObject'),
-      recoverReview: refuse('swarm.recoverReview'),
+      join: notStubbed('swarm.join'),
+      recoverPlan: notStubbed('swarm.recoverPlan'),
+      recover: notStubbed('swarm.recover'),
+      recoverObject: notStubbed('swarm.recoverObject'),
+      recoverReview: notStubbed('swarm.recoverReview'),
       diagnose: async () => ({
         findings: [
           { about: 'network', state: 'good', text: 'This machine is in a network: eth0 10.0.0.2.', next: '' },
@@ -350,7 +357,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
         programs: programs.map((program) => ({ program, has: true, version: '6.1.1' })),
       }),
       pin: async ({ pin }) => ({ pin }),
-      wake: refuse('peers.wake'),
+      wake: notStubbed('peers.wake'),
       closest: async () => ({ keyHash: 'ff', peers: [] }),
       ...fakes.peers,
     },
@@ -365,20 +372,20 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       resume: async () => ({ accepts: { from: 'nobody' }, slots: 4 }),
       offers: async () => [],
       questions: async () => [],
-      answer: refuse('policy.answer'),
+      answer: notStubbed('policy.answer'),
       ...fakes.policy,
     },
     tasks: {
       submit: async () => ({ job: 81, taskCount: 3, inputBytes: 2_048 }),
-      submitPrivate: refuse('tasks.submitPrivate'),
-      readOutput: refuse('tasks.readOutput'),
-      lastErrors: refuse('tasks.lastErrors'),
-      timeline: refuse('tasks.timeline'),
-      swarmTimeline: refuse('tasks.swarmTimeline'),
+      submitPrivate: notStubbed('tasks.submitPrivate'),
+      readOutput: notStubbed('tasks.readOutput'),
+      lastErrors: notStubbed('tasks.lastErrors'),
+      timeline: notStubbed('tasks.timeline'),
+      swarmTimeline: notStubbed('tasks.swarmTimeline'),
       unaskedFiles: async () => ({ files: [], patterns: [] }),
-      reading: refuse('tasks.reading'),
-      preview: refuse('tasks.preview'),
-      dryRun: refuse('tasks.dryRun'),
+      reading: notStubbed('tasks.reading'),
+      preview: notStubbed('tasks.preview'),
+      dryRun: notStubbed('tasks.dryRun'),
       inputWanted: (_input, call) => stayOpen([], call),
       feed: async () => ({}),
       list: async () => framed({ jobs: [job] }),
@@ -388,7 +395,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       watchOne: (_input, call) => stayOpen([framed(detail)], call),
       cancel: async () => ({ cancelled: 2 }),
       asked: async () => ({ submission: null }),
-      arrange: refuse('tasks.arrange'),
+      arrange: notStubbed('tasks.arrange'),
       retry: async () => ({ retried: 1 }),
       explain: async () => ({
         sentence: 'runs on berta',
@@ -408,16 +415,16 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
     },
     results: {
       list: async () => ({ folder: null, files: [], next: null }),
-      read: refuse('results.read'),
-      download: refuse('results.download'),
-      fetch: refuse('results.fetch'),
+      read: notStubbed('results.read'),
+      download: notStubbed('results.download'),
+      fetch: notStubbed('results.fetch'),
       ...fakes.results,
     },
     locks: {
       list: async () => framed({ locks: [lock] }),
       watch: (call) => stayOpen([framed({ locks: [lock] })], call),
-      hold: refuse('locks.hold'),
-      acquire: refuse('locks.acquire'),
+      hold: notStubbed('locks.hold'),
+      acquire: notStubbed('locks.acquire'),
       release: async () => ({ released: true }),
       downgrade: async () => ({ downgraded: true }),
       show: async () => framed(lock),
@@ -433,86 +440,86 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       ...fakes.consensus,
     },
     files: { ...fakeFiles, ...fakes.files },
-    sandbox: { get: refuse('sandbox.get'), set: refuse('sandbox.set'), ...fakes.sandbox },
+    sandbox: { get: notStubbed('sandbox.get'), set: notStubbed('sandbox.set'), ...fakes.sandbox },
     disk: {
-      kept: async () => ({ ...kept, freeableBytes: 0 }),
-      free: refuse('disk.free'),
+      kept: async () => ({ ...diskUsage, freeableBytes: 0 }),
+      free: notStubbed('disk.free'),
       ...fakes.disk,
     },
     kv: {
-      get: refuse('kv.get'),
-      range: refuse('kv.range'),
-      put: refuse('kv.put'),
-      compareAndSet: refuse('kv.compareAndSet'),
-      delete: refuse('kv.delete'),
-      transact: refuse('kv.transact'),
-      watch: refuse('kv.watch'),
-      usage: refuse('kv.usage'),
+      get: notStubbed('kv.get'),
+      range: notStubbed('kv.range'),
+      put: notStubbed('kv.put'),
+      compareAndSet: notStubbed('kv.compareAndSet'),
+      delete: notStubbed('kv.delete'),
+      transact: notStubbed('kv.transact'),
+      watch: notStubbed('kv.watch'),
+      usage: notStubbed('kv.usage'),
       ...fakes.kv,
     },
     queues: {
-      list: async () => framed({ queues: queued }),
-      watch: (call) => stayOpen([framed({ queues: queued })], call),
-      show: refuse('queues.show'),
-      put: refuse('queues.put'),
-      take: refuse('queues.take'),
-      begin: refuse('queues.begin'),
-      settle: refuse('queues.settle'),
-      purge: refuse('queues.purge'),
-      retry: refuse('queues.retry'),
+      list: async () => framed({ queues: sampleQueues }),
+      watch: (call) => stayOpen([framed({ queues: sampleQueues })], call),
+      show: notStubbed('queues.show'),
+      put: notStubbed('queues.put'),
+      take: notStubbed('queues.take'),
+      begin: notStubbed('queues.begin'),
+      settle: notStubbed('queues.settle'),
+      purge: notStubbed('queues.purge'),
+      retry: notStubbed('queues.retry'),
       ...fakes.queues,
     },
     mail: {
       list: async () => framed({ boxes: [], outbox: [] }),
       watch: (call) => stayOpen([framed({ boxes: [], outbox: [] })], call),
-      send: refuse('mail.send'),
-      withdraw: refuse('mail.withdraw'),
-      show: refuse('mail.show'),
-      read: refuse('mail.read'),
-      confirm: refuse('mail.confirm'),
-      clear: refuse('mail.clear'),
+      send: notStubbed('mail.send'),
+      withdraw: notStubbed('mail.withdraw'),
+      show: notStubbed('mail.show'),
+      read: notStubbed('mail.read'),
+      confirm: notStubbed('mail.confirm'),
+      clear: notStubbed('mail.clear'),
       ...fakes.mail,
     },
     table: { ...fakeTable, ...fakes.table },
     topics: {
-      list: async () => framed({ topics: told }),
-      watch: (call) => stayOpen([framed({ topics: told })], call),
-      publish: refuse('topics.publish'),
-      listeners: refuse('topics.listeners'),
-      subscribe: refuse('topics.subscribe'),
+      list: async () => framed({ topics: sampleTopics }),
+      watch: (call) => stayOpen([framed({ topics: sampleTopics })], call),
+      publish: notStubbed('topics.publish'),
+      listeners: notStubbed('topics.listeners'),
+      subscribe: notStubbed('topics.subscribe'),
       ...fakes.topics,
     },
     services: {
-      list: async () => framed({ services: offered }),
-      watch: (call) => stayOpen([framed({ services: offered })], call),
-      offer: refuse('services.offer'),
-      forward: refuse('services.forward'),
+      list: async () => framed({ services: sampleServices }),
+      watch: (call) => stayOpen([framed({ services: sampleServices })], call),
+      offer: notStubbed('services.offer'),
+      forward: notStubbed('services.forward'),
       ...fakes.services,
     },
     jobFiles: { ...fakeJobFiles, ...fakes.jobFiles },
     plans: {
-      list: async () => framed({ plans: [planned] }),
-      watch: (call) => stayOpen([framed({ plans: [planned] })], call),
-      add: refuse('plans.add'),
-      follow: refuse('plans.follow'),
-      times: refuse('plans.times'),
-      show: refuse('plans.show'),
-      pause: refuse('plans.pause'),
-      resume: refuse('plans.resume'),
-      now: refuse('plans.now'),
-      remove: refuse('plans.remove'),
+      list: async () => framed({ plans: [samplePlan] }),
+      watch: (call) => stayOpen([framed({ plans: [samplePlan] })], call),
+      add: notStubbed('plans.add'),
+      follow: notStubbed('plans.follow'),
+      times: notStubbed('plans.times'),
+      show: notStubbed('plans.show'),
+      pause: notStubbed('plans.pause'),
+      resume: notStubbed('plans.resume'),
+      now: notStubbed('plans.now'),
+      remove: notStubbed('plans.remove'),
       ...fakes.plans,
     },
     sending: {
       list: async () => framed({ parcels: [], always: [] }),
       watch: (call) => stayOpen([framed({ parcels: [], always: [] })], call),
-      send: refuse('sending.send'),
-      accept: refuse('sending.accept'),
-      decline: refuse('sending.decline'),
-      cancel: refuse('sending.cancel'),
-      see: refuse('sending.see'),
-      forget: refuse('sending.forget'),
-      trust: refuse('sending.trust'),
+      send: notStubbed('sending.send'),
+      accept: notStubbed('sending.accept'),
+      decline: notStubbed('sending.decline'),
+      cancel: notStubbed('sending.cancel'),
+      see: notStubbed('sending.see'),
+      forget: notStubbed('sending.forget'),
+      trust: notStubbed('sending.trust'),
       ...fakes.sending,
     },
   };

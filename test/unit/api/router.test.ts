@@ -21,7 +21,7 @@ const thrownBy = async (call: Promise<unknown>): Promise<unknown> =>
   );
 
 describe('the router', () => {
-  it('answers a request with what the service answers', async () => {
+  it('responds with the result of the service', async () => {
     const { client } = start();
     expect((await client.swarm.overview()).view.swarm?.name).toBe('workshop');
   });
@@ -35,14 +35,14 @@ describe('the router', () => {
     expect(seen).toMatchObject({ each: { type: 'once' }, retries: 0, slots: 1 });
   });
 
-  it('passes a failure whole', async () => {
+  it('passes a Failure on unchanged', async () => {
     const failure = { code: 'no-quorum', message: 'only 1 of 3 voters answers', hint: 'wait' } as const;
     const { client, defects } = start({ swarm: { overview: () => Promise.reject(new FailureError(failure)) } });
     expect(failureOf(await thrownBy(client.swarm.overview()))).toEqual(failure);
     expect(defects).toEqual([]);
   });
 
-  it('names the field of an input that the schema refuses', async () => {
+  it('names the input field that fails the schema', async () => {
     const { client, defects } = start();
     const failure = failureOf(await thrownBy(client.swarm.create({ name: '' })));
     expect(failure.code).toBe('bad-input');
@@ -50,7 +50,7 @@ describe('the router', () => {
     expect(defects).toEqual([]);
   });
 
-  it('answers a defect without its details and logs them', async () => {
+  it('logs the details of an internal error and hides them from the caller', async () => {
     const { client, defects } = start({ peers: { list: () => Promise.reject(new Error('secret detail')) } });
     const failure = failureOf(await thrownBy(client.peers.list()));
     expect(failure.code).toBe('internal');
@@ -58,7 +58,7 @@ describe('the router', () => {
     expect(JSON.stringify(defects)).toContain('secret detail');
   });
 
-  it('treats an answer that breaks the contract as a defect', async () => {
+  it('treats a response that breaks the contract as an internal error', async () => {
     const { client, defects } = start({
       swarm: { leave: async () => ({ left: 'yes' }) as unknown as { left: boolean } },
     });
@@ -66,7 +66,7 @@ describe('the router', () => {
     expect(defects).toHaveLength(1);
   });
 
-  it('passes a failure in the middle of a subscription whole', async () => {
+  it('passes a Failure in the middle of a subscription on unchanged', async () => {
     const { client } = start({
       swarm: {
         watch: async function* () {
@@ -96,7 +96,7 @@ describe('the router', () => {
     await expect.poll(() => caller.openCalls).toBe(0);
   });
 
-  it('bounds what one caller has open', async () => {
+  it('limits the open calls per caller', async () => {
     const { client, caller } = start();
     caller.openCalls = openCallsMax;
     expect(failureOf(await thrownBy(client.swarm.overview())).code).toBe('limit-reached');

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { verdicts } from '../../../scripts/bench/files/verdicts.ts';
+import { fileReportRows } from '../../../scripts/bench/files/targets.ts';
 
 const sizes = { bigBytes: 1_024 ** 3, smallFiles: 5_000 };
 
 describe('the verdicts on transfers', () => {
   it('compare medians of Skein with those of the rival that the goal names', () => {
     const values = { 'big-input': { Skein: [3, 9, 2], rsync: [4, 6, 5], scp: [1, 1, 1] } };
-    expect(verdicts({ values }, sizes)).toEqual([
+    expect(fileReportRows({ values }, sizes)).toEqual([
       {
         work: 'input of 1024 MiB',
         values: { Skein: '3.00 s (2.00 to 9.00)', rsync: '5.00 s (4.00 to 6.00)', scp: '1.00 s (1.00 to 1.00)' },
@@ -17,21 +17,21 @@ describe('the verdicts on transfers', () => {
     ]);
   });
 
-  it('compare a repeat with the first time', () => {
+  it('compare a repeated transfer with the first one', () => {
     const values = { 'many-files': { Skein: [10] }, 'many-files-again': { Skein: [2] } };
-    const [, again] = verdicts({ values }, sizes);
+    const [, again] = fileReportRows({ values }, sizes);
     expect(again).toMatchObject({ values: { Skein: '2.00 s' }, ratio: '0.2 x', reached: false });
   });
 
-  it('hold what has no rival against a limit', () => {
+  it('compare a row without a rival against a fixed limit', () => {
     const values = { 'answers-late': { Skein: [51] } };
-    expect(verdicts({ values }, sizes)).toMatchObject([
+    expect(fileReportRows({ values }, sizes)).toMatchObject([
       { values: { Skein: '51 ms' }, ratio: '-', aim: 'at most 50 ms', reached: false },
     ]);
   });
 
-  it('say nothing of a goal when either side was not measured', () => {
-    const of = (one: Record<string, number[]>) => verdicts({ values: { 'big-result': one } }, sizes);
+  it('leave a goal undecided when either side was not measured', () => {
+    const of = (one: Record<string, number[]>) => fileReportRows({ values: { 'big-result': one } }, sizes);
     expect(of({ Skein: [1] })).toMatchObject([{ ratio: '-', reached: null }]);
     expect(of({ rsync: [1] })).toMatchObject([{ ratio: '-', reached: null }]);
   });

@@ -7,15 +7,19 @@ import { cliHarness, type CliHarness } from './cli-harness.ts';
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
-type Wish = Parameters<SkeinClient['policy']['set']>[0];
+type PolicyChange = Parameters<SkeinClient['policy']['set']>[0];
 const policy = { accepts: { from: 'everyone' as const }, slots: 2 };
 const question = {
   ...{ id: 81, jobs: [81, 83], name: 'cut', program: 'ffmpeg', command: 'ffmpeg -i {file}', tasks: 12, since: 0 },
   machine: { id: 'b', name: 'berta' },
 };
 
-it('skein accept keeps to some programs, asks first, and leaves alone what is not said', async () => {
-  const set = vi.fn(async (wish: Wish) => ({ ...policy, only: [...(wish.only ?? [])], asks: wish.asks ?? false }));
+it('skein accept sets allowed executables and approval, and leaves unspecified settings unchanged', async () => {
+  const set = vi.fn(async (wish: PolicyChange) => ({
+    ...policy,
+    only: [...(wish.only ?? [])],
+    asks: wish.asks ?? false,
+  }));
   cli = await cliHarness({
     policy: { set },
     sandbox: { get: async () => ({ on: false, network: false, flaw: null }) },
@@ -35,11 +39,11 @@ it('skein accept keeps to some programs, asks first, and leaves alone what is no
   ]);
 });
 
-it('skein accept shows the command of a saved job that is chosen, and when that has changed', async () => {
+it('skein accept shows the command of an allowed saved job, and warns when it has changed', async () => {
   const commands = [{ command: 'sh -c x {width}', numbers: ['width'], words: [], starter: 'sh' }];
   const only = ['saved:my thumbs', 'lame'];
   const of = (state: 'same' | 'changed') => ({ ...policy, only, saved: [{ name: 'my thumbs', commands, state }] });
-  const set = vi.fn(async (_wish: Wish) => of('same'));
+  const set = vi.fn(async (_wish: PolicyChange) => of('same'));
   cli = await cliHarness({
     policy: { set, get: async () => of('changed') },
     sandbox: { get: async () => ({ on: true, network: false, flaw: null }) },
@@ -54,7 +58,7 @@ it('skein accept shows the command of a saved job that is chosen, and when that 
   expect(out).toContain("skein accept commands --only 'saved:my thumbs,lame'");
 });
 
-it('skein accept tells what waits for the word of the owner, who gives it by its number', async () => {
+it('skein accept lists jobs awaiting approval, which the owner accepts or refuses by number', async () => {
   const answer = vi.fn(async (_word: Parameters<SkeinClient['policy']['answer']>[0]) => ({ ...policy, asks: true }));
   const get = async () => ({ ...policy, asks: true });
   cli = await cliHarness({

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { holderOf, LocalReplica, ManualClock } from '../services/fakes.ts';
-import { createKvService } from '../../../src-main/services/values/kv-service.ts';
-import { OwnLocks } from '../../../src-main/services/locks/own-locks.ts';
+import { createKvService } from '../../../src-main/services/kv/kv-service.ts';
+import { ExclusiveLocks } from '../../../src-main/services/locks/exclusive-locks.ts';
 import { ok } from '../../../shared/domain/failure.ts';
 import { sessionId } from '../../../shared/domain/ids.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
@@ -13,7 +13,7 @@ const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: 
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
-/** The command line against the real key-value service over a log of one machine. */
+/** Runs the CLI against the real key-value service on a single-machine log. */
 async function start(): Promise<LocalReplica> {
   const replica = new LocalReplica();
   replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity });
@@ -23,7 +23,7 @@ async function start(): Promise<LocalReplica> {
     self: replica.self,
     replica: Object.assign(replica, { readIndex: async () => ok(replica.status().applied) }),
     keeper,
-    ownLocks: new OwnLocks({ replica, keeper, clock }),
+    ownLocks: new ExclusiveLocks({ replica, keeper, clock }),
     membership: new FakeMembership([]),
     hints: { coordinatorSilentMs: () => clock.now() },
   };
@@ -35,7 +35,7 @@ const meet = (parties: number, code: string, ...flags: string[]) =>
   cli.start(['lock', 'barrier', 'b', '--parties', String(parties), ...flags, '--', process.execPath, '-e', code]);
 
 describe('skein lock barrier', () => {
-  it('lets nobody begin before all have come, passes on exit codes and leaves nothing behind', async () => {
+  it('starts no command until all parties have arrived, passes on exit codes and leaves no keys behind', async () => {
     const replica = await start();
     const first = meet(2, 'process.exit(3)', '--timeout', '30d');
     await expect.poll(() => first.err(), { timeout: 10_000 }).toContain('1 of 2 have come');
@@ -46,7 +46,7 @@ describe('skein lock barrier', () => {
     for (const each of again) expect((await each.result).code).toBe(0);
   });
 
-  it('answers 8 when not all come in time, and is not waited for then', async () => {
+  it('exits with 8 and withdraws from the barrier when not all parties arrive in time', async () => {
     const replica = await start();
     const alone = meet(2, '', '--timeout', '300ms');
     expect((await alone.result).code).toBe(8);

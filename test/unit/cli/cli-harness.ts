@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import type { OutputStream } from '../../../src-main/hosts/cli/cli-context.ts';
-import { runCli } from '../../../src-main/hosts/cli/program.ts';
+import { runCli } from '../../../src-main/hosts/cli/run-cli.ts';
 import { startNodeHost, type NodeHost } from '../../../src-main/hosts/node/node-host.ts';
 import { fakeServices, noon, type Fakes } from '../api/fake-services.ts';
 
@@ -16,13 +16,13 @@ export interface CliResult {
 
 export interface RunningCli {
   readonly result: Promise<CliResult>;
-  /** What was written so far. */
+  /** The standard output so far. */
   out(): string;
   err(): string;
-  /** Standard output as it is. */
+  /** The raw bytes of standard output. */
   bytes(): Buffer;
   interrupt(): void;
-  /** Whoever reads standard output leaves. */
+  /** Simulates the reader of standard output closing the pipe. */
   closePipe(): void;
 }
 
@@ -30,7 +30,7 @@ export interface CliHarness {
   readonly home: string;
   readonly host: NodeHost | null;
   skein(argv: readonly string[], stdin?: string | Buffer): Promise<CliResult>;
-  /** `desktop`: in a terminal with these variables, too. */
+  /** With `desktop`, the command runs in a terminal and gets these extra environment variables. */
   start(argv: readonly string[], stdin?: string | Buffer, desktop?: Readonly<Record<string, string>>): RunningCli;
   /** Stops the node, if one runs, and starts another on the same home (null: none). */
   replaceNode(fakes: Fakes | null): Promise<void>;
@@ -39,10 +39,10 @@ export interface CliHarness {
 
 const silent = () => undefined;
 
-/** As standard input: one that nobody writes to or closes, as Node programs give to each command. */
+/** Pass this as standard input to get a socket that is never written to or closed, as Node.js gives its child processes. */
 export const openSocket = Buffer.alloc(0);
 
-/** A home of its own with a node that answers as told (null: no node runs), and the command line against it. */
+/** Creates a temporary home with a node backed by `fakes` (null: no node runs), and runs the CLI against it. */
 export async function cliHarness(fakes: Fakes | null): Promise<CliHarness> {
   const home = await mkdtemp(join(tmpdir(), 'skein-cli-'));
   const log = { debug: silent, info: silent, warn: silent, error: silent };

@@ -4,7 +4,7 @@ import { cliHarness, type CliHarness } from './cli-harness.ts';
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
-it('skein consensus status says who leads, what may fail, and what happened', async () => {
+it('skein consensus status shows the coordinator, the fault tolerance and recent events', async () => {
   cli = await cliHarness({});
   const { code, out } = await cli.skein(['consensus', 'status']);
   expect(code).toBe(0);

@@ -7,10 +7,10 @@ import { expect, it, onTestFinished } from 'vitest';
 import { exitCodes } from '../../../src-main/hosts/cli/exit-codes.ts';
 
 const program = join(import.meta.dirname, '../../../src-main/hosts/cli/main.ts');
-/** Half of what the command gives a node that neither ends nor answers. */
+/** Half of the time that the command waits for a node that neither exits nor responds. */
 const promptlyMs = 15_000;
 
-it('skein daemon start tells at once why the node ended, and ends', { timeout: 2 * promptlyMs }, async () => {
+it('skein daemon start promptly reports why the node exited, and exits too', { timeout: 2 * promptlyMs }, async () => {
   const home = await mkdtemp(join(tmpdir(), 'skein-daemon-'));
   onTestFinished(() => rm(home, { recursive: true, force: true }));
   const started = promisify(execFile)(process.execPath, [program, 'daemon', 'start', '--port', '99999'], {
@@ -23,7 +23,7 @@ it('skein daemon start tells at once why the node ended, and ends', { timeout: 2
   });
 });
 
-it('skein init starts the node where none runs', { timeout: 4 * promptlyMs }, async () => {
+it('skein init starts the node if none is running', { timeout: 4 * promptlyMs }, async () => {
   const home = await mkdtemp(join(tmpdir(), 'skein-first-'));
   const skein = (...words: string[]) =>
     promisify(execFile)(process.execPath, [program, ...words], { env: { ...process.env, SKEIN_HOME: home } });

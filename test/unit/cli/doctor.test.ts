@@ -4,7 +4,7 @@ import { cliHarness, type CliHarness } from './cli-harness.ts';
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
-it('skein doctor says what is well and what to do about the rest, and its exit code says whether anything is in the way', async () => {
+it('skein doctor lists passed checks and fixes for failed ones, and reports problems in its exit code', async () => {
   cli = await cliHarness({});
   const { code, out } = await cli.skein(['doctor']);
   expect([code, out]).toEqual([

@@ -25,19 +25,19 @@ const inviting = (...addresses: string[]) => ({
 });
 const warning = 'Only programs on this machine can use it';
 
-it('skein invite says when no other machine could use the link', async () => {
+it('skein invite warns when no other machine could use the link', async () => {
   cli = await cliHarness(inviting('/ip4/127.0.0.1/tcp/4101', '/ip6/::1/tcp/4101'));
   const { out, err } = await cli.skein(['invite', '--yes']);
   expect(out.trim()).toBe('skein://join/a');
   expect(err).toContain(warning);
 });
 
-it('skein invite says nothing of it where one address leads here from outside', async () => {
+it('skein invite does not warn if one address is reachable from other machines', async () => {
   cli = await cliHarness(inviting('/ip4/127.0.0.1/tcp/4101', outside));
   expect((await cli.skein(['invite', '--yes'])).err).not.toContain(warning);
 });
 
-it('skein invite --qr draws every dot of the code beside the link', async () => {
+it('skein invite --qr prints the complete QR code along with the link', async () => {
   cli = await cliHarness(inviting(outside));
   const { out, err } = await cli.skein(['invite', '--yes', '--qr']);
   expect(out.trim()).toBe('skein://join/a');
@@ -47,7 +47,7 @@ it('skein invite --qr draws every dot of the code beside the link', async () => 
   expect(lines.flatMap((line) => [isDark(line, '▀'), isDark(line, '▄')]).slice(0, size)).toEqual(data);
 });
 
-it('skein invite --machines asks for one link for all of them, and says how to take it back', async () => {
+it('skein invite --machines requests one link for all machines and explains how to revoke it', async () => {
   const asked: unknown[] = [];
   cli = await cliHarness({
     swarm: {
@@ -64,14 +64,14 @@ it('skein invite --machines asks for one link for all of them, and says how to t
   expect(err).toContain('skein uninvite a1b2');
 });
 
-it('skein invite --machines says when an older node process invites one at a time', async () => {
+it('skein invite --machines warns when an older node can invite only one machine at a time', async () => {
   cli = await cliHarness(inviting(outside));
   const { err } = await cli.skein(['invite', '--machines', '30', '--yes']);
   expect(err).toContain('For one machine');
   expect(err).toContain('older version');
 });
 
-it('skein invitations shows how many have used each, and skein uninvite takes one back', async () => {
+it('skein invitations shows how often each was used, and skein uninvite revokes one', async () => {
   const taken: string[] = [];
   cli = await cliHarness({
     swarm: {
@@ -87,7 +87,7 @@ it('skein invitations shows how many have used each, and skein uninvite takes on
   expect(taken).toEqual(['a1b2']);
 });
 
-it('skein status shows who asks to join, the words to compare, and how to answer', async () => {
+it('skein status shows join requests, their verification words, and how to respond', async () => {
   const request = { name: 'laptop', os: 'linux x64', words: ['maple', 'orbit'], role: 'worker', at: noon } as const;
   const requests = ['r1', 'r2', 'r3', 'r4'].map((id) => ({ ...request, id, words: [...request.words] }));
   cli = await cliHarness({ swarm: { overview: async () => framed({ ...overview, requests }) } });

@@ -8,7 +8,7 @@ afterEach(() => cli.stop());
 const words = ['amber', 'brook', 'cedar', 'dune'];
 const joined = { type: 'joined', id: 'ab12', name: 'workshop', role: 'worker', words } as const;
 
-it('skein join shows the words to compare while the other side still decides', async () => {
+it('skein join shows the verification words while approval is pending', async () => {
   const decided = Promise.withResolvers<void>();
   cli = await cliHarness({
     swarm: {
@@ -28,7 +28,7 @@ it('skein join shows the words to compare while the other side still decides', a
   expect(err).toContain('Joined the swarm “workshop”');
 });
 
-it('skein join says why it was turned away', async () => {
+it('skein join reports why it was rejected', async () => {
   cli = await cliHarness({
     swarm: {
       join: async function* () {

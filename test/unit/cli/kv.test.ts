@@ -22,7 +22,7 @@ async function skein(kv: NonNullable<Fakes['kv']>, argv: readonly string[], stdi
 }
 
 describe('skein kv', () => {
-  it('refuses a value that is no text, rather than to change it', async () => {
+  it('rejects a value that is not UTF-8 text instead of altering it', async () => {
     const { code, err } = await skein({}, ['put', 'k', '-'], Buffer.from([0xff, 0x00, 0xfe]));
     expect(code).toBe(2);
     expect(err).toContain('not UTF-8 text');
@@ -33,12 +33,12 @@ describe('skein kv', () => {
     expect(done).toEqual({ code: 0, out: 'Geese\n', err: '' });
   });
 
-  it('answers 3 for a key that is not there', async () => {
+  it('exits with 3 for a missing key', async () => {
     const done = await skein({ get: async () => ({ entry: null, provenance }) }, ['get', 'none']);
     expect(done).toMatchObject({ code: 3, out: '' });
   });
 
-  it('says how old an own copy is when that was asked for', async () => {
+  it('reports the age of the local copy with --stale-ok', async () => {
     const asked: boolean[] = [];
     const get: NonNullable<NonNullable<Fakes['kv']>['get']> = async ({ stale }) => {
       asked.push(stale);
@@ -51,7 +51,7 @@ describe('skein kv', () => {
     expect(JSON.parse(json.out)).toMatchObject({ kind: 'KvEntry', consistency: 'stale', slot: 99, value: 'Geese' });
   });
 
-  it('stores what comes on standard input', async () => {
+  it('stores a value read from standard input', async () => {
     const seen: unknown[] = [];
     const done = await skein(
       {
@@ -67,7 +67,7 @@ describe('skein kv', () => {
     expect(done).toMatchObject({ code: 0, out: '' });
   });
 
-  it('answers 6 when a compared key has changed, and 2 when nothing is compared', async () => {
+  it('exits with 6 when a compared key has changed, and with 2 when nothing is compared', async () => {
     const changed: NonNullable<Fakes['kv']> = {
       compareAndSet: async () => {
         throw new FailureError({ code: 'precondition-failed', message: 'The key a has revision 9 now.' });
@@ -95,7 +95,7 @@ describe('skein kv', () => {
     expect(done.out).toBe('a\nb\n');
   });
 
-  it('answers 6 when the other branch of a transaction was taken', async () => {
+  it('exits with 6 when a transaction takes its else branch', async () => {
     const seen: unknown[] = [];
     const transact: NonNullable<NonNullable<Fakes['kv']>['transact']> = async (input) => {
       seen.push(input);
@@ -114,7 +114,7 @@ describe('skein kv', () => {
     expect(await harness!.skein(['kv', 'txn'], 'not json')).toMatchObject({ code: 2 });
   });
 
-  it('prints changes, one a line, until it is interrupted', async () => {
+  it('prints one change per line until it is interrupted', async () => {
     const removed = { type: 'removed', key: 'a', revision: 62, cause: 'session-ended', by: anna, at: noon } as const;
     harness = await cliHarness({
       kv: {

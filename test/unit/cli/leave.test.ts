@@ -5,7 +5,7 @@ import { cliHarness, type CliHarness } from './cli-harness.ts';
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
-it('skein leave does nothing unless it is confirmed, and says how a script does that', async () => {
+it('skein leave does nothing without confirmation, and points scripts to --yes', async () => {
   const leave = vi.fn(async () => ({ left: true }));
   cli = await cliHarness({ swarm: { leave } });
   const { code, err } = await cli.skein(['leave']);

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { SkeinServices } from '../../../src-main/api/services.ts';
+import type { SkeinServices } from '../../../src-main/api/service-interfaces.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { stayOpen } from '../api/fake-services.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
@@ -17,16 +17,16 @@ const granted: HoldEvent = { type: 'granted', token: 55, leaseMs: 20_000 };
 
 interface World {
   readonly released: Promise<void>;
-  /** Process groups that the node was told about. */
+  /** Process groups registered with the node. */
   readonly guarded: number[];
-  /** Those that it was told have ended by themselves. */
+  /** Process groups reported to the node as having exited on their own. */
   readonly over: number[];
   lose(reason: string): void;
 }
 
 async function start(
   events: readonly HoldEvent[],
-  /** Answers whether the lock is given up from now on. */
+  /** Returns whether the lock is being released from now on. */
   guard: (pid: number, lose: (reason: string) => void) => boolean = () => false,
 ): Promise<World> {
   let isEnding = false;
@@ -85,7 +85,7 @@ describe('skein lock NAME -- COMMAND', () => {
     await released;
   });
 
-  it('gives the program its fencing token', async () => {
+  it('passes the fencing token to the process', async () => {
     await start([granted]);
     const path = join(cli.home, 'token');
     const save = `require('fs').writeFileSync(${JSON.stringify(path)}, process.env.SKEIN_FENCING_TOKEN)`;
@@ -93,12 +93,12 @@ describe('skein lock NAME -- COMMAND', () => {
     expect(await readFile(path, 'utf8')).toBe('55');
   });
 
-  it('answers 127 for a program that does not exist', async () => {
+  it('exits with 127 for an executable that does not exist', async () => {
     await start([granted]);
     expect((await cli.skein(['lock', 'gpu', '--', 'skein-no-such-program'])).code).toBe(127);
   });
 
-  it('kills the program and answers 5 when the lease may be over', async () => {
+  it('kills the process and exits with 5 when the lease may have expired', async () => {
     const world = await start([granted]);
     const running = cli.start(['lock', 'gpu', '--', ...script('setInterval(() => {}, 1000)')]);
     await expect.poll(() => world.guarded.length, { timeout: 5_000 }).toBe(1);
@@ -111,7 +111,7 @@ describe('skein lock NAME -- COMMAND', () => {
     expect(isAlive(pid)).toBe(false);
   });
 
-  it('answers 5 when the node killed the program before it could say so', async () => {
+  it('exits with 5 when the node kills the process before reporting the lost lock', async () => {
     await start([granted], (pid, lose) => {
       process.kill(-pid, 'SIGTERM');
       setTimeout(() => lose('taken by force'), 50);
@@ -122,7 +122,7 @@ describe('skein lock NAME -- COMMAND', () => {
     expect(err).toContain('taken by force');
   });
 
-  it('passes on at once that somebody else ended the program', async () => {
+  it('passes on the exit status at once when a third party kills the process', async () => {
     const { over } = await start([granted]);
     const { code, err } = await cli.skein(['lock', 'gpu', '--', 'sh', '-c', 'kill -TERM $$']);
     expect(code).toBe(143);
@@ -130,7 +130,7 @@ describe('skein lock NAME -- COMMAND', () => {
     expect(err).not.toContain('lost');
   });
 
-  it('kills the program and answers 5 when the node is gone', async () => {
+  it('kills the process and exits with 5 when the node is gone', async () => {
     const world = await start([granted]);
     const running = cli.start(['lock', 'gpu', '--', ...script('setInterval(() => {}, 1000)')]);
     await expect.poll(() => world.guarded.length, { timeout: 5_000 }).toBe(1);
@@ -148,7 +148,7 @@ describe('skein lock NAME -- COMMAND', () => {
     await released;
   });
 
-  it('passes on why it could not have the lock', async () => {
+  it('reports why the lock could not be acquired', async () => {
     cli = await cliHarness({
       locks: {
         hold: (_input, call) => refused(call.signal),
@@ -161,7 +161,7 @@ describe('skein lock NAME -- COMMAND', () => {
 });
 
 describe('skein lock show', () => {
-  it('tells who has it, who waits, and for whom places are kept ready', async () => {
+  it('shows the holder, the waiters and the reserved queue positions', async () => {
     cli = await cliHarness({});
     const { code, out } = await cli.skein(['lock', 'show', 'gpu']);
     expect(code).toBe(0);

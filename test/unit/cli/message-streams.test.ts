@@ -1,9 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { MessageOutcome } from '../../../shared/contract/queues.ts';
-import type { TopicNews } from '../../../shared/contract/topics.ts';
+import type { TopicEvent } from '../../../shared/contract/topics.ts';
 import type { OutputStream } from '../../../src-main/hosts/cli/cli-context.ts';
-import { runCli } from '../../../src-main/hosts/cli/program.ts';
+import { runCli } from '../../../src-main/hosts/cli/run-cli.ts';
 import { anna, noon, stayOpen, type Fakes } from '../api/fake-services.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 
@@ -12,7 +12,7 @@ afterEach(() => cli.stop());
 
 const soon = (check: () => void) => vi.waitFor(check, { timeout: 10_000 });
 
-/** The command line with streams that the test controls. */
+/** Runs the CLI with streams that the test controls. */
 function run(
   argv: readonly string[],
   { stdin = new PassThrough(), write = ((_data, taken) => taken?.()) as OutputStream['write'] },
@@ -46,19 +46,19 @@ describe('--each-line', () => {
     });
   };
 
-  it.each(['queue put q', 'topic pub t', 'mail send anna box'])('%s sends each line as it comes', async (command) => {
+  it.each(['queue put q', 'topic pub t', 'mail send anna box'])('%s sends each line as it arrives', async (command) => {
     await start();
     const stdin = new PassThrough();
     const { code } = run([...command.split(' '), '--each-line'], { stdin });
     const bytes = Buffer.from('one\r\n\ntwö\nlast');
-    // The first chunk ends in the middle of a letter.
+    // The first chunk ends in the middle of a multi-byte character.
     stdin.write(bytes.subarray(0, 9));
     await soon(() => expect(bodies).toEqual(['one']));
     stdin.end(bytes.subarray(9));
     expect([await code, bodies]).toEqual([0, ['one', 'twö', 'last']]);
   });
 
-  it('names a bad line, and how far the input was sent', async () => {
+  it('names the invalid line and the last line that was sent', async () => {
     await start();
     const stdin = new PassThrough();
     const { code, errors } = run(['queue', 'put', 'q', '--each-line'], { stdin });
@@ -69,7 +69,7 @@ describe('--each-line', () => {
     expect(errors.join('')).toMatch(/line 2 is not UTF-8[^]*including line 1\./);
   });
 
-  it('refuses an endless line without waiting for its end', async () => {
+  it('rejects an overlong line without waiting for its end', async () => {
     await start();
     const stdin = new PassThrough();
     stdin.write('x'.repeat(2_000_000));
@@ -117,14 +117,14 @@ describe('a message that is printed', () => {
 });
 
 describe('after a restart of the node', () => {
-  it('topic sub resumes behind the last post that it printed', async () => {
+  it('topic sub resumes after the last post that it printed', async () => {
     const asked: unknown[] = [];
     const node = (number: number): Fakes => ({
       topics: {
         subscribe: ({ cursor }, call) => {
           asked.push(cursor);
           const post = { sender: anna, at: noon, order: 'sender', source: 'a', number, body: String(number) } as const;
-          return stayOpen<TopicNews>(
+          return stayOpen<TopicEvent>(
             [
               { type: 'listening', cursor: cursor ?? { b: 4 } },
               { type: 'post', ...post },

@@ -11,7 +11,7 @@ const tablet: NearbyMachine = { id: 't', name: 'tablet', os: 'linux arm64', swar
 const words = ['maple', 'orbit', 'candle', 'seven'];
 const request: PairingRequest = { id: 'r1', name: 'desk', os: 'linux x64', words, role: 'worker', at: noon };
 
-/** A machine without a swarm that sees these. */
+/** Fakes a machine that is in no swarm and has discovered the given nearby machines. */
 const seeing = (...nearby: NearbyMachine[]) => {
   const met: string[] = [];
   const swarm = {
@@ -25,7 +25,7 @@ const seeing = (...nearby: NearbyMachine[]) => {
   return { met, fakes: { swarm } };
 };
 
-it('skein join needs neither a link nor a name where one swarm is near, and shows the words to compare', async () => {
+it('skein join needs no link or name when only one swarm is nearby, and shows the verification words', async () => {
   const { met, fakes } = seeing(desk, tablet);
   cli = await cliHarness(fakes);
   const { code, out, err } = await cli.skein(['join']);
@@ -34,7 +34,7 @@ it('skein join needs neither a link nor a name where one swarm is near, and show
   expect((await cli.skein(['approve', 'r1'])).err).toContain('Joined the swarm “Home”');
 });
 
-it('skein join asks which, where several are near', async () => {
+it('skein join asks for a name when several machines with a swarm are nearby', async () => {
   const { met, fakes } = seeing(desk, { ...desk, id: 's', name: 'server' });
   cli = await cliHarness(fakes);
   const { code, err } = await cli.skein(['join']);
@@ -44,7 +44,7 @@ it('skein join asks which, where several are near', async () => {
   expect(met).toEqual(['s']);
 });
 
-it('skein nearby and skein status say who is near, and the next step', async () => {
+it('skein nearby and skein status list nearby machines and the next step', async () => {
   cli = await cliHarness(seeing(desk, tablet).fakes);
   const { out, err } = await cli.skein(['nearby']);
   expect(out).toMatch(/NAME +SYSTEM +SWARM\n *desk +linux x64 +Home\n *tablet +linux arm64 +—/);

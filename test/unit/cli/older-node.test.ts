@@ -3,11 +3,11 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { callTextProtocol } from '../../../shared/contract/call-frames.ts';
-import { controlPath } from '../../../src-main/hosts/cli/control-path.ts';
+import { callTextProtocol } from '../../../shared/contract/rpc-frames.ts';
+import { controlPath } from '../../../src-main/hosts/cli/control-socket-path.ts';
 import { cliHarness } from './cli-harness.ts';
 
-it('talks to a node that was started before the update and knows no lines of text', async () => {
+it('talks to an older node that does not support the text RPC protocol', async () => {
   const cli = await cliHarness({});
   const home = await mkdtemp(join(tmpdir(), 'skein-older-'));
   const path = join(home, 'control.sock');

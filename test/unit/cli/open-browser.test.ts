@@ -20,7 +20,7 @@ afterAll(async () => {
 });
 
 it.skipIf(process.platform !== 'linux')(
-  'skein daemon open starts the browser with a private page, so that no key is in the list of processes',
+  'skein daemon open starts the browser with a private redirect page, so that the token is not in the process list',
   async () => {
     const opener = join(userHome, 'xdg-open');
     await writeFile(opener, `#!/bin/sh\necho "$@" > '${userHome}/part' && mv '${userHome}/part' '${userHome}/given'\n`);
@@ -35,13 +35,13 @@ it.skipIf(process.platform !== 'linux')(
     const page = fileURLToPath(given);
     expect((await stat(page)).mode & 0o777).toBe(0o600);
     expect((await stat(dirname(page))).mode & 0o777).toBe(0o700);
-    // Browsers in a box of their own may read a person's files, but no hidden ones.
+    // Sandboxed browsers can read the user's files, but not hidden ones.
     expect(dirname(dirname(page))).toBe(userHome);
     expect(dirname(page)).not.toContain('/.');
     const address = /url=(\S+)"/.exec(await readFile(page, 'utf8'))?.[1] ?? '';
     expect(address).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#token=[\w-]{43}$/);
     expect(given).not.toContain(new URL(address).hash.slice('#token='.length));
-    // The one that was printed is still good, should the wrong browser have come up.
+    // The printed address has its own token, so it still works if the wrong browser opened.
     expect(out).not.toContain(address);
   },
 );
@@ -58,7 +58,7 @@ it('skein daemon open prints the address where there is no desktop, and leaves n
 });
 
 it.skipIf(process.platform !== 'linux')(
-  'skein open shows the pages in a window of their own, and in a tab where no browser has such windows',
+  'skein open shows the UI in an app window, or in a tab if no browser supports app windows',
   async () => {
     const folder = await mkdtemp(join(userHome, 'browsers-'));
     const opened = async (browser: string): Promise<string> => {

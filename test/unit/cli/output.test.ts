@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { cliHarness, hasColour, type CliHarness } from './cli-harness.ts';
-import { elsewhere } from '../../../src-main/hosts/cli/nearest-command.ts';
+import { commandSynonyms } from '../../../src-main/hosts/cli/command-suggestions.ts';
 
 let cli: CliHarness;
 beforeAll(async () => {
@@ -36,7 +36,7 @@ describe('tables', () => {
   });
 
   it.each(['ps', 'show 81', 'explain 81', 'peer list', 'lock list'])(
-    'leaves out the headers of skein %s where they are not wanted',
+    'omits the headers of skein %s with --no-headers',
     async (command) => {
       const headers = /^[A-Z][A-Z ]+  [A-Z ]+$/m;
       expect((await cli.skein(command.split(' '))).out).toMatch(headers);
@@ -56,7 +56,7 @@ describe('tables', () => {
     expect((await cli.skein(['-o', 'name', 'peer', 'list'])).out).toBe('anna\n');
   });
 
-  it('has no colour where nobody looks', async () => {
+  it('prints no colour when the output is not a terminal', async () => {
     const { out, err } = await cli.skein(['show', '81']);
     expect(hasColour(out + err)).toBe(false);
   });
@@ -102,7 +102,7 @@ describe('JSON', () => {
 });
 
 describe('errors', () => {
-  it('say what happened and the next step, on standard error, with the code of their kind', async () => {
+  it('print the cause and the next step to standard error, with the matching exit code', async () => {
     expect(await cli.skein(['peer', 'ping', 'anna'])).toEqual({
       code: 5,
       out: '',
@@ -118,13 +118,13 @@ describe('errors', () => {
     });
   });
 
-  it('keep the details of a defect to the node', async () => {
+  it('do not reveal the details of an internal error of the node', async () => {
     const { code, err } = await cli.skein(['peer', 'revoke', 'anna', '--reason', 'x']);
     expect(code).toBe(1);
     expect(err).not.toContain('secret detail');
   });
 
-  it('name a machine that is not there', async () => {
+  it('name an unknown machine', async () => {
     const { code, err } = await cli.skein(['peer', 'ping', 'zed']);
     expect(code).toBe(3);
     expect(err).toContain('“zed”');
@@ -142,14 +142,17 @@ describe('errors', () => {
     expect(err).toContain(`Did you mean ${word}?`);
   });
 
-  it.each(Object.keys(elsewhere))('know what other tools call “skein %s”', async (command) => {
-    const [topic = []] = command.split(' --').map((words) => words.split(' '));
-    expect((await cli.skein(['help', ...topic])).code).toBe(0);
-    for (const word of elsewhere[command]?.split(' ') ?? []) {
-      const { code, err } = await cli.skein([word]);
-      expect([code, err]).toEqual([2, expect.stringContaining(`skein ${command}`)]);
-    }
-  });
+  it.each(Object.keys(commandSynonyms))(
+    'suggest “skein %s” for the names that other tools use for it',
+    async (command) => {
+      const [topic = []] = command.split(' --').map((words) => words.split(' '));
+      expect((await cli.skein(['help', ...topic])).code).toBe(0);
+      for (const word of commandSynonyms[command]?.split(' ') ?? []) {
+        const { code, err } = await cli.skein([word]);
+        expect([code, err]).toEqual([2, expect.stringContaining(`skein ${command}`)]);
+      }
+    },
+  );
 
   it.each([
     [['submit', '--array', '9-1', '--', 'true'], '--array'],

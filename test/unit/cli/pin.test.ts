@@ -6,7 +6,7 @@ import { cliHarness, type CliHarness } from './cli-harness.ts';
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
-it('skein peer pin says what a machine is wanted as, by its id', async () => {
+it('skein peer pin pins a machine by its id', async () => {
   const pin = vi.fn(async ({ pin }: { id: string; pin: 'home-base' | 'never-coordinate' | 'none' }) => ({ pin }));
   cli = await cliHarness({ peers: { pin } });
   const { code, err } = await cli.skein(['peer', 'pin', 'anna', 'home-base']);
@@ -15,7 +15,7 @@ it('skein peer pin says what a machine is wanted as, by its id', async () => {
   expect(err).toContain('anna is the home base');
 });
 
-it('a machine cannot be had by calling another one like its id', async () => {
+it('a machine named like the id of another is not selected in its place', async () => {
   const revoke = vi.fn(async (_: { member: string; reason: string }) => ({ revoked: true }));
   const sly = { ...peer, id: '12D3KooWsly', name: anna.id };
   cli = await cliHarness({ peers: { list: async () => framed({ peers: [sly, peer] }) }, swarm: { revoke } });
@@ -23,7 +23,7 @@ it('a machine cannot be had by calling another one like its id', async () => {
   expect(revoke.mock.calls[0]?.[0].member).toBe(anna.id);
 });
 
-it('skein peer pin names the choices when it is given another one', async () => {
+it('skein peer pin lists the valid choices when given an invalid one', async () => {
   cli = await cliHarness({});
   const { code, err } = await cli.skein(['peer', 'pin', 'anna', 'boss']);
   expect(code).toBe(exitCodes.usage);

@@ -7,7 +7,7 @@ import { cliHarness, type CliHarness } from './cli-harness.ts';
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
-it('skein progress writes where the machine that runs the task looks, and says so when there is none', async () => {
+it('skein progress writes to the progress file that the worker polls, and reports when run outside a task', async () => {
   cli = await cliHarness(null);
   const path = join(cli.home, 'progress');
   const tell = (...words: string[]) => cli.start(['progress', ...words], undefined, { SKEIN_PROGRESS: path }).result;

@@ -14,15 +14,20 @@ const offering: Fakes = {
 it.each([
   ['serve', 'wiki', '--http', '8080'],
   ['serve', 'wiki', '--', 'cat'],
-])('%s %s %s %s offers again after a restart, with one note each way', async (...argv) => {
-  harness = await cliHarness(offering);
-  const running = harness.start(argv);
-  await expect.poll(running.err, soon).toContain('Offering');
-  await harness.replaceNode(offering);
-  await expect.poll(running.err, soon).toMatch(/^Offering.*\nThe node has stopped.*\nThe node is back.\nOffering.*\n$/);
-  running.interrupt();
-  expect((await running.result).code).toBe(130);
-});
+])(
+  '%s %s %s %s registers again after a node restart, with one notice each for disconnect and reconnect',
+  async (...argv) => {
+    harness = await cliHarness(offering);
+    const running = harness.start(argv);
+    await expect.poll(running.err, soon).toContain('Offering');
+    await harness.replaceNode(offering);
+    await expect
+      .poll(running.err, soon)
+      .toMatch(/^Offering.*\nThe node has stopped.*\nThe node is back.\nOffering.*\n$/);
+    running.interrupt();
+    expect((await running.result).code).toBe(130);
+  },
+);
 
 it('forward opens the same port again and prints it once', async () => {
   const asked: (number | undefined)[] = [];
@@ -82,7 +87,7 @@ it('a refusal by the restarted node ends the command', async () => {
   expect(await running.result).toMatchObject({ code: 4, err: expect.stringContaining('was removed') as string });
 });
 
-it('a node that does not run at the start is an error at once', async () => {
+it('fails at once if the node is not running at the start', async () => {
   harness = await cliHarness(null);
   expect((await harness.skein(['forward', 'wiki'])).code).toBe(5);
 });

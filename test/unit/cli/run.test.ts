@@ -29,7 +29,7 @@ function jobWith(over: Partial<Job>, attempts: readonly AttemptView[]): JobDetai
   return { ...detail, job: changed, tasks: [{ ...task, state, attempts: [...attempts] }], tasksTotal: 1 };
 }
 
-/** A job that runs once and ends as told, with the given output. */
+/** Fakes a single-task job that ends in the given state with the given output. */
 function once(ending: JobDetail, output: { stdout?: string; stderr?: string } = {}): Fakes {
   return {
     tasks: {
@@ -60,14 +60,14 @@ describe('skein run', () => {
     expect((await cli.skein(['run', '--', 'x'])).code).toBe(exitCode);
   });
 
-  it('says which machines lack a program that is nowhere', async () => {
+  it('lists the machines when none of them has the executable', async () => {
     const reason = 'none of ada, ben has ffmpeg';
     const ended = attempt({ state: 'failed', exitCode: 127, outcome: 'there is no program ffmpeg on this machine' });
     cli = await cliHarness(once(jobWith({ state: 'failed', reason }, [ended])));
     expect(await cli.skein(['run', '--', 'ffmpeg'])).toMatchObject({ code: 127, err: expect.stringContaining(reason) });
   });
 
-  it('answers 125 when the swarm could not run it', async () => {
+  it('exits with 125 when the swarm could not run the task', async () => {
     cli = await cliHarness(once(failed(null, 'inputs could not be fetched')));
     const { code, err } = await cli.skein(['run', '--', 'x']);
     expect(code).toBe(125);
@@ -78,12 +78,12 @@ describe('skein run', () => {
     ['SIGKILL', 137],
     ['SIGTERM', 143],
     ['SIGUNKNOWN', 125],
-  ])('answers as a shell does when %s ended it', async (signal, code) => {
+  ])('exits with the code that a shell would when %s killed the task', async (signal, code) => {
     cli = await cliHarness(once(jobWith({ state: 'failed' }, [attempt({ state: 'failed', signal })])));
     expect((await cli.skein(['run', '--', 'x'])).code).toBe(code);
   });
 
-  it('says how much output was past the limit of what is kept', async () => {
+  it('reports how much output exceeded the retention limit', async () => {
     const fakes = once(jobWith({ state: 'succeeded' }, [attempt({ exitCode: 0 })]));
     const end = { offset: 0, nextOffset: 0, totalBytes: 0, text: '', ended: true, missingBytes: 0 };
     cli = await cliHarness({
@@ -97,7 +97,7 @@ describe('skein run', () => {
     expect(code).toBe(125);
   });
 
-  it('passes on every byte unchanged, also where it is no text', async () => {
+  it('passes on every byte unchanged, including binary output', async () => {
     const all = Buffer.from(Array.from({ length: 1_024 }, (_, at) => (at * 7) % 256));
     const fakes = once(jobWith({ state: 'succeeded' }, [attempt({ exitCode: 0 })]));
     cli = await cliHarness({
@@ -129,7 +129,7 @@ describe('skein run', () => {
   it.each([
     [[], 'a line\nanother'],
     [['-n'], ''],
-  ])('with %j gives its program what is piped into it: “%s”', async (flags, expected) => {
+  ])('with %j forwards piped input to the task as: “%s”', async (flags, expected) => {
     let given = '';
     const ended = Promise.withResolvers<void>();
     const fakes = once(jobWith({ state: 'succeeded' }, [attempt({ exitCode: 0 })]));
@@ -158,7 +158,7 @@ describe('skein run', () => {
     expect(given).toBe(expected);
   });
 
-  it('cancels without a word when whoever reads its output leaves', async () => {
+  it('cancels the job silently when the reader of its output closes the pipe', async () => {
     const cancelled = Promise.withResolvers<string>();
     cli = await cliHarness({
       tasks: {
@@ -171,14 +171,14 @@ describe('skein run', () => {
       },
     });
     const running = cli.start(['run', '--', 'yes']);
-    // Its pipe can only break once something was written to it, which is after the job was submitted.
+    // The pipe can only break after a write, which happens after the job is submitted.
     void cancelled.promise.then(() => clearInterval(closing));
     const closing = setInterval(() => running.closePipe(), 5);
     expect(await cancelled.promise).toBe('81');
     expect(await running.result).toEqual({ code: 141, out: '', err: '' });
   });
 
-  it('prints the output of an attempt that was over before it was seen to run', async () => {
+  it('prints the output of an attempt that finished before it was seen running', async () => {
     cli = await cliHarness(
       once(jobWith({ state: 'succeeded' }, [attempt({ startedAt: null, endedAt: noon, exitCode: 0 })]), {
         stdout: 'hello\n',
@@ -187,7 +187,7 @@ describe('skein run', () => {
     expect((await cli.skein(['run', '--', 'x'])).out).toBe('hello\n');
   });
 
-  it('answers 125 when it cannot be submitted', async () => {
+  it('exits with 125 when the job cannot be submitted', async () => {
     cli = await cliHarness({
       tasks: { submit: () => Promise.reject(new FailureError({ code: 'no-quorum', message: 'no majority' })) },
     });
@@ -224,7 +224,7 @@ describe('skein run', () => {
     expect((await cli.skein(['run', '--', 'x'])).out).toBe(out);
   });
 
-  it('waits until outputs are back', async () => {
+  it('waits until the output files are delivered', async () => {
     const delivery = { delivered: 0, pending: 1, folder: '/out', error: '' };
     const fakes = once(jobWith({ state: 'succeeded' }, [attempt({ exitCode: 0 })]));
     const delivered = Promise.withResolvers<void>();
@@ -257,7 +257,7 @@ describe('skein run', () => {
     expect((await running.result).code).toBe(0);
   });
 
-  it('cancels at the first Ctrl+C and leaves at the second', async () => {
+  it('cancels at the first Ctrl+C and exits at the second', async () => {
     const cancelled: string[] = [];
     cli = await cliHarness({
       tasks: {
@@ -269,7 +269,7 @@ describe('skein run', () => {
         },
       },
     });
-    // The first key press counts once the command listens for it, which is when the job is submitted.
+    // Ctrl+C only takes effect once the command listens for it, which is after the job is submitted.
     const running = cli.start(['run', '--', 'x']);
     await expect.poll(() => (running.interrupt(), running.err())).toContain('Cancelling job 81');
     await expect.poll(() => cancelled).toContain('81');
@@ -286,19 +286,19 @@ describe('skein wait', () => {
     ['failed', { counts: { ...job.counts, failed: 1 } }, 10],
     ['timed-out', {}, 10],
     ['cancelled', {}, 11],
-  ] as const)('of a job that %s answers with its code', async (state, over, code) => {
+  ] as const)('exits with the matching code for a job in the state %s', async (state, over, code) => {
     cli = await cliHarness(once(jobWith({ state, ...over }, [])));
     expect((await cli.skein(['wait', '81'])).code).toBe(code);
   });
 
-  it('gives up in time with 8', async () => {
+  it('exits with 8 on timeout', async () => {
     cli = await cliHarness({});
     expect((await cli.skein(['wait', '81', '--timeout', '50ms'])).code).toBe(8);
   });
 });
 
 describe('skein submit', () => {
-  it('hands over what is piped into it as a file that every task reads', async () => {
+  it('submits piped input as a file that every task reads', async () => {
     let found = '';
     cli = await cliHarness({
       tasks: {
@@ -337,7 +337,7 @@ describe('skein logs', () => {
     expect((await cli.skein(['logs', '81.0'])).out).toBe('');
   });
 
-  it('of a job print those of all its tasks in order, each line with its task unless told otherwise', async () => {
+  it('prints the logs of all tasks of a job in order, prefixing each line with its task unless --raw is given', async () => {
     const states = ['succeeded', 'failed', 'waiting'] as const;
     const tasks = states.map((state, index) => ({
       ...task,

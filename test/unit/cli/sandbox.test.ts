@@ -5,7 +5,7 @@ import { cliHarness, type CliHarness } from './cli-harness.ts';
 let cli: CliHarness;
 afterEach(() => cli.stop());
 
-it('skein sandbox turns it on, says where it does not hold, and changes nothing when it is only asked', async () => {
+it('skein sandbox turns the sandbox on, reports when it is unavailable, and changes nothing without arguments', async () => {
   const set = vi.fn(async ({ on = false, network = false }) => ({ on, network, flaw: null }));
   const flaw = 'It needs bubblewrap.';
   cli = await cliHarness({ sandbox: { get: async () => ({ on: true, network: false, flaw }), set } });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { berta, noon } from '../api/fake-services.ts';
-import { planned } from '../api/planned.ts';
+import { samplePlan } from '../api/sample-plan.ts';
 import { cliHarness, openSocket, type CliHarness } from './cli-harness.ts';
 
 const greeting = 'fields: { who: world }\ncommand: echo hello {who}\n';
@@ -32,7 +32,7 @@ beforeAll(async () => {
     plans: {
       add: async (input) => {
         submitted = input;
-        return { plan: planned, warnings: [] };
+        return { plan: samplePlan, warnings: [] };
       },
     },
   });
@@ -42,7 +42,7 @@ beforeEach(() => {
   submitted = null;
 });
 
-describe('giving work', () => {
+describe('submitting jobs', () => {
   it('lists commands and files in a dry run, and neither submits nor schedules', async () => {
     for (const command of [['run'], ['submit'], ['submit', '--every', 'hour']]) {
       const { code, out, err } = await cli.skein([...command, '--dry-run', '--', 'wc']);
@@ -59,7 +59,7 @@ describe('giving work', () => {
     expect(submitted).toMatchObject({ noOutput: true, outputs: [], gitignore: true, exclude: ['*.log'] });
   });
 
-  it('plans it when it has a time, and does not take what that leaves out', async () => {
+  it('creates a schedule with --every, and rejects options that a schedule does not support', async () => {
     const result = await cli.skein(['submit', '--every', 'day at 02:00', '--missed', 'skip', '--', './backup.sh']);
     expect(result).toMatchObject({ code: 0, out: '1\n' });
     expect(submitted).toMatchObject({
@@ -74,7 +74,7 @@ describe('giving work', () => {
     expect((await cli.skein(['plans'])).out).toMatch(/1 +backup +every day at 02:00 .* succeeded · job 12/);
   });
 
-  it('takes a job from a file, and what the flags say in its place', async () => {
+  it('reads a job from a file, with flags overriding its keys', async () => {
     const text = 'command: [wc, "{file}"]\neach-file: "*.md"\ninput: lib\nretries: 2\nenv: {A: 1, B: 2}\n';
     await writeFile(join(cli.home, 'count.yaml'), text);
     const flags = ['--retries', '0', '--env', 'B=3'];
@@ -87,7 +87,7 @@ describe('giving work', () => {
     expect(wrong).toMatchObject({ code: 2, err: expect.stringContaining('Did you mean “command”?') });
   });
 
-  it('runs what another machine has saved only after that was seen', async () => {
+  it('runs a job saved by another machine only after confirmation', async () => {
     const asked = ['submit', '--saved', 'greet', 'who=you all'];
     const refused = await cli.skein(asked);
     expect(refused).toMatchObject({
@@ -105,12 +105,12 @@ describe('giving work', () => {
     expect(await cli.skein(['submit', '--', 'true'])).toMatchObject({ code: 0, out: '81\n' });
   });
 
-  it('does not wait for an input that nobody will end', async () => {
+  it('does not wait for a standard input socket that is never closed', async () => {
     expect(await cli.skein(['submit', '--', 'true'], openSocket)).toMatchObject({ code: 0, out: '81\n' });
     expect(submitted).not.toHaveProperty('stdin');
   });
 
-  it('hands over every flag', async () => {
+  it('passes every flag on to the node', async () => {
     const flags = [
       ...[
         '--name',
@@ -173,7 +173,7 @@ describe('giving work', () => {
     });
   });
 
-  it('says how a size of memory is typed', async () => {
+  it('explains the format of a memory size', async () => {
     const { code, err } = await cli.skein(['submit', '--memory', '4', '--', 'true']);
     expect([code, err]).toEqual([2, expect.stringContaining('Give a size such as 4G')]);
   });
@@ -211,7 +211,7 @@ describe('giving work', () => {
     expect(submitted).toMatchObject({ each: { type: 'lines', lines } });
   });
 
-  it('refuses a list in a code page and names the line, until it is told which', async () => {
+  it('rejects a list in a legacy code page and names the line, unless --encoding is given', async () => {
     await writeFile(join(cli.home, 'list'), Buffer.from('Anna\r\nZo\xeb\r\n', 'latin1'));
     const refused = await cli.skein(['submit', '--each-line', 'list', '--', 'echo']);
     expect(refused.err).toContain('--each-line: list is not UTF-8: line 2 reads “Zo\ufffd”');
@@ -225,7 +225,7 @@ describe('giving work', () => {
     [Buffer.from('one\0two\0'), 'is no text: it holds zero bytes'],
     [Buffer.from('x\n'.repeat(1_000_001)), 'has 1000001 lines: a job may have 1000000 tasks'],
     [Buffer.from('\r\n\n'), 'has no lines'],
-  ])('refuses a list that cannot be one', async (bytes, words) => {
+  ])('rejects an invalid list', async (bytes, words) => {
     expect((await cli.skein(['submit', '--each-line', '-', '--', 'echo'], bytes)).err).toContain(words);
     expect(submitted).toBeNull();
   });
@@ -235,7 +235,7 @@ describe('giving work', () => {
     expect((await cli.skein(['submit', '--each-line', '.', '--', 'echo'])).err).toContain('is a folder');
   });
 
-  it('hands over a table as text, from a file or standard input', async () => {
+  it('submits a table as text, from a file or standard input', async () => {
     await writeFile(join(cli.home, 'data.csv'), Buffer.from('\ufeffname;city\r\nZoë;Bonn\r\n', 'utf16le'));
     await cli.skein(['submit', '--each-row', 'data.csv', '--', 'echo', '{name}']);
     expect(submitted).toMatchObject({ each: { type: 'rows', text: 'name;city\r\nZoë;Bonn\r\n' } });
@@ -249,12 +249,12 @@ describe('giving work', () => {
     ['1..9..2', { type: 'range', from: 1, to: 9, step: 2 }],
     ['1, 3, 5', { type: 'numbers', numbers: [1, 3, 5] }],
     ['8,1-5:2,3', { type: 'numbers', numbers: [8, 1, 3, 5] }],
-  ])('takes %s as numbers', async (text, each) => {
+  ])('parses %s as array indices', async (text, each) => {
     await cli.skein(['submit', '--array', text, '--', 'echo', '{index}']);
     expect(submitted).toMatchObject({ each });
   });
 
-  it.each(['3-1', '1,,2', 'a', '1-5:0', '1-3;5'])('does not take “%s” as numbers', async (text) => {
+  it.each(['3-1', '1,,2', 'a', '1-5:0', '1-3;5'])('rejects “%s” as array indices', async (text) => {
     const { err } = await cli.skein(['submit', '--array', text, '--', 'echo', '{index}']);
     expect(err).toContain(`--array cannot be “${text}”`);
   });
@@ -288,7 +288,7 @@ describe('giving work', () => {
   });
 });
 
-it('has nothing to do where all of it succeeded before, and says so without a failure', async () => {
+it('--new-only reports that nothing is new and succeeds when all tasks have succeeded before', async () => {
   const failure = { code: 'already-exists', message: 'Nothing is new: all 3 tasks have succeeded before.' } as const;
   const busy = await cliHarness({
     tasks: {

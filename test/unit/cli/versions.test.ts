@@ -12,7 +12,7 @@ const versions = {
   words: 'The swarm uses level 1 of 2: what the newest version brought waits until Skein is updated on mini.',
 };
 
-it('skein status and peer list say that machines run different versions, and which are waited for', async () => {
+it('skein status and peer list report mixed versions and the machines that need an update', async () => {
   cli = await cliHarness({
     swarm: { overview: async () => framed({ ...overview, versions }) },
     peers: { list: async () => framed({ peers: [peer, { ...peer, id: 'x', name: 'mini', version: '' }], versions }) },
@@ -23,13 +23,13 @@ it('skein status and peer list say that machines run different versions, and whi
   expect(err).toContain(versions.words);
 });
 
-it('neither says so while all run the same', async () => {
+it('skein status and peer list do not mention versions when all machines run the same one', async () => {
   cli = await cliHarness({});
   expect((await cli.skein(['status'])).out).not.toContain('versions');
   expect((await cli.skein(['peer', 'list'])).err).not.toContain('level');
 });
 
-it('skein submit takes a priority, and none of another name', async () => {
+it('skein submit accepts the known priorities and rejects others', async () => {
   const asked: unknown[] = [];
   cli = await cliHarness({
     tasks: {

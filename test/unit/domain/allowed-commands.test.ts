@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { isAllowed, isHarmless, type AllowedCommand } from '../../../shared/domain/allowed-commands.ts';
+import { matchesAllowedCommand, isSafeValue, type AllowedCommand } from '../../../shared/domain/allowed-commands.ts';
 import {
-  mayStart,
+  mayProbeVersion,
   noLimits,
   whyLimited,
   type AcceptLimits,
-  type GivenToTask,
+  type TaskInputSummary,
 } from '../../../shared/domain/accept-limits.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import fc from '../../seeded-check.ts';
@@ -20,18 +20,21 @@ const thumbs: AllowedCommand = {
 const filled = (size: string, filter: string): string[] =>
   thumbs.argv.map((word) => word.replaceAll('{size}', size).replace('{filter}', filter));
 
-describe('a command that is allowed as it is', () => {
+describe('an allowed command template', () => {
   const number = fc.nat().map(String);
   const word = fc.stringMatching(/^[a-zA-Z0-9][a-zA-Z0-9 _.+()-]{0,20}[a-z]$/);
 
-  it('is the same with whatever numbers and plain words in its blanks', () => {
-    fc.assert(fc.property(number, word, (size, filter) => isAllowed(thumbs, filled(size, filter))));
+  it('matches with any numbers and plain words in its placeholders', () => {
+    fc.assert(fc.property(number, word, (size, filter) => matchesAllowedCommand(thumbs, filled(size, filter))));
   });
 
-  it('is another one with anything else there: an option, a path, text for a shell, or the blank itself', () => {
+  it('does not match an option, a path, shell syntax or the placeholder itself in a placeholder', () => {
     const isNumber = (text: string): boolean => /^\d{1,15}$/.test(text);
     fc.assert(
-      fc.property(fc.string({ unit: 'grapheme' }), (text) => isAllowed(thumbs, filled(text, 'box')) === isNumber(text)),
+      fc.property(
+        fc.string({ unit: 'grapheme' }),
+        (text) => matchesAllowedCommand(thumbs, filled(text, 'box')) === isNumber(text),
+      ),
     );
     for (const odd of [
       '',
@@ -47,11 +50,11 @@ describe('a command that is allowed as it is', () => {
       'x ',
       '{filter}',
     ])
-      expect(isAllowed(thumbs, filled('800', odd)), odd).toBe(false);
-    expect(isAllowed(thumbs, thumbs.argv)).toBe(false);
+      expect(matchesAllowedCommand(thumbs, filled('800', odd)), odd).toBe(false);
+    expect(matchesAllowedCommand(thumbs, thumbs.argv)).toBe(false);
   });
 
-  it('is another one with an argument more, less or changed', () => {
+  it('does not match when an argument is added, removed or changed', () => {
     const argv = filled('800', 'box');
     const place = fc.nat(argv.length - 1);
     fc.assert(
@@ -59,18 +62,18 @@ describe('a command that is allowed as it is', () => {
         const [changed, more, less] = [argv.with(at, other), argv.toSpliced(at, 0, other), argv.toSpliced(at, 1)];
         const isBlank = at === 3 || at === 5;
         return (
-          (isBlank || other === argv[at] || !isAllowed(thumbs, changed)) &&
-          ![more, less].some((each) => isAllowed(thumbs, each))
+          (isBlank || other === argv[at] || !matchesAllowedCommand(thumbs, changed)) &&
+          ![more, less].some((each) => matchesAllowedCommand(thumbs, each))
         );
       }),
     );
   });
 
-  it('is told from another one at once, however long the text is that somebody sends', () => {
+  it('rejects very long arguments quickly', () => {
     const long = '1'.repeat(1_000_000);
     expect([
-      isAllowed(thumbs, filled(long, 'box')),
-      isAllowed(thumbs, filled('8', `a${' '.repeat(1_000_000)}`)),
+      matchesAllowedCommand(thumbs, filled(long, 'box')),
+      matchesAllowedCommand(thumbs, filled('8', `a${' '.repeat(1_000_000)}`)),
     ]).toEqual([false, false]);
   });
 });
@@ -82,10 +85,10 @@ describe('a command that works on results', () => {
   };
   const made = (...names: string[]): string[] => ['montage', '-tile', '4x', ...names, 'sheet.png'];
 
-  it('takes any number of files in their place, and nothing that a program could take for more', () => {
-    expect(isAllowed(sheet, made('a.jpg'))).toBe(true);
-    expect(isAllowed(sheet, made('Holiday (2).jpg', 'b/c', 'd.png'))).toBe(true);
-    expect([made(), sheet.argv].some((argv) => isAllowed(sheet, argv))).toBe(false);
+  it('accepts any number of result files, but no name that an executable could interpret as something else', () => {
+    expect(matchesAllowedCommand(sheet, made('a.jpg'))).toBe(true);
+    expect(matchesAllowedCommand(sheet, made('Holiday (2).jpg', 'b/c', 'd.png'))).toBe(true);
+    expect([made(), sheet.argv].some((argv) => matchesAllowedCommand(sheet, argv))).toBe(false);
     for (const odd of [
       '-write',
       'stop',
@@ -99,36 +102,34 @@ describe('a command that works on results', () => {
       '{results}',
       '',
     ])
-      expect(isAllowed(sheet, made('a.jpg', odd, 'b.jpg')), odd).toBe(false);
+      expect(matchesAllowedCommand(sheet, made('a.jpg', odd, 'b.jpg')), odd).toBe(false);
   });
 
-  it('is another one with whatever else is added, changed or left out around them', () => {
+  it('does not match when an argument around the result files is added, changed or removed', () => {
     const argv = made('a.jpg', 'b.jpg');
     const place = fc.constantFrom(0, 1, 2, 5);
     fc.assert(
       fc.property(place, fc.string({ unit: 'grapheme' }), (at, other) => {
         const isNumber = at === 2 && /^\d{1,15}x$/.test(other);
-        return other === argv[at] || isNumber || !isAllowed(sheet, argv.with(at, other));
+        return other === argv[at] || isNumber || !matchesAllowedCommand(sheet, argv.with(at, other));
       }),
     );
-    fc.assert(fc.property(fc.constantFrom(0, 1, 2, 5), (at) => !isAllowed(sheet, argv.toSpliced(at, 1))));
+    fc.assert(fc.property(fc.constantFrom(0, 1, 2, 5), (at) => !matchesAllowedCommand(sheet, argv.toSpliced(at, 1))));
   });
 
-  it('gives a shell names that mean nothing to it', () => {
+  it('passes a shell only names without shell syntax', () => {
     const joined = { ...sheet, argv: ['sh', '-c', 'cat "$@" > all.txt', 'sh', '{results}'], numbers: [] };
     const given = (name: string): string[] => [...joined.argv.slice(0, -1), name];
-    expect([given('a.txt'), given('a b.txt'), given("a';b.txt")].map((argv) => isAllowed(joined, argv))).toEqual([
-      true,
-      false,
-      false,
-    ]);
+    expect(
+      [given('a.txt'), given('a b.txt'), given("a';b.txt")].map((argv) => matchesAllowedCommand(joined, argv)),
+    ).toEqual([true, false, false]);
   });
 });
 
-describe('what a word in braces stands for', () => {
-  const harmless = (text: string, within: string, starts = false): boolean => isHarmless({ text, within }, starts);
+describe('the value of a placeholder', () => {
+  const harmless = (text: string, within: string, starts = false): boolean => isSafeValue({ text, within }, starts);
 
-  it('may be the name of a file as people have them', () => {
+  it('may be an everyday file name', () => {
     for (const name of [
       'IMG_0001.JPG',
       'Holiday (2).png',
@@ -143,7 +144,7 @@ describe('what a word in braces stands for', () => {
     expect(harmless('clip-1.mov', 'cat {file} > all', true)).toBe(true);
   });
 
-  it('is no option, place, address or text that a program or a shell would read as more', () => {
+  it('may not be an option, an outside path, a URL or text that an executable or a shell would interpret', () => {
     for (const odd of [
       '',
       '-rf',
@@ -172,14 +173,14 @@ describe('what a word in braces stands for', () => {
   });
 });
 
-describe('an owner who has chosen a saved job', () => {
+describe('a machine whose owner has allowed a saved job', () => {
   const limits: AcceptLimits = { ...noLimits, only: ['saved:thumbs', 'ffmpeg'], saved: [thumbs] };
   const submitter = nodeId('ada');
-  const why = (argv: readonly string[], given?: GivenToTask, env = {}): string | null =>
+  const why = (argv: readonly string[], given?: TaskInputSummary, env = {}): string | null =>
     whyLimited(limits, { submitter, spec: { argv, env }, given });
-  const plain: GivenToTask = { values: [{ text: 'a.png', within: '{file}' }], hasInput: false, hasLinks: false };
+  const plain: TaskInputSummary = { values: [{ text: 'a.png', within: '{file}' }], hasInput: false, hasLinks: false };
 
-  it('gets that command and no other of its program, without variables', () => {
+  it('runs that command but no other use of its executable, and no environment variables', () => {
     expect(why(filled('800', 'box'), plain)).toBeNull();
     expect(why(['ffmpeg', '-i', '/any'], { ...plain, hasLinks: true })).toBeNull();
     expect(why(['sh'])).toBe('runs only “thumbs” and ffmpeg for others');
@@ -189,7 +190,7 @@ describe('an owner who has chosen a saved job', () => {
     expect(why(filled('800', 'box'), plain, { PATH: '.' })).toContain('only without variables');
   });
 
-  it('gets it on plain names alone, without links to files of the machine, and without input that it does not read', () => {
+  it('runs it only with plain names, without symlinks and without unexpected standard input', () => {
     const argv = filled('800', 'box');
     expect(why(argv, { ...plain, values: [{ text: '-x', within: '{file}' }] })).toBe(
       'runs “thumbs” for others only with plain names, not with “-x”',
@@ -198,11 +199,14 @@ describe('an owner who has chosen a saved job', () => {
     expect(why(argv, { ...plain, hasInput: true })).toContain('only without standard input');
   });
 
-  it('has none of it where its command is not known, as with an earlier version of Skein, and its program asked for nothing', () => {
+  it('does not run it when the command is unknown, as in older versions, and does not allow probing its executable', () => {
     expect(
       whyLimited({ ...limits, saved: undefined }, { submitter, spec: { argv: filled('800', 'box'), env: {} } }),
     ).toBe('runs only “thumbs” and ffmpeg for others');
     const alone = { ...limits, saved: [{ ...thumbs, argv: ['backup'] }] };
-    expect([mayStart(alone, submitter, 'backup'), mayStart(alone, submitter, 'ffmpeg')]).toEqual([false, true]);
+    expect([mayProbeVersion(alone, submitter, 'backup'), mayProbeVersion(alone, submitter, 'ffmpeg')]).toEqual([
+      false,
+      true,
+    ]);
   });
 });

@@ -1,6 +1,6 @@
 import { nodeId, sessionId, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import { foundingSnapshot } from '../../../src-main/core/node/founding.ts';
+import { foundingSnapshot } from '../../../src-main/core/node/founding-snapshot.ts';
 import type { NodeEvent, NodeMessage } from '../../../src-main/core/node/messages.ts';
 import { createNode, type NodeMachine } from '../../../src-main/core/node/node.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
@@ -20,11 +20,11 @@ export interface Packet {
 
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
 
-/** A node in its driver, which keeps a session as the keeper of a real one does. */
+/** A node in its driver, which renews its session as the real session manager does. */
 class Machine {
   readonly transport = new FakeTransport();
   readonly events: NodeEvent[] = [];
-  /** The greatest age of its lease, until the test sets it back. */
+  /** The greatest age that the lease has reached since the test last reset this field. */
   oldestLeaseMs = 0;
   readonly #id: NodeId;
   readonly #clock: Clock;
@@ -53,7 +53,7 @@ class Machine {
       logger: silent,
       onEvent: (event) => {
         this.events.push(event);
-        if (event.type === 'applied' || event.type === 'request-answered') clock.setTimer(0, () => this.#hear());
+        if (event.type === 'applied' || event.type === 'request-answered') clock.setTimer(0, () => this.#onReply());
       },
       onFailed: (failure) => {
         throw new Error(failure.message);
@@ -68,27 +68,27 @@ class Machine {
   openSession(): void {
     const program = { version: '1.0.0', supports: this.node.state.levels.level };
     const [session, node] = [sessionId(`${this.#id}#i1.1`), this.#id];
-    this.ask({ type: 'session-opened', session, node, name: node, ttlMs: 20_000, capacity, program });
+    this.request({ type: 'session-opened', session, node, name: node, ttlMs: 20_000, capacity, program });
     this.#sentAt = this.#trustedFrom = this.#clock.now();
-    const look = (): void => {
-      this.#keep(5_000);
-      this.#clock.setTimer(100, look);
+    const poll = (): void => {
+      this.#renewIfDue(5_000);
+      this.#clock.setTimer(100, poll);
     };
-    look();
+    poll();
   }
 
-  ask(command: Command): void {
+  request(command: Command): void {
     const request = { client: `${this.#id}#i1.1`, sequence: ++this.#sequence, answeredBelow: 1, command };
     this.#driver.input({ type: 'requested', requests: [request] });
   }
 
-  /** In a real program any other input may come first, and make the node give the answer that it owes. */
-  #hear(): void {
+  /** In a real process any other input may arrive first, and make the node send its pending reply. */
+  #onReply(): void {
     if (this.#renewal % 2 === 0) this.#driver.input({ type: 'read-requested', ids: [] });
-    this.#keep(2_500);
+    this.#renewIfDue(2_500);
   }
 
-  #keep(afterMs: number): void {
+  #renewIfDue(afterMs: number): void {
     const now = this.#clock.now();
     this.oldestLeaseMs = Math.max(this.oldestLeaseMs, now - this.#trustedFrom);
     const session = this.node.state.sessions.ofNode(this.#id);
@@ -96,15 +96,18 @@ class Machine {
     this.#trustedFrom = this.#sentAt;
     if (now - this.#sentAt < afterMs) return;
     this.#sentAt = now;
-    this.ask({ type: 'session-renewed', session: session.id, renewal: ++this.#renewal });
+    this.request({ type: 'session-renewed', session: session.id, renewal: ++this.#renewal });
   }
 }
 
-/** Nodes in their drivers, in virtual time: five voters and a crowd, each packet and each sync a millisecond long. */
+/**
+ * Nodes in their drivers in virtual time: five voters, and the rest learners. Each packet and each fsync takes a
+ * millisecond.
+ */
 export class DrivenSwarm {
   readonly ids: readonly NodeId[];
-  /** Answers false for packets that are lost. */
-  passes: (packet: Packet) => boolean = () => true;
+  /** Return false to drop a packet. */
+  shouldDeliver: (packet: Packet) => boolean = () => true;
   readonly #queue = new EventQueue();
   readonly #machines = new Map<NodeId, Machine>();
 
@@ -129,9 +132,9 @@ export class DrivenSwarm {
       this.#machines.set(id, machine);
     }
     for (const machine of this.#machines.values()) machine.start();
-    this.pass(5_000);
+    this.advance(5_000);
     for (const machine of this.#machines.values()) machine.openSession();
-    this.pass(30_000);
+    this.advance(30_000);
     for (const machine of this.#machines.values()) {
       machine.oldestLeaseMs = 0;
       machine.events.length = 0;
@@ -142,7 +145,7 @@ export class DrivenSwarm {
     return this.ids.slice(0, 5);
   }
 
-  get crowd(): readonly NodeId[] {
+  get learners(): readonly NodeId[] {
     return this.ids.slice(5);
   }
 
@@ -158,7 +161,7 @@ export class DrivenSwarm {
     return machine;
   }
 
-  pass(ms: number): void {
+  advance(ms: number): void {
     const end = this.#queue.now + ms;
     while (this.#queue.next(end));
   }
@@ -166,7 +169,7 @@ export class DrivenSwarm {
   #carry(from: NodeId, to: NodeId, frame: Uint8Array): void {
     const decoded = decodeFrame(frame);
     if (!decoded.ok) throw new Error(decoded.failure.message);
-    if (this.passes({ from, to, messages: decoded.value.messages }))
+    if (this.shouldDeliver({ from, to, messages: decoded.value.messages }))
       this.#queue.after(1, () => this.at(to).transport.frame(from, frame));
   }
 }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { NodeEvent, NodeInput } from '../../../src-main/core/node/messages.ts';
-import { lateMs } from '../../../src-main/core/election/suspicion.ts';
-import { clockTickMs } from '../../../src-main/runtime/clock-watch.ts';
+import { timerLateMs } from '../../../src-main/core/election/failure-detector.ts';
+import { clockTickMs } from '../../../src-main/runtime/clock-jump-detector.ts';
 import { createDriver } from '../../../src-main/runtime/driver.ts';
-import type { NodeEffect } from '../../../src-main/runtime/outbox.ts';
+import type { NodeEffect } from '../../../src-main/runtime/effect-queue.ts';
 import { decodeFrame, encodeFrames } from '../../../src-main/wire/frame.ts';
 import { diskFailed, fact, FakeTransport, HeldClock, HeldJournal, message, peer, self, silent } from './fakes.ts';
 
-/** A node whose answer to each input the test decides. */
+/** Starts a driver around a fake node whose effects for each input come from `answer`. */
 function start(answer: (input: NodeInput) => readonly NodeEffect[] = () => []) {
   const inputs: NodeInput[] = [];
   const events: NodeEvent[] = [];
@@ -20,7 +20,7 @@ function start(answer: (input: NodeInput) => readonly NodeEffect[] = () => []) {
         inputs.push(input);
         return answer(input);
       },
-      durableFacts: () => [],
+      durableRecords: () => [],
     },
     journal,
     transport,
@@ -36,7 +36,7 @@ function start(answer: (input: NodeInput) => readonly NodeEffect[] = () => []) {
 const typesOf = (inputs: readonly NodeInput[]): string[] => inputs.map((input) => input.type);
 
 describe('the driver', () => {
-  it('tells the node of connected peers, then that it has started', () => {
+  it('notifies the node of connected peers, then that it has started', () => {
     expect(start().inputs).toEqual([{ type: 'peer-connected', peer }, { type: 'started' }]);
   });
 
@@ -49,7 +49,7 @@ describe('the driver', () => {
     ]);
   });
 
-  it('drops a frame it cannot read and goes on', () => {
+  it('drops an unreadable frame and continues', () => {
     const { inputs, failures, transport } = start();
     transport.frame(peer, new Uint8Array([1, 2, 3]));
     for (const frame of encodeFrames([message(1)])) transport.frame(peer, frame);
@@ -57,7 +57,7 @@ describe('the driver', () => {
     expect(failures).toEqual([]);
   });
 
-  it('sends what one drain leaves for a peer as one frame', () => {
+  it('sends all messages for a peer from one drain as one frame', () => {
     const { transport } = start((input) =>
       input.type === 'started'
         ? [1, 2, 3].map((id): NodeEffect => ({ type: 'send', to: peer, message: message(id) }))
@@ -68,7 +68,7 @@ describe('the driver', () => {
     ]);
   });
 
-  it('finishes a step before it takes an input that arose within it', () => {
+  it('finishes a step before it handles an input that arose within it', () => {
     const order: string[] = [];
     const { driver } = start((input) => {
       order.push(`in ${input.type}`);
@@ -81,7 +81,7 @@ describe('the driver', () => {
     expect(order).toEqual(['in members-changed', 'out members-changed', 'in timer', 'out timer']);
   });
 
-  it('returns a message to itself as an input, after what stands before it is on disk', () => {
+  it('delivers a message to itself as an input, after earlier writes are on disk', () => {
     const { inputs, journal } = start((input) =>
       input.type === 'started'
         ? [
@@ -113,7 +113,7 @@ describe('the driver', () => {
     expect(typesOf(inputs).filter((type) => type === 'timer')).toEqual(['timer']);
   });
 
-  it('fires a patient timer with what wakes it, and never so late that the node would doubt itself', () => {
+  it('fires a coalesced timer on the next wake-up, but never so late that the node counts as running late', () => {
     const fires: number[] = [];
     const { driver, clock } = start((input) => {
       if (input.type === 'timer') fires.push(clock.at);
@@ -123,10 +123,10 @@ describe('the driver', () => {
       clock.pass(1_001);
       const due = clock.at + 250;
       driver.input({ type: 'members-changed', members: [] });
-      clock.pass(250 + lateMs);
+      clock.pass(250 + timerLateMs);
       expect(fires).toHaveLength(phase + 1);
       expect(fires.at(-1)).toBeGreaterThanOrEqual(due);
-      expect(fires.at(-1)).toBeLessThan(due + lateMs - 100);
+      expect(fires.at(-1)).toBeLessThan(due + timerLateMs - 100);
     }
     driver.input({ type: 'members-changed', members: [] });
     clock.at += 250;
@@ -134,7 +134,7 @@ describe('the driver', () => {
     expect(fires.at(-1)).toBe(clock.at);
   });
 
-  it('tells the node that it woke before anything else, when the clocks have parted', () => {
+  it('tells the node that it woke before any other input, when the wall and monotonic clocks diverge', () => {
     const { inputs, clock, transport } = start();
     clock.pass(10_000);
     clock.wallAt += 3_000;
@@ -150,13 +150,13 @@ describe('the driver', () => {
     expect(typesOf(inputs.slice(2))).toEqual(['woke', 'received']);
   });
 
-  it('never believes that it woke while the clocks go on together', () => {
+  it('never reports a wake-up while the clocks advance together', () => {
     const { inputs, clock } = start();
     clock.pass(60_000);
     expect(typesOf(inputs)).not.toContain('woke');
   });
 
-  it('halts when the disk fails: it says so once, and nothing leaves or arrives any more', () => {
+  it('halts when the disk fails, reports that once, and then sends and receives nothing', () => {
     const { driver, inputs, failures, journal, transport, clock } = start((input) =>
       input.type === 'started'
         ? [
@@ -177,7 +177,7 @@ describe('the driver', () => {
     });
   });
 
-  it('halts when the node catches itself in a mistake', () => {
+  it('halts when the node throws an internal error', () => {
     const { failures, driver } = start((input) => {
       if (input.type === 'members-changed') throw new Error('slot 3 chosen twice');
       return [];

@@ -1,7 +1,7 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { instant } from '../../../src-main/core/machine/time.ts';
-import type { NodeFact, NodeMessage } from '../../../src-main/core/node/messages.ts';
+import type { NodeDurableRecord, NodeMessage } from '../../../src-main/core/node/messages.ts';
 import type { Clock } from '../../../src-main/ports/clock.ts';
 import type { Journal } from '../../../src-main/ports/journal.ts';
 import type { Logger } from '../../../src-main/ports/logger.ts';
@@ -9,7 +9,7 @@ import type { FrameTransport } from '../../../src-main/ports/transport.ts';
 
 export const [self, peer] = [nodeId('a'), nodeId('b')];
 
-export const fact = (slot: number): NodeFact => ({ type: 'committed', slot }) as unknown as NodeFact;
+export const fact = (slot: number): NodeDurableRecord => ({ type: 'committed', slot }) as unknown as NodeDurableRecord;
 export const message = (fromSlot: number): NodeMessage =>
   ({ type: 'learn-request', fromSlot }) as unknown as NodeMessage;
 
@@ -20,7 +20,7 @@ interface Write {
   readonly done: (failure?: Failure) => void;
 }
 
-/** A journal whose writes complete when the test says so. */
+/** A journal whose writes complete only when the test calls `complete`. */
 export class HeldJournal implements Journal {
   readonly writes: Write[] = [];
   readonly bytes = 0;
@@ -47,7 +47,7 @@ export class HeldJournal implements Journal {
   }
 }
 
-/** Clocks and timers that move when the test says so. */
+/** A clock whose time and timers advance only when the test moves it. */
 export class HeldClock implements Clock {
   at = 1_000;
   wallAt = 1_000_000;
@@ -69,7 +69,7 @@ export class HeldClock implements Clock {
     };
   }
 
-  /** Both clocks go on together, firing what is due on the way. */
+  /** Advances the monotonic and wall clocks together, firing timers as they come due. */
   pass(ms: number): void {
     const end = this.at + ms;
     for (;;) {
@@ -85,7 +85,7 @@ export class HeldClock implements Clock {
   }
 }
 
-/** A transport that keeps what was sent and lets the test play the peers. */
+/** A transport that records sent frames and lets the test act as the peers. */
 export class FakeTransport implements FrameTransport {
   readonly self: NodeId = self;
   readonly sent: { readonly to: NodeId; readonly frame: Uint8Array }[] = [];

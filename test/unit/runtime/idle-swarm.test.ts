@@ -17,11 +17,11 @@ describe('a large idle swarm', () => {
   it('costs a non-voter one heartbeat and at most two replies per round', () => {
     const swarm = new DrivenSwarm(50);
     const senders: NodeId[] = [];
-    swarm.passes = ({ from, to }) => {
+    swarm.shouldDeliver = ({ from, to }) => {
       if (from === member || to === member) senders.push(from);
       return true;
     };
-    swarm.pass(10 * roundMs);
+    swarm.advance(10 * roundMs);
     expect(senders.filter((id) => id !== member)).toEqual(Array.from({ length: 10 }, () => swarm.coordinator));
     expect(senders.filter((id) => id === member).length).toBeLessThanOrEqual(20);
     expectUndisturbed(swarm);
@@ -29,17 +29,17 @@ describe('a large idle swarm', () => {
 
   it('replicates a write to all non-voters within 120 ms', () => {
     const swarm = new DrivenSwarm(13);
-    swarm.at(member).ask(put(member, 0).command);
-    swarm.pass(120);
+    swarm.at(member).request(put(member, 0).command);
+    swarm.advance(120);
     const { committed } = swarm.at(swarm.coordinator).node;
     expect(swarm.at(member).node.state.kv.size).toBe(1);
-    expect(swarm.crowd.map((id) => swarm.at(id).node.committed)).toEqual(swarm.crowd.map(() => committed));
+    expect(swarm.learners.map((id) => swarm.at(id).node.committed)).toEqual(swarm.learners.map(() => committed));
   });
 
   it('is not disturbed by a non-voter that sleeps', () => {
     const swarm = new DrivenSwarm(20);
-    swarm.passes = ({ from, to }) => from !== member && to !== member;
-    swarm.pass(3 * roundMs);
+    swarm.shouldDeliver = ({ from, to }) => from !== member && to !== member;
+    swarm.advance(3 * roundMs);
     expectUndisturbed(
       swarm,
       swarm.ids.filter((id) => id !== member),
@@ -50,9 +50,9 @@ describe('a large idle swarm', () => {
     for (let afterMs = 0; afterMs < roundMs; afterMs += 600) {
       const swarm = new DrivenSwarm(13);
       const { coordinator } = swarm;
-      swarm.pass(afterMs);
-      swarm.passes = ({ from, to }) => from !== coordinator && to !== coordinator;
-      swarm.pass(20_000);
+      swarm.advance(afterMs);
+      swarm.shouldDeliver = ({ from, to }) => from !== coordinator && to !== coordinator;
+      swarm.advance(20_000);
       const survivors = swarm.ids.filter((id) => id !== coordinator);
       expect(Math.max(...survivors.map((id) => swarm.at(id).oldestLeaseMs))).toBeLessThan(12_000);
     }

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { fencingToken, lockName, nodeId, sessionId, type SessionId } from '../../../shared/domain/ids.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import { isKeptReady } from '../../../src-main/core/locks/turns.ts';
+import { isStandbyClaim } from '../../../src-main/core/locks/local-handoff.ts';
 import type { LockWaiter } from '../../../src-main/core/locks/records.ts';
-import { comesBackWithinMs, LockClaims, triesForMs } from '../../../src-main/runtime/lock-claims.ts';
-import type { LockClaim, LockUser } from '../../../src-main/runtime/lock-line.ts';
+import { reacquireWindowMs, LockClaims, tryLockWaitMs } from '../../../src-main/runtime/lock-claims.ts';
+import type { LockClaim, LockClient } from '../../../src-main/runtime/lock-wait-queue.ts';
 import { LocalReplica, ManualClock, settled } from '../services/fakes.ts';
 
 const name = lockName('store');
@@ -12,8 +12,8 @@ const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: 
 const program = { version: '', supports: supportedLevel };
 const [own, other] = [sessionId('self#aa.1'), sessionId('other#bb.1')];
 
-/** A program and what it was told. */
-class Program implements LockUser {
+/** A lock client that records the notifications it receives. */
+class RecordingClient implements LockClient {
   readonly label: string;
   readonly wait: boolean;
   readonly delayMs = 0;
@@ -47,7 +47,7 @@ class Program implements LockUser {
   }
 }
 
-describe('the claims of one machine', () => {
+describe('the lock claims of one machine', () => {
   let clock: ManualClock;
   let replica: LocalReplica;
   let claims: LockClaims;
@@ -61,7 +61,7 @@ describe('the claims of one machine', () => {
   beforeEach(() => {
     clock = new ManualClock();
     replica = new LocalReplica();
-    replica.state().levels.begin(supportedLevel);
+    replica.state().levels.initialize(supportedLevel);
     open(own);
     open(other);
     session = own;
@@ -76,12 +76,12 @@ describe('the claims of one machine', () => {
     replica.onEvent((event) => claims.onEvent(event));
   });
 
-  const come = async (program: Program): Promise<Program> => {
+  const come = async (program: RecordingClient): Promise<RecordingClient> => {
     claims.take(name, program);
     await settled();
     return program;
   };
-  const go = (program: Program): boolean => {
+  const go = (program: RecordingClient): boolean => {
     let isDone = false;
     if (program.claim === null) throw new Error('it has not got the lock');
     claims.leave(program.claim, () => (isDone = true));
@@ -94,9 +94,9 @@ describe('the claims of one machine', () => {
     }).type;
   const waiters = (): readonly LockWaiter[] => replica.state().locks.get(name)?.waiters ?? [];
 
-  it('pass a lock on before the log has heard that it was given back', async () => {
-    const first = await come(new Program());
-    const second = await come(new Program());
+  it('hand a lock over locally before the release is in the log', async () => {
+    const first = await come(new RecordingClient());
+    const second = await come(new RecordingClient());
     expect(second.told).toEqual(['waits as 1']);
     replica.held = true;
     expect(go(first)).toBe(true);
@@ -108,9 +108,9 @@ describe('the claims of one machine', () => {
     expect(`has it with ${replica.state().locks.get(name)?.holders[0]?.token ?? 0}`).toBe(token);
   });
 
-  it('tell whoever reads or writes when the log has come to what was passed on', async () => {
-    const first = await come(new Program());
-    await come(new Program());
+  it('notify readers and writers when the log has caught up with a local handoff', async () => {
+    const first = await come(new RecordingClient());
+    await come(new RecordingClient());
     replica.held = true;
     go(first);
     expect(claims.isCaughtUp).toBe(false);
@@ -123,9 +123,9 @@ describe('the claims of one machine', () => {
     expect([isCaughtUp, claims.isCaughtUp]).toEqual([true, true]);
   });
 
-  it('do not hold up reads and writes for the delay of a lock that was taken from the one before', async () => {
-    const first = await come(new Program());
-    await come(new Program());
+  it('do not block reads and writes for the delay of a lock that was force-released from the previous holder', async () => {
+    const first = await come(new RecordingClient());
+    await come(new RecordingClient());
     replica.held = true;
     go(first);
     const token = replica.state().locks.get(name)?.holders[0]?.token ?? fencingToken(0);
@@ -133,10 +133,10 @@ describe('the claims of one machine', () => {
     expect(claims.isCaughtUp).toBe(true);
   });
 
-  it('do not pass it over the head of another machine, and say that it was given back when the log says so', async () => {
-    const first = await come(new Program());
+  it('do not skip the claim of another machine, and confirm the release only once it is in the log', async () => {
+    const first = await come(new RecordingClient());
     askElsewhere('them');
-    const second = await come(new Program());
+    const second = await come(new RecordingClient());
     replica.held = true;
     expect(go(first)).toBe(false);
     expect(second.hasIt).toBe(false);
@@ -145,36 +145,36 @@ describe('the claims of one machine', () => {
     expect(replica.state().locks.get(name)?.holders).toMatchObject([{ owner: 'them' }]);
   });
 
-  it('keep places ready for programs that come back at once, and give them up when nobody does', async () => {
-    go(await come(new Program()));
+  it('keep standby claims for clients that return quickly, and drop them when none does', async () => {
+    go(await come(new RecordingClient()));
     await settled();
-    const again = await come(new Program());
-    expect(waiters().filter(isKeptReady)).toHaveLength(1);
+    const again = await come(new RecordingClient());
+    expect(waiters().filter(isStandbyClaim)).toHaveLength(1);
     replica.held = true;
     go(again);
-    const third = new Program();
+    const third = new RecordingClient();
     claims.take(name, third);
     expect(third.hasIt).toBe(true);
     replica.release();
     go(third);
-    await clock.advance(3 * comesBackWithinMs);
+    await clock.advance(3 * reacquireWindowMs);
     expect(replica.state().locks.isFree(name)).toBe(true);
   });
 
-  it('keep nothing ready where machines take turns', async () => {
+  it('keep no standby claims when machines alternate', async () => {
     askElsewhere('them');
     replica.apply({ type: 'lock-abandoned', name, session: other, owner: 'them' });
     for (let use = 0; use < 3; use++) {
-      go(await come(new Program()));
+      go(await come(new RecordingClient()));
       await settled();
     }
     expect(replica.state().locks.isFree(name)).toBe(true);
   });
 
-  it('give up ready places as soon as another machine waits', async () => {
-    go(await come(new Program()));
+  it('drop standby claims as soon as another machine waits', async () => {
+    go(await come(new RecordingClient()));
     await settled();
-    go(await come(new Program()));
+    go(await come(new RecordingClient()));
     await settled();
     expect(replica.state().locks.isFree(name)).toBe(false);
     expect(askElsewhere('them')).toBe('lock-waiting');
@@ -183,38 +183,38 @@ describe('the claims of one machine', () => {
     expect(waiters()).toEqual([]);
   });
 
-  it('do not keep a place from a program of the same machine that wants it for something else', async () => {
-    go(await come(new Program()));
+  it('do not let a standby claim block a local client with a different label', async () => {
+    go(await come(new RecordingClient()));
     await settled();
-    go(await come(new Program()));
+    go(await come(new RecordingClient()));
     await settled();
-    const elsewise = await come(new Program('something else'));
+    const elsewise = await come(new RecordingClient('something else'));
     expect(elsewise.hasIt).toBe(true);
     expect(replica.state().locks.get(name)?.holders).toMatchObject([{ label: 'something else' }]);
   });
 
-  it('let in whoever does not want to wait when another machine only keeps the lock ready', async () => {
+  it('admit a non-waiting client when another machine holds the lock only on standby', async () => {
     expect(askElsewhere('ready:them')).toBe('lock-granted');
-    const program = await come(new Program('work', false));
+    const program = await come(new RecordingClient('work', false));
     expect(program.told).toEqual([]);
     replica.apply({ type: 'lock-abandoned', name, session: other, owner: 'ready:them' });
     expect(program.hasIt).toBe(true);
   });
 
-  it('refuse whoever does not want to wait when somebody there has come, and leave the line', async () => {
+  it('refuse a non-waiting client when the other machine is really using the lock, and leave the wait queue', async () => {
     askElsewhere('ready:them');
-    const program = await come(new Program('work', false));
-    await clock.advance(triesForMs);
+    const program = await come(new RecordingClient('work', false));
+    await clock.advance(tryLockWaitMs);
     expect(program.told.at(-1)).toBe('refused');
     expect(waiters()).toEqual([]);
     askElsewhere('them');
     replica.apply({ type: 'lock-abandoned', name, session: other, owner: 'ready:them' });
-    expect((await come(new Program('work', false))).told).toEqual(['refused']);
+    expect((await come(new RecordingClient('work', false))).told).toEqual(['refused']);
   });
 
-  it('pass nothing on while the session cannot be relied on', async () => {
-    const first = await come(new Program());
-    const second = await come(new Program());
+  it('hand nothing over while the session is not trusted', async () => {
+    const first = await come(new RecordingClient());
+    const second = await come(new RecordingClient());
     session = null;
     replica.held = true;
     go(first);
@@ -224,9 +224,9 @@ describe('the claims of one machine', () => {
     expect(second.hasIt).toBe(true);
   });
 
-  it('get in line again with the next session when their place went with the last one', async () => {
+  it('queue again under the next session when their position was lost with the last one', async () => {
     askElsewhere('them');
-    const program = await come(new Program());
+    const program = await come(new RecordingClient());
     session = null;
     replica.apply({ type: 'session-expired', session: own, renewal: 0 });
     expect(waiters()).toEqual([]);
@@ -240,8 +240,8 @@ describe('the claims of one machine', () => {
     expect(program.hasIt).toBe(true);
   });
 
-  it('tell a program that the lock was taken away', async () => {
-    const program = await come(new Program());
+  it('notify a client that its lock was force-released', async () => {
+    const program = await come(new RecordingClient());
     const token = replica.state().locks.get(name)?.holders[0]?.token ?? fencingToken(0);
     replica.apply({ type: 'lock-force-released', name, expectedToken: token, by: 'ann', reason: 'stuck' });
     expect(program.told.at(-1)).toBe('lost it');

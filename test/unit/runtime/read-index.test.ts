@@ -8,7 +8,7 @@ function start() {
   return { ids, reads: new ReadIndex((id) => ids.push(id)) };
 }
 
-describe('reads of services', () => {
+describe('read-index requests from services', () => {
   it('are each answered with their own result', async () => {
     const { ids, reads } = start();
     const [first, second] = [reads.readIndex(), reads.readIndex()];
@@ -20,7 +20,7 @@ describe('reads of services', () => {
     expect(reads.pendingCount).toBe(0);
   });
 
-  it('can be given up before and after they are asked', async () => {
+  it('can be cancelled before and after they are sent', async () => {
     const { ids, reads } = start();
     const controller = new AbortController();
     const waiting = reads.readIndex(controller.signal);
@@ -30,7 +30,7 @@ describe('reads of services', () => {
     expect(ids.length).toBe(1);
   });
 
-  it('end when the node halts, and so do those that come later', async () => {
+  it('fail when the node halts, as do later ones', async () => {
     const { reads } = start();
     const waiting = reads.readIndex();
     reads.end(diskFailed);

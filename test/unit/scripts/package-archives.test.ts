@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { tarGzip, zip, type ArchiveFile } from '../../../scripts/package-archives.ts';
-import { findProgram } from '../../../scripts/programs.ts';
+import { findSystemTool } from '../../../scripts/system-tools.ts';
 
 const files: readonly ArchiveFile[] = [
   { path: 'skein/start', bytes: Buffer.from('#!/bin/sh\necho started\n'), isProgram: true },
@@ -21,13 +21,13 @@ async function unpack(archive: Buffer, program: string, args: readonly string[])
   return folder;
 }
 
-it('a packed program can be started where it was unpacked', async () => {
+it('an archived executable can be run after extraction', async () => {
   const folder = await unpack(await tarGzip(files), 'tar', ['-xf']);
   expect(execFileSync(join(folder, 'skein/start'), { encoding: 'utf8' })).toBe('started\n');
   expect((await stat(join(folder, 'skein/lib/empty'))).mode & 0o111).toBe(0);
 });
 
-it.skipIf(findProgram('unzip') === null)('a packed folder for Windows is one that others can read', async () => {
+it.skipIf(findSystemTool('unzip') === null)('the zip archive for Windows can be extracted by unzip', async () => {
   await unpack(await zip(files), 'unzip', ['-q']);
 });
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { homepageOf } from '../../../scripts/package-desktop.ts';
-import { findProgram } from '../../../scripts/programs.ts';
+import { findSystemTool } from '../../../scripts/system-tools.ts';
 import { swarmId } from '../../../shared/domain/ids.ts';
 import { memberService, nearbyService } from '../../../src-main/adapters/libp2p/mdns-services.ts';
 import { firewallRules } from '../../../src-main/services/doctor/firewall-rules.ts';
@@ -90,7 +90,7 @@ describe('the Windows installer', () => {
       !endif
     SectionEnd`;
 
-  it.skipIf(findProgram('makensis') === null).each(['BUILD_INSTALLER', 'BUILD_UNINSTALLER'])(
+  it.skipIf(findSystemTool('makensis') === null).each(['BUILD_INSTALLER', 'BUILD_UNINSTALLER'])(
     'compiles with %s and warnings as errors, as electron-builder does it',
     async (pass) => {
       const folder = await mkdtemp(join(tmpdir(), 'skein-nsis-'));

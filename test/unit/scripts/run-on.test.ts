@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const runner = new URL('../../../scripts/run-on.cjs', import.meta.url).href;
 
-/** The PATH that a program started by `runOn` has. */
+/** Returns the PATH of a process started by `runOn`. */
 function pathUnder(env: Readonly<Record<string, string>>): readonly string[] {
   const start = `import { runOn } from ${JSON.stringify(runner)}; runOn(process.execPath, '-p', ['process.env.PATH']);`;
   const printed = execFileSync(process.execPath, ['--input-type=module', '-e', start], {
@@ -16,7 +16,7 @@ function pathUnder(env: Readonly<Record<string, string>>): readonly string[] {
   return printed.trim().split(delimiter);
 }
 
-it('the programs of people find the tools of their machine, not those that Skein or npm brought', () => {
+it('child processes get the PATH of the user, without the entries added by Skein or npm', () => {
   const own = ['/home/me/node_modules/.bin', '/usr/bin', '/bin'];
   expect(pathUnder({ PATH: own.join(delimiter) })).toEqual(own);
   const ofNpm = [root, dirname(root)].map((folder) => join(folder, 'node_modules', '.bin'));

@@ -2,29 +2,29 @@ import { chmod, mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { valueOf } from '../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
-import { attemptFolder, storeOutputs } from '../../../src-main/services/files/attempt-folder.ts';
-import { stagedFile } from '../../../src-main/services/files/staged-entries.ts';
-import { WorkFolders } from '../../../src-main/services/files/work-folders.ts';
-import { looks, ManualClock, silentLogger } from './fakes.ts';
+import { attemptFolder, storeOutputs } from '../../../src-main/services/files/task-folders/attempt-folder.ts';
+import { stagedFile } from '../../../src-main/services/files/manifests/staged-entries.ts';
+import { WorkFolders } from '../../../src-main/services/files/task-folders/work-folders.ts';
+import { testFileStats, ManualClock, silentLogger } from './fakes.ts';
 
 let root: string;
 let store: ContentStore;
 
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'skein-changed-'));
-  store = valueOf(await openContentStore(join(root, 'store')));
+  store = unwrapResult(await openContentStore(join(root, 'store')));
 });
 afterEach(() => rm(root, { recursive: true, force: true }));
 
-it('counts what a program made, not what it found, against what may come back', async () => {
+it('counts only the files that a task created, not its inputs, against the output limit', async () => {
   const folder = attemptFolder(root, { job: 2, index: 0, attempt: 1 } as Parameters<typeof attemptFolder>[1]);
-  const content = valueOf(await store.putBytes(Buffer.from('x')));
+  const content = unwrapResult(await store.putBytes(Buffer.from('x')));
   const inputs = Array.from({ length: 10_001 }, (_, at) =>
     stagedFile({ path: `in/${at}`, mode: 0o644, modifiedMs: 1_000 }, content),
   );
@@ -32,14 +32,14 @@ it('counts what a program made, not what it found, against what may come back', 
   await folders.prepare(folder, { submitter: nodeId('ada'), shared: inputs, own: [] });
   await writeFile(join(folder.work, 'new'), 'new');
   const options = { store, hold: store.hold(), level: 4, inputs, complete: true };
-  expect(valueOf(await storeOutputs(folder, ['*'], options)).entries.map(({ path }) => path)).toEqual(['new']);
+  expect(unwrapResult(await storeOutputs(folder, ['*'], options)).entries.map(({ path }) => path)).toEqual(['new']);
   expect(await storeOutputs(folder, ['*'], { ...options, inputs: inputs.slice(0, 1) })).toMatchObject({
     ok: false,
     failure: { code: 'limit-reached' },
   });
 }, 60_000);
 
-it('opens folders that a program closed, and brings back the rest where it cannot', async () => {
+it('restores access to folders that a task made unreadable, and returns the other outputs where that fails', async () => {
   const folder = attemptFolder(root, { job: 3, index: 0, attempt: 1 } as Parameters<typeof attemptFolder>[1]);
   const closed = new Set(['closed', 'barred'].map((name) => join(folder.work, name)));
   for (const path of closed) {
@@ -48,23 +48,23 @@ it('opens folders that a program closed, and brings back the rest where it canno
     await chmod(path, 0o000);
   }
   await writeFile(join(folder.work, 'open'), 'x');
-  // For root, whom these tests may run as, nothing is closed.
+  // Simulates the permission errors, because these tests may run as root, which can read every folder.
   vi.spyOn(store.looks, 'list').mockImplementation(async (path, most) => {
     const isClosed = closed.has(path) && ((await stat(path)).mode & 0o700) === 0;
     if (isClosed || path.endsWith('barred')) throw Object.assign(new Error('closed'), { code: 'EACCES' });
-    return looks.list(path, most);
+    return testFileStats.list(path, most);
   });
   const options = { store, hold: store.hold(), level: supportedLevel, inputs: [], complete: true };
-  const { entries, remarks } = valueOf(await storeOutputs(folder, ['*'], options));
+  const { entries, remarks } = unwrapResult(await storeOutputs(folder, ['*'], options));
   expect(entries.map(({ path }) => path)).toEqual(['barred', 'closed', 'closed/inside', 'open']);
   expect(remarks).toEqual(['The folder barred could not be read.']);
 });
 
-it('brings back what a program made or changed, and what was asked for by its full name', async () => {
+it('returns the files that a task created or changed, and those requested by exact name', async () => {
   const folder = attemptFolder(root, { job: 1, index: 0, attempt: 1 } as Parameters<typeof attemptFolder>[1]);
   const inputs: StagedEntry[] = [];
   for (const path of ['same', 'named', 'edited', 'made-runnable', 'd/same']) {
-    const content = valueOf(await store.putBytes(Buffer.from(path)));
+    const content = unwrapResult(await store.putBytes(Buffer.from(path)));
     inputs.push(stagedFile({ path, mode: 0o644, modifiedMs: 1_000 }, content));
   }
   const folders = new WorkFolders({ store, clock: new ManualClock(), logger: silentLogger });
@@ -75,7 +75,7 @@ it('brings back what a program made or changed, and what was asked for by its fu
   await writeFile(join(folder.work, 'new', 'one'), 'new');
   const options = { store, hold: store.hold(), level: 4, inputs };
   const paths = async (patterns: string[], complete: boolean) =>
-    valueOf(await storeOutputs(folder, patterns, { ...options, complete })).entries.map(
+    unwrapResult(await storeOutputs(folder, patterns, { ...options, complete })).entries.map(
       ({ type, path }) => `${type} ${path}`,
     );
   expect((await paths(['*', 'named'], true)).filter((entry) => entry.startsWith('file'))).toEqual([

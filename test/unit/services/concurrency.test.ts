@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { Gate } from '../../../src-main/services/common/concurrency.ts';
-import { noShare, type Share } from '../../../src-main/core/tasks/share.ts';
-import { Room } from '../../../src-main/services/jobs/run/room.ts';
+import { ConcurrencyLimiter } from '../../../src-main/services/common/concurrency.ts';
+import { noResources, type TaskResources } from '../../../src-main/core/tasks/task-resources.ts';
+import { ResourceLimiter } from '../../../src-main/services/jobs/run/resource-limiter.ts';
 import { settled } from './fakes.ts';
 
 const never = new AbortController().signal;
-const slots = (count: number, memoryBytes = 0): Share => ({ slots: count, cores: count, memoryBytes });
+const slots = (count: number, memoryBytes = 0): TaskResources => ({ slots: count, cores: count, memoryBytes });
 
-describe('a gate', () => {
-  it('lets only so many through at once, in order, also when some fail', async () => {
-    const gate = new Gate(2);
+describe('a concurrency limiter', () => {
+  it('runs a limited number of calls at once, in order, even when some fail', async () => {
+    const gate = new ConcurrencyLimiter(2);
     const log: string[] = [];
     const ends: (() => void)[] = [];
     const work = (name: string) => (): Promise<void> => {
@@ -31,9 +31,9 @@ describe('a gate', () => {
   });
 });
 
-describe('the room of a machine', () => {
-  it('holds as many slots as there are, first come, first served', async () => {
-    const room = new Room(() => ({ all: slots(3), lent: slots(3) }));
+describe('the capacity of a machine', () => {
+  it('hands out its slots first come, first served', async () => {
+    const room = new ResourceLimiter(() => ({ all: slots(3), lent: slots(3) }));
     const started: string[] = [];
     const ends = new Map<string, () => void>();
     const use = (name: string, count: number, signal = never): Promise<void> =>
@@ -50,16 +50,16 @@ describe('the room of a machine', () => {
     expect(room.used).toEqual(slots(3));
     for (const end of ends.values()) end();
     await Promise.all(all);
-    expect(room.used).toEqual(noShare);
+    expect(room.used).toEqual(noResources);
   });
 
-  it('runs work that needs more than all slots alone', async () => {
-    const room = new Room(() => ({ all: slots(1), lent: slots(1) }));
+  it('runs work that needs more than all slots on its own', async () => {
+    const room = new ResourceLimiter(() => ({ all: slots(1), lent: slots(1) }));
     expect(await room.use(slots(5), false, never, async () => room.used)).toEqual(slots(5));
   });
 
-  it('keeps what is not lent for the owner, whose work does not wait behind that of others', async () => {
-    const room = new Room(() => ({ all: slots(4), lent: slots(1) }));
+  it('reserves unshared slots for the owner, whose work does not queue behind that of other members', async () => {
+    const room = new ResourceLimiter(() => ({ all: slots(4), lent: slots(1) }));
     const ending = Promise.withResolvers<void>();
     const begun: string[] = [];
     const use = (name: string, isGuest: boolean): Promise<void> =>
@@ -75,8 +75,8 @@ describe('the room of a machine', () => {
     expect(begun).toEqual(['guest', 'own', 'second guest']);
   });
 
-  it('lets work that takes memory begin only while so much is left, whoever has placed it there', async () => {
-    const room = new Room(() => ({ all: slots(8, 10), lent: slots(8, 10) }));
+  it('starts work only when enough memory is left, whoever assigned it', async () => {
+    const room = new ResourceLimiter(() => ({ all: slots(8, 10), lent: slots(8, 10) }));
     const ending = Promise.withResolvers<void>();
     const first = room.use(slots(1, 6), false, never, () => ending.promise);
     const second = room.use(slots(1, 6), false, never, async () => room.used.memoryBytes);
@@ -87,8 +87,8 @@ describe('the room of a machine', () => {
     await first;
   });
 
-  it('forgets who gives up waiting', async () => {
-    const room = new Room(() => ({ all: slots(1), lent: slots(1) }));
+  it('removes an aborted waiter', async () => {
+    const room = new ResourceLimiter(() => ({ all: slots(1), lent: slots(1) }));
     const ending = Promise.withResolvers<void>();
     const first = room.use(slots(1), false, never, () => ending.promise);
     const leaving = new AbortController();
@@ -97,6 +97,6 @@ describe('the room of a machine', () => {
     await expect(second).rejects.toMatchObject({ failure: { code: 'cancelled' } });
     ending.resolve();
     await first;
-    expect(room.used).toEqual(noShare);
+    expect(room.used).toEqual(noResources);
   });
 });

@@ -1,19 +1,22 @@
 import { sessionId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Clock } from '../../../src-main/ports/clock.ts';
-import { Jobs } from '../../../src-main/services/jobs/jobs.ts';
+import { JobManager } from '../../../src-main/services/jobs/job-manager.ts';
 import { addConsensusStore } from '../../../src-main/services/jobs/log/consensus-store.ts';
 import { JobStores } from '../../../src-main/services/jobs/log/job-store.ts';
-import type { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
+import type { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
 import { ManualClock, silentLogger, type LocalReplica } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 interface Options {
   readonly clock?: Clock;
-  readonly keeper?: Pick<SessionKeeper, 'session' | 'held' | 'onState'>;
+  readonly keeper?: Pick<SessionManager, 'session' | 'held' | 'onState'>;
   readonly connected?: () => readonly NodeId[];
 }
 
-/** Jobs on a machine whose job log stays closed, so that all are in this replica. By default whoever has a session is connected. */
+/**
+ * Creates `JobManager` for a machine whose job log is never opened, so that all jobs are in the consensus replica `log`. By
+ * default, every machine with a session counts as connected.
+ */
 export function jobsOver(log: LocalReplica, options: Options = {}) {
   const {
     clock = new ManualClock(),
@@ -35,7 +38,7 @@ export function jobsOver(log: LocalReplica, options: Options = {}) {
   const unused = (): never => {
     throw new Error('job logs are not opened in this test');
   };
-  return new Jobs({
+  return new JobManager({
     ...{ self: log.self, stores, consensus, clock, connected, logger: silentLogger, sessionTtlMs: 20_000 },
     ...{ run: sessionId('self#jobs'), random: () => 0, streams: new StreamSwitch().of(log.self) },
     ...{ isOnline: () => true, hasMajority: () => true, isRemoved: () => false, isOnlyMember: () => false },

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import type { ContentHoldersOptions } from '../../../src-main/services/files/content-holders.ts';
-import { Transfers } from '../../../src-main/services/files/transfers.ts';
+import type { BlobProvidersOptions } from '../../../src-main/services/files/transfer/blob-providers.ts';
+import { TransferProgressTracker } from '../../../src-main/services/files/transfer/transfer-progress.ts';
 import { ok, type Result } from '../../../shared/domain/failure.ts';
 import { nodeId, slot, wallTime, type NodeId, type Slot, type WallTime } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
@@ -9,15 +9,15 @@ import type { NodeEvent } from '../../../src-main/core/node/messages.ts';
 import { apply } from '../../../src-main/core/state-machine/apply.ts';
 import type { Command, CommandResult } from '../../../src-main/core/state-machine/command.ts';
 import { createState, type SwarmState } from '../../../src-main/core/state-machine/state.ts';
-import { ThreadLooks } from '../../../src-main/adapters/disk/contents/looks.ts';
-import { TreeHands } from '../../../src-main/adapters/disk/contents/tree-hands.ts';
+import { ThreadedStat } from '../../../src-main/adapters/disk/blobs/threaded-stat.ts';
+import { FileWorkerPool } from '../../../src-main/adapters/disk/blobs/file-worker-pool.ts';
 import type { Clock } from '../../../src-main/ports/clock.ts';
-import type { FileToStore, KeptContents } from '../../../src-main/ports/content-store.ts';
+import type { FileToStore, RetainedBlobs } from '../../../src-main/ports/content-store.ts';
 import type { Logger } from '../../../src-main/ports/logger.ts';
 import type { PeerHolder } from '../../../src-main/services/common/peer-holder.ts';
-import type { ProposeOptions, Replica, ReplicaStatus } from '../../../src-main/services/log/replica.ts';
+import type { ProposeOptions, Replica, ReplicaStatus } from '../../../src-main/services/replica/replica.ts';
 
-/** A job of one command that brings everything back. */
+/** A job with one command that returns all its files as outputs. */
 export const plainJob: JobSpec = {
   name: 'job',
   argv: ['true'],
@@ -31,32 +31,32 @@ export const plainJob: JobSpec = {
   slots: 1,
 };
 
-/** For a content store of which nobody needs anything. */
-export const nothingKept = (): Promise<KeptContents> => Promise.resolve({ needed: new Set(), useful: new Set() });
+/** A retention callback for a content store in which no blob is needed. */
+export const nothingRetained = (): Promise<RetainedBlobs> => Promise.resolve({ needed: new Set(), useful: new Set() });
 
-/** The files of a test, and how they stand. */
-export const looks = new ThreadLooks(new TreeHands());
+/** Reads the `stat` data of a test's files. */
+export const testFileStats = new ThreadedStat(new FileWorkerPool());
 
 export async function chosenFiles(...paths: readonly string[]): Promise<readonly FileToStore[]> {
-  const found = await looks.look(paths);
+  const found = await testFileStats.stat(paths);
   return paths.map((absolute, at) => ({
     ...(found[at] ?? expect.unreachable(`${absolute} is there`)),
     absolute,
   }));
 }
 
-/** For a machine whose disk takes whatever comes. */
-export const plentyOfRoom = { takes: () => Promise.resolve(true), waits: () => undefined };
+/** A disk space check that accepts everything. */
+export const unlimitedDiskSpace = { takes: () => Promise.resolve(true), waits: () => undefined };
 
-/** A machine that keeps its engine. */
+/** A holder whose running peer is never replaced. */
 export const holderOf = <Peer extends { readonly self: NodeId }>(peer: Peer): PeerHolder<Peer> => ({
   self: peer.self,
   current: peer,
   replaced: new AbortController().signal,
 });
 
-/** A hash table that nobody has told anything. */
-export const emptyTable: Pick<ContentHoldersOptions, 'table' | 'ping'> = {
+/** A distributed hash table with no records. */
+export const emptyTable: Pick<BlobProvidersOptions, 'table' | 'ping'> = {
   table: { provide: () => Promise.resolve(ok(null)), providers: () => Promise.resolve([]) },
   ping: () => Promise.resolve(ok(0)),
 };
@@ -68,7 +68,7 @@ export const silentLogger: Logger = {
   error: () => undefined,
 };
 
-/** Time that moves only when told to; the wall clock may be moved by itself. */
+/** A clock that advances only when told to. The wall clock can also be moved independently. */
 export class ManualClock implements Clock {
   #now = 1_000;
   #wallAheadMs = 1_000_000;
@@ -94,7 +94,7 @@ export class ManualClock implements Clock {
     };
   }
 
-  /** Fires what is due, in order, and lets the promises that follow from each run. */
+  /** Advances time, firing due timers in order and letting the promises that follow from each one run. */
   async advance(byMs: number): Promise<void> {
     const until = this.#now + byMs;
     for (;;) {
@@ -110,10 +110,10 @@ export class ManualClock implements Clock {
   }
 }
 
-/** Lets every promise that can go on do so. */
+/** Waits until all pending promise callbacks have run. */
 export const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A log of one machine without a network: the real state machine, applied at once or when `release` is called. */
+/** A single-machine log without a network. It uses the real state machine, and applies commands at once or on `release`. */
 export class LocalReplica implements Replica {
   readonly self = nodeId('self');
   readonly commands: Command[] = [];
@@ -187,20 +187,20 @@ export class LocalReplica implements Replica {
     });
   }
 
-  /** Applies what was held back, in order. */
+  /** Applies the held proposals in order. */
   release(): void {
     this.held = false;
     for (const go of this.#waiting.splice(0)) go();
   }
 
-  /** Loses what was held back. */
+  /** Drops the held proposals. */
   forget(): void {
     this.held = false;
     this.#waiting = [];
   }
 
-  /** As when a snapshot takes the place of entries that were missed. */
-  tellReplaced(): void {
+  /** Emits `state-replaced`, as when a snapshot replaces missed entries. */
+  emitStateReplaced(): void {
     for (const listener of [...this.#listeners]) listener({ type: 'state-replaced', slot: slot(this.#slot) });
   }
 
@@ -214,9 +214,9 @@ export class LocalReplica implements Replica {
   }
 }
 
-/** Follows transfers, and tells nobody. */
-export const quietTransfers = (clock: Clock): Transfers =>
-  new Transfers({
+/** A transfer tracker that publishes nothing. */
+export const quietTransfers = (clock: Clock): TransferProgressTracker =>
+  new TransferProgressTracker({
     clock,
     broadcast: { publish: () => undefined, subscribe: () => undefined },
     isMember: () => true,

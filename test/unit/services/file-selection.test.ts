@@ -2,12 +2,12 @@ import { chmod, mkdir, mkdtemp, rm, symlink, utimes, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { nameFromBytes } from '../../../shared/domain/file-names.ts';
-import { valueOf } from '../../../shared/domain/failure.ts';
-import { selectFiles } from '../../../src-main/services/files/file-selection.ts';
-import type { SelectedEntry } from '../../../src-main/services/files/folder-walk.ts';
-import { plainFiles } from '../../../src-main/services/files/link-copies.ts';
-import { looks } from './fakes.ts';
+import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
+import { selectFiles } from '../../../src-main/services/files/inputs/file-selection.ts';
+import type { SelectedEntry } from '../../../src-main/services/files/inputs/folder-walk.ts';
+import { toPlainFiles } from '../../../src-main/services/files/manifests/symlink-fallback.ts';
+import { testFileStats } from './fakes.ts';
 
 describe('a selection of files', () => {
   let root: string;
@@ -24,21 +24,21 @@ describe('a selection of files', () => {
   afterEach(() => rm(root, { recursive: true, force: true }));
 
   const whole = async (...patterns: string[]) =>
-    valueOf(await selectFiles(patterns, { looks, cwd, foldersWhole: true, filesMax: 100 }));
+    unwrapResult(await selectFiles(patterns, { looks: testFileStats, cwd, foldersWhole: true, filesMax: 100 }));
   const each = async (...patterns: string[]) =>
-    valueOf(await selectFiles(patterns, { looks, cwd, foldersWhole: false, filesMax: 100 }));
-  const told = (entries: readonly SelectedEntry[]): string[] =>
+    unwrapResult(await selectFiles(patterns, { looks: testFileStats, cwd, foldersWhole: false, filesMax: 100 }));
+  const describeEntries = (entries: readonly SelectedEntry[]): string[] =>
     entries.map((entry) =>
       entry.type === 'link' ? `${entry.path} -> ${entry.target}` : `${entry.type} ${entry.path}`,
     );
 
-  it('keeps links to what travels as well, and takes what others point to in their place', async () => {
+  it('keeps symlinks whose target is also selected, and replaces other symlinks with their target', async () => {
     await symlink('d/real', join(cwd, 'in', 'link'));
     await symlink(join(cwd, 'in', 'd'), join(cwd, 'in', 'whole'));
     await symlink('../../outside.txt', join(cwd, 'in', 'far'));
     await symlink('..', join(cwd, 'in', 'd', 'loop'));
     const { entries, remarks } = await whole('in');
-    expect(told(entries)).toEqual([
+    expect(describeEntries(entries)).toEqual([
       'folder in',
       'folder in/d',
       'in/d/loop -> ..',
@@ -48,7 +48,7 @@ describe('a selection of files', () => {
       'in/whole -> d',
     ]);
     expect(remarks).toEqual([]);
-    expect(told(plainFiles(entries, 100))).toEqual([
+    expect(describeEntries(toPlainFiles(entries, 100))).toEqual([
       'file in/d/real',
       'file in/far',
       'file in/link',
@@ -56,28 +56,28 @@ describe('a selection of files', () => {
     ]);
   });
 
-  it('says which links lead nowhere or back to where they are, and goes on without them', async () => {
+  it('reports dangling and circular symlinks and continues without them', async () => {
     await symlink('nowhere', join(cwd, 'in', 'dangling'));
     await symlink('/nowhere/at/all', join(cwd, 'in', 'gone'));
     await symlink('../..', join(cwd, 'in', 'up'));
     const { entries, remarks } = await whole('in');
-    expect(told(entries)).toEqual(['folder in', 'folder in/d', 'file in/d/real', 'in/dangling -> nowhere']);
+    expect(describeEntries(entries)).toEqual(['folder in', 'folder in/d', 'file in/d/real', 'in/dangling -> nowhere']);
     expect(remarks).toEqual([
       'in/dangling points to nowhere, which does not exist.',
       'in/gone points to /nowhere/at/all, which does not exist, and is left out.',
       'in/up points to a folder that it lies in and is left out.',
     ]);
-    expect(told(plainFiles(entries, 100))).toEqual(['file in/d/real']);
-    expect(told((await each('in/**')).entries)).toEqual(['file in/d/real']);
+    expect(describeEntries(toPlainFiles(entries, 100))).toEqual(['file in/d/real']);
+    expect(describeEntries((await each('in/**')).entries)).toEqual(['file in/d/real']);
   });
 
-  it('follows a link that stands for a task of its own', async () => {
+  it('follows a symlink that is the file of a task', async () => {
     await symlink('d/real', join(cwd, 'in', 'link'));
     const { entries } = await each('in/*');
     expect(entries).toMatchObject([{ type: 'file', path: 'in/link', bytes: 4 }]);
   });
 
-  it('takes hidden files, empty folders, modes and dates', async () => {
+  it('includes hidden files, empty folders, modes and modification times', async () => {
     await mkdir(join(cwd, 'in', 'empty'), { mode: 0o750 });
     await writeFile(join(cwd, 'in', '.env'), 'A=1');
     await chmod(join(cwd, 'in', '.env'), 0o600);
@@ -93,19 +93,22 @@ describe('a selection of files', () => {
     });
   });
 
-  it.skipIf(process.platform !== 'linux')('takes names of any bytes, whoever lost them on the way', async () => {
-    const raw = nameFromBytes(Buffer.from([0x63, 0xe9]));
-    for (const name of [Buffer.from('a\\b'), Buffer.from('c:d\ne'), Buffer.from([0x63, 0xe9])])
-      await writeFile(Buffer.concat([Buffer.from(`${cwd}/in/`), name]), name);
-    const paths = ['in/a\\b', 'in/c:d\ne', `in/${raw}`];
-    expect((await each('in/*')).entries.map((entry) => entry.path)).toEqual(paths);
-    expect((await each('in/c\uFFFD')).entries.map((entry) => entry.path)).toEqual([`in/${raw}`]);
-    expect((await whole('in')).entries.map((entry) => entry.path)).toEqual(
-      ['in', 'in/a\\b', 'in/c:d\ne', `in/${raw}`, 'in/d', 'in/d/real'].sort(),
-    );
-  });
+  it.skipIf(process.platform !== 'linux')(
+    'selects file names with any bytes, even when the pattern has lost them to replacement characters',
+    async () => {
+      const raw = nameFromBytes(Buffer.from([0x63, 0xe9]));
+      for (const name of [Buffer.from('a\\b'), Buffer.from('c:d\ne'), Buffer.from([0x63, 0xe9])])
+        await writeFile(Buffer.concat([Buffer.from(`${cwd}/in/`), name]), name);
+      const paths = ['in/a\\b', 'in/c:d\ne', `in/${raw}`];
+      expect((await each('in/*')).entries.map((entry) => entry.path)).toEqual(paths);
+      expect((await each('in/c\uFFFD')).entries.map((entry) => entry.path)).toEqual([`in/${raw}`]);
+      expect((await whole('in')).entries.map((entry) => entry.path)).toEqual(
+        ['in', 'in/a\\b', 'in/c:d\ne', `in/${raw}`, 'in/d', 'in/d/real'].sort(),
+      );
+    },
+  );
 
-  it('lays files from elsewhere under their own name, with as much before it as tells them apart', async () => {
+  it('places files from outside the folder under their base name, with just enough parent folders to be unique', async () => {
     for (const year of ['2024', '2025']) {
       await mkdir(join(root, year));
       await writeFile(join(root, year, 'a.jpg'), year);
@@ -115,7 +118,7 @@ describe('a selection of files', () => {
       'a.jpg',
     ]);
     expect((await each('../*/a.jpg')).entries.map((entry) => entry.path)).toEqual(['2024/a.jpg', '2025/a.jpg']);
-    expect(told((await whole('../2024', 'in/d')).entries)).toEqual([
+    expect(describeEntries((await whole('../2024', 'in/d')).entries)).toEqual([
       'folder 2024',
       'file 2024/a.jpg',
       'folder in/d',

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
-import type { SkeinServices } from '../../../src-main/api/services.ts';
+import type { SkeinServices } from '../../../src-main/api/service-interfaces.ts';
 import type { PeerHolder } from '../../../src-main/services/common/peer-holder.ts';
 import { createFilesService } from '../../../src-main/services/files/files-service.ts';
-import { RecentFolders } from '../../../src-main/services/files/recent-folders.ts';
+import { RecentFolders } from '../../../src-main/services/files/inputs/recent-folders.ts';
 import { silentLogger } from './fakes.ts';
 
 const call = { signal: new AbortController().signal };
@@ -31,7 +31,7 @@ describe('the folders of this machine', () => {
     return failure instanceof FailureError ? failure.failure.code : 'no failure';
   };
 
-  it('are listed with folders first, sizes, and without what is hidden', async () => {
+  it('are listed with folders first, with sizes, and without hidden files', async () => {
     await mkdir(join(folder, 'zoo'));
     await writeFile(join(folder, 'b.txt'), 'four');
     await writeFile(join(folder, 'a.txt'), '');
@@ -49,16 +49,16 @@ describe('the folders of this machine', () => {
     expect((await files.look({ path: '~' }, call)).path).toBe(homedir());
   });
 
-  it('are refused with what is wrong: missing, a file, or no whole path', async () => {
+  it('are rejected when the path is missing, a file or relative', async () => {
     await writeFile(join(folder, 'file'), '');
     expect(await refused(join(folder, 'gone'))).toBe('not-found');
     expect(await refused(join(folder, 'file'))).toBe('bad-input');
     expect(await refused('photos')).toBe('bad-input');
   });
 
-  it('that work came from are remembered across restarts, the latest first and each once', async () => {
-    for (let at = 0; at < 20; at++) await recent.used(`/projects/${at}`);
-    await recent.used('/projects/15');
+  it('that jobs were submitted from are remembered across restarts, newest first and without duplicates', async () => {
+    for (let at = 0; at < 20; at++) await recent.markUsed(`/projects/${at}`);
+    await recent.markUsed('/projects/15');
     const again = createFilesService(await RecentFolders.open(folder, silentLogger), alone);
     const places = await again.places(call);
     expect(places.recent).toHaveLength(8);

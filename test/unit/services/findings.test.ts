@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { findingsOf, type Facts } from '../../../src-main/services/doctor/findings.ts';
+import { deriveFindings, type DoctorObservations } from '../../../src-main/services/doctor/findings.ts';
 
-const well: Facts = {
+const healthy: DoctorObservations = {
   links: [{ name: 'eth0', address: '10.0.0.2' }],
   multicast: { hearsItself: true, others: 3, copyAt: null },
   port: 4_001,
@@ -12,25 +12,25 @@ const well: Facts = {
   nearby: [],
 };
 
-const told = (change: Partial<Facts>) =>
-  findingsOf({ ...well, ...change })
+const problems = (change: Partial<DoctorObservations>) =>
+  deriveFindings({ ...healthy, ...change })
     .filter(({ state }) => state !== 'good')
     .map(({ about, state, text, next }) => `${about} ${state}: ${text} ${next}`);
 
-describe('what is found out about a network', () => {
-  it('says nothing of trouble where there is none', () => {
-    expect(told({})).toEqual([]);
-    expect(findingsOf(well)).toHaveLength(5);
+describe('network diagnostics', () => {
+  it('report no problems on a healthy network', () => {
+    expect(problems({})).toEqual([]);
+    expect(deriveFindings(healthy)).toHaveLength(5);
   });
 
-  it.each<[string, Partial<Facts>, RegExp]>([
+  it.each<[string, Partial<DoctorObservations>, RegExp]>([
     [
       'no network but that of containers',
       { links: [{ name: 'docker0', address: '172.17.0.1' }] },
       /^network bad: .* in no network/,
     ],
-    ['a VPN', { links: [...well.links, { name: 'wg0', address: '10.9.0.2' }] }, /^network notice: .*wg0/],
-    ['a VPN of Windows', { links: [...well.links, { name: 'Work VPN', address: '10.9.0.2' }] }, /Work VPN/],
+    ['a VPN', { links: [...healthy.links, { name: 'wg0', address: '10.9.0.2' }] }, /^network notice: .*wg0/],
+    ['a VPN of Windows', { links: [...healthy.links, { name: 'Work VPN', address: '10.9.0.2' }] }, /Work VPN/],
     [
       'a firewall that keeps questions in',
       { multicast: { hearsItself: false, others: 0, copyAt: null } },
@@ -69,20 +69,20 @@ describe('what is found out about a network', () => {
       { swarm: { name: 'home', away: ['cy', 'di'], members: 4, versions: '' } },
       /^swarm notice: cy, di are not here/,
     ],
-  ])('tells of %s, with the next step', (_what, change, words) => {
-    const found = told(change);
+  ])('report %s, with the next step', (_what, change, words) => {
+    const found = problems(change);
     expect(found).toHaveLength(1);
     expect(found[0]).toMatch(words);
   });
 
-  it('does not vouch for a firewall that nobody has tested', () => {
-    expect(told({ reached: [{ name: 'ben', arrives: null, aheadMs: 0 }] })).toEqual([
+  it('do not declare an untested firewall fine', () => {
+    expect(problems({ reached: [{ name: 'ben', arrives: null, aheadMs: 0 }] })).toEqual([
       expect.stringMatching(/^reach notice: No other member/),
     ]);
   });
 
-  it('gives the rules for each firewall, those of this system first', () => {
-    const rules = findingsOf({ ...well, reached: [] }).flatMap((finding) => finding.rules ?? []);
+  it('list the rules for each firewall, those of this system first', () => {
+    const rules = deriveFindings({ ...healthy, reached: [] }).flatMap((finding) => finding.rules ?? []);
     expect(rules.map(({ applies }) => applies)).toEqual([true, false, false, false]);
     expect(rules.flatMap(({ commands }) => commands)).toEqual([
       "sudo /usr/libexec/ApplicationFirewall/socketfilterfw --add '/Users/o'\\''neil/node'",

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
-import { aboutJobs, readJobs } from '../../../src-main/services/job-files/read-job.ts';
-import { jobText } from '../../../src-main/services/job-files/write-job.ts';
+import { describeJobFile, parseJobFile } from '../../../src-main/services/job-files/read-job.ts';
+import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
 
-const read = (text: string) => readJobs({ text, folder: '/home/ada/jobs', name: 'thumbs.yaml' });
+const read = (text: string) => parseJobFile({ text, folder: '/home/ada/jobs', name: 'thumbs.yaml' });
 
 async function readOne(text: string): Promise<{ submission: Submission | undefined; later: unknown }> {
   const { steps, later } = await read(text);
@@ -15,8 +15,8 @@ async function readOne(text: string): Promise<{ submission: Submission | undefin
   return { submission: steps[0]?.submission, later };
 }
 
-describe('a job as a text', () => {
-  it('says what the long flags of submit say', async () => {
+describe('a job file', () => {
+  it('supports the long flags of submit as keys', async () => {
     const text = `
 # Small pictures
 name: thumbs
@@ -47,11 +47,11 @@ missed: skip`;
     });
   });
 
-  it('takes its lists from files beside it', async () => {
+  it('reads its lists from files next to it', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'skein-job-file-'));
     onTestFinished(() => rm(folder, { recursive: true }));
     await writeFile(join(folder, 'hosts.txt'), 'one\r\ntwo\r\n');
-    const { steps } = await readJobs({ text: 'command: ping {}\neach-line: hosts.txt', folder });
+    const { steps } = await parseJobFile({ text: 'command: ping {}\neach-line: hosts.txt', folder });
     expect(steps[0]?.submission.each).toEqual({ type: 'lines', lines: ['one', 'two'] });
   });
 
@@ -75,7 +75,7 @@ missed: skip`;
     });
   });
 
-  it('has several steps, and beside them what holds for all', async () => {
+  it('can have several steps, with top-level keys applying to all', async () => {
     const { name, steps } = await read(`
 env: { MOOD: calm, DEBUG: 0 }
 retries: 2
@@ -97,34 +97,34 @@ steps:
     ]);
   });
 
-  it('has fields to fill in, whose values stay one word and change nothing else', async () => {
+  it('can have fields, whose values stay a single argument and inject nothing', async () => {
     const text = `
 about: Small pictures
 fields: { width: { default: 800, about: Pixels }, title: , names: '*.png' }
 command: convert {file} -resize {width}x -label {title} '{stem} {width}.jpg'
 each-file: '{names}'`;
     const values = { title: "it's {width}; rm -rf / #" };
-    const { steps } = await readJobs({ text, folder: '/home/ada', values });
+    const { steps } = await parseJobFile({ text, folder: '/home/ada', values });
     expect(steps[0]?.submission).toMatchObject({
       argv: ['convert', '{file}', '-resize', '800x', '-label', values.title, '{stem} 800.jpg'],
       each: { type: 'files', globs: ['*.png'] },
     });
     await expect(read(text)).rejects.toThrow('The field “title” is to be filled in');
-    await expect(readJobs({ text, folder: '/', values: { witdh: '3' } })).rejects.toMatchObject({
+    await expect(parseJobFile({ text, folder: '/', values: { witdh: '3' } })).rejects.toMatchObject({
       failure: { hint: 'Did you mean “width”?' },
     });
     await expect(read('fields: { file: 3 }\ncommand: x')).rejects.toThrow('a field cannot be called “file”');
   });
 
-  it('is there to begin with, for what people do with several machines', async () => {
+  it('in examples/jobs is valid and has a description', async () => {
     const folder = fileURLToPath(new URL('../../../examples/jobs', import.meta.url));
     const files = await readdir(folder);
     expect(files.length).toBeGreaterThan(4);
     for (const file of files) {
       const text = await readFile(join(folder, file), 'utf8');
-      const { about, fields } = aboutJobs(text);
+      const { about, fields } = describeJobFile(text);
       const values = Object.fromEntries(fields.flatMap(({ name, value }) => (value === null ? [[name, 'x']] : [])));
-      const { steps } = await readJobs({ text, folder, name: file, values });
+      const { steps } = await parseJobFile({ text, folder, name: file, values });
       expect([about, steps.length > 0]).toEqual([expect.stringMatching(/^[A-Z]/), true]);
     }
   });
@@ -136,8 +136,8 @@ each-file: '{names}'`;
     ["steps:\n  one: {command: ls}\n  two: {command: 'wc {file}', each-file: '*.csv'}", ['csv']],
     ["command: wc {file}\neach-file: '*'", []],
     ['command: ls', []],
-  ])('says what the files end in that it is for: %j', (text, endings) => {
-    expect(aboutJobs(text).endings).toEqual(endings);
+  ])('reports the file extensions that it applies to: %j', (text, endings) => {
+    expect(describeJobFile(text).endings).toEqual(endings);
   });
 
   const each: Submission['each'][] = [
@@ -151,7 +151,7 @@ each-file: '{names}'`;
     { type: 'machines' },
     { type: 'messages', queue: 'new' },
   ];
-  it.each(each)('is read back as the job that it was written for: %j', async (one) => {
+  it.each(each)('round-trips the job that it was generated from: %j', async (one) => {
     const submission = submissionSchema.parse({
       ...{ name: '2024', cwd: '/srv/a b', each: one, env: { A: '1=2', B: 'true' }, inputs: ['lib'], retries: 3 },
       argv: ['sh', '-c', 'echo "$A"\necho it\'s {}'],
@@ -159,6 +159,6 @@ each-file: '{names}'`;
       ...{ assign: 'decentralized', priority: 'low', stopAfter: '10%', after: ['81:ended'], private: true },
     });
     const later = { when: { type: 'at', text: 'tomorrow 7:00' }, missed: 'run', overlap: true } as const;
-    expect(await readOne(jobText(submission, later))).toEqual({ submission, later });
+    expect(await readOne(formatJobFile(submission, later))).toEqual({ submission, later });
   });
 });

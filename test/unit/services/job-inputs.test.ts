@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import { fail, valueOf } from '../../../shared/domain/failure.ts';
+import { fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import type { FileLooks } from '../../../src-main/ports/file-looks.ts';
-import { readManifest } from '../../../src-main/services/files/manifest.ts';
-import { Manifests } from '../../../src-main/services/files/manifests.ts';
-import { isSecretName } from '../../../src-main/services/files/secret-files.ts';
-import { planSubmission, storePlan } from '../../../src-main/services/jobs/submit/submission.ts';
-import { looks } from './fakes.ts';
+import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
+import { readManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
+import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { isSecretName } from '../../../src-main/services/files/inputs/secret-files.ts';
+import { planSubmission, storePlan } from '../../../src-main/services/jobs/submit/submission-plan.ts';
+import { testFileStats } from './fakes.ts';
 
 let root: string;
 let cwd: string;
@@ -36,7 +36,7 @@ async function write(files: readonly string[] | Readonly<Record<string, string |
 
 type Change = Partial<CheckedSubmission>;
 
-const plan = (change: Change, using: FileLooks = looks) =>
+const plan = (change: Change, using: FileStatReader = testFileStats) =>
   planSubmission(
     {
       ...{ argv: ['true'], env: {}, cwd, inputs: [], each: { type: 'once' }, outputs: [] },
@@ -105,10 +105,10 @@ describe('files that a command names', () => {
 
   it('go only to the task whose line, cell, number or file names them', async () => {
     await write(['1.dat', 'f.c']);
-    const store = valueOf(await openContentStore(join(root, 'store')));
+    const store = unwrapResult(await openContentStore(join(root, 'store')));
     const inputsOf = async (change: Change) => {
       const options = { hold: store.hold(), level: supportedLevel, submitter: nodeId('n1') };
-      const hash = await storePlan(await plan(change), { store, manifests: new Manifests(store) }, options);
+      const hash = await storePlan(await plan(change), { store, manifests: new ManifestStore(store) }, options);
       return (await readManifest(store, hash)).items.map(({ inputs }) => inputs.map(({ path }) => path).join());
     };
     const lines = (...all: string[]): Change => ({ each: { type: 'lines', lines: all } });
@@ -147,7 +147,7 @@ describe('files that a command names', () => {
     expect(planned.remarks).toEqual([expect.stringContaining(hint)]);
   });
 
-  it('get a hint for an absolute path into the folder, but none for system paths or what is sent anyway', async () => {
+  it('get a hint for an absolute path into the folder, but none for system paths or files that are sent anyway', async () => {
     expect(await remarks({ argv: ['cat', join(cwd, 'f.h')] })).toEqual([expect.stringContaining('is absolute')]);
     expect(await remarks({ argv: ['/bin/cat', '/etc/hosts', '/dev/null', '.', '..', '/'] })).toEqual([]);
     expect(await remarks({ argv: ['sh', '-c', 'ls sub sub/x.py *.txt'], inputs: ['.'] })).toEqual([]);
@@ -158,7 +158,7 @@ describe('files that a command names', () => {
   });
 });
 
-it('the name of a secret is told from its harmless relatives', () => {
+it('distinguishes the file names of secrets from similar harmless names', () => {
   const secrets = ['.env.local', 'prod.env', 'a/id_ed25519_default', 'TLS.KEY', 'example.pem', '.aws/credentials'];
   const others = ['.env.example', '.environment', 'env', 'id_rsa.pub', 'keys.c', 'monkey', '.ssh/known_hosts'];
   const more = ['.npmrc', '_netrc', 'mine.kdbx', '.ssh/work', '.kube/config'];
@@ -166,7 +166,7 @@ it('the name of a secret is told from its harmless relatives', () => {
 });
 
 describe('a folder as input', () => {
-  it('is sent whole, with a warning of secrets and ignored folders that names the flag', async () => {
+  it('is sent whole, with a warning about secrets and usually ignored folders that names the flag to exclude them', async () => {
     await write(['.env', '.env.example', 'id_rsa.pub', 'keys/a.pem', 'node_modules/x/test.pem', '.git/HEAD']);
     await write({ 'talk.key': Buffer.alloc(100_000), 'target/small': '' });
     expect(await sent({ inputs: ['.'] })).toHaveLength(8);
@@ -184,7 +184,7 @@ describe('a folder as input', () => {
     expect(await remarks({ each: { type: 'files', globs: ['keys/*'] } })).toEqual([expect.stringContaining('a.pem')]);
   });
 
-  it('loses what --exclude matches, written as in .gitignore or as a shell completes a path', async () => {
+  it('omits files that match --exclude, given as a .gitignore pattern or as a path', async () => {
     await write(['a.log', 'keep.log', 'A.LOG2', 'build/x', 'sub/build/y', 'sub/b.log', '#draft#', 'c']);
     const exclude = ['*.log', '!keep.log', './build', '#draft#', join(cwd, 'c')];
     expect(await sent({ inputs: ['.'], exclude })).toEqual(['A.LOG2', 'keep.log', 'sub/build/y']);
@@ -192,7 +192,7 @@ describe('a folder as input', () => {
     expect(await sent({ inputs: ['a.log'], exclude: ['*.log'] })).toEqual(['a.log']);
   });
 
-  it('follows nested .skeinignore files, however Windows has saved them', async () => {
+  it('follows nested .skeinignore files, including those in Windows encodings', async () => {
     await write(['a.log', 'b.tmp', 'sub/c.log', 'sub/d', 'd']);
     await write({
       '.skeinignore': '\uFEFF*.log\r\n*.tmp\r\n.skeinignore\r\n',
@@ -202,37 +202,40 @@ describe('a folder as input', () => {
     expect(await tasks(['**/*'])).toEqual(['d', 'sub/c.log']);
   });
 
-  it.skipIf(spawnSync('git', ['--version']).status !== 0)('holds with --gitignore what git would add', async () => {
-    const git = (...words: string[]): string =>
-      execFileSync('git', ['-c', 'core.excludesFile=', ...words], { cwd, encoding: 'utf8' });
-    git('init', '-q', root);
-    await write(['a.o', 'top', 'private', 'build/x', 'sub/top', 'sub/build/y', 'sub/build/z.o', 'sub/keep.o']);
-    await write(['logs/a', 'logs/keep', 'cache/keep', 'odd [1]/a.o', 'odd [1]/b', 'file/build']);
-    await write({
-      '../.git/info/exclude': 'private',
-      '../.gitignore': '*.o\nbuild/\n/here/top',
-      '.gitignore': 'logs/*\n!logs/keep\ncache\n!cache/keep',
-      'sub/.gitignore': '!build/\n!keep.o',
-      'odd [1]/.gitignore': '/b',
-    });
-    const expected = git('ls-files', '-z', '--others', '--exclude-standard').split('\0').slice(0, -1).sort();
-    expect(expected).toContain('sub/build/y');
-    expect(await sent({ inputs: ['.'], gitignore: true })).toEqual(expected);
-    expect((await tasks(['**/*', '**/.gitignore'], { gitignore: true })).sort()).toEqual(expected);
-  });
+  it.skipIf(spawnSync('git', ['--version']).status !== 0)(
+    'contains exactly the files that git would add, with --gitignore',
+    async () => {
+      const git = (...words: string[]): string =>
+        execFileSync('git', ['-c', 'core.excludesFile=', ...words], { cwd, encoding: 'utf8' });
+      git('init', '-q', root);
+      await write(['a.o', 'top', 'private', 'build/x', 'sub/top', 'sub/build/y', 'sub/build/z.o', 'sub/keep.o']);
+      await write(['logs/a', 'logs/keep', 'cache/keep', 'odd [1]/a.o', 'odd [1]/b', 'file/build']);
+      await write({
+        '../.git/info/exclude': 'private',
+        '../.gitignore': '*.o\nbuild/\n/here/top',
+        '.gitignore': 'logs/*\n!logs/keep\ncache\n!cache/keep',
+        'sub/.gitignore': '!build/\n!keep.o',
+        'odd [1]/.gitignore': '/b',
+      });
+      const expected = git('ls-files', '-z', '--others', '--exclude-standard').split('\0').slice(0, -1).sort();
+      expect(expected).toContain('sub/build/y');
+      expect(await sent({ inputs: ['.'], gitignore: true })).toEqual(expected);
+      expect((await tasks(['**/*', '**/.gitignore'], { gitignore: true })).sort()).toEqual(expected);
+    },
+  );
 
-  it('keeps what is named although it is ignored, and does not walk the rest', async () => {
+  it('includes explicitly named files even if they are ignored, and does not walk other ignored folders', async () => {
     await write({ '.gitignore': '.*\ndist\nnode_modules\n*.map' });
     await write(['.env', 'dist/a.js', 'dist/a.map', 'node_modules/x/y', 'main.c']);
     const inputs = ['.', 'dist', '.env'];
     expect(await sent({ inputs, gitignore: true })).toEqual(['.env', 'dist/a.js', 'main.c']);
     const listed: string[] = [];
-    const list: FileLooks['list'] = (folder, most) => (listed.push(folder), looks.list(folder, most));
-    await plan({ inputs, gitignore: true }, { look: (paths) => looks.look(paths), list });
+    const list: FileStatReader['list'] = (folder, most) => (listed.push(folder), testFileStats.list(folder, most));
+    await plan({ inputs, gitignore: true }, { stat: (paths) => testFileStats.stat(paths), list });
     expect(listed.filter((folder) => folder.includes('node_modules'))).toEqual([]);
   });
 
-  it('follows the rules of a project that lies elsewhere', async () => {
+  it('follows the ignore rules of a project in another folder', async () => {
     await write({ '../other/.gitignore': '.*' });
     await write(['../other/.env', '../other/.git/HEAD', '../other/a', '../other/docs/b']);
     expect(await sent({ inputs: ['../other'], gitignore: true, exclude: ['other/docs'] })).toEqual(['other/a']);
@@ -252,7 +255,7 @@ describe('the glob of --each-file', () => {
     expect(await tasks(['(?i)Sub/[A-Cü].png'])).toEqual(['Sub/c.png', 'Sub/Ü.PNG']);
   });
 
-  it('says what is excluded, also when nothing is left', async () => {
+  it('reports excluded files, even when none is left', async () => {
     await write(['a.jpg', 'a-small.jpg']);
     const each: Change['each'] = { type: 'files', globs: ['*.jpg'] };
     expect(await remarks({ each, exclude: ['*-small.*'] })).toEqual([

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
-import { JobUploads } from '../../../src-main/services/files/job-uploads.ts';
-import { Uploads } from '../../../src-main/services/files/uploads.ts';
+import { JobUploads } from '../../../src-main/services/files/inputs/job-uploads.ts';
+import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';
 import { ManualClock, silentLogger } from './fakes.ts';
 
 const upload = '0123abcd-0000-4000-8000-000000000000';
@@ -13,7 +13,7 @@ const dayMs = 24 * 3_600_000;
 let root: string;
 let clock: ManualClock;
 let planned: string[];
-let uploads: Uploads;
+let uploads: BrowserUploads;
 let kept: JobUploads;
 
 beforeEach(async () => {
@@ -23,66 +23,66 @@ beforeEach(async () => {
   clock = new ManualClock();
   clock.moveWall(Date.now() - clock.wall());
   planned = [];
-  uploads = new Uploads(join(root, 'coming'), clock);
+  uploads = new BrowserUploads(join(root, 'coming'), clock);
   kept = new JobUploads({ home: join(root, 'kept'), uploads, planned: () => planned, clock, logger: silentLogger });
-  await hand('trip/a.txt');
+  await uploadFile('trip/a.txt');
 });
 afterEach(async () => {
   vi.unstubAllEnvs();
   await rm(root, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const hand = (path: string): Promise<void> =>
+const uploadFile = (path: string): Promise<void> =>
   uploads.write({ upload, path, offset: 0, modifiedMs: 1_000 }, Readable.from([Buffer.from('one')]));
 const settled = async (change: Partial<Submission> & { readonly cwd: string }): Promise<string | undefined> =>
-  (await kept.settled(submissionSchema.parse({ argv: ['true'], ...change }))).outputFolder;
-const there = (): Promise<readonly string[]> => readdir(join(root, 'kept'));
+  (await kept.resolveSubmission(submissionSchema.parse({ argv: ['true'], ...change }))).outputFolder;
+const storedUploads = (): Promise<readonly string[]> => readdir(join(root, 'kept'));
 const pass = (days: number): Promise<void> => {
   clock.moveWall(days * dayMs);
-  return kept.tidy();
+  return kept.removeExpired();
 };
 
-it('are a folder that jobs begin from, and whose results go where a person looks for them', async () => {
+it('an upload becomes the working folder of jobs, whose results go to the downloads folder', async () => {
   const { folder, results } = await kept.keep(upload);
   expect(await readFile(join(folder, 'trip', 'a.txt'), 'utf8')).toBe('one');
   expect(results).toBe(join(root, 'Downloads', 'Skein'));
   expect(await settled({ cwd: folder })).toBe(results);
-  // As a saved job says it, whose folders are read against that of its files.
+  // A saved job passes an output folder like this, resolved against the folder of its files.
   expect(await settled({ cwd: folder, outputFolder: join(folder, 'small') })).toBe(join(results, 'small'));
   expect(await settled({ cwd: folder, outputFolder: '/srv/results' })).toBe('/srv/results');
   expect(await settled({ cwd: root })).toBeUndefined();
   await expect(kept.keep(upload)).rejects.toThrow('No files came from the page.');
 });
 
-it('go a week after a job last began from them, and whoever asks later is told so', async () => {
+it('an upload is deleted a week after its last job, and later submissions get an explanation', async () => {
   const { folder } = await kept.keep(upload);
   await pass(6);
   await settled({ cwd: folder });
   await pass(6);
-  expect(await there()).toHaveLength(1);
+  expect(await storedUploads()).toHaveLength(1);
   planned = [join(folder, 'trip')];
   await pass(30);
-  expect(await there()).toHaveLength(1);
+  expect(await storedUploads()).toHaveLength(1);
   planned = [];
   await pass(0);
-  expect(await there()).toEqual([]);
+  expect(await storedUploads()).toEqual([]);
   await expect(settled({ cwd: folder })).rejects.toThrow('came from a browser');
 });
 
-it('go at once when a person gives them up, come or still coming, but not from under a plan', async () => {
+it('a discarded upload is deleted at once, complete or not, unless a plan uses it', async () => {
   await kept.forget(upload);
   expect(await readdir(join(root, 'coming'))).toEqual([]);
-  await hand('b.txt');
+  await uploadFile('b.txt');
   const { folder } = await kept.keep(upload);
   planned = [folder];
   await kept.forget(upload);
-  expect(await there()).toHaveLength(1);
+  expect(await storedUploads()).toHaveLength(1);
   planned = [];
   await kept.forget(upload);
-  expect(await there()).toEqual([]);
+  expect(await storedUploads()).toEqual([]);
 });
 
-it('leave no folder when a part was still on its way as they were given up', async () => {
+it('a chunk that arrives after its upload was discarded leaves no folder behind', async () => {
   await kept.forget(upload);
   const late = { upload, path: 'trip/a.txt', offset: 3, modifiedMs: 1_000 };
   await expect(uploads.write(late, Readable.from([Buffer.from('two')]))).rejects.toThrow();

@@ -3,7 +3,7 @@ import { kvKey, slot } from '../../../shared/domain/ids.ts';
 import type { KvWatchFrame } from '../../../shared/contract/kv.ts';
 import { prefixRange } from '../../../src-main/core/kv/sorted-keys.ts';
 import { kvChangesKeptMax } from '../../../src-main/core/machine/limits.ts';
-import { KvWatches } from '../../../src-main/services/values/kv-watch.ts';
+import { KvWatches } from '../../../src-main/services/kv/kv-watch.ts';
 import { LocalReplica, settled } from './fakes.ts';
 
 const leaving: AbortController[] = [];
@@ -33,7 +33,7 @@ const keysOf = (frame: KvWatchFrame): string[] =>
   frame.changes.map((change) => (change.type === 'put' ? change.entry.key : change.key));
 
 describe('a watch', () => {
-  it('begins with what happened since its revision and goes on with what happens', async () => {
+  it('replays the changes since its revision, then follows live changes', async () => {
     const replica = new LocalReplica();
     for (const key of ['a/1', 'b/1', 'a/2']) put(replica, key);
     const { frames } = watch(replica, 'a/', 2);
@@ -47,7 +47,7 @@ describe('a watch', () => {
     expect(value && [keysOf(value), value.through]).toEqual([['a/3'], 5]);
   });
 
-  it('tells at once how far it is when there is nothing to tell', async () => {
+  it('reports its current revision at once when there are no changes', async () => {
     const replica = new LocalReplica();
     put(replica, 'x');
     const { frames } = watch(replica, 'a/', 2);
@@ -67,7 +67,7 @@ describe('a watch', () => {
     expect(seen).toEqual(Array.from({ length: 1_000 }, (_, at) => `k${at}`));
   });
 
-  it('names the oldest revision when what it asked for is no longer kept', async () => {
+  it('names the oldest retained revision when the requested one is gone', async () => {
     const replica = new LocalReplica();
     for (let at = 0; at < kvChangesKeptMax + 10; at++) put(replica, 'k');
     const { frames } = watch(replica, '', 5);
@@ -76,7 +76,7 @@ describe('a watch', () => {
     });
   });
 
-  it('tells a watcher of a quiet range how far it has come, so that it can go on there', async () => {
+  it('reports progress on a quiet range, so that the watcher can resume from there', async () => {
     const replica = new LocalReplica();
     const { frames } = watch(replica, 'quiet/', 1);
     await frames.next();
@@ -87,7 +87,7 @@ describe('a watch', () => {
     expect(value && value.through).toBeGreaterThanOrEqual(1_000);
   });
 
-  it('ends when its reader leaves', async () => {
+  it('ends when its reader aborts', async () => {
     const replica = new LocalReplica();
     const { frames, leave } = watch(replica, '', 1);
     await frames.next();

@@ -1,17 +1,17 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { Changes } from '../../../src-main/services/common/live-view.ts';
+import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
 import { ManualClock, settled } from './fakes.ts';
 
 describe('a live view', () => {
   let clock: ManualClock;
-  let changes: Changes;
+  let changes: ChangeNotifier;
 
   beforeEach(() => {
     clock = new ManualClock();
-    changes = new Changes(clock);
+    changes = new ChangeNotifier(clock);
   });
 
-  it('shows the state at once and joins many changes into one frame', async () => {
+  it('shows the state at once and coalesces many changes into one frame', async () => {
     let value = 0;
     const ending = new AbortController();
     const frames: number[] = [];
@@ -50,7 +50,7 @@ describe('a live view', () => {
     await reading;
   });
 
-  it('shows what somebody waits for without waiting for its turn', async () => {
+  it('shows an awaited change without throttling', async () => {
     const ending = new AbortController();
     const seen = { value: 0, frames: [] as number[] };
     const isAwaited = () => seen.value === -1 && seen.frames.at(-1) !== -1;
@@ -86,7 +86,7 @@ describe('a live view', () => {
     expect((await frames.next()).done).toBe(true);
   });
 
-  it('frees its place when a reader stops, and refuses more readers than it can serve', async () => {
+  it('frees the slot of a reader that stops, and rejects readers above the limit', async () => {
     const signal = new AbortController().signal;
     const readers = Array.from({ length: 256 }, () => changes.watch(() => 1, signal));
     for (const reader of readers) await reader.next();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { LoadHistory } from '../../../src-main/services/load/load-history.ts';
-import { LoadQuestions } from '../../../src-main/services/load/load-questions.ts';
+import { LoadQueries } from '../../../src-main/services/load/load-queries.ts';
 import { ManualClock, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
@@ -15,7 +15,7 @@ let clock: ManualClock;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'skein-load-'));
   clock = new ManualClock();
-  // To the beginning of a minute.
+  // Aligns the clock with the start of a minute.
   clock.moveWall(minuteMs - (clock.wall() % minuteMs));
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
@@ -23,15 +23,15 @@ afterEach(() => rm(folder, { recursive: true, force: true }));
 const open = (): Promise<LoadHistory> =>
   LoadHistory.open({ path: join(folder, 'load.json'), clock, logger: silentLogger, usedMemory: () => 4_000 });
 
-/** Looks every ten seconds, as busy as it is told. */
+/** Records a sample with the load `cores` every ten seconds. */
 async function pass(history: LoadHistory, minutes: number, cores: number): Promise<void> {
   for (let look = 0; look < minutes * 6; look += 1) {
-    history.look(cores);
+    history.addSample(cores);
     await clock.advance(minuteMs / 6);
   }
 }
 
-it('a minute is the average of its looks, and one without any is a gap', async () => {
+it('a minute is the average of its samples, and a minute without samples is a gap', async () => {
   const history = await open();
   await pass(history, 1, 0.5);
   await clock.advance(2 * minuteMs);
@@ -47,9 +47,9 @@ it('a minute is the average of its looks, and one without any is a gap', async (
 it('a task counts in each minute in which it ran, and once in a longer step', async () => {
   const history = await open();
   await pass(history, 0.5, 1);
-  const end = history.began();
+  const end = history.taskStarted();
   await pass(history, 2, 1);
-  history.began()();
+  history.taskStarted()();
   end();
   await pass(history, 1.5, 1);
   expect(history.steps(5, 1).tasks).toEqual([1, 1, 2, 0, null]);
@@ -57,32 +57,32 @@ it('a task counts in each minute in which it ran, and once in a longer step', as
   expect(all.reduce((sum, tasks) => sum + tasks, 0)).toBe(2);
 });
 
-it('what is known of the last day outlives the program, is written once an hour, and a damaged file costs only itself', async () => {
+it('the history of the last day is saved hourly and survives a restart, and a corrupt file is ignored', async () => {
   const first = await open();
   await pass(first, 59, 0.25);
   await expect(readFile(join(folder, 'load.json'))).rejects.toThrow('ENOENT');
   await pass(first, 2, 0.25);
   await vi.waitFor(() => readFile(join(folder, 'load.json')));
-  await first.keep();
+  await first.save();
   const second = await open();
   expect(second.steps(60, 1).cores.filter((cores) => cores === 0.25).length).toBeGreaterThan(57);
   await clock.advance(24 * 60 * minuteMs);
   await pass(second, 1, 1);
-  await second.keep();
+  await second.save();
   const { minutes } = JSON.parse(await readFile(join(folder, 'load.json'), 'utf8')) as { minutes: unknown[] };
   expect(minutes).toHaveLength(1);
   await writeFile(join(folder, 'load.json'), '{"version":1,"minutes":[[1,["x"]]]}');
   expect((await open()).steps(5, 1).cores).toEqual([null, null, null, null, null]);
 });
 
-it('a machine tells who asks, its last answer stands while it is away, and an earlier version is told from a slow one', async () => {
+it('a machine answers load queries, its last answer is cached while it is offline, and an older version is reported as such', async () => {
   const network = new StreamSwitch();
   const there = await open();
   await pass(there, 3, 0.75);
   const common = { clock, history: there };
-  new LoadQuestions({ ...common, self: berta, streams: network.of(berta), connected: () => [anna] });
+  new LoadQueries({ ...common, self: berta, streams: network.of(berta), connected: () => [anna] });
   let connected = [berta, nodeId('old')];
-  const asker = new LoadQuestions({
+  const asker = new LoadQueries({
     ...{ clock, history: await open(), self: anna, streams: network.of(anna) },
     connected: () => connected,
   });

@@ -1,27 +1,27 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createLocksService } from '../../../src-main/services/locks/locks-service.ts';
-import { Changes } from '../../../src-main/services/common/live-view.ts';
-import { LostLocks } from '../../../src-main/services/locks/lost-locks.ts';
-import { OwnLocks } from '../../../src-main/services/locks/own-locks.ts';
-import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
+import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
+import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
+import { ExclusiveLocks } from '../../../src-main/services/locks/exclusive-locks.ts';
+import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
 import { FakeMembership } from './fake-membership.ts';
 import { holderOf, LocalReplica, ManualClock, settled, silentLogger } from './fakes.ts';
 
 const ttlMs = 20_000;
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
 
-const wish = {
+const holdRequest = {
   ...{ name: 'store', label: 'make', wait: true, also: [], permits: 1, delayMs: 15_000 },
   mode: 'exclusive',
 } as const;
 
-describe('a lock that somebody holds by a call', () => {
+describe('a lock held through an API call', () => {
   let clock: ManualClock;
   let replica: LocalReplica;
   let locks: ReturnType<typeof createLocksService>;
   let leaving: AbortController;
-  let keeper: SessionKeeper;
-  /** How long a program takes to end. */
+  let keeper: SessionManager;
+  /** How long a guarded process takes to exit. */
   const ending = { afterMs: 0 };
 
   beforeEach(async () => {
@@ -29,7 +29,7 @@ describe('a lock that somebody holds by a call', () => {
     replica = new LocalReplica();
     leaving = new AbortController();
     let boot = 1;
-    keeper = new SessionKeeper({
+    keeper = new SessionManager({
       self: replica.self,
       name: 'me',
       ttlMs,
@@ -43,22 +43,22 @@ describe('a lock that somebody holds by a call', () => {
     keeper.start();
     await settled();
     // The parts of a peer that locks need.
-    const ownLocks = new OwnLocks({ replica, keeper, clock });
+    const ownLocks = new ExclusiveLocks({ replica, keeper, clock });
     const membership = new FakeMembership([{ id: replica.self, name: 'self' }]);
-    const lostLocks = new LostLocks({ self: replica.self, replica, keeper, earlierTasksEnded: true });
+    const lostLocks = new LockDelayReleaser({ self: replica.self, replica, keeper, earlierTasksEnded: true });
     const network = { peers: () => [] };
     const hints = { leaseLeftMs: () => null, coordinatorSilentMs: () => 0 };
     const peer = { self: replica.self, replica, keeper, ownLocks, lostLocks, membership, network, hints };
     ending.afterMs = 1_000;
     const end = (): Promise<void> => new Promise((resolve) => void clock.setTimer(ending.afterMs, resolve));
     const guard = { newMark: () => 'mark', watch: () => undefined, forget: () => undefined, end };
-    locks = createLocksService(holderOf(peer), new Changes(clock), guard);
+    locks = createLocksService(holderOf(peer), new ChangeNotifier(clock), guard);
   });
 
-  const hold = () => locks.hold(wish, { signal: leaving.signal })[Symbol.asyncIterator]();
+  const hold = () => locks.hold(holdRequest, { signal: leaving.signal })[Symbol.asyncIterator]();
   const released = (): number => replica.commands.filter(({ type }) => type === 'lock-abandoned').length;
 
-  it('is not given back when it is lost, only when its holder has gone', async () => {
+  it('is not released when it is lost, only when its holder disconnects', async () => {
     const events = hold();
     expect((await events.next()).value).toMatchObject({ type: 'granted' });
     clock.moveWall(3_600_000);
@@ -73,7 +73,7 @@ describe('a lock that somebody holds by a call', () => {
     expect(released()).toBe(1);
   });
 
-  it('is not granted by news that come late, but when the lease can be relied on again', async () => {
+  it('is not granted on a late response, only once the lease is reliable again', async () => {
     replica.held = true;
     let isTold = false;
     const first = hold()
@@ -89,19 +89,19 @@ describe('a lock that somebody holds by a call', () => {
     expect((await first).value).toMatchObject({ type: 'granted' });
   });
 
-  it('says which machine has it, and what for, to whoever does not want to wait', async () => {
+  it('names the holder and its label to a caller that does not wait', async () => {
     await hold().next();
     const tried = locks
-      .hold({ ...wish, wait: false }, { signal: leaving.signal })
+      .hold({ ...holdRequest, wait: false }, { signal: leaving.signal })
       [Symbol.asyncIterator]()
       .next();
     await expect(tried).rejects.toMatchObject({ failure: { message: 'The lock store is held by self for “make”.' } });
-    const shared = { ...wish, wait: false, mode: 'permit', permits: 2 } as const;
+    const shared = { ...holdRequest, wait: false, mode: 'permit', permits: 2 } as const;
     const other = locks.hold(shared, { signal: leaving.signal })[Symbol.asyncIterator]().next();
     await expect(other).rejects.toThrow('is in use as a lock for readers and writers');
   });
 
-  it('lasts as long as the program under it when the machine stops, and the session with it', async () => {
+  it('is held, along with the session, until its process has exited when the node stops', async () => {
     const isClosed = (): boolean => replica.commands.some(({ type }) => type === 'session-closed');
     const events = hold();
     const { value } = await events.next();
@@ -120,7 +120,7 @@ describe('a lock that somebody holds by a call', () => {
     expect(isClosed()).toBe(true);
   });
 
-  it('is left to its delay when what runs under it does not end with the machine', async () => {
+  it('falls back to its lock delay when its process does not exit as the node stops', async () => {
     ending.afterMs = 3_600_000;
     const events = hold();
     const { value } = await events.next();

@@ -1,30 +1,30 @@
 import { describe, expect, it } from 'vitest';
-import { checkedLongList, itemOf, longLines } from '../../../src-main/services/files/long-list.ts';
+import { parseLongList, taskItemAt, packLines } from '../../../src-main/services/files/manifests/long-list.ts';
 
 describe('a long list of tasks', () => {
-  it('gives each task its line, also an empty one and one with a line end', () => {
+  it('gives each task its line, even an empty one or one containing a newline', () => {
     const lines = Array.from({ length: 1_000 }, (_, at) => (at % 7 === 0 ? '' : `line ${at}\nä`));
-    const long = checkedLongList(JSON.parse(JSON.stringify(longLines(lines))));
+    const long = parseLongList(JSON.parse(JSON.stringify(packLines(lines))));
     if (long === null) throw new Error('it was not read');
-    expect(lines.map((_, at) => itemOf({ items: [], long }, at)?.line)).toEqual(lines);
-    for (const index of [-1, 1_000]) expect(itemOf({ items: [], long }, index)).toBeUndefined();
+    expect(lines.map((_, at) => taskItemAt({ items: [], long }, at)?.line)).toEqual(lines);
+    for (const index of [-1, 1_000]) expect(taskItemAt({ items: [], long }, index)).toBeUndefined();
   });
 
-  it('counts numbers without a list', () => {
+  it('computes the numbers of a range without storing a list', () => {
     const long = { type: 'range', from: 5, step: 3, count: 1_000_000 } as const;
-    expect(itemOf({ items: [], long }, 999_999)).toEqual({ index: 3_000_002, inputs: [] });
-    expect(itemOf({ items: [], long }, 1_000_000)).toBeUndefined();
+    expect(taskItemAt({ items: [], long }, 999_999)).toEqual({ index: 3_000_002, inputs: [] });
+    expect(taskItemAt({ items: [], long }, 1_000_000)).toBeUndefined();
   });
 
-  it('is not read with more tasks than a job may have, and not made of lines that could not be told apart', () => {
-    expect(checkedLongList({ type: 'range', from: 1, step: 1, count: 1_000_001 })).toBeNull();
-    expect(checkedLongList({ type: 'lines', text: 7, count: 1 })).toBeNull();
-    expect(longLines(['a', 'b\u007fc'])).toBeNull();
+  it('rejects more tasks than a job may have, and lines that contain the separator', () => {
+    expect(parseLongList({ type: 'range', from: 1, step: 1, count: 1_000_001 })).toBeNull();
+    expect(parseLongList({ type: 'lines', text: 7, count: 1 })).toBeNull();
+    expect(packLines(['a', 'b\u007fc'])).toBeNull();
   });
 
-  it('has no element where its text has another number of lines than it says', () => {
-    const long = checkedLongList({ type: 'lines', text: 'a\u007fb', count: 3 });
+  it('returns no element when its line count differs from the declared count', () => {
+    const long = parseLongList({ type: 'lines', text: 'a\u007fb', count: 3 });
     if (long === null) throw new Error('it was not read');
-    expect(itemOf({ items: [], long }, 1)).toBeUndefined();
+    expect(taskItemAt({ items: [], long }, 1)).toBeUndefined();
   });
 });

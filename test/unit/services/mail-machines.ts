@@ -6,7 +6,7 @@ import { openJournal } from '../../../src-main/adapters/disk/segment-journal.ts'
 import type { ByteStream, ByteStreams } from '../../../src-main/ports/streams.ts';
 import { IncomingMail } from '../../../src-main/services/mail/incoming-mail.ts';
 import { MailStore } from '../../../src-main/services/mail/mail-store.ts';
-import { OutgoingMail, type Receipt } from '../../../src-main/services/mail/outgoing-mail.ts';
+import { OutgoingMail, type OutboxReceipt } from '../../../src-main/services/mail/outgoing-mail.ts';
 import { MemoryDisk } from '../../crash-states/memory-disk.ts';
 import { ManualClock, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
@@ -14,12 +14,12 @@ import { StreamSwitch } from './paired-streams.ts';
 export const [ada, ben] = [nodeId('ada'), nodeId('ben')];
 const never = new AbortController().signal;
 
-/** Machines with mailboxes in memory, on a network that can be cut, and that loses words when told to. */
+/** Machines with in-memory mailboxes, on a network that can be cut or told to drop a message. */
 export class MailMachines {
   readonly clock = new ManualClock();
   readonly network = new StreamSwitch();
   readonly roles = new Map<NodeId, Role | null>();
-  /** What becomes of the next exchange: the question is lost, or the answer. */
+  /** Drops the request (`question`) or the response (`answer`) of the next exchange. */
   loses: 'question' | 'answer' | null = null;
 
   readonly world = {
@@ -37,16 +37,16 @@ export class MailMachines {
     return machine;
   }
 
-  /** Lets time pass until it is so. */
-  async until(what: string, isSo: () => boolean): Promise<void> {
+  /** Advances time until the condition holds. */
+  async until(what: string, condition: () => boolean): Promise<void> {
     for (let turn = 0; turn < 2_000; turn++) {
-      if (isSo()) return;
+      if (condition()) return;
       await this.clock.advance(100);
     }
     throw new Error(`it never came to this: ${what}`);
   }
 
-  /** The result, for which time has to pass. */
+  /** Advances time until `work` settles, and returns its result. */
   async result<Value>(work: Promise<Value>): Promise<Value> {
     let isOver = false;
     const done = work.finally(() => (isOver = true));
@@ -55,7 +55,7 @@ export class MailMachines {
     return done;
   }
 
-  /** Streams as one run of a program has them: after its end nobody hears of it. */
+  /** Returns the streams of one run of a process. After the run ends, its writes fail. */
   streamsOf(self: NodeId, isAlive: () => boolean): ByteStreams {
     const streams = this.network.of(self);
     const living = (stream: ByteStream): ByteStream => ({
@@ -85,7 +85,7 @@ export class MailMachine {
   readonly self: NodeId;
   readonly #machines: MailMachines;
   disk = new MemoryDisk();
-  /** What an earlier run still says, nobody hears. */
+  /** The number of restarts so far. */
   runs = 0;
   #end = (): void => undefined;
   store!: MailStore;
@@ -123,7 +123,7 @@ export class MailMachine {
     };
   }
 
-  /** Killed and started again from what its disk holds. */
+  /** Kills the machine and restarts it from its disk. */
   async restart(fault: MemoryDisk['fault'] = () => null): Promise<void> {
     const disk = new MemoryDisk(this.disk.snapshot());
     disk.fault = fault;
@@ -136,11 +136,11 @@ export class MailMachine {
     this.#end();
   }
 
-  send(to: NodeId, body: string, { box = 'box', key = randomUUID(), isPatient = false } = {}): Promise<Receipt> {
+  send(to: NodeId, body: string, { box = 'box', key = randomUUID(), isPatient = false } = {}): Promise<OutboxReceipt> {
     return this.#machines.result(this.outgoing.send(to, { key, box, body }, { isPatient, signal: never }));
   }
 
-  /** What waits in a box. */
+  /** Returns the bodies of the messages waiting in a mailbox. */
   bodies(box = 'box'): string[] {
     return Array.from(this.store.state.boxes.get(box)?.letters.values() ?? [], ({ body }) => body);
   }

@@ -27,14 +27,14 @@ const failureOf = (work: Promise<unknown>) =>
   );
 
 describe('a message to another machine', () => {
-  it('is on its disk when the sender hears that it has arrived', async () => {
+  it('is on the disk of the recipient when the sender gets the acknowledgement', async () => {
     expect(await here.send(ben, 'hello')).toEqual(arrived);
     await there.restart();
     expect(there.bodies()).toEqual(['hello']);
     expect(here.store.state.outgoing.size).toBe(0);
   });
 
-  it('waits here while that machine is away, and after a restart, and goes in order', async () => {
+  it('is queued while the recipient is offline, survives a restart, and is delivered in order', async () => {
     machines.network.cut.add(ben);
     expect(await here.send(ben, 'one')).toMatchObject({ arrived: false, reason: 'ben is away.' });
     await here.send(ben, 'two');
@@ -44,7 +44,7 @@ describe('a message to another machine', () => {
     expect(there.bodies()).toEqual(['one', 'two', 'three']);
   });
 
-  it('is there once, whatever was lost on the way, also when its program sends it again', async () => {
+  it('is delivered once despite lost responses and resends by the client', async () => {
     const key = randomUUID();
     machines.loses = 'answer';
     expect(await here.send(ben, 'once', { key })).toEqual(arrived);
@@ -52,7 +52,7 @@ describe('a message to another machine', () => {
     expect(there.bodies()).toEqual(['once']);
   });
 
-  it('is given up after a week, which can be seen', async () => {
+  it('is given up after a week and marked as such', async () => {
     machines.network.cut.add(ben);
     const waiting = failureOf(here.send(ben, 'late', { isPatient: true }));
     await machines.until('it to wait', () => here.store.state.outgoing.size === 1);
@@ -65,7 +65,7 @@ describe('a message to another machine', () => {
     expect(there.bodies()).toEqual(['new']);
   });
 
-  it('outlives a clock that is wrong for a moment', async () => {
+  it('survives a brief clock jump', async () => {
     machines.network.cut.add(ben);
     await here.send(ben, 'hello');
     machines.clock.moveWall(3_650 * dayMs);
@@ -75,7 +75,7 @@ describe('a message to another machine', () => {
     await machines.until('it to arrive', () => there.bodies().length === 1);
   });
 
-  it('can be taken back while it waits', async () => {
+  it('can be withdrawn while it is queued', async () => {
     machines.network.cut.add(ben);
     const { id } = await here.send(ben, 'a slip');
     expect(await here.outgoing.withdraw(id)).toBe(true);
@@ -85,7 +85,7 @@ describe('a message to another machine', () => {
     expect(there.bodies()).toEqual(['the right one']);
   });
 
-  it('waits for an update where the other machine has an older version, and the sender is told', async () => {
+  it('waits for an update when the recipient runs an older version, and the sender gets the reason', async () => {
     machines.network.of(ben).handle('mail', async (stream) => stream.abort('no such service'));
     const { arrived: isThere, reason } = await here.send(ben, 'hello');
     expect([isThere, reason]).toEqual([false, 'ben runs a version of Skein without mailboxes.']);
@@ -93,7 +93,7 @@ describe('a message to another machine', () => {
     await machines.until('it to arrive', () => there.bodies().length === 1);
   });
 
-  it('has not arrived while the disk there fails, and arrives once when that is mended', async () => {
+  it('is not acknowledged while the disk of the recipient fails, and arrives once after it recovers', async () => {
     there.disk.fault = ({ type }) => (type === 'sync' ? { code: 'EIO' } : null);
     expect(await here.send(ben, 'hello')).toMatchObject({ arrived: false });
     there.disk.fault = () => null;
@@ -101,7 +101,7 @@ describe('a message to another machine', () => {
     expect(there.bodies()).toEqual(['hello']);
   });
 
-  it('that waited goes by itself when a disk that failed at the start is mended', async () => {
+  it('that was queued is sent automatically when a disk that failed at start-up recovers', async () => {
     machines.network.cut.add(ben);
     await here.send(ben, 'hello');
     await here.restart(() => ({ code: 'EIO' }));
@@ -110,14 +110,14 @@ describe('a message to another machine', () => {
     await machines.until('it to arrive', () => there.bodies().length === 1);
   });
 
-  it('may be for a program of the same machine', async () => {
+  it('may be addressed to the same machine', async () => {
     expect(await here.send(ada, 'to myself')).toEqual(arrived);
     expect(here.bodies()).toEqual(['to myself']);
   });
 });
 
-describe('what is refused', () => {
-  it('names the limit of a full box, keeps nothing, and holds up no other box', async () => {
+describe('rejected messages', () => {
+  it('a full mailbox rejects a message and names the limit, and nothing stays queued', async () => {
     const letter = { type: 'came', key: '', from: ada, box: 'box', body: 'x'.repeat(65_536), at: wallTime(0) } as const;
     for (let id = 1; id <= 128; id++) there.store.state.apply({ ...letter, id });
     expect(await failureOf(here.send(ben, 'more'))).toMatchObject({
@@ -127,18 +127,18 @@ describe('what is refused', () => {
     expect(here.store.state.outgoing.size).toBe(0);
   });
 
-  it('says that the disk failed where the machine has stopped for that', async () => {
+  it('the error names the disk failure when the node has stopped because of one', async () => {
     await here.store.close();
     expect(await failureOf(here.send(ben, 'hello'))).toMatchObject({ code: 'not-running' });
     here.diskRefusal = { code: 'disk-failed', message: 'The disk failed.' };
     expect(await failureOf(here.send(ben, 'hello'))).toEqual(here.diskRefusal);
   });
 
-  it('an observer and a removed machine send nothing, whatever they think themselves', async () => {
+  it('an observer or a removed machine cannot send, and the recipient checks that too', async () => {
     for (const role of ['observer', null] as const) {
       machines.roles.set(ada, role);
       expect(await failureOf(here.send(ben, 'hello'))).toMatchObject({ code: 'not-authorised' });
-      const [answer] = await there.incoming.take(ada, [{ key: randomUUID(), box: 'box', body: 'hello' }]);
+      const [answer] = await there.incoming.receive(ada, [{ key: randomUUID(), box: 'box', body: 'hello' }]);
       expect(answer).toMatchObject({ code: 'not-authorised' });
     }
     expect(there.bodies()).toEqual([]);
@@ -160,7 +160,7 @@ describe('reading', () => {
     await machines.result(there.incoming.remove(first === undefined ? [] : [first]));
   };
 
-  it('goes on to the next message when one is confirmed, and begins again with what was not', async () => {
+  it('advances when a message is confirmed, and redelivers an unconfirmed one after a restart', async () => {
     await here.send(ben, 'one');
     await here.send(ben, 'two');
     const first = reading();
@@ -174,7 +174,7 @@ describe('reading', () => {
     expect(await second.next()).toBe('empty');
   });
 
-  it('waits until a message is on the disk: its number could become that of another', async () => {
+  it('waits until a message is on disk, because its number could otherwise be reused', async () => {
     const { next } = reading();
     expect(await next()).toBe('empty');
     there.disk.fault = ({ type }) => (type === 'write' ? { code: 'ENOSPC' } : null);
@@ -187,7 +187,7 @@ describe('reading', () => {
     expect(await given).toBe('hello');
   });
 
-  it('is for one program at a time; the next one is told, and goes on where that left', async () => {
+  it('serves one reader at a time; the next is told to wait and continues where the first left off', async () => {
     await here.send(ben, 'one');
     const [first, second] = [reading(), reading()];
     expect(await first.next()).toBe('one');
@@ -197,7 +197,7 @@ describe('reading', () => {
     expect(await next).toBe('one');
   });
 
-  it('drops what nobody has read for a month', async () => {
+  it('drops messages that are unread for a month', async () => {
     await here.send(ben, 'old');
     machines.clock.moveWall(29 * dayMs);
     await here.send(ben, 'new');
@@ -207,7 +207,7 @@ describe('reading', () => {
   });
 });
 
-describe('whatever breaks', () => {
+describe('under random faults', () => {
   const boxes = ['a', 'b'] as const;
   const step = fc.oneof(
     { weight: 8, arbitrary: fc.record({ do: fc.constant('send'), box: fc.constantFrom(...boxes) }) },
@@ -220,7 +220,7 @@ describe('whatever breaks', () => {
     { weight: 2, arbitrary: fc.record({ do: fc.constant('pass'), ms: fc.nat(3_000) }) },
   );
 
-  it('a message is read in the order of its sender, after its receipt at least once, after its confirmation never', async () => {
+  it('messages are read in sender order, at least once after acceptance, and never after confirmation', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
         machines = new MailMachines();
@@ -251,7 +251,7 @@ describe('whatever breaks', () => {
             const letter = { key: randomUUID(), box: now.box, body };
             const options = { isPatient: false, signal: new AbortController().signal };
             const { runs } = here;
-            // Either answer promises that it will be there.
+            // Either response (arrived or queued) promises delivery.
             here.outgoing.send(ben, letter, options).then(
               () => (here.runs === runs ? promised.add(body) : null),
               () => undefined,

@@ -1,25 +1,27 @@
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { streamPair as pairOfStreams } from '../../../src-main/services/common/stream-pair.ts';
-import { StreamLine } from '../../../src-main/adapters/libp2p/stream-line.ts';
-import type { Lines } from '../../../src-main/ports/lines.ts';
+import { StreamBulkConnection } from '../../../src-main/adapters/libp2p/stream-bulk-connection.ts';
+import type { BulkConnections } from '../../../src-main/ports/bulk-connections.ts';
 import type { ByteStream, ByteStreams } from '../../../src-main/ports/streams.ts';
 
-/** Two ends of one stream; what it brings is cut so that readers meet every boundary. */
+/** Returns the two ends of a stream. Data is split into small pieces, so that readers meet every chunk boundary. */
 export const streamPair = (left: NodeId, right: NodeId, pieceBytes = 7): ReturnType<typeof pairOfStreams> =>
   pairOfStreams(left, right, pieceBytes);
 
-/** Machines that reach each other at once; a machine without handlers, or one that is cut off, is unreachable. */
+/** An in-memory network without latency. A machine that has no handler or is cut off is unreachable. */
 export class StreamSwitch {
   readonly #handlers = new Map<string, (stream: ByteStream) => Promise<void>>();
   readonly cut = new Set<NodeId>();
 
-  /** Lines over the same streams. */
-  linesOf(self: NodeId): Lines {
+  /** Returns bulk connections that run over the same streams. */
+  bulkConnectionsOf(self: NodeId): BulkConnections {
     const streams = this.of(self);
     return {
-      open: async (to, service, signal) => new StreamLine(await streams.open(to, `line ${service}`, { signal })),
-      handle: (service, handler) => streams.handle(`line ${service}`, (stream) => handler(new StreamLine(stream))),
+      open: async (to, service, signal) =>
+        new StreamBulkConnection(await streams.open(to, `line ${service}`, { signal })),
+      handle: (service, handler) =>
+        streams.handle(`line ${service}`, (stream) => handler(new StreamBulkConnection(stream))),
     };
   }
 

@@ -27,7 +27,7 @@ describe('placeholders', () => {
     expect(expandPlaceholders("awk '{print $1}' {} {{x}}", { index: 1 })).toBe("awk '{print $1}' {} {{x}}");
   });
 
-  it('stand for themselves in patterns, whatever letters they hold', () => {
+  it('are matched literally in glob patterns, whatever characters their values contain', () => {
     const found = (pattern: string, file: string, path: string): boolean =>
       matchesGlob(path, expandPattern(pattern, { index: 0, file }));
     expect(found('{stem}*.png', 'a[1].jpg', 'a[1]-small.png')).toBe(true);
@@ -36,7 +36,7 @@ describe('placeholders', () => {
     expect(expandPattern('{file}.gz', { index: 0, file: 'a[1]*.txt' })).toBe('a[1]*.txt.gz');
   });
 
-  it('are named when a job has nothing for them', () => {
+  it('are reported when a job has no value for them', () => {
     expect(missingPlaceholders(['{file}', '{index}', '{line}'], { file: false, line: true })).toEqual(['file']);
     expect(missingPlaceholders(['{stem}.{ext}'], { file: true, line: false })).toEqual([]);
     expect(missingPlaceholders(['{line}'], { file: true, line: false })).toEqual(['line']);

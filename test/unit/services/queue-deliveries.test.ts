@@ -1,21 +1,21 @@
 import { beforeEach, expect, it } from 'vitest';
 import { queueName } from '../../../shared/domain/ids.ts';
-import { Changes } from '../../../src-main/services/common/live-view.ts';
-import { SessionKeeper } from '../../../src-main/services/log/session-keeper.ts';
-import { Deliveries } from '../../../src-main/services/queues/deliveries.ts';
+import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
+import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
+import { MessageDeliveries } from '../../../src-main/services/queues/message-deliveries.ts';
 import { createQueuesService, type QueuesDependencies } from '../../../src-main/services/queues/queues-service.ts';
 import { holderOf, LocalReplica, ManualClock, settled, silentLogger } from './fakes.ts';
 
 const queue = queueName('letters');
 const ttlMs = 20_000;
-/** How long a guarded command takes to end. */
+/** How long a guarded command takes to exit. */
 const endingMs = 1_000;
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
 const call = { signal: new AbortController().signal };
 
 let clock: ManualClock;
 let replica: LocalReplica;
-let deliveries: Deliveries;
+let deliveries: MessageDeliveries;
 let queues: ReturnType<typeof createQueuesService>;
 let ended: number[];
 
@@ -24,7 +24,7 @@ beforeEach(async () => {
   replica = new LocalReplica();
   ended = [];
   const record = { incarnation: 'aa', boot: 1 };
-  const keeper = new SessionKeeper({
+  const keeper = new SessionManager({
     ...{ self: replica.self, name: 'me', ttlMs, replica, clock, logger: silentLogger, capacity: () => capacity },
     ...{ firstRecord: record, nextRecord: async () => ({ ...record, boot: 2 }) },
   });
@@ -35,14 +35,14 @@ beforeEach(async () => {
     store: { hold: () => ({ release: () => undefined }) },
   };
   const peer = { self: replica.self, replica, keeper, ...parts } as unknown as QueuesDependencies;
-  deliveries = new Deliveries(
+  deliveries = new MessageDeliveries(
     {
       ...{ newMark: () => 'mark', watch: () => undefined, forget: () => undefined },
       end: ({ pid }) => new Promise((resolve) => void clock.setTimer(endingMs, () => resolve(void ended.push(pid)))),
     },
     clock,
   );
-  queues = createQueuesService(holderOf(peer), new Changes(clock), deliveries);
+  queues = createQueuesService(holderOf(peer), new ChangeNotifier(clock), deliveries);
   const messages = ['one', 'two'].map((body) => ({ body, priority: 0, key: '', retries: 0, delayMs: 0 }));
   replica.apply({ type: 'messages-put', queue, by: replica.self, messages });
 });
@@ -65,7 +65,7 @@ async function take(callsBegin = true) {
   };
 }
 
-it('keeps the message of a dead taker until its command has ended, and then counts the try', async () => {
+it('holds the message of a dead consumer until its command has exited, and then counts the try', async () => {
   const taker = await take();
   await taker.begin(7);
   const left = taker.leave();
@@ -77,7 +77,7 @@ it('keeps the message of a dead taker until its command has ended, and then coun
   expect([ended, message()?.place.type]).toEqual([[7], 'failed']);
 });
 
-it('ends what a failed command left running, but not what a successful one did', async () => {
+it('kills the processes left by a failed command, but not those of a successful one', async () => {
   const [first, second] = [await take(), await take()];
   await first.begin(7);
   await second.begin(8);
@@ -90,7 +90,7 @@ it('ends what a failed command left running, but not what a successful one did',
   expect(ended).toEqual([8]);
 });
 
-it('does not blame a message that was never begun, or only prefetched', async () => {
+it('counts no try for a message that was never started, or only prefetched', async () => {
   for (let times = 0; times < 4; times++) await (await take()).leave();
   const taker = await take(false);
   await taker.settle({ type: 'done' });
@@ -100,7 +100,7 @@ it('does not blame a message that was never begun, or only prefetched', async ()
   expect(message(2)).toMatchObject({ tries: 0, place: { type: 'ready' } });
 });
 
-it('fails a message that a client without begin abandons again and again', async () => {
+it('fails a message that is repeatedly abandoned by a client that does not call begin', async () => {
   const states = [];
   for (let times = 0; times < 3; times++) {
     await (await take(false)).leave();
@@ -109,7 +109,7 @@ it('fails a message that a client without begin abandons again and again', async
   expect(states).toEqual(['ready', 'ready', 'failed']);
 });
 
-it('does not blame a message when its node stops, and lets no further one begin', async () => {
+it('counts no try when the node stops, and starts no further message', async () => {
   const [first, second] = [await take(), await take()];
   await first.begin();
   const drained = deliveries.drain();
@@ -120,7 +120,7 @@ it('does not blame a message when its node stops, and lets no further one begin'
   expect(message()).toMatchObject({ tries: 0, place: { type: 'ready' } });
 });
 
-it('ends the command before the lease is over, and takes its exit for neither success nor failure', async () => {
+it('kills the command before the lease expires, and treats its exit as neither success nor failure', async () => {
   const taker = await take();
   await taker.begin(7);
   replica.held = true;

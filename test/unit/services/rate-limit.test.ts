@@ -1,24 +1,24 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
-import type { Line } from '../../../src-main/ports/lines.ts';
-import { RateLimit, limitedLines } from '../../../src-main/services/files/rate-limit.ts';
+import type { BulkConnection } from '../../../src-main/ports/bulk-connections.ts';
+import { RateLimit, rateLimitedConnections } from '../../../src-main/services/files/transfer/rate-limit.ts';
 import { ManualClock } from './fakes.ts';
 
 const mebibyte = 1_024 ** 2;
 const never = new AbortController().signal;
 
-/** Two lines over one limit, and how many bytes went out on each. */
-async function lines(perSecond: number | null) {
+/** Opens two connections that share one limit, and counts the bytes sent on each. */
+async function limitedConnections(perSecond: number | null) {
   const clock = new ManualClock();
   const limit = (): RateLimit => new RateLimit(clock, () => perSecond);
   const sent = [0, 0];
   let opened = 0;
-  const open = async (): Promise<Line> => {
+  const open = async (): Promise<BulkConnection> => {
     const at = opened++;
     const write = async (bytes: Uint8Array): Promise<void> => void (sent[at] = (sent[at] ?? 0) + bytes.length);
     return { peer: nodeId('ben'), write, read: async () => undefined, close: () => undefined };
   };
-  const limited = limitedLines({ open, handle: () => undefined }, { out: limit(), in: limit() });
+  const limited = rateLimitedConnections({ open, handle: () => undefined }, { out: limit(), in: limit() });
   return {
     clock,
     sent,
@@ -27,8 +27,8 @@ async function lines(perSecond: number | null) {
   };
 }
 
-it('lets so many bytes a second through on all lines together, in turn', async () => {
-  const { clock, sent, all } = await lines(mebibyte);
+it('limits the total rate of all connections and shares it fairly', async () => {
+  const { clock, sent, all } = await limitedConnections(mebibyte);
   const writing = all.map((line) => line.write(new Uint8Array(4 * mebibyte)));
   await clock.advance(0);
   await clock.advance(2_000);
@@ -40,8 +40,8 @@ it('lets so many bytes a second through on all lines together, in turn', async (
   await Promise.all(writing);
 });
 
-it('counts what comes in, too, and holds back neither little nor what has no limit', async () => {
-  const { clock, all, limited } = await lines(mebibyte);
+it('also limits incoming bytes, and does not throttle small transfers or unlimited connections', async () => {
+  const { clock, all, limited } = await limitedConnections(mebibyte);
   const [line] = all;
   let hasCome = false;
   const reading = line?.read(new Uint8Array(2 * mebibyte)).then(() => (hasCome = true));
@@ -52,7 +52,7 @@ it('counts what comes in, too, and holds back neither little nor what has no lim
   await reading;
   const little = await limited.open(nodeId('ben'), 'x', never, true);
   await little.write(new Uint8Array(2 * mebibyte));
-  const free = await lines(null);
+  const free = await limitedConnections(null);
   await free.all[0]?.write(new Uint8Array(8 * mebibyte));
   expect(free.sent[0]).toBe(8 * mebibyte);
 });

@@ -2,9 +2,9 @@ import { chmod, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { bytesIn, removeFolder } from '../../../src-main/services/common/remove-folder.ts';
+import { folderDiskUsage, removeFolder } from '../../../src-main/services/common/remove-folder.ts';
 
-it('removes folders that may not be written to, and leaves what links lead to as it is', async () => {
+it('removes read-only folders and leaves symlink targets untouched', async () => {
   const root = await mkdtemp(join(tmpdir(), 'skein-remove-'));
   const work = join(root, 'work');
   const kept = join(root, 'kept');
@@ -21,14 +21,14 @@ it('removes folders that may not be written to, and leaves what links lead to as
   await rm(root, { recursive: true });
 });
 
-it('counts what is in a folder once, whatever its links lead to and its names are made of', async () => {
+it('counts the size of a folder once, despite symlink loops and non-UTF-8 names', async () => {
   const root = await mkdtemp(join(tmpdir(), 'skein-count-'));
   const inner = Buffer.concat([Buffer.from(`${root}/work-`), Buffer.from([0xe9])]);
   await mkdir(inner);
   await writeFile(Buffer.concat([inner, Buffer.from('/file')]), 'x'.repeat(10_000));
-  const bytes = await bytesIn(root);
+  const bytes = await folderDiskUsage(root);
   expect(bytes).toBeGreaterThanOrEqual(10_000);
   for (const name of ['up', 'also', 'and']) await symlink('..', Buffer.concat([inner, Buffer.from(`/${name}`)]));
-  expect(await bytesIn(root)).toBeLessThan(2 * bytes);
+  expect(await folderDiskUsage(root)).toBeLessThan(2 * bytes);
   await rm(root, { recursive: true });
 });

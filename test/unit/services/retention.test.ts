@@ -4,19 +4,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi, type MockInstance } from 'vitest';
 import { nodeId, sessionId, type ContentHash, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
-import { valueOf } from '../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { AttemptOutcome } from '../../../shared/domain/task.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { OutputSummary } from '../../../src-main/core/tasks/commands.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
-import { letGoSoon, smallBytesMax } from '../../../src-main/services/common/keeping-times.ts';
-import { takeIn } from '../../../src-main/services/files/courier.ts';
-import { keptContents, reasonsToKeep } from '../../../src-main/services/disk/kept-contents.ts';
+import { expireSoon, smallBytesMax } from '../../../src-main/services/common/retention-periods.ts';
+import { recordReceivedResults } from '../../../src-main/services/files/results/result-uploader.ts';
+import { classifyRetainedBlobs, findRetentionReasons } from '../../../src-main/services/disk/retained-blobs.ts';
 import { Retention } from '../../../src-main/services/disk/retention.ts';
-import { stagedFile } from '../../../src-main/services/files/staged-entries.ts';
-import { PromisedCopies } from '../../../src-main/services/files/promised-copies.ts';
-import { attemptName } from '../../../src-main/services/files/attempt-numbers.ts';
-import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
+import { stagedFile } from '../../../src-main/services/files/manifests/staged-entries.ts';
+import { PromisedCopies } from '../../../src-main/services/files/transfer/promised-copies.ts';
+import { attemptName } from '../../../src-main/services/files/results/attempt-names.ts';
+import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';
 
@@ -38,7 +38,7 @@ describe('on a full disk', () => {
     const capacity = { slots: 4, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
     replica.apply({ type: 'session-opened', session, node: worker, name: 'w', ttlMs: 1_000, capacity });
     const home = swarmHome(root);
-    store = valueOf(await openContentStore(home.content));
+    store = unwrapResult(await openContentStore(home.content));
     records = new SubmissionRecords(home.submissions);
     knowsLog = true;
     clock = new ManualClock();
@@ -57,7 +57,7 @@ describe('on a full disk', () => {
       logger: silentLogger,
     });
 
-  const put = async (text: string): Promise<ContentHash> => valueOf(await store.putBytes(Buffer.from(text))).hash;
+  const put = async (text: string): Promise<ContentHash> => unwrapResult(await store.putBytes(Buffer.from(text))).hash;
   const fileOf = async (text: string) =>
     stagedFile(
       { path: text.slice(0, 40), mode: 0o644, modifiedMs: null },
@@ -94,59 +94,59 @@ describe('on a full disk', () => {
 
   const succeeded: AttemptOutcome = { type: 'exited', exitCode: 0 };
   const has = async (...texts: string[]): Promise<boolean[]> => {
-    const fresh = valueOf(await openContentStore(join(root, 'other')));
+    const fresh = unwrapResult(await openContentStore(join(root, 'other')));
     const hashes = await Promise.all(texts.map((text) => fresh.putBytes(Buffer.from(text))));
-    return Promise.all(hashes.map((put) => store.has(valueOf(put).hash)));
+    return Promise.all(hashes.map((put) => store.has(unwrapResult(put).hash)));
   };
 
-  it('what other machines have goes first, then files of finished jobs, and those of unfinished ones stay', async () => {
+  it('blobs that other machines have are evicted first, then files of finished jobs, and those of unfinished jobs stay', async () => {
     await put('an input of another machine');
     submitted(await recorded('waiting'));
     const failed = submitted(await recorded('failed'));
     finished(assigned(failed), { type: 'exited', exitCode: 1 }, null);
     expect(replica.state().tasks.job(failed)?.endedAt).not.toBeNull();
-    await retention().makeRoom(1);
+    await retention().freeSpace(1);
     expect(await has('an input of another machine', 'failed', 'waiting')).toEqual([false, true, true]);
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('failed', 'waiting')).toEqual([false, true]);
   });
 
-  it('the files of a job that the log here does not know of yet stay', async () => {
+  it('the files of a job that is not yet in the local log stay', async () => {
     await recorded('just submitted');
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('just submitted')).toEqual([true]);
   });
 
-  it('a list of files that lies apart stays with its job', async () => {
+  it('a separately stored file list is retained with its job', async () => {
     const sharedIn = await put('[]');
     const manifest = await put(JSON.stringify({ version: 1, submission: 'x', shared: [], sharedIn, items: [] }));
     await records.write(manifest, { folder: root, perTask: false, sharedIn });
     const job = submitted(manifest);
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('[]')).toEqual([true]);
     finished(assigned(job), succeeded, null);
     await put('an input of another machine');
-    await retention().makeRoom(1);
+    await retention().freeSpace(1);
     expect(await has('an input of another machine', '[]')).toEqual([false, true]);
   });
 
-  it('messages of queues stay for as long as this machine has promised', async () => {
+  it('queue messages stay for as long as this machine has promised to keep a copy', async () => {
     const copies = new PromisedCopies(swarmHome(root).copies);
     const copy = { hash: await put('a long letter'), ticket: randomUUID() };
-    await copies.note(copy);
+    await copies.add(copy);
     knowsLog = false;
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('a long letter')).toEqual([true]);
     await copies.forget(copy);
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('a long letter')).toEqual([false]);
   });
 
-  it('outputs stay from the moment their sender may forget them until they lie in their folder', async () => {
+  it('outputs stay from the moment their sender may delete them until they are in the result folder', async () => {
     const manifest = await recorded('input');
     const key = assigned(submitted(manifest));
     const hold = store.hold();
-    const outputs = await takeIn(
+    const outputs = await recordReceivedResults(
       { store, records, replica: new LocalReplica() },
       { manifest, key, spec: plainJob, submitter: replica.self },
       { entries: [await fileOf('result')], remarks: [] },
@@ -155,14 +155,14 @@ describe('on a full disk', () => {
     hold.release();
     // As after a power cut, when this machine has not read its log yet.
     knowsLog = false;
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     knowsLog = true;
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('result')).toEqual([true]);
     const needed = async (besides: string) => {
       const copies = new PromisedCopies(swarmHome(root).copies);
       const parts = { self: replica.self, store, records, copies, tasks: () => replica.state().tasks, clock };
-      return keptContents(await reasonsToKeep(parts, { manifest, name: besides })).needed;
+      return classifyRetainedBlobs(await findRetentionReasons(parts, { manifest, name: besides })).needed;
     };
     const result = await put('result');
     expect([(await needed(attemptName(0, 1))).has(result), (await needed(attemptName(1, 1))).has(result)]).toEqual([
@@ -170,30 +170,30 @@ describe('on a full disk', () => {
       true,
     ]);
     finished(key, succeeded, outputs);
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('result')).toEqual([true]);
-    await records.noteDelivered(manifest, attemptName(0, 1));
-    await retention().makeRoom(everything);
+    await records.recordDelivered(manifest, attemptName(0, 1));
+    await retention().freeSpace(everything);
     expect(await has('result', 'input')).toEqual([false, false]);
   });
 
-  it('a machine that starts without its log knows which of its jobs had ended, and which were begun again', async () => {
+  it('a machine that starts without its log still knows which of its jobs had ended and which were retried', async () => {
     const [over, again] = [submitted(await recorded('over')), submitted(await recorded('again'))];
     for (const job of [over, again]) finished(assigned(job), { type: 'exited', exitCode: 1 }, null);
-    await retention().makeRoom(1);
+    await retention().freeSpace(1);
     replica.apply({ type: 'tasks-retried', job: again, indices: null, by: 'me' });
-    await retention().makeRoom(1);
+    await retention().freeSpace(1);
     knowsLog = false;
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('over', 'again')).toEqual([false, true]);
   });
 
-  it('a submission whose record is lost keeps what the log knows it to need', async () => {
+  it('a submission whose record is lost keeps the files that it needs according to the log', async () => {
     const [waiting, done] = [await recorded('waiting'), await recorded('done')];
     submitted(waiting);
     const key = assigned(submitted(done));
     const hold = store.hold();
-    const outputs = await takeIn(
+    const outputs = await recordReceivedResults(
       { store, records, replica: new LocalReplica() },
       { manifest: done, key, spec: plainJob, submitter: replica.self },
       { entries: [await fileOf('result')], remarks: [] },
@@ -202,24 +202,24 @@ describe('on a full disk', () => {
     hold.release();
     finished(key, succeeded, outputs);
     for (const manifest of [waiting, done]) await records.forget(manifest);
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('waiting', 'done', 'result')).toEqual([true, false, true]);
   });
 
-  it('old contents make room for new ones, unless all of them together would not be enough', async () => {
+  it('old blobs are evicted for new ones, unless evicting all of them would not be enough', async () => {
     await put('an input of another machine');
-    expect(await retention().dropContents(everything)).toBe(0);
+    expect(await retention().evictBlobs(everything)).toBe(0);
     expect(await has('an input of another machine')).toEqual([true]);
-    await retention().dropContents(1);
+    await retention().evictBlobs(1);
     expect(await has('an input of another machine')).toEqual([false]);
   });
 
-  it('outputs of an attempt that the log has given up go', async () => {
+  it('outputs of an attempt that the log has given up are evicted', async () => {
     const manifest = await recorded('input');
     const job = submitted(manifest);
     const key = assigned(job);
     const hold = store.hold();
-    await takeIn(
+    await recordReceivedResults(
       { store, records, replica: new LocalReplica() },
       { manifest, key, spec: plainJob, submitter: replica.self },
       { entries: [await fileOf('late')], remarks: [] },
@@ -227,11 +227,11 @@ describe('on a full disk', () => {
     );
     hold.release();
     replica.apply({ type: 'tasks-cancelled', job, indices: null, by: 'me', reason: '' });
-    await retention().makeRoom(everything);
+    await retention().freeSpace(everything);
     expect(await has('late')).toEqual([false]);
   });
 
-  describe('by itself, an hour after the other, goes', () => {
+  describe('the hourly clean-up removes', () => {
     const hourMs = 3_600_000;
     const large = smallBytesMax + 1;
     let tidying: Retention;
@@ -250,7 +250,7 @@ describe('on a full disk', () => {
       vi.useRealTimers();
     });
 
-    /** Removing contents is the last thing that it does each time. */
+    /** Advances time and waits for a clean-up run, whose last step is pruning the blobs. */
     async function pass(hours: number): Promise<void> {
       const times = tidied.mock.results.length + 1;
       vi.setSystemTime(Date.now() + hours * hourMs);
@@ -259,7 +259,7 @@ describe('on a full disk', () => {
       await vi.waitFor(() => expect(tidied).toHaveResolvedTimes(times), { timeout: 5_000, interval: 1 });
     }
 
-    /** Those that are there, without using them. */
+    /** Returns the names of the blobs that are still stored, without marking them as used. */
     async function left(contents: Readonly<Record<string, ContentHash>>): Promise<string[]> {
       const stored = new Set(await readdir(swarmHome(root).content, { recursive: true }));
       return Object.keys(contents).filter((name) =>
@@ -267,14 +267,14 @@ describe('on a full disk', () => {
       );
     }
 
-    it('a result that lies in its folder, after a day what nobody uses, after a week small things', async () => {
+    it('a delivered result after an hour, unused blobs after a day, and small blobs after a week', async () => {
       const [result, unused, used] = [
         await put('r'.repeat(large)),
         await put('u'.repeat(large)),
         await put('v'.repeat(large)),
       ];
       const contents = { result, unused, used, small: await put('small') };
-      await letGoSoon(store, [result]);
+      await expireSoon(store, [result]);
       await pass(0.9);
       expect(await left(contents)).toEqual(['result', 'unused', 'used', 'small']);
       await pass(0.2);
@@ -287,7 +287,7 @@ describe('on a full disk', () => {
       expect(await left(contents)).toEqual([]);
     });
 
-    it('a week after its end what a failed job needs to be run again, and never what an unfinished one needs', async () => {
+    it('the inputs of a failed job a week after its end, and never those of an unfinished job', async () => {
       const [failing, waiting] = ['f'.repeat(large), 'w'.repeat(large)];
       const failed = submitted(await recorded(failing));
       submitted(await recorded(waiting));
@@ -299,7 +299,7 @@ describe('on a full disk', () => {
       expect(await left(contents)).toEqual(['waiting']);
     });
 
-    it('output text beyond its limit, which is weighed again only after a task', async () => {
+    it('output logs above the limit, which are measured again only after a task has run', async () => {
       const askedWhose = vi.spyOn(replica.state().tasks, 'job');
       const weighedAfter = async (folder: string | null): Promise<number> => {
         if (folder !== null) await mkdir(join(swarmHome(root).attempts, folder), { recursive: true });
@@ -310,7 +310,7 @@ describe('on a full disk', () => {
       expect([await weighedAfter('1.0.1'), await weighedAfter(null), await weighedAfter('1.1.1')]).toEqual([1, 0, 2]);
     });
 
-    it('the record of a submission that has not come to the log meanwhile, and no other', async () => {
+    it('the record of a submission that never reached the log, and no other', async () => {
       const inLog = await recorded('in the log');
       submitted(inLog);
       await recorded('never proposed');

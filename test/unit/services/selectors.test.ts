@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { contentHash } from '../../../shared/domain/ids.ts';
-import { readSelector } from '../../../src-main/services/common/names.ts';
+import { parseJobSelector } from '../../../src-main/services/common/name-resolution.ts';
 import { LocalReplica, plainJob } from './fakes.ts';
 
-it('a job and its tasks are named by number, or as the last ones', () => {
+it('a job and its tasks are selected by number or with “last”', () => {
   const replica = new LocalReplica();
-  const read = (selector: string) => readSelector(replica.state(), replica.self, selector);
+  const read = (selector: string) => parseJobSelector(replica.state(), replica.self, selector);
   expect(() => read('last')).toThrow('There is no job yet.');
   const manifest = contentHash('0'.repeat(64));
   replica.apply({ type: 'job-submitted', submitter: replica.self, spec: plainJob, taskCount: 3, manifest });

@@ -3,26 +3,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Parcel } from '../../../shared/contract/sending.ts';
-import { FailureError, valueOf } from '../../../shared/domain/failure.ts';
+import type { UserTransfer } from '../../../shared/contract/sending.ts';
+import { FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
-import { parcelWords } from '../../../shared/domain/parcel.ts';
+import { describeTransferContent } from '../../../shared/domain/user-transfer.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import { ContentExchange } from '../../../src-main/services/files/content-exchange.ts';
-import { downloadsFolder } from '../../../src-main/services/files/downloads-folder.ts';
-import { selectFiles } from '../../../src-main/services/files/file-selection.ts';
-import { stagedFile } from '../../../src-main/services/files/staged-entries.ts';
-import { Uploads } from '../../../src-main/services/files/uploads.ts';
-import { placeDownloads } from '../../../src-main/services/sending/downloads.ts';
-import { heldEntries } from '../../../src-main/services/sending/held-entries.ts';
-import { Inbox } from '../../../src-main/services/sending/inbox.ts';
-import { Outbox, type Load } from '../../../src-main/services/sending/outbox.ts';
-import { Parcels } from '../../../src-main/services/sending/parcels.ts';
-import { emptyTable, looks, ManualClock, nothingKept, silentLogger } from './fakes.ts';
+import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
+import { downloadsFolder } from '../../../src-main/services/files/results/downloads-folder.ts';
+import { selectFiles } from '../../../src-main/services/files/inputs/file-selection.ts';
+import { stagedFile } from '../../../src-main/services/files/manifests/staged-entries.ts';
+import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';
+import { placeDownloads } from '../../../src-main/services/sending/place-downloads.ts';
+import { sanitizeEntries } from '../../../src-main/services/sending/sanitize-entries.ts';
+import { TransferInbox } from '../../../src-main/services/sending/transfer-inbox.ts';
+import { TransferOutbox, type TransferPayload } from '../../../src-main/services/sending/transfer-outbox.ts';
+import { TransferStore } from '../../../src-main/services/sending/transfer-store.ts';
+import { emptyTable, testFileStats, ManualClock, nothingRetained, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 let root: string;
@@ -45,16 +45,16 @@ describe('the folder for downloads', () => {
     ['# XDG_DOWNLOAD_DIR="$HOME/no"\nXDG_DOWNLOAD_DIR="$HOME/"', 'Downloads'],
     ['XDG_DOWNLOAD_DIR="relative"', 'Downloads'],
     ['', 'Downloads'],
-  ])('is what the system says: %s', async (said, name) => {
+  ])('follows the XDG user directories: %s', async (said, name) => {
     await mkdir(join(root, '.config'));
     await writeFile(join(root, '.config', 'user-dirs.dirs'), `XDG_DESKTOP_DIR="$HOME/Desktop"\n${said}\n`);
     expect(await downloadsFolder({}, root)).toBe(join(root, name));
   });
 
-  it('keeps what lies there, whatever it is', async () => {
+  it('never overwrites existing entries of any kind', async () => {
     const downloads = join(root, 'Downloads');
-    const store = valueOf(await openContentStore(join(root, 'store')));
-    const content = valueOf(await store.putBytes(Buffer.from('new')));
+    const store = unwrapResult(await openContentStore(join(root, 'store')));
+    const content = unwrapResult(await store.putBytes(Buffer.from('new')));
     const file = (path: string): StagedEntry => stagedFile({ path, mode: 0o644, modifiedMs: null }, content);
     const folder: StagedEntry = { type: 'folder', path: 'trip.2026', mode: 0o755, modifiedMs: null };
     const names = ['photo.jpg', 'backup.tar.gz', 'secret', `${'ä'.repeat(120)}.txt`];
@@ -63,7 +63,7 @@ describe('the folder for downloads', () => {
     await writeFile(join(downloads, 'photo (2).jpg'), 'old');
     await symlink(join(root, 'elsewhere'), join(downloads, 'secret'));
     const sent = [...names.map(file), folder, file('trip.2026/day one')];
-    const { paths } = await placeDownloads(sent, { key: 'k', signal: never, store, kept: nothingKept });
+    const { paths } = await placeDownloads(sent, { key: 'k', signal: never, store, kept: nothingRetained });
     const long = `${'ä'.repeat(120)} (2).txt`;
     const expected = ['photo (3).jpg', 'backup (2).tar.gz', 'secret (2)', long, 'trip.2026 (2)'];
     expect(paths.toSorted()).toEqual(expected.map((name) => join(downloads, name)).toSorted());
@@ -77,10 +77,10 @@ describe('the folder for downloads', () => {
   });
 });
 
-it('keeps what a page hands over in its own folder, for an hour', async () => {
+it('keeps each browser upload in its own folder for an hour', async () => {
   const clock = new ManualClock();
   clock.moveWall(Date.now() - clock.wall());
-  const uploads = new Uploads(join(root, 'uploads'), clock);
+  const uploads = new BrowserUploads(join(root, 'uploads'), clock);
   const [one, other] = ['0'.repeat(36), '1'.repeat(36)];
   const write = (upload: string, path: string, offset: number, text: string): Promise<void> =>
     uploads.write({ upload, path, offset, modifiedMs: 1_000 }, Readable.from([Buffer.from(text)]));
@@ -94,23 +94,23 @@ it('keeps what a page hands over in its own folder, for an hour', async () => {
   expect(await readdir(join(root, 'uploads'))).toEqual([other]);
 });
 
-it('shows a name for what it is', () => {
+it('neutralises direction overrides in a displayed file name', () => {
   const names = ['photo\u202Egpj.exe'];
-  expect(parcelWords({ text: null, names, nameCount: 1 })).toBe('photo\uFFFDgpj.exe');
-  expect(parcelWords({ text: null, names, nameCount: 3 })).toBe('photo\uFFFDgpj.exe and 2 more');
+  expect(describeTransferContent({ text: null, names, nameCount: 1 })).toBe('photo\uFFFDgpj.exe');
+  expect(describeTransferContent({ text: null, names, nameCount: 3 })).toBe('photo\uFFFDgpj.exe and 2 more');
 });
 
-it('gives names that a system can hold, each its own, and leaves out links that lead out', () => {
+it('gives files unique names that are valid on the platform, and omits symlinks that lead outside', () => {
   const link = (path: string, target: string): StagedEntry => ({ type: 'link', path, target });
   const sent = [link('a', 'NUL'), link('A', 'b'), link('c:d', 'b'), link('up', '../../.ssh'), link('in/up', '../b')];
-  const { entries, remarks } = heldEntries(sent, 'win32');
+  const { entries, remarks } = sanitizeEntries(sent, 'win32');
   expect(entries.map(({ path }) => path)).toEqual(['a', 'A (2)', 'c_d', 'in/up']);
   expect(remarks).toEqual([
     'A is called A (2) here.',
     'c:d is called c_d here.',
     'up is a link out of its folder and was left out.',
   ]);
-  expect(heldEntries(sent, 'linux').entries.map(({ path }) => path)).toEqual(['a', 'A', 'c:d', 'in/up']);
+  expect(sanitizeEntries(sent, 'linux').entries.map(({ path }) => path)).toEqual(['a', 'A', 'c:d', 'in/up']);
 });
 
 describe('between two machines', () => {
@@ -128,22 +128,34 @@ describe('between two machines', () => {
 
   async function machine(self: NodeId, change: { roles?: Record<string, Role>; takes?: () => Promise<boolean> } = {}) {
     const home = join(root, self);
-    const store = valueOf(await openContentStore(join(home, 'store')));
-    const parcels = await Parcels.open({ home, clock: systemClock, logger: silentLogger, changed: () => undefined });
+    const store = unwrapResult(await openContentStore(join(home, 'store')));
+    const parcels = await TransferStore.open({
+      home,
+      clock: systemClock,
+      logger: silentLogger,
+      changed: () => undefined,
+    });
     const common = { parcels, store, streams: network.of(self), clock: systemClock, logger: silentLogger };
     const people = {
       roleOf: (node: NodeId): Role => change.roles?.[node] ?? 'worker',
       nameOf: (node: NodeId): string => node,
     };
-    const exchange = new ContentExchange({
+    const exchange = new BlobExchange({
       ...{ ...common, ...emptyTable },
-      lines: network.linesOf(self),
+      lines: network.bulkConnectionsOf(self),
       level: () => supportedLevel,
       jobs: () => [],
     });
     const takes = change.takes ?? (() => Promise.resolve(true));
-    const inbox = new Inbox({ ...common, ...people, exchange, takes, kept: nothingKept, runsWindows: () => false });
-    const outbox = new Outbox({
+    const inbox = new TransferInbox({
+      ...common,
+      ...people,
+      exchange,
+      takes,
+      kept: nothingRetained,
+      runsWindows: () => false,
+    });
+    const outbox = new TransferOutbox({
       ...{ ...common, ...people, self },
       isConnected: (node) => !network.cut.has(node),
       level: () => supportedLevel,
@@ -155,13 +167,13 @@ describe('between two machines', () => {
     return { parcels, inbox, outbox };
   }
 
-  async function note(): Promise<Load> {
+  async function note(): Promise<TransferPayload> {
     await writeFile(join(root, 'note.txt'), 'a note');
-    const options = { looks, cwd: root, foldersWhole: true, filesMax: 10, byName: true };
-    return { type: 'files', selection: valueOf(await selectFiles(['note.txt'], options)) };
+    const options = { looks: testFileStats, cwd: root, foldersWhole: true, filesMax: 10, byName: true };
+    return { type: 'files', selection: unwrapResult(await selectFiles(['note.txt'], options)) };
   }
 
-  const standing = (parcels: Parcels, state: Parcel['state'], id = 1): Promise<Parcel> =>
+  const waitForState = (parcels: TransferStore, state: UserTransfer['state'], id = 1): Promise<UserTransfer> =>
     vi.waitFor(
       () => {
         const shown = parcels.get(id)?.shown;
@@ -171,52 +183,54 @@ describe('between two machines', () => {
       { timeout: 10_000 },
     );
 
-  it('files wait for room, and the person is asked again', async () => {
+  it('files wait for disk space, and the recipient is asked again', async () => {
     let hasRoom = false;
     const there = await machine(ben, { takes: () => Promise.resolve(hasRoom) });
     there.inbox.start();
     const here = await machine(ada);
     await here.outbox.send(ben, await note());
-    await standing(there.parcels, 'asked');
+    await waitForState(there.parcels, 'asked');
     await there.inbox.accept(1, false);
     await vi.waitFor(() => expect(there.parcels.get(1)?.shown.note).toContain('has no room for 6 B now'));
     expect(there.parcels.get(1)?.shown.state).toBe('asked');
     hasRoom = true;
     await there.inbox.accept(1, false);
-    await standing(here.parcels, 'done');
+    await waitForState(here.parcels, 'done');
     expect(await readFile(join(root, 'Downloads', 'note.txt'), 'utf8')).toBe('a note');
   });
 
-  it('an observer may not send, whatever its own machine thinks', async () => {
+  it('an observer may not send, even if its own machine allows it', async () => {
     const there = await machine(ben, { roles: { ada: 'observer' } });
     there.inbox.start();
     const here = await machine(ada);
     await here.outbox.send(ben, { type: 'text', text: 'hello' });
-    expect((await standing(here.parcels, 'failed')).note).toContain('Observers may not send.');
+    expect((await waitForState(here.parcels, 'failed')).note).toContain('Observers may not send.');
     expect(there.parcels.list()).toEqual([]);
     const observer = await machine(ada, { roles: { ada: 'observer' } });
     expect(() => observer.outbox.check(ben, false)).toThrow(FailureError);
   });
 
-  it('a machine of before this is named as too old', async () => {
+  it('a recipient without support for transfers is reported as too old', async () => {
     network.of(ben).handle('sending', async (stream) => stream.abort('no such service'));
     const here = await machine(ada);
     await here.outbox.send(ben, { type: 'text', text: 'hello' });
-    expect((await standing(here.parcels, 'failed')).note).toContain('ben runs a version of Skein that takes nothing');
+    expect((await waitForState(here.parcels, 'failed')).note).toContain(
+      'ben runs a version of Skein that takes nothing',
+    );
   });
 
-  it('what was under way is known again after a restart', async () => {
+  it('a pending transfer resumes after a restart', async () => {
     network.cut.add(ben);
     const here = await machine(ada);
     await here.outbox.send(ben, { type: 'text', text: 'later' });
-    await standing(here.parcels, 'away');
+    await waitForState(here.parcels, 'away');
     here.outbox.stop();
     const again = await machine(ada);
     const there = await machine(ben);
     there.inbox.start();
     network.cut.clear();
     again.outbox.start();
-    await standing(again.parcels, 'done');
+    await waitForState(again.parcels, 'done');
     expect(there.parcels.get(1)?.shown).toMatchObject({ text: 'later', seen: false, machine: { id: 'ada' } });
   });
 });

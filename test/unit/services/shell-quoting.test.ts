@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { taskCommand } from '../../../src-main/services/jobs/run/task-command.ts';
-import { withResults } from '../../../src-main/services/jobs/submit/results-placeholder.ts';
+import { expandResultsPlaceholder } from '../../../src-main/services/jobs/submit/results-placeholder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skein-quoting-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -38,7 +38,7 @@ const samples = [...pieces, '', 'EOF', ...fc.sample(hostile, 20)];
 /** A script with `{line}`, what it prints with `%` for the value, and the values that may be refused. */
 type Case = readonly [script: string, prints: string, mayRefuse?: RegExp];
 
-/** The scripts for all samples, so that one process can run them, and what each must print. */
+/** Returns the script filled in with each sample and its expected output, so that one process can run them all. */
 function scriptsFor(shell: readonly string[], [script, prints, mayRefuse]: Case): (readonly [string, string])[] {
   return samples.flatMap((line) => {
     try {
@@ -196,7 +196,8 @@ test('double braces are a literal placeholder, and all other braces stay', () =>
 
 test('the names of gathered results stay text', () => {
   const results = ['-n', "it's $a", '{index}'].map((path) => ({ type: 'link', path, target: 'x' }) as const);
-  const command = (...argv: string[]): readonly string[] => taskCommand(withResults({ argv }, results), { index: 0 });
+  const command = (...argv: string[]): readonly string[] =>
+    taskCommand(expandResultsPlaceholder({ argv }, results), { index: 0 });
   expect(command('cat', '{results}', '{{results}}')).toEqual(['cat', './-n', "it's $a", '{index}', '{results}']);
   expect(command('sh', '-c', 'cat {results}')[2]).toBe(String.raw`cat ./-n 'it'\''s $a' '{index}'`);
   expect(command('sh', '-c', 'cat "{results}"')[2]).toBe(String.raw`cat "./-n" "it's \$a" "{index}"`);

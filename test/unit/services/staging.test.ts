@@ -1,4 +1,4 @@
-import { valueOf } from '../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { getEventListeners } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -13,30 +13,38 @@ import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts'
 import type { AttemptKey } from '../../../src-main/core/tasks/commands.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import type { ByteStream } from '../../../src-main/ports/streams.ts';
-import { attemptFolder } from '../../../src-main/services/files/attempt-folder.ts';
+import { attemptFolder } from '../../../src-main/services/files/task-folders/attempt-folder.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
 import { StreamReader, writeMessage } from '../../../src-main/services/common/stream-messages.ts';
-import { Collector, offersAtOnce, type CollectorOptions } from '../../../src-main/services/files/collector.ts';
-import { ContentExchange } from '../../../src-main/services/files/content-exchange.ts';
-import { collectService, Courier, takeIn } from '../../../src-main/services/files/courier.ts';
-import { Delivery } from '../../../src-main/services/files/delivery.ts';
-import { KeptTails } from '../../../src-main/services/files/kept-tails.ts';
-import { tailService } from '../../../src-main/services/files/tail-messages.ts';
-import { TailSender } from '../../../src-main/services/files/tail-sender.ts';
-import { Logs } from '../../../src-main/services/jobs/output/logs.ts';
-import { manifestDocument, readOutputList } from '../../../src-main/services/files/manifest.ts';
-import { Manifests } from '../../../src-main/services/files/manifests.ts';
-import { entriesDocument, stagedFile } from '../../../src-main/services/files/staged-entries.ts';
-import { remarksMax, SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
+import {
+  ResultDownloader,
+  concurrentResultOffersMax,
+  type ResultDownloaderOptions,
+} from '../../../src-main/services/files/results/result-downloader.ts';
+import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
+import {
+  collectService,
+  ResultUploader,
+  recordReceivedResults,
+} from '../../../src-main/services/files/results/result-uploader.ts';
+import { ResultDelivery } from '../../../src-main/services/files/results/result-delivery.ts';
+import { TailStore } from '../../../src-main/services/files/results/tail-store.ts';
+import { tailService } from '../../../src-main/services/files/results/tail-messages.ts';
+import { TailSender } from '../../../src-main/services/files/results/tail-sender.ts';
+import { OutputReader } from '../../../src-main/services/jobs/output/output-reader.ts';
+import { encodeManifest, readOutputList } from '../../../src-main/services/files/manifests/manifest-codec.ts';
+import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { serializeEntries, stagedFile } from '../../../src-main/services/files/manifests/staged-entries.ts';
+import { remarksMax, SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 import {
   emptyTable,
   LocalReplica,
   plainJob,
-  plentyOfRoom,
+  unlimitedDiskSpace,
   settled,
   silentLogger,
   quietTransfers,
-  nothingKept,
+  nothingRetained,
 } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
@@ -45,7 +53,7 @@ const never = new AbortController().signal;
 const capacity = { slots: 4, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
 const session = sessionId('worker#aa.1');
 const outputFiles = { read: readOutput, tail: readTail };
-const runner = { heed: () => undefined };
+const runner = { acknowledgeOutput: () => undefined };
 
 describe('files between submitter and worker', () => {
   let root: string;
@@ -61,8 +69,8 @@ describe('files between submitter and worker', () => {
     root = await mkdtemp(join(tmpdir(), 'skein-staging-'));
     network = new StreamSwitch();
     replica = new LocalReplica();
-    own = valueOf(await openContentStore(join(root, 'own')));
-    theirs = valueOf(await openContentStore(join(root, 'theirs')));
+    own = unwrapResult(await openContentStore(join(root, 'own')));
+    theirs = unwrapResult(await openContentStore(join(root, 'theirs')));
     records = new SubmissionRecords(join(root, 'submissions'));
     work = runJob();
     level = supportedLevel;
@@ -70,7 +78,7 @@ describe('files between submitter and worker', () => {
 
   afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
 
-  /** A job of this machine with one attempt on the worker. */
+  /** Submits a job from this machine and assigns one attempt to the worker. */
   function runJob(manifest = contentHash('0'.repeat(64)), spec = plainJob): AttemptWork {
     if (replica.state().sessions.get(session) === null)
       replica.apply({ type: 'session-opened', session, node: worker, name: 'w', ttlMs: 1_000, capacity });
@@ -86,19 +94,19 @@ describe('files between submitter and worker', () => {
     return { ...submitted, key: { job, index: 0, attempt: 1, token }, session };
   }
 
-  const exchangeOf = (self: NodeId, store: ContentStore): ContentExchange =>
-    new ContentExchange({
+  const exchangeOf = (self: NodeId, store: ContentStore): BlobExchange =>
+    new BlobExchange({
       ...emptyTable,
       store,
       streams: network.of(self),
-      lines: network.linesOf(self),
+      lines: network.bulkConnectionsOf(self),
       level: () => level,
       jobs: () => replica.state().tasks.jobs(),
       clock: systemClock,
       logger: silentLogger,
     });
-  const courier = (): Courier =>
-    new Courier({
+  const courier = (): ResultUploader =>
+    new ResultUploader({
       replica: new LocalReplica(),
       self: worker,
       store: theirs,
@@ -107,10 +115,10 @@ describe('files between submitter and worker', () => {
       clock: systemClock,
       logger: silentLogger,
     });
-  const keptTails = (bytesMax?: number): KeptTails => new KeptTails(join(root, 'tails'), silentLogger, bytesMax);
-  /** Output lies with the worker only. */
-  const logsOf = (self: NodeId, tails = keptTails()): Logs =>
-    new Logs({
+  const keptTails = (bytesMax?: number): TailStore => new TailStore(join(root, 'tails'), silentLogger, bytesMax);
+  /** Only the worker has output logs on its disk. */
+  const logsOf = (self: NodeId, tails = keptTails()): OutputReader =>
+    new OutputReader({
       self,
       runner,
       attemptsHome: join(root, self === worker ? 'attempts' : 'none'),
@@ -120,10 +128,10 @@ describe('files between submitter and worker', () => {
       streams: network.of(self),
       logger: silentLogger,
     });
-  const collector = (other: Partial<CollectorOptions> = {}): Collector =>
-    new Collector({
-      ...plentyOfRoom,
-      manifests: new Manifests(own),
+  const collector = (other: Partial<ResultDownloaderOptions> = {}): ResultDownloader =>
+    new ResultDownloader({
+      ...unlimitedDiskSpace,
+      manifests: new ManifestStore(own),
       self: replica.self,
       tails: keptTails(),
       replica,
@@ -140,15 +148,17 @@ describe('files between submitter and worker', () => {
   async function filesOf(store: ContentStore, texts: Readonly<Record<string, string>>): Promise<StagedFile[]> {
     const files: StagedFile[] = [];
     for (const [path, text] of Object.entries(texts))
-      files.push(stagedFile({ path, mode: 0o644, modifiedMs: null }, valueOf(await store.putBytes(Buffer.from(text)))));
+      files.push(
+        stagedFile({ path, mode: 0o644, modifiedMs: null }, unwrapResult(await store.putBytes(Buffer.from(text)))),
+      );
     return files;
   }
 
-  /** The list of a job with one task. */
-  const listIn = async (store: ContentStore, owner: NodeId | null = null): Promise<ContentHash> => {
+  /** Stores the manifest of a job with one task. */
+  const putManifest = async (store: ContentStore, owner: NodeId | null = null): Promise<ContentHash> => {
     const items = [{ index: 0, inputs: [] }];
-    const list = manifestDocument({ version: 1, submission: 's', shared: [], items }, owner);
-    return valueOf(await store.putBytes(list)).hash;
+    const list = encodeManifest({ version: 1, submission: 's', shared: [], items }, owner);
+    return unwrapResult(await store.putBytes(list)).hash;
   };
 
   const finish = (outputs: Parameters<typeof replica.apply>[0] & { type: 'attempts-finished' }): void =>
@@ -157,7 +167,7 @@ describe('files between submitter and worker', () => {
   it('are fetched by hash from the first machine that has them, empty ones too', async () => {
     exchangeOf(replica.self, own);
     const third = nodeId('third');
-    exchangeOf(third, valueOf(await openContentStore(join(root, 'third'))));
+    exchangeOf(third, unwrapResult(await openContentStore(join(root, 'third'))));
     const files = await filesOf(own, { a: 'x'.repeat(200_000), b: '', c: 'c' });
     const hashes = files.map((file) => file.hash);
     const fetched = await exchangeOf(worker, theirs).fetch(hashes, {
@@ -168,23 +178,23 @@ describe('files between submitter and worker', () => {
     expect(await Promise.all(hashes.map((hash) => theirs.has(hash)))).toEqual([true, true, true]);
   });
 
-  it('leave nothing of their fetching with a signal that lives on', async () => {
+  it('leave no abort listeners on a long-lived signal after fetching', async () => {
     exchangeOf(replica.self, own);
     const hashes = (await filesOf(own, { a: 'a', b: 'b'.repeat(5_000_000) })).map((file) => file.hash);
     const { signal } = new AbortController();
-    valueOf(await exchangeOf(worker, theirs).fetch(hashes, { sources: () => [replica.self], signal }));
+    unwrapResult(await exchangeOf(worker, theirs).fetch(hashes, { sources: () => [replica.self], signal }));
     await expect.poll(() => getEventListeners(signal, 'abort')).toHaveLength(0);
   });
 
   it.each([1, supportedLevel])(
-    'of a private job are listed to whoever runs it and to nobody else, whatever job a stranger submits: level %i',
+    'of a private job are listed only to its workers, whatever job another member submits: level %i',
     async (spoken) => {
       level = spoken;
       const spec = { ...plainJob, private: true };
-      const list = await listIn(own, replica.self);
+      const list = await putManifest(own, replica.self);
       exchangeOf(replica.self, own);
       const ask = async (node: NodeId, hash: ContentHash): Promise<boolean> => {
-        const store = valueOf(await openContentStore(join(root, node)));
+        const store = unwrapResult(await openContentStore(join(root, node)));
         const options = { sources: () => [replica.self], signal: AbortSignal.timeout(250) };
         return (await exchangeOf(node, store).fetch([hash], options)).ok;
       };
@@ -193,7 +203,7 @@ describe('files between submitter and worker', () => {
       const stranger = nodeId('stranger');
       replica.apply({ type: 'job-submitted', submitter: stranger, spec: plainJob, taskCount: 1, manifest: list });
       const brought = { entries: await filesOf(own, { a: 'a' }), remarks: [] };
-      const { manifest: results } = await takeIn(
+      const { manifest: results } = await recordReceivedResults(
         { store: own, records, replica: new LocalReplica() },
         work,
         brought,
@@ -205,7 +215,7 @@ describe('files between submitter and worker', () => {
     },
   );
 
-  it('are given up with the last reason when nobody has them and the attempt ends', async () => {
+  it('stop being fetched when nobody has them and the attempt ends', async () => {
     exchangeOf(replica.self, own);
     const ending = new AbortController();
     const fetching = exchangeOf(worker, theirs).fetch([contentHash('1'.repeat(64))], {
@@ -218,12 +228,12 @@ describe('files between submitter and worker', () => {
 
   it('come back verified, are placed once their success is in the log, and again after a restart that forgot it', async () => {
     collector();
-    work = runJob(await listIn(own));
+    work = runJob(await putManifest(own));
     const folder = join(root, 'results');
     await records.write(work.manifest, { folder, perTask: false });
-    const deliveryOf = (): Delivery =>
-      new Delivery({
-        manifests: new Manifests(own),
+    const deliveryOf = (): ResultDelivery =>
+      new ResultDelivery({
+        manifests: new ManifestStore(own),
         self: replica.self,
         replica,
         store: own,
@@ -231,7 +241,7 @@ describe('files between submitter and worker', () => {
         clock: systemClock,
         logger: silentLogger,
         changed: () => undefined,
-        keptBesides: nothingKept,
+        keptBesides: nothingRetained,
         forgotten: async () => undefined,
       });
     const delivery = deliveryOf();
@@ -262,19 +272,19 @@ describe('files between submitter and worker', () => {
     await again.stop();
   });
 
-  it('may all have the same to say: it is on record once, and never more than people are shown', async () => {
+  it('have their remarks recorded without duplicates and up to the display limit', async () => {
     const { manifest } = work;
     await records.write(manifest, { folder: root, perTask: false });
-    for (let task = 0; task < 30; task++) await records.noteRemarks(manifest, ['the same', `of ${task}`]);
+    for (let task = 0; task < 30; task++) await records.recordRemarks(manifest, ['the same', `of ${task}`]);
     const { remarks = [] } = (await records.read(manifest)) ?? {};
     expect(remarks.slice(0, 3)).toEqual(['the same', 'of 0', 'of 1']);
     expect(remarks).toHaveLength(remarksMax);
   });
 
-  it('are not taken from a machine that the log does not name, nor for an attempt that is over', async () => {
+  it('are not accepted from a machine that was not assigned the attempt, nor for a finished attempt', async () => {
     collector();
     const entries = await filesOf(theirs, { 'a.txt': 'a' });
-    const stranger = new Courier({
+    const stranger = new ResultUploader({
       replica: new LocalReplica(),
       self: nodeId('stranger'),
       store: theirs,
@@ -291,9 +301,9 @@ describe('files between submitter and worker', () => {
     expect(await own.has(entries[0]?.hash ?? work.manifest)).toBe(false);
   });
 
-  it('are taken as far as the job asked for them, and the rest is named, whatever the worker says', async () => {
+  it('are accepted only if the job asked for them and the rest are reported, whatever the worker claims', async () => {
     collector();
-    const asked = runJob(await listIn(own));
+    const asked = runJob(await putManifest(own));
     await records.write(asked.manifest, { folder: root, perTask: false });
     const entries = await filesOf(theirs, { 'a.txt': 'a', '.profile': 'b', '.ssh/rc': 'c' });
     const outputs = await courier().deliver(asked, { entries, remarks: ['all is well'] }, theirs.hold(), never);
@@ -305,37 +315,37 @@ describe('files between submitter and worker', () => {
     ]);
   });
 
-  it('come with their offer where they are small, within the limit of the owner, and are fetched where that is wrong', async () => {
+  it('are sent inline when small, subject to the rate limit of the owner, and fetched if the inline data is wrong', async () => {
     const passed: number[] = [];
     collector({ limit: { pass: async (bytes) => void passed.push(bytes) } });
-    const asked = runJob(await listIn(own));
+    const asked = runJob(await putManifest(own));
     await records.write(asked.manifest, { folder: root, perTask: false });
-    // Nobody answers on lines yet.
+    // The worker does not accept bulk connections yet.
     const small = await filesOf(theirs, { 'a.txt': 'abc' });
     await courier().deliver(asked, { entries: small, remarks: [] }, theirs.hold(), never);
     expect([await own.missing(small.map(({ hash }) => hash)), passed]).toEqual([new Set(), [4]]);
     exchangeOf(worker, theirs);
-    replica.state().levels.begin(supportedLevel);
+    replica.state().levels.initialize(supportedLevel);
     const entries = await filesOf(theirs, { 'a.txt': 'right' });
     const stream = await network.of(worker).open(replica.self, collectService);
-    await writeMessage(stream, { key: asked.key, files: entriesDocument(entries), enclosed: btoa('wrong') });
+    await writeMessage(stream, { key: asked.key, files: serializeEntries(entries), enclosed: btoa('wrong') });
     const reader = new StreamReader(stream);
     expect([await reader.message(99), await reader.message(999)]).toMatchObject([{ wanted: [] }, { bytes: 5 }]);
-    expect(String(valueOf(await own.read(entries[0]?.hash ?? asked.manifest, 9)))).toBe('right');
+    expect(String(unwrapResult(await own.read(entries[0]?.hash ?? asked.manifest, 9)))).toBe('right');
   });
 
-  it('wait while their machine has too many others on offer, and those of others do not', async () => {
+  it('wait while their worker has too many open offers, without blocking other workers', async () => {
     collector();
-    const asked = runJob(await listIn(own));
+    const asked = runJob(await putManifest(own));
     const entries = await filesOf(theirs, { 'a.txt': 'a' });
-    const ask = { key: asked.key, files: entriesDocument(entries), remarks: [] };
+    const ask = { key: asked.key, files: serializeEntries(entries), remarks: [] };
     const offer = async (from: NodeId): Promise<ByteStream> => {
       const stream = await network.of(from).open(replica.self, collectService);
       await writeMessage(stream, ask);
       return stream;
     };
     const silent = [];
-    for (let count = 0; count < offersAtOnce; count++)
+    for (let count = 0; count < concurrentResultOffersMax; count++)
       silent.push(await network.of(worker).open(replica.self, collectService));
     const offered = await offer(worker);
     const answer = new StreamReader(offered).message(1_000);
@@ -347,7 +357,7 @@ describe('files between submitter and worker', () => {
     offered.abort('enough is known');
   });
 
-  it('come once the disk has room for them, and until then their job says what it waits for', async () => {
+  it('arrive once the disk has space, and until then their job reports what it waits for', async () => {
     let free = 50_000;
     const said: string[] = [];
     collector({
@@ -357,28 +367,28 @@ describe('files between submitter and worker', () => {
         free = 150_000;
       },
     });
-    const asked = runJob(await listIn(own));
+    const asked = runJob(await putManifest(own));
     await records.write(asked.manifest, { folder: root, perTask: false });
     const entries = await filesOf(theirs, { 'a.txt': 'a'.repeat(102_400) });
     const outputs = await courier().deliver(asked, { entries, remarks: [] }, theirs.hold(), never);
     expect(outputs).toMatchObject({ fileCount: 1, bytes: 102_400 });
     const { job } = asked.key;
     expect(said).toEqual([`${job}: Task ${job}.0 brings 100.0 KiB: free some space on this disk for it.`, `${job}: `]);
-    // What is here already needs no room.
+    // A blob that is already stored needs no space.
     free = 0;
     expect(await courier().deliver(asked, { entries, remarks: [] }, theirs.hold(), never)).toEqual(outputs);
   });
 
-  it('are checked with the worker’s copy of the list of tasks where the submitter has lost its own', async () => {
+  it('are checked against the worker’s copy of the manifest when the submitter has lost its own', async () => {
     collector();
     exchangeOf(worker, theirs);
-    const asked = runJob(await listIn(theirs));
+    const asked = runJob(await putManifest(theirs));
     const entries = await filesOf(theirs, { 'a.txt': 'a', '.profile': 'b' });
     const outputs = await courier().deliver(asked, { entries, remarks: [] }, theirs.hold(), never);
     expect(outputs).toMatchObject({ fileCount: 1 });
   });
 
-  it('leave the ends of output text with the submitter as far as it keeps so much of one job', async () => {
+  it('leave output tails with the submitter up to its limit per job', async () => {
     const tails = keptTails(500);
     collector({ tails });
     const say = async (of: AttemptWork, count: number): Promise<string | undefined> => {
@@ -386,7 +396,7 @@ describe('files between submitter and worker', () => {
       const base64 = Buffer.alloc(count, 'x').toString('base64');
       await writeMessage(stream, { key: of.key, stdout: { totalBytes: count, base64 }, stderr: null });
       await new StreamReader(stream).message(1_000);
-      return (await tails.of(of.key))?.stdout?.totalBytes.toString();
+      return (await tails.get(of.key))?.stdout?.totalBytes.toString();
     };
     expect(await say(work, 300)).toBe('300');
     expect(await say(work, 200)).toBe('200');
@@ -403,7 +413,7 @@ describe('files between submitter and worker', () => {
       return new StreamReader(stream).message(1_000);
     };
     const keys = [work.key, { ...work.key, attempt: 2 }, runJob().key];
-    const kept = () => Promise.all(keys.map(async (key) => (await tails.of(key))?.left));
+    const kept = () => Promise.all(keys.map(async (key) => (await tails.get(key))?.left));
     await say(nodeId('third'), keys);
     expect(await kept()).toEqual([undefined, undefined, undefined]);
     expect(await say(worker, keys)).toEqual({ taken: 3 });
@@ -412,7 +422,7 @@ describe('files between submitter and worker', () => {
     expect(await say(worker, [work.key, ahead])).toEqual({ again: true });
   });
 
-  it('leave the end of the output text with the submitter, to be read when the worker is gone', async () => {
+  it('leave the output tail with the submitter, where it can be read when the worker is gone', async () => {
     const tails = keptTails();
     collector({ tails });
     const folder = attemptFolder(join(root, 'attempts'), work.key);
@@ -430,7 +440,7 @@ describe('files between submitter and worker', () => {
     });
     const around = { outputFiles, streams: network.of(worker), clock: systemClock, logger: silentLogger };
     new TailSender({ ...around, self: worker, isAway: () => false }).send(work, folder, false);
-    while ((await tails.of(work.key)) === null) await settled();
+    while ((await tails.get(work.key)) === null) await settled();
     network.cut.add(worker);
     const tail = await logs.read(work.key, worker, { ...ask, offset: 0, bytesMax: 100_000 }, never);
     expect(tail).toMatchObject({
@@ -443,7 +453,7 @@ describe('files between submitter and worker', () => {
     expect(tail.text.endsWith('the end ü')).toBe(true);
   });
 
-  it('bring output unchanged, whatever its bytes are, and wake a reader who waits when the attempt ends', async () => {
+  it('deliver binary output unchanged, and wake a waiting reader when the attempt ends', async () => {
     const folder = attemptFolder(join(root, 'attempts'), work.key);
     const all = Buffer.from(Array.from({ length: 200_000 }, (_, at) => (at * 7) % 256));
     await mkdir(folder.root, { recursive: true });
@@ -482,7 +492,7 @@ describe('files between submitter and worker', () => {
     });
   });
 
-  async function placed(delivery: Delivery, key: AttemptKey): Promise<void> {
+  async function placed(delivery: ResultDelivery, key: AttemptKey): Promise<void> {
     const deadline = performance.now() + 5_000;
     while (delivery.stateOf(key.job)?.delivered !== 1) {
       if (performance.now() > deadline) throw new Error(`not delivered: ${JSON.stringify(delivery.stateOf(key.job))}`);

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { ok, valueOf } from '../../../shared/domain/failure.ts';
+import { ok, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { ProcessExit, ProcessRequest } from '../../../src-main/ports/process-runner.ts';
 import { StayAwake } from '../../../src-main/services/load/stay-awake.ts';
@@ -22,7 +22,9 @@ function machine() {
   const startTask = async () => {
     const { promise: exit, resolve } = Promise.withResolvers<ProcessExit>();
     const start = async () => ok({ pid: 1, exit, kill: vi.fn(), hold: vi.fn() });
-    const task = valueOf(await awake.watchRunner({ start, heed: vi.fn(), stop: vi.fn() }).start({} as ProcessRequest));
+    const task = unwrapResult(
+      await awake.watchRunner({ start, acknowledgeOutput: vi.fn(), stop: vi.fn() }).start({} as ProcessRequest),
+    );
     return { ...task, end: async () => resolve({ type: 'killed', dropped: { stdout: 0, stderr: 0 } }) };
   };
   const nextMinute = () => clock.advance(60_000).then(() => events.splice(0));

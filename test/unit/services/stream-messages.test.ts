@@ -7,7 +7,7 @@ import { streamPair } from './paired-streams.ts';
 const [left, right] = [nodeId('left'), nodeId('right')];
 
 describe('messages on a stream', () => {
-  it('arrive whole, whatever pieces they came in, with raw bytes between them', async () => {
+  it('arrive whole however they are fragmented, with raw bytes between them', async () => {
     const { atLeft, atRight } = streamPair(left, right, 3);
     await writeMessage(atLeft, { name: 'größe', list: [1, 2] });
     await atLeft.write(Buffer.from('raw bytes'));

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { contentHash } from '../../../shared/domain/ids.ts';
-import { attemptName, ByAttempt } from '../../../src-main/services/files/attempt-numbers.ts';
-import { stagedFile } from '../../../src-main/services/files/staged-entries.ts';
-import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
+import { attemptName, AttemptNumberMap } from '../../../src-main/services/files/results/attempt-names.ts';
+import { stagedFile } from '../../../src-main/services/files/manifests/staged-entries.ts';
+import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 
 const manifest = contentHash('ab'.repeat(32));
 const listed = contentHash('cd'.repeat(32));
@@ -21,13 +21,13 @@ beforeEach(async () => {
 });
 afterEach(() => rm(home, { recursive: true, force: true }));
 
-it('a record tells what each attempt brought, whoever noted it beside others, and after a restart', async () => {
+it('a record lists the outputs of each attempt, despite concurrent writes and after a restart', async () => {
   const names = Array.from({ length: 300 }, (_, index) => attemptName(index, 1 + (index % 3)));
   await Promise.all(
     names.map(async (name, at) => {
       const list = at % 2 === 0 ? [entry(`${name} ä\n\u2028.txt`)] : listed;
-      await records.noteReceived(manifest, name, { list, remarks: [`remark ${at % 30}`] });
-      if (at < 100) await records.noteDelivered(manifest, name);
+      await records.recordReceived(manifest, name, { list, remarks: [`remark ${at % 30}`] });
+      if (at < 100) await records.recordDelivered(manifest, name);
     }),
   );
   for (const each of [records, new SubmissionRecords(home)]) {
@@ -43,15 +43,15 @@ it('a record tells what each attempt brought, whoever noted it beside others, an
   }
 });
 
-it('what a crash has cut off has not come, and what is noted after it has', async () => {
-  await records.noteReceived(manifest, '0#1', { list: [entry('a]b')], remarks: [] });
+it('an entry truncated by a crash is ignored, and later entries are read', async () => {
+  await records.recordReceived(manifest, '0#1', { list: [entry('a]b')], remarks: [] });
   const path = join(home, manifest);
   const { size } = await stat(path);
   for (const cut of [2, 100, 150]) {
     await truncate(path, size - cut);
     const after = new SubmissionRecords(home);
     expect((await after.read(manifest))?.received.has('0#1')).toBe(false);
-    await after.noteReceived(manifest, '0#1', { list: [entry('b')], remarks: [] });
+    await after.recordReceived(manifest, '0#1', { list: [entry('b')], remarks: [] });
     expect(await new SubmissionRecords(home).listOf(manifest, '0#1')).toEqual([entry('b')]);
   }
   await appendFile(path, 'received 99999999999#1 []\nended\n');
@@ -59,7 +59,7 @@ it('what a crash has cut off has not come, and what is noted after it has', asyn
 });
 
 it('attempts of a million tasks are found by name and in order', () => {
-  const attempts = new ByAttempt();
+  const attempts = new AttemptNumberMap();
   for (const name of ['999999#1', '7#2', '7#1', '3#5', '7#3', '1000000#1']) attempts.set(name, 8);
   expect([...attempts.names()]).toEqual(['3#5', '7#1', '7#2', '7#3', '999999#1']);
   expect([...attempts.names(3)]).toEqual(['7#3', '999999#1']);

@@ -2,19 +2,19 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { jobId, type JobId } from '../../../shared/domain/ids.ts';
 import { tasksPerBlock } from '../../../src-main/core/tasks/job.ts';
 import { latestAttempts } from '../../../src-main/services/jobs/views/latest-attempts.ts';
-import { swarmTimelineOf } from '../../../src-main/services/jobs/views/timeline.ts';
+import { swarmTimelineOf } from '../../../src-main/services/jobs/views/attempt-timeline.ts';
 import { Log, machine } from '../core/state-machine/harness.ts';
 import { FakeMembership } from './fake-membership.ts';
 
 describe('the timeline of the swarm', () => {
   let log: Log;
   const members = ['studio', 'attic'].map((name) => ({ id: machine(name), name }));
-  const told = (since: number, most = 100) => {
+  const timeline = (since: number, most = 100) => {
     const membership = new FakeMembership(members);
     const peer = { replica: { state: () => log.state }, membership };
     return swarmTimelineOf(peer, { since, now: log.now ?? 0, most });
   };
-  /** Runs what waits; each task ends a second after the one before. */
+  /** Runs all waiting tasks; each ends one second after the previous one. */
   const runAll = (): void => {
     for (const key of log.assignAll()) {
       log.now = (log.now ?? 0) + 1_000;
@@ -28,14 +28,14 @@ describe('the timeline of the swarm', () => {
     log.open('studio', tasksPerBlock);
   });
 
-  it('has what went on since then of every job, and machines that ran nothing', () => {
+  it('lists the attempts of every job since the given time, and includes machines that ran nothing', () => {
     log.submit(2, { name: 'old' });
     runAll();
     log.submit(2, { name: 'first' });
     runAll();
     log.submit(1, { name: 'second' });
     log.assignAll();
-    const { jobs, machines, attempts, isWhole, since } = told(104_000);
+    const { jobs, machines, attempts, isWhole, since } = timeline(104_000);
     expect({ isWhole, since }).toEqual({ isWhole: true, since: 104_000 });
     expect(machines.map(({ id }) => id)).toEqual(['studio', 'attic']);
     expect(jobs).toEqual([
@@ -45,19 +45,19 @@ describe('the timeline of the swarm', () => {
     expect(attempts).toMatchObject({ job: [3, 2], task: [0, 1], machine: [0, 0], endedAt: [null, 104_000] });
   });
 
-  it('begins later where more ran than one answer has, and always has what still runs', () => {
+  it('starts later when there are more attempts than fit in a response, and always includes running ones', () => {
     log.submit(50);
     runAll();
     log.submit(3);
     log.assignAll();
-    const { attempts, isWhole, since } = told(0, 10);
+    const { attempts, isWhole, since } = timeline(0, 10);
     expect({ isWhole, since }).toEqual({ isWhole: false, since: 144_000 });
     expect(attempts.endedAt.filter((at) => at === null)).toHaveLength(3);
     expect(attempts.task.slice(3)).toEqual([43, 44, 45, 46, 47, 48, 49]);
-    expect(told(0, 2)).toMatchObject({ since: 150_000, attempts: { job: [2, 2, 2] } });
+    expect(timeline(0, 2)).toMatchObject({ since: 150_000, attempts: { job: [2, 2, 2] } });
   });
 
-  it('reads of a long job only the parts that ended late enough', () => {
+  it('reads only those blocks of a large job that ended recently enough', () => {
     log.submit(100_300);
     for (let round = 0; round < 4; round++) runAll();
     const read: number[] = [];

@@ -2,29 +2,29 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type FailureCode, valueOf } from '../../../shared/domain/failure.ts';
+import { type FailureCode, unwrapResult } from '../../../shared/domain/failure.ts';
 import { swarmId } from '../../../shared/domain/ids.ts';
 import { submissionSchema } from '../../../shared/contract/tasks.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { signedJobsLevel, supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
-import { Changes } from '../../../src-main/services/common/live-view.ts';
-import { RecentFolders } from '../../../src-main/services/files/recent-folders.ts';
-import { JobUploads } from '../../../src-main/services/files/job-uploads.ts';
-import { Manifests } from '../../../src-main/services/files/manifests.ts';
-import { SubmissionRecords } from '../../../src-main/services/files/submission-records.ts';
-import { Uploads } from '../../../src-main/services/files/uploads.ts';
+import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
+import { RecentFolders } from '../../../src-main/services/files/inputs/recent-folders.ts';
+import { JobUploads } from '../../../src-main/services/files/inputs/job-uploads.ts';
+import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
+import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';
 import { signJob } from '../../../src-main/services/jobs/job-signature.ts';
 import { createTasksService, type TasksDependencies } from '../../../src-main/services/jobs/tasks-service.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { jobsOver } from './fake-jobs.ts';
-import { holderOf, LocalReplica, ManualClock, silentLogger, nothingKept } from './fakes.ts';
+import { holderOf, LocalReplica, ManualClock, silentLogger, nothingRetained } from './fakes.ts';
 
 const signer = createSigner();
 const swarm = swarmId('5'.repeat(64));
 const call = { signal: new AbortController().signal };
 
-/** A log that takes nothing, for the reason given. */
+/** A replica that rejects every proposal with `refusal`, if that is set. */
 class RefusingReplica extends LocalReplica {
   refusal: FailureCode | null = null;
   onTheWay = (): void => undefined;
@@ -48,12 +48,12 @@ describe('a submission', () => {
     root = await mkdtemp(join(tmpdir(), 'skein-tasks-'));
     await writeFile(join(root, 'input'), 'an input');
     replica = new RefusingReplica();
-    store = valueOf(await openContentStore(join(root, 'content')));
+    store = unwrapResult(await openContentStore(join(root, 'content')));
     submissions = new SubmissionRecords(join(root, 'submissions'));
     const membership = { swarm, member: () => ({ name: 'me', role: 'admin' }), members: () => [{ id: 'old' }] };
     const clock = new ManualClock();
-    const manifests = new Manifests(store);
-    const uploads = new Uploads(join(root, 'coming'), clock);
+    const manifests = new ManifestStore(store);
+    const uploads = new BrowserUploads(join(root, 'coming'), clock);
     const jobUploads = new JobUploads({
       ...{ home: join(root, 'uploads'), uploads, clock, logger: silentLogger },
       planned: () => [],
@@ -69,7 +69,7 @@ describe('a submission', () => {
       membership,
     } as unknown as TasksDependencies;
     const folders = await RecentFolders.open(root, silentLogger);
-    tasks = createTasksService(holderOf(peer), new Changes(clock), folders, clock);
+    tasks = createTasksService(holderOf(peer), new ChangeNotifier(clock), folders, clock);
   });
 
   afterEach(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
@@ -97,7 +97,7 @@ describe('a submission', () => {
   it.each([
     [{ type: 'rows' as const, text: 'name\nAnna\n' }, 'A job over rows'],
     [{ type: 'files' as const, globs: ['input'] }, 'A job with {dir}, {noext} or the like'],
-  ])('that an older machine would misread waits for it: %j', async (each, what) => {
+  ])('that an older machine would misread is refused until that machine is updated: %j', async (each, what) => {
     const asked = tasks.submit(
       {
         ...{ argv: ['echo', '{name}', '{dir}'], env: {}, cwd: root, inputs: [], each, outputs: [] },
@@ -125,7 +125,7 @@ describe('a submission', () => {
     const asked = { argv: ['echo', '{}'], cwd: root, each, firstOnly: true };
     expect(await tasks.submit(submissionSchema.parse(asked), call)).toMatchObject({ taskCount: 1 });
     const [job] = replica.state().tasks.jobs();
-    const manifest = job === undefined ? null : await new Manifests(store).read(job.manifest);
+    const manifest = job === undefined ? null : await new ManifestStore(store).read(job.manifest);
     expect(manifest?.items).toMatchObject([item]);
   });
 
@@ -150,12 +150,12 @@ describe('a submission', () => {
     expect(signed.signature).toBe(signJob(signer, swarm, signed));
   });
 
-  it('is not run again when its files had to make room, and its submitter is told so', async () => {
+  it('cannot be retried once its files have been evicted, and the error says to submit it again', async () => {
     const { job } = await submit();
     await tasks.cancel({ selector: String(job), reason: '' }, call);
     expect(await tasks.retry({ selector: String(job) }, call)).toEqual({ retried: 1 });
     await tasks.cancel({ selector: String(job), reason: '' }, call);
-    await store.prune(1_000_000, nothingKept);
+    await store.prune(1_000_000, nothingRetained);
     await expect(tasks.retry({ selector: String(job) }, call)).rejects.toMatchObject({
       failure: { code: 'not-found', hint: 'Submit it again.' },
     });

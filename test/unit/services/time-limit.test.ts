@@ -4,13 +4,13 @@ import { RunTimes } from '../../../src-main/core/tasks/run-times.ts';
 import { timeLimitOf } from '../../../src-main/services/jobs/run/time-limit.ts';
 import { spec } from '../core/state-machine/harness.ts';
 
-it('a task may take so many times as long as usual, once enough have succeeded, and never longer than its fixed limit', () => {
+it('the time limit is a multiple of the typical run time once enough tasks have succeeded, capped by the fixed limit', () => {
   const [slow, other] = [nodeId('slow'), nodeId('other')];
   const times = new RunTimes();
   const limit = (on = slow, timeoutMs: number | null = null): number | null =>
     timeLimitOf({ id: jobId(1), spec: spec({ timeoutUsual: 5, timeoutMs }) }, on, (job) => times.of(job));
   const end = (node = slow, ms = 20_000): void =>
-    times.note(
+    times.recordSuccess(
       { id: jobId(1), spec: spec({ timeoutUsual: 5 }) },
       {
         attempts: [

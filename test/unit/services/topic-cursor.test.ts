@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
 import { nodeId, wallTime } from '../../../shared/domain/ids.ts';
-import { Cursor } from '../../../src-main/services/topics/cursor.ts';
-import type { Shown } from '../../../src-main/services/topics/shelf.ts';
+import { TopicCursor } from '../../../src-main/services/topics/topic-cursor.ts';
+import type { TopicHistoryItem } from '../../../src-main/services/topics/topic-history.ts';
 
 const sender = nodeId('ada');
 
-function post(source: string, number: number): Shown {
+function post(source: string, number: number): TopicHistoryItem {
   const common = { sender, at: wallTime(0), number, body: `${source} ${number}` };
   if (source === 'total' || source === 'none') return { type: 'post', order: source, post: null, ...common };
   return { type: 'post', order: 'sender', post: { ...common, source, after: {}, signature: '' }, ...common };
 }
 
-const seen = (cursor: Cursor, ...items: Shown[]) =>
+const seen = (cursor: TopicCursor, ...items: TopicHistoryItem[]) =>
   items.flatMap((item) => cursor.advance(item)).map((item) => (item.type === 'post' ? item.body : item.count));
 
 it('skips what was read from each source, and takes a new run of a sender for a new source', () => {
-  const cursor = new Cursor({ 'ada#1': 2, total: 40 });
+  const cursor = new TopicCursor({ 'ada#1': 2, total: 40 });
   const items = [
     post('ada#1', 2),
     post('total', 40),
@@ -28,6 +28,6 @@ it('skips what was read from each source, and takes a new run of a sender for a 
   expect(cursor.read).toEqual({ 'ada#1': 3, 'ada#2': 1, total: 55 });
 });
 
-it('says how many posts nobody has kept while the subscriber was away', () => {
-  expect(seen(new Cursor({ 'ada#1': 2 }), post('ada#1', 7), post('ada#1', 8))).toEqual([4, 'ada#1 7', 'ada#1 8']);
+it('reports how many posts were lost while the subscriber was away', () => {
+  expect(seen(new TopicCursor({ 'ada#1': 2 }), post('ada#1', 7), post('ada#1', 8))).toEqual([4, 'ada#1 7', 'ada#1 8']);
 });

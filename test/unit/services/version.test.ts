@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { version } from '../../../src-main/services/common/version.ts';
 
-it('the version people see is the one of the package', async () => {
+it('the displayed version matches package.json', async () => {
   const text = await readFile(join(import.meta.dirname, '../../../package.json'), 'utf8');
   expect(JSON.parse(text)).toMatchObject({ version });
 });

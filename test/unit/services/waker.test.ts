@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
-import type { MachineFacts } from '../../../shared/domain/machine-facts.ts';
+import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import type { Absence } from '../../../shared/domain/member.ts';
 import type { Broadcast } from '../../../src-main/ports/broadcast.ts';
 import { Waker } from '../../../src-main/services/swarm/waker.ts';
@@ -10,8 +10,8 @@ import { StreamSwitch } from './paired-streams.ts';
 const [ada, ben, cleo, guest] = [nodeId('ada'), nodeId('ben'), nodeId('cleo'), nodeId('guest')];
 const minuteMs = 60_000;
 
-/** Ada and cleo are here, ben is not; only cleo is in the network of ben. */
-function household(wake: Partial<NonNullable<MachineFacts['wake']>> | null = {}) {
+/** Ada and cleo are online and ben is not. Only cleo is on the same network as ben. */
+function household(wake: Partial<NonNullable<MachineAttributes['wake']>> | null = {}) {
   const clock = new ManualClock();
   const network = new StreamSwitch();
   const here = new Set<NodeId>([ada, cleo]);
@@ -50,7 +50,7 @@ function household(wake: Partial<NonNullable<MachineFacts['wake']>> | null = {})
   return { clock, here, calls, absence, seen, ada: wakerOf(ada), cleo: wakerOf(cleo), guest: wakerOf(guest) };
 }
 
-it('a machine that sleeps is called by whoever is in its network, and all know of it until it is here', async () => {
+it('a sleeping machine is woken by a member on its network, and all members know of the attempt until it is online', async () => {
   const { clock, here, calls, ...wakers } = household();
   expect(await wakers.ada.wake(ben)).toEqual([cleo]);
   expect(calls).toEqual(['3c:97:0e:11:22:33']);
@@ -62,11 +62,11 @@ it('a machine that sleeps is called by whoever is in its network, and all know o
   await expect(wakers.guest.wake(ben)).rejects.toThrow('admitted as an observer and may not wake other machines');
 });
 
-it('work does not call a machine again and again: it has longer and longer, and is then left alone', async () => {
+it('automatic wake-ups back off and finally stop', async () => {
   const { clock, seen, ada: waker } = household();
   const tries: number[] = [];
   for (let minute = 0; minute < 24 * 60; minute++) {
-    if (waker.mayCall(ben)) {
+    if (waker.mayAutoWake(ben)) {
       tries.push(minute);
       await waker.wake(ben);
     }
@@ -75,14 +75,14 @@ it('work does not call a machine again and again: it has longer and longer, and 
   expect(tries).toEqual([0, 1, 6, 36]);
   seen.ben = clock.wall();
   expect(waker.lastOf(ben)).toBeNull();
-  expect(waker.mayCall(ben)).toBe(true);
+  expect(waker.mayAutoWake(ben)).toBe(true);
 });
 
-it('a machine that falls asleep again at once is not woken without end', async () => {
+it('a machine that falls asleep again at once is not woken endlessly', async () => {
   const { clock, seen, ada: waker } = household();
   let calls = 0;
   for (let minute = 0; minute < 60; minute++) {
-    if (waker.mayCall(ben)) {
+    if (waker.mayAutoWake(ben)) {
       calls += 1;
       await waker.wake(ben);
       seen.ben = clock.wall() + 1;
@@ -92,7 +92,7 @@ it('a machine that falls asleep again at once is not woken without end', async (
   expect(calls).toBe(4);
 });
 
-it('only those are woken that let others do so, and none for work that their owner switched off or keeps to other hours', async () => {
+it('only machines that allow it are woken, and not for work when switched off or outside their sharing hours', async () => {
   const forbidding = household(null);
   await expect(forbidding.ada.wake(ben)).rejects.toThrow('ben does not let others wake it.');
   expect(forbidding.ada.sleepers()).toEqual([]);
@@ -107,7 +107,7 @@ it('only those are woken that let others do so, and none for work that their own
   expect(waker.sleepers()).toEqual([]);
 });
 
-it('says so when nobody who is here is in the network of a machine', async () => {
+it('fails when no online member is on the network of the machine', async () => {
   const { here, ada: waker } = household();
   here.delete(cleo);
   await expect(waker.wake(ben)).rejects.toThrow('No machine that is here could wake ben.');

@@ -2,31 +2,31 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { fail, valueOf } from '../../../shared/domain/failure.ts';
+import { fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { jobId, nodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
-import { tellsChanges } from '../../../src-main/adapters/disk/contents/marks.ts';
+import { hasReliableCtime } from '../../../src-main/adapters/disk/blobs/change-marks.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
-import { attemptFolder, type AttemptFolder } from '../../../src-main/services/files/attempt-folder.ts';
-import { WorkFolders } from '../../../src-main/services/files/work-folders.ts';
+import { attemptFolder, type AttemptFolder } from '../../../src-main/services/files/task-folders/attempt-folder.ts';
+import { WorkFolders } from '../../../src-main/services/files/task-folders/work-folders.ts';
 import { ManualClock, silentLogger } from './fakes.ts';
 
 const ada = nodeId('ada');
-const isHandedHere = tellsChanges(tmpdir());
+const canReuseFolders = hasReliableCtime(tmpdir());
 
 let root: string;
 let store: ContentStore;
 let clock: ManualClock;
 let folders: WorkFolders;
 let shared: StagedEntry[];
-/** Entries written, each time that any were. */
+/** The number of entries in each `unpack` call. */
 let written: number[];
 let isFull: boolean;
 
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'skein-work-'));
-  const real = valueOf(await openContentStore(join(root, 'store')));
+  const real = unwrapResult(await openContentStore(join(root, 'store')));
   [written, isFull] = [[], false];
   store = Object.assign(Object.create(real) as ContentStore, {
     strip: real.strip.bind(real),
@@ -39,7 +39,7 @@ beforeEach(async () => {
   });
   clock = new ManualClock();
   folders = new WorkFolders({ store, clock, logger: silentLogger });
-  const content = valueOf(await real.putBytes(Buffer.from('shared')));
+  const content = unwrapResult(await real.putBytes(Buffer.from('shared')));
   shared = Array.from({ length: 150 }, (_, at) => {
     const path = `in/${at}`;
     return { type: 'file', path, at: 0, mode: 0o644, modifiedMs: 1_000, ...content };
@@ -58,14 +58,14 @@ async function begin(index: number, own: readonly StagedEntry[] = []): Promise<A
   return folder;
 }
 
-it.runIf(isHandedHere)('a folder that nobody touches goes from task to task without being written again', async () => {
+it.runIf(canReuseFolders)('an unmodified folder is reused from task to task without being written again', async () => {
   for (const index of [0, 1, 2, 3]) await folders.release(await begin(index), true);
   expect(written).toEqual([150]);
   await clock.advance(60_000);
   await expect.poll(() => readdir(join(root, '1.3.1'))).toEqual([]);
 });
 
-it.runIf(isHandedHere)('a task that comes while a folder is cleared for the next waits for it', async () => {
+it.runIf(canReuseFolders)('a task that arrives while a folder is being cleared for reuse waits for it', async () => {
   const first = await begin(0);
   const released = folders.release(first, true);
   await begin(1);
@@ -73,7 +73,7 @@ it.runIf(isHandedHere)('a task that comes while a folder is cleared for the next
   expect(written).toEqual([150]);
 });
 
-it.runIf(isHandedHere)('a folder that waits goes when its room is needed', async () => {
+it.runIf(canReuseFolders)('an idle folder is removed when its disk space is needed', async () => {
   const first = await begin(0);
   await folders.release(first, true);
   shared = shared.map((entry) => ({ ...entry, path: entry.path.replace('in/', 'in/x') }));
@@ -82,12 +82,12 @@ it.runIf(isHandedHere)('a folder that waits goes when its room is needed', async
   expect(await readdir(first.root)).toEqual([]);
 });
 
-it('a file that a task is about may come with what all tasks get', async () => {
+it('the file of a task may also be one of the shared inputs', async () => {
   const folder = await begin(0, shared.slice(0, 1));
   expect(await readFile(join(folder.work, 'in', '0'), 'utf8')).toBe('shared');
 });
 
-describe('the folder of a brief task', () => {
+describe('the folder of a short task', () => {
   const prepared = async (index: number, submitter = ada): Promise<AttemptFolder> => {
     const folder = attemptFolder(root, { job: jobId(1), index, attempt: 1 });
     await folders.prepare(folder, { submitter, shared: [], own: [] });
@@ -96,7 +96,7 @@ describe('the folder of a brief task', () => {
     return folder;
   };
 
-  it('becomes that of the next one, as new', async () => {
+  it('is emptied and reused for the next task', async () => {
     const first = await prepared(0);
     await mkdir(join(first.work, 'closed'));
     await writeFile(join(first.work, 'closed', 'left'), '');
@@ -108,7 +108,7 @@ describe('the folder of a brief task', () => {
     expect(await readdir(root)).not.toContain('1.0.1');
   });
 
-  it('keeps its output text', async () => {
+  it('keeps its output log', async () => {
     const first = await prepared(0);
     await writeFile(first.stdout, 'said');
     const stays = folders.release(first, true, true);
@@ -117,7 +117,7 @@ describe('the folder of a brief task', () => {
     expect(await readdir(first.root)).toEqual(['stdout']);
   });
 
-  it('does not go to the task of another machine, and is removed when none comes', async () => {
+  it('is not reused for another submitter, and is removed when no task follows', async () => {
     const first = await prepared(0);
     const stays = folders.release(first, true, true);
     await prepared(1, nodeId('bob'));
@@ -127,7 +127,7 @@ describe('the folder of a brief task', () => {
     expect(await readdir(first.root)).toEqual([]);
   });
 
-  it('is not emptied through a link that its program has put in its place', async () => {
+  it('is not emptied through a symlink that the task has put in its place', async () => {
     const first = await prepared(0);
     await mkdir(join(root, 'precious'));
     await writeFile(join(root, 'precious', 'file'), '');

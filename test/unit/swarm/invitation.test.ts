@@ -3,7 +3,7 @@ import fc from '../../seeded-check.ts';
 import { expect, test } from 'vitest';
 import { swarmId, wallTime } from '../../../shared/domain/ids.ts';
 import { formatInvitation, parseInvitation } from '../../../src-main/swarm/invitation.ts';
-import { linkTo, type InvitationLink } from '../../../src-main/swarm/link-text.ts';
+import { encodeInvitationLink, type InvitationLink } from '../../../src-main/swarm/invitation-link-codec.ts';
 import { nodeIdOf } from '../../../src-main/swarm/signature.ts';
 import { formatReleasedInvitation, parseReleasedInvitation } from '../../fixtures/released-invitation.ts';
 
@@ -32,7 +32,7 @@ const codeOf = (text: string): string => {
   return parsed.ok ? 'ok' : parsed.failure.code;
 };
 
-test('a link gives back the invitation it was made from, also in capitals and with white space around', () => {
+test('a link parses back to its invitation, also in upper case and with surrounding white space', () => {
   fc.assert(
     fc.property(invitations, (invitation) => {
       const link = formatInvitation(invitation);
@@ -42,7 +42,7 @@ test('a link gives back the invitation it was made from, also in capitals and wi
   );
 });
 
-test('the code of a machine with up to four addresses has 37 dots a side', () => {
+test('the QR code of a machine with up to four addresses is 37 modules wide', () => {
   const four = ['192.168.1.20', '10.8.0.3', '172.17.0.1', '172.18.0.1'].map((host) => `/ip4/${host}/tcp/65535`);
   fc.assert(
     fc.property(invitations, fc.integer({ min: 1, max: 4 }), (invitation, count) => {
@@ -52,7 +52,7 @@ test('the code of a machine with up to four addresses has 37 dots a side', () =>
   );
 });
 
-test('a link that is cut short, or has characters changed, missing or added, is malformed', () => {
+test('a link that is truncated, or has characters changed, missing or added, is malformed', () => {
   const start = 'skein://join/'.length;
   const digit = fc.constantFrom(...'abcdefghijklmnopqrstuvwxyz234567');
   const damage = fc.record({
@@ -71,12 +71,12 @@ test('a link that is cut short, or has characters changed, missing or added, is 
   );
 });
 
-test('no text whatever makes the parser throw, nor a link whose checksum is right over anything', () => {
+test('the parser never throws, on arbitrary text or on arbitrary bytes with a valid checksum', () => {
   const texts = fc.oneof(
     fc.string(),
     fc.string().map((text) => `skein://join/${text}`),
     fc.base64String().map((text) => `skein://join/${text}`),
-    fc.uint8Array({ minLength: 1, maxLength: 90 }).map((bytes) => linkTo(Uint8Array.of(2, ...bytes))),
+    fc.uint8Array({ minLength: 1, maxLength: 90 }).map((bytes) => encodeInvitationLink(Uint8Array.of(2, ...bytes))),
   );
   fc.assert(
     fc.property(texts, (text) => {
@@ -85,7 +85,7 @@ test('no text whatever makes the parser throw, nor a link whose checksum is righ
   );
 });
 
-test('links of released programs are read', () => {
+test('links from released versions are parsed', () => {
   fc.assert(
     fc.property(invitations, hex(32).map(swarmId), (invitation, swarm) => {
       const link = formatReleasedInvitation({ ...invitation, swarm, swarmName: 'Küche & Büro', role: 'worker' });
@@ -94,7 +94,7 @@ test('links of released programs are read', () => {
   );
 });
 
-test('released programs say of a link that a newer one made it, as this one does of what is to come', () => {
+test('released versions report a current link as newer, as this version does for future links', () => {
   const advice = {
     code: 'unsupported-version',
     hint: expect.stringContaining('Update Skein on this machine') as string,
@@ -104,5 +104,5 @@ test('released programs say of a link that a newer one made it, as this one does
       expect(parseReleasedInvitation(formatInvitation(invitation))).toMatchObject({ ok: false, failure: advice });
     }),
   );
-  expect(parseInvitation(linkTo(Uint8Array.of(3, 1, 4)))).toMatchObject({ ok: false, failure: advice });
+  expect(parseInvitation(encodeInvitationLink(Uint8Array.of(3, 1, 4)))).toMatchObject({ ok: false, failure: advice });
 });

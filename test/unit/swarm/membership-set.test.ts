@@ -6,10 +6,10 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { decodeMembership, membershipRecordsMax } from '../../../src-main/swarm/membership-set.ts';
 import type { MembershipSet } from '../../../src-main/swarm/membership-set.ts';
-import { signGrant, signRevocation } from '../../../src-main/swarm/records.ts';
-import type { SignedRecord } from '../../../src-main/swarm/records.ts';
+import { signGrant, signRevocation } from '../../../src-main/swarm/signed-records.ts';
+import type { SignedRecord } from '../../../src-main/swarm/signed-records.ts';
 import type { Signer } from '../../../src-main/swarm/signature.ts';
-import { foundSwarm } from '../../../src-main/swarm/swarm-file.ts';
+import { foundSwarm } from '../../../src-main/swarm/membership-file.ts';
 import { createSigner } from './signers.ts';
 
 function must<Value>(result: Result<Value>): Value {
@@ -31,7 +31,7 @@ const rolesOf = (set: MembershipSet): Record<string, Role> =>
     set.members().map(({ id, role }) => [[founder, alice, bob, carol].findIndex((signer) => signer.id === id), role]),
   );
 
-/** A set as another machine would send it, with records of anybody's making. */
+/** Encodes the set as another machine would send it, with arbitrary extra records. */
 function withRecords(set: MembershipSet, records: readonly unknown[]): string {
   const document = JSON.parse(set.encode()) as { records: unknown[] };
   return JSON.stringify({ ...document, records: [...document.records, ...records] });
@@ -47,7 +47,7 @@ test('the founder is the first admin, and admins admit others', () => {
   expect(admit(set, bob, carol.id)).toMatchObject({ ok: false, failure: { code: 'not-authorised' } });
 });
 
-test('a grant signed by somebody who is no admin changes nothing', () => {
+test('a grant signed by a non-admin changes nothing', () => {
   const set = newSwarm();
   must(admit(set, founder, bob.id));
   const forged = signGrant(bob, {
@@ -62,7 +62,7 @@ test('a grant signed by somebody who is no admin changes nothing', () => {
   expect(set.isMember(carol.id)).toBe(false);
 });
 
-test('a record whose text or signature was altered is left out', () => {
+test('a record whose text or signature was altered is ignored', () => {
   const set = newSwarm();
   const grant = signGrant(founder, {
     swarm: set.swarm,
@@ -97,7 +97,7 @@ test('a revocation wins over grants up to its serial, in whatever order they arr
   expect(set.member(bob.id)?.role).toBe('observer');
 });
 
-test('what an admin granted before being revoked stays; what it grants afterwards does not', () => {
+test('grants that an admin made before being revoked stay valid, but later ones do not', () => {
   const set = newSwarm();
   must(admit(set, founder, alice.id, 'admin'));
   must(admit(set, alice, bob.id));
@@ -112,7 +112,7 @@ test('what an admin granted before being revoked stays; what it grants afterward
   ]);
 });
 
-test('a member may leave on its own word, but not remove another', () => {
+test('a member may revoke itself, but not another member', () => {
   const set = newSwarm();
   must(admit(set, founder, bob.id));
   must(admit(set, founder, carol.id));
@@ -128,7 +128,7 @@ test('a member may leave on its own word, but not remove another', () => {
   expect(rolesOf(set)).toEqual({ 0: 'admin', 3: 'worker' });
 });
 
-test('a removed admin with a slow clock cannot remove its remover, stay, or let others in', () => {
+test('a removed admin with a slow clock cannot remove its remover, stay, or admit others', () => {
   const set = newSwarm();
   must(admit(set, founder, alice.id, 'admin'));
   const apart = copyOf(set);
@@ -142,7 +142,7 @@ test('a removed admin with a slow clock cannot remove its remover, stay, or let 
   expect([rolesOf(set), rolesOf(apart)]).toEqual([{ 0: 'admin' }, { 0: 'admin' }]);
 });
 
-test('of two admins who remove each other unseen, the one that let the other in stays, whatever their clocks say', () => {
+test('when two admins concurrently remove each other, the one that admitted the other stays, regardless of clocks', () => {
   for (const [early, late] of [
     [200, 9_000],
     [9_000, 200],
@@ -158,7 +158,7 @@ test('of two admins who remove each other unseen, the one that let the other in 
   }
 });
 
-test('a removal wins over a grant of the same moment, and a grant by somebody who knew of it lets the machine in', () => {
+test('a removal wins over a concurrent grant, and a grant made with knowledge of the removal readmits the machine', () => {
   const set = newSwarm();
   must(admit(set, founder, alice.id, 'admin'));
   must(admit(set, founder, bob.id));
@@ -173,7 +173,7 @@ test('a removal wins over a grant of the same moment, and a grant by somebody wh
   expect(set.member(bob.id)?.role).toBe('worker');
 });
 
-test('an admin who becomes a worker has no say any more, also with a slow clock', () => {
+test('an admin demoted to worker loses its authority, even with a slow clock', () => {
   const set = newSwarm();
   must(admit(set, founder, alice.id, 'admin'));
   const apart = copyOf(set);
@@ -183,7 +183,7 @@ test('an admin who becomes a worker has no say any more, also with a slow clock'
   expect(rolesOf(set)).toEqual({ 0: 'admin', 1: 'worker' });
 });
 
-test('an admin who let in more machines than a record can name is removed, and they stay', () => {
+test('an admin that admitted more machines than a record can list can be removed, and those machines stay', () => {
   const set = newSwarm();
   must(admit(set, founder, alice.id, 'admin'));
   const others = Array.from({ length: 100 }, createSigner);
@@ -198,7 +198,7 @@ test('an admin who let in more machines than a record can name is removed, and t
   expect(set.isMember(alice.id)).toBe(true);
 });
 
-test('no date and no number of departures keeps others from being let in and removed', () => {
+test('extreme dates and floods of self-revocations do not prevent admitting and removing others', () => {
   const set = newSwarm();
   must(admit(set, founder, bob.id));
   const leaves = Array.from({ length: 1_000 }, (_, at) =>
@@ -220,7 +220,7 @@ test('no date and no number of departures keeps others from being let in and rem
   expect(dates.filter((date) => date > 1_000)).toHaveLength(1);
 });
 
-test('a list that an admin has filled has room for its removal', () => {
+test('a list that an admin has filled up still accepts the removal of that admin', () => {
   const set = newSwarm();
   must(admit(set, founder, alice.id, 'admin'));
   const apart = copyOf(set);
@@ -246,7 +246,7 @@ test('a list of another swarm is refused', () => {
   expect(newSwarm().merge(newSwarm().encode())).toMatchObject({ ok: false, failure: { code: 'invitation-foreign' } });
 });
 
-test('listeners hear of changes only', () => {
+test('listeners are notified of changes only', () => {
   const set = newSwarm();
   let changes = 0;
   const stop = set.onChange(() => {
@@ -275,7 +275,8 @@ test('machines that merge the same records in any order and grouping agree', () 
       fc.integer({ min: 1, max: records.length }),
       (shuffled, cut) => {
         const set = copyOf(empty);
-        // A list with gaps leaves out what nobody known stands behind; the whole list, sent later, brings it in.
+        // Merging a partial list drops records whose signer is not yet known as an admin. The full list, merged later,
+        // adds them.
         must(set.merge(withRecords(empty, shuffled.slice(0, cut))));
         must(set.merge(withRecords(empty, shuffled)));
         expect(set.encode()).toBe(full.encode());

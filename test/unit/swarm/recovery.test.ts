@@ -7,8 +7,12 @@ import {
   parseRecovery,
   signRecovery,
   type SignedOrder,
-} from '../../../src-main/swarm/recovery-record.ts';
-import { aloneAfterMs, couldConfirm, waitOf } from '../../../src-main/swarm/recovery-rule.ts';
+} from '../../../src-main/swarm/recovery-order.ts';
+import {
+  singleAdminDelayMs,
+  potentialConfirmers,
+  remainingRecoveryWaitMs,
+} from '../../../src-main/swarm/recovery-approval.ts';
 import { createSigner } from './signers.ts';
 
 const [anna, boris, chloe, dora] = [createSigner(), createSigner(), createSigner(), createSigner()];
@@ -22,8 +26,8 @@ function parsed(value: unknown): SignedOrder {
   return result.value;
 }
 
-describe('an order to recover', () => {
-  it('holds for one swarm, as its admin has signed it', () => {
+describe('a recovery order', () => {
+  it('is valid only for its swarm and exactly as its admin signed it', () => {
     expect(parsed(record)).toEqual({ order: { ...order, admin: anna.id }, record });
     const forged = { ...record, text: record.text.replace('"epoch":3', '"epoch":4') };
     expect(parseRecovery(swarm, forged)).toMatchObject({ failure: { code: 'not-authorised' } });
@@ -31,7 +35,7 @@ describe('an order to recover', () => {
     expect(parseRecovery(swarmId('ff'), record)).toMatchObject({ failure: { code: 'not-authorised' } });
   });
 
-  it('is signed by others word for word: nothing else that they have signed counts', () => {
+  it('accepts only confirmations and objections that were signed for exactly this order', () => {
     const other = signRecovery(anna, { ...order, abandoned: [chloe.id, dora.id] });
     const [moved] = confirmRecovery(boris, other).confirmations;
     const [objection] = objectToRecovery(boris, record).objections;
@@ -43,7 +47,7 @@ describe('an order to recover', () => {
     expect(parsed(confirmed).record).toEqual(confirmed);
   });
 
-  it('gathers what was said about it, from those who count and once from each', () => {
+  it('merges confirmations and objections from eligible signers, once each', () => {
     const one = confirmRecovery(boris, confirmRecovery(dora, record));
     const merged = mergeRecovery(one, objectToRecovery(chloe, confirmRecovery(boris, record)), (id) => id !== dora.id);
     expect(merged.confirmations.map(({ by }) => by)).toEqual([boris.id]);
@@ -58,34 +62,36 @@ describe('how long a machine waits before it promises', () => {
 
   it.each([
     ['not at all where there is one admin', alone, admins([anna.id]), 0, 0],
-    ['a day where there are two', alone, admins([anna.id, boris.id]), 0, aloneAfterMs],
-    ['the rest of the day', alone, admins([anna.id, boris.id]), aloneAfterMs - 5, 5],
-    ['no more after it', alone, admins([anna.id, boris.id]), 2 * aloneAfterMs, 0],
+    ['a day where there are two', alone, admins([anna.id, boris.id]), 0, singleAdminDelayMs],
+    ['the rest of the day', alone, admins([anna.id, boris.id]), singleAdminDelayMs - 5, 5],
+    ['no more after it', alone, admins([anna.id, boris.id]), 2 * singleAdminDelayMs, 0],
     ['not at all once two have signed', confirmed, admins([anna.id, boris.id, dora.id]), 0, 0],
-    ['a day when the second is no admin', confirmed, admins([anna.id, dora.id]), 0, aloneAfterMs],
+    ['a day when the second is no admin', confirmed, admins([anna.id, dora.id]), 0, singleAdminDelayMs],
     [
       'a day when the second was made one since',
       confirmed,
       admins([anna.id, boris.id], [anna.id, dora.id]),
       0,
-      aloneAfterMs,
+      singleAdminDelayMs,
     ],
-    ['a day when the others were removed since', alone, admins([anna.id], [anna.id, boris.id]), 0, aloneAfterMs],
+    ['a day when the others were removed since', alone, admins([anna.id], [anna.id, boris.id]), 0, singleAdminDelayMs],
   ])('%s', (_name, signed, known, knownMs, expected) => {
-    expect(waitOf(signed, known, knownMs)).toBe(expected);
+    expect(remainingRecoveryWaitMs(signed, known, knownMs)).toBe(expected);
   });
 
-  it('is no use once another admin has objected, unless two have signed', () => {
+  it('is forever once another admin has objected, unless two have signed', () => {
     const all = admins([anna.id, boris.id, dora.id]);
-    expect(waitOf(parsed(objectToRecovery(dora, record)), all, 2 * aloneAfterMs)).toBeNull();
-    expect(waitOf(parsed(objectToRecovery(chloe, record)), all, 2 * aloneAfterMs)).toBe(0);
-    expect(waitOf(parsed(objectToRecovery(dora, confirmRecovery(boris, record))), all, 0)).toBe(0);
-    // Whoever changes their mind has not signed.
-    expect(waitOf(parsed(objectToRecovery(boris, confirmRecovery(boris, record))), all, 0)).toBeNull();
+    expect(remainingRecoveryWaitMs(parsed(objectToRecovery(dora, record)), all, 2 * singleAdminDelayMs)).toBeNull();
+    expect(remainingRecoveryWaitMs(parsed(objectToRecovery(chloe, record)), all, 2 * singleAdminDelayMs)).toBe(0);
+    expect(remainingRecoveryWaitMs(parsed(objectToRecovery(dora, confirmRecovery(boris, record))), all, 0)).toBe(0);
+    // An objection cancels the same admin's earlier confirmation.
+    expect(remainingRecoveryWaitMs(parsed(objectToRecovery(boris, confirmRecovery(boris, record))), all, 0)).toBeNull();
   });
 
-  it('names the admins who could still sign: none who is given up', () => {
-    expect(couldConfirm(alone, admins([anna.id, boris.id, chloe.id]))).toEqual([boris.id]);
-    expect(couldConfirm(parsed(objectToRecovery(dora, record)), admins([anna.id, boris.id, dora.id]))).toEqual([]);
+  it('lists the admins that could still sign, excluding abandoned machines', () => {
+    expect(potentialConfirmers(alone, admins([anna.id, boris.id, chloe.id]))).toEqual([boris.id]);
+    expect(potentialConfirmers(parsed(objectToRecovery(dora, record)), admins([anna.id, boris.id, dora.id]))).toEqual(
+      [],
+    );
   });
 });

@@ -2,7 +2,7 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Signer } from '../../../src-main/swarm/signature.ts';
 
-/** A new machine with a key of its own, named as libp2p would name it. */
+/** Creates a signer with a new key, whose id is derived as libp2p would derive it. */
 export function createSigner(): Signer {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519');
   const raw = publicKey.export({ format: 'der', type: 'spki' }).subarray(-32);
@@ -12,7 +12,7 @@ export function createSigner(): Signer {
   };
 }
 
-/** Written apart from the decoder under test. */
+/** Implemented independently of the decoder under test. */
 function base58(bytes: Buffer): NodeId {
   const alphabet = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
   let text = '';

@@ -1,13 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import { taskCommand } from '../../../src-main/services/jobs/run/task-command.ts';
-import { batchLine } from '../../../src-main/windows/cmd-quoting.ts';
-import { programFileNames, shebangCommand } from '../../../src-main/windows/launch.ts';
+import { batchCommandLine } from '../../../src-main/windows/cmd-quoting.ts';
+import { programFileNames, shebangCommand } from '../../../src-main/windows/resolve-command.ts';
 import fc from '../../seeded-check.ts';
-import { withResults } from '../../../src-main/services/jobs/submit/results-placeholder.ts';
+import { expandResultsPlaceholder } from '../../../src-main/services/jobs/submit/results-placeholder.ts';
 
 const hostile = fc.string({ unit: fc.constantFrom(...'ab1 \t&|<>^%!"()\\,;=ü'), maxLength: 12 });
 
-/** What cmd makes of a line: variables are expanded, then operators outside quotes split it. Throws where either has an effect. */
+/**
+ * Simulates how cmd parses a line: variables are expanded, then operators outside quotes split it. Throws if either has
+ * an effect.
+ */
 function throughCmd(line: string): string {
   const expanded = line.replace(/%%cd:~,%|%/g, (found) => {
     if (found === '%') throw new Error(`an unescaped % in ${line}`);
@@ -20,7 +23,7 @@ function throughCmd(line: string): string {
   });
 }
 
-/** "Parsing C command-line arguments" in Microsoft's documentation. */
+/** Splits a line as described in "Parsing C command-line arguments" in Microsoft's documentation. */
 function argumentsOf(line: string): readonly string[] {
   const words: string[] = [];
   let word: string | null = null;
@@ -49,7 +52,7 @@ describe('a batch file', () => {
   test('passes any arguments on unchanged', () => {
     fc.assert(
       fc.property(fc.array(hostile, { maxLength: 4 }), (args) => {
-        const line = throughCmd(batchLine('C:\\a&b\\100%.cmd', args));
+        const line = throughCmd(batchCommandLine('C:\\a&b\\100%.cmd', args));
         expect(argumentsOf(line)).toEqual(['C:\\a&b\\100%.cmd', ...args]);
         // As `%*` inserts them, they are parsed a second time, without expansion.
         expect(throughCmd(line.replaceAll('%', '_'))).toBe(line.replaceAll('%', '_'));
@@ -58,7 +61,7 @@ describe('a batch file', () => {
   });
 
   test('cannot be given a line break', () => {
-    expect(() => batchLine('a.cmd', ['a\r\nb'])).toThrow('line break');
+    expect(() => batchCommandLine('a.cmd', ['a\r\nb'])).toThrow('line break');
   });
 });
 
@@ -114,7 +117,7 @@ describe('a value in cmd /c', () => {
 test('the names of gathered results stay text for cmd', () => {
   const results = ['&', 'a b.txt'].map((path) => ({ type: 'link', path, target: 'x' }) as const);
   for (const command of [['type', '{results}', '>{index}'], ['type {results} >{index}']])
-    expect(withResults({ argv: ['cmd', '/c', ...command] }, results)).toEqual([
+    expect(expandResultsPlaceholder({ argv: ['cmd', '/c', ...command] }, results)).toEqual([
       'cmd',
       '/c',
       'type "&" "a b.txt" >{index}',

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
-import { copyLinkTargets, withLinkFallback } from '../../../src-main/services/files/link-copies.ts';
-import { posixMode, withPosixModes } from '../../../src-main/services/files/windows-modes.ts';
+import { copyLinkTargets, withLinkFallback } from '../../../src-main/services/files/manifests/symlink-fallback.ts';
+import { posixMode, withPosixModes } from '../../../src-main/services/files/manifests/windows-modes.ts';
 import fc from '../../seeded-check.ts';
 
 const hash = 'a'.repeat(64) as ContentHash;
@@ -27,7 +27,7 @@ async function temporaryFolder(): Promise<string> {
   return path;
 }
 
-test('what a released Windows node sends gets usable modes, with scripts and executables told by their first bytes', async () => {
+test('files from a released Windows node get usable modes, with scripts and executables detected by their first bytes', async () => {
   const blob = join(await temporaryFolder(), 'blob');
   await writeFile(blob, 'text#!/bin/sh\x7fELF');
   const sent = [
@@ -70,7 +70,7 @@ test('links become copies of files and folders, also through other links', () =>
   ]);
 });
 
-test('links that lead out, nowhere or in a circle are left out', () => {
+test('escaping, dangling and circular links are omitted', () => {
   const links = [
     link('b', '../a'),
     link('c', '/a'),

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { findCommand } from '../../../src-main/windows/launch.ts';
+import { findCommand } from '../../../src-main/windows/resolve-command.ts';
 
 const builtIn = 'Windows/System32/convert.exe';
 

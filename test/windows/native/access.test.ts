@@ -18,7 +18,7 @@ const toText = advapi32.func(
 );
 const DACL_SECURITY_INFORMATION = 4;
 
-/** Whom the access control list of a path names: `SY` is SYSTEM, `BA` administrators, `WD` everyone. */
+/** Returns the trustees in a path's access control list: `SY` is SYSTEM, `BA` is administrators, and `WD` is everyone. */
 function trusteesOf(path: string): readonly string[] {
   const descriptor = Buffer.alloc(4_096);
   const text = [''];
@@ -28,13 +28,14 @@ function trusteesOf(path: string): readonly string[] {
 }
 const user = expect.stringMatching(/^S-1-5-21-/) as unknown;
 
-it('a private pipe has a random name, is open to this user only, and answers', async () => {
+it('a private pipe has a random name, is accessible only to this user, and serves requests', async () => {
   const listen = () => listenPrivately(createServer((_request, response) => response.writeHead(204).end()));
   const [one, other] = [await listen(), await listen()];
   onTestFinished(async () => void (await Promise.all([one.close(), other.close()])));
   expect(one.path).toMatch(/skein-[0-9a-f]{32}$/);
   expect(one.path).not.toBe(other.path);
-  // More connections than libuv has instances of the pipe waiting: later ones must have the same permissions.
+  // Open more connections than libuv has pending pipe instances, because instances created later must have the same
+  // permissions.
   for (let count = 0; count < 6; count++) {
     const [answer] = (await once(get({ socketPath: one.path, agent: false }), 'response')) as [IncomingMessage];
     expect(answer.resume().statusCode).toBe(204);

@@ -5,7 +5,7 @@ import { eventually, succeed, useMixedSwarm, writeFiles } from './mixed-swarm.ts
 
 const swarm = useMixedSwarm();
 
-/** Like `npm.cmd`, it passes its arguments on to a Node program. */
+/** The files of a tool that, like `npm.cmd`, passes its arguments on to a Node script. */
 const tool = {
   'tools/tool.cmd': '@node "%~dp0print.cjs" %*\r\n',
   'tools/tool': '#!/bin/sh\nexit 1\n',
@@ -25,7 +25,7 @@ describe('batch files', () => {
   });
 
   it.each(['own.bat', 'own', '.\\own.bat', './own'])(
-    'run as %s when sent along, with their exit code',
+    'run as %s when sent as an input, with their exit code',
     async (name) => {
       await writeFiles(swarm.linFolder, { 'own.bat': '@echo got %1\r\n@exit /b 7\r\n' });
       const { code, output } = await swarm.onWin('--input', 'own.bat', '--', name, 'one');
@@ -53,7 +53,7 @@ describe('batch files', () => {
 
   it('answer the calls of a service', async () => {
     await writeFiles(swarm.winFolder, { 'answer.cmd': '@echo answered %1\r\n' });
-    // It ends with the node.
+    // Not awaited: the `serve` command exits when the node stops.
     void swarm.win('serve', 'oracle', '--', 'answer', 'a&ver');
     await eventually('the service', async () => (await swarm.lin('call', 'oracle')).code === 0);
     expect(await succeed(swarm.lin('call', 'oracle'))).toBe('answered "a&ver"');
@@ -67,7 +67,7 @@ describe('scripts', () => {
   });
 
   it('get PowerShell if they end in .ps1', async () => {
-    // Wine's own powershell.exe does nothing, so one that prints its arguments is put before it.
+    // Wine's own powershell.exe does nothing, so a fake that prints its arguments is put earlier in the PATH.
     await writeFiles(swarm.winFolder, { ...tool, 'tools/pwsh.cmd': tool['tools/tool.cmd'] });
     await writeFiles(swarm.linFolder, { 'go.ps1': 'Write-Output 1' });
     const printed = await succeed(
@@ -80,7 +80,7 @@ describe('scripts', () => {
     ['go.sh', '#!/bin/sh\necho ran\n', 'it is a script for sh, which is not in the PATH'],
     ['go.ps1', 'Write-Output 1', 'it is a script for PowerShell, which is not in the PATH'],
     ['go.txt', 'text', 'Windows runs only'],
-  ])('%s says what is missing', async (name, content, message) => {
+  ])('%s reports what is missing', async (name, content, message) => {
     await writeFiles(swarm.linFolder, { [name]: content });
     const { code, output } = await swarm.onWin('--env', 'PATH=C:\\windows', '--input', name, '--', `./${name}`);
     expect([code, output]).toEqual([126, expect.stringContaining(message)]);
@@ -120,7 +120,7 @@ it('a command in a job file keeps the backslashes of its paths', async () => {
   expect(await succeed(swarm.win('logs', 'last'))).toBe(paths.join());
 });
 
-it('tasks know the standard folders of Windows', async () => {
+it('tasks get the standard Windows folder variables', async () => {
   const env = JSON.parse(await succeed(swarm.onWin('--', 'node', '-p', 'JSON.stringify(process.env)'))) as object;
   expect(Object.keys(env)).toEqual(
     expect.arrayContaining([
@@ -143,7 +143,7 @@ describe('standard input', () => {
     return succeed(swarm.winNode('-e', run, '--', ...swarm.winArgs, ...args));
   };
 
-  it('reaches the program of skein run', async () => {
+  it('reaches the command of skein run', async () => {
     expect(await piped('hello', 'run', '--on', 'lin', '--', 'cat')).toBe('hello');
   });
 
@@ -167,7 +167,7 @@ describe('standard input', () => {
 });
 
 describe('output', () => {
-  it('in the console code page is readable in the logs, beside UTF-8', async () => {
+  it('in the console code page is readable in the logs, alongside UTF-8', async () => {
     await succeed(swarm.onWin('--', 'cmd', '/c', 'echo Grüße&& node -p "\'Größe €\'"'));
     expect(await succeed(swarm.lin('logs', 'last'))).toBe('Grüße\nGröße €');
     expect(await succeed(swarm.lin('logs', 'last', '--json'))).toContain('Grüße');

@@ -24,14 +24,14 @@ it('a folder sent from Windows arrives with usable and safe modes', async () => 
   expect(await modesIn(join(swarm.root, 'Downloads'))).toEqual(usableModes);
 });
 
-it('inputs from Windows have such modes, and their scripts run', async () => {
+it('inputs from Windows have usable and safe modes, and their scripts run', async () => {
   await writeFiles(swarm.winFolder, tree);
   const script = `stat -c %a ${Object.keys(usableModes).join(' ')}; folder/go.sh`;
   const printed = await succeed(swarm.win('run', '--on', 'lin', '--input', 'folder', '--', 'sh', '-c', script));
   expect(printed.split('\n')).toEqual([...Object.values(usableModes), 'ran']);
 });
 
-it('a script with Windows line ends is refused on Linux with the reason', async () => {
+it('a script with Windows line endings is refused on Linux with the reason', async () => {
   await writeFiles(swarm.winFolder, { 'go.sh': '#!/bin/sh\r\necho ran\r\n' });
   const { code, output } = await swarm.win('run', '--on', 'lin', '--input', 'go.sh', '--', './go.sh');
   expect([code, output]).toEqual([126, expect.stringContaining('./go.sh has Windows line ends')]);
@@ -62,7 +62,7 @@ it('a read-only result on Windows can be replaced', async () => {
   expect(await readFile(join(swarm.winFolder, 'a'), 'utf8')).toBe('new\n');
 });
 
-it('results made on Windows have such modes', async () => {
+it('results created on Windows have usable and safe modes', async () => {
   const make = `fs.mkdirSync('folder/sub', { recursive: true });
     for (const [path, text] of Object.entries(${JSON.stringify(tree)})) fs.writeFileSync(path, text)`;
   await succeed(swarm.onWin('--output', 'folder', '--', 'node', '-e', make));
@@ -92,7 +92,7 @@ async function writeLinkedTree(name: string): Promise<void> {
   await symlink('real', join(swarm.linFolder, name, 'to-folder'));
 }
 
-it('a task that cannot have links gets copies, which do not replace the links at home', async () => {
+it('a task that cannot create symlinks gets copies, which do not replace the symlinks of the submitter', async () => {
   await writeLinkedTree('linked');
   const read = ['node', '-p', `fs.readFileSync('linked/to-file') + fs.readFileSync('linked/to-folder/a.txt')`];
   expect(await succeed(swarm.onWin('--input', 'linked', '--output', 'linked', '--', ...read))).toBe('aa');
@@ -100,7 +100,7 @@ it('a task that cannot have links gets copies, which do not replace the links at
   expect((await readdir(join(swarm.linFolder, 'linked'))).toSorted()).toEqual(['real', 'to-file', 'to-folder']);
 });
 
-it('links among results become copies, and one that points nowhere is named', async () => {
+it('symlinks in results become copies, and a dangling one is reported', async () => {
   const make = 'mkdir out; echo a > out/a; ln -s a out/b; ln -s missing out/c';
   const { code, output } = await swarm.win('run', '--on', 'lin', '--output', 'out', '--', 'sh', '-c', make);
   expect(code, output).toBe(0);

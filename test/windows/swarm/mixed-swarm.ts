@@ -1,4 +1,4 @@
-/** A Linux node `lin` and a Windows node `win` in one swarm, each used through its own command line as people would. */
+/** A Linux node `lin` and a Windows node `win` in one swarm, each driven through its own CLI as a user would. */
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -6,13 +6,13 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { builtFolder } from '../../../scripts/build-desktop.ts';
 import { until } from '../../../scripts/swarm/node-process.ts';
-import { runLinux, runWindows, windowsCli, windowsNode, windowsPath, type Ran } from '../wine.ts';
+import { runLinux, runWindows, windowsCli, windowsNode, windowsPath, type CommandOutput } from '../wine.ts';
 
 const startFlags = ['--listen', '127.0.0.1', '--no-mdns', '--slots', '2'];
 
 export class MixedSwarm {
   root = '';
-  /** The working folders of the two command lines, new for each test. */
+  /** The working folders of the two CLIs, new for each test. */
   linFolder = '';
   winFolder = '';
 
@@ -20,26 +20,26 @@ export class MixedSwarm {
     return join(this.root, 'win-home');
   }
 
-  /** What Windows' Node needs to run the command line. */
+  /** The arguments with which Node.js on Windows runs the CLI. */
   get winArgs(): readonly string[] {
     return [windowsCli, '--home', windowsPath(this.winHome)];
   }
 
-  lin(...args: readonly string[]): Promise<Ran> {
+  lin(...args: readonly string[]): Promise<CommandOutput> {
     const cli = [process.execPath, join(builtFolder, 'cli', 'main.cjs'), '--home', join(this.root, 'lin-home')];
     return runLinux([...cli, ...args], { cwd: this.linFolder, env: { PATH: process.env['PATH'], HOME: this.root } });
   }
 
-  win(...args: readonly string[]): Promise<Ran> {
+  win(...args: readonly string[]): Promise<CommandOutput> {
     return this.winNode(...this.winArgs, ...args);
   }
 
-  winNode(...args: readonly string[]): Promise<Ran> {
+  winNode(...args: readonly string[]): Promise<CommandOutput> {
     return runWindows([windowsNode, ...args], { cwd: this.winFolder });
   }
 
   /** Runs a task on the Windows node. */
-  onWin(...args: readonly string[]): Promise<Ran> {
+  onWin(...args: readonly string[]): Promise<CommandOutput> {
     return this.lin('run', '--on', 'win', ...args);
   }
 
@@ -51,7 +51,7 @@ export class MixedSwarm {
     return JSON.parse(await readFile(join(this.winHome, 'control.json'), 'utf8')) as { pid: number; path: string };
   }
 
-  /** As Task Manager does: the process gets no chance to clean up. */
+  /** Kills a process as Task Manager does, with no chance to clean up. */
   async killOnWindows(pid: number): Promise<void> {
     await succeed(this.winNode('-e', `process.kill(${pid}, 'SIGKILL')`));
   }
@@ -87,7 +87,7 @@ export function useMixedSwarm(): MixedSwarm {
 }
 
 /** The standard output of a command that must succeed, trimmed. */
-export async function succeed(running: Promise<Ran>): Promise<string> {
+export async function succeed(running: Promise<CommandOutput>): Promise<string> {
   const { code, stdout, output } = await running;
   if (code !== 0) throw new Error(`exit code ${code}: ${output}`);
   return stdout.toString().replaceAll('\r\n', '\n').trim();

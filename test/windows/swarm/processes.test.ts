@@ -2,31 +2,40 @@ import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { windowsPath, type Ran } from '../wine.ts';
+import { windowsPath, type CommandOutput } from '../wine.ts';
 import { eventually, fileAppears, succeed, useMixedSwarm, writeFiles } from './mixed-swarm.ts';
 
 const swarm = useMixedSwarm();
 
 interface Detached {
-  readonly ran: Promise<Ran>;
+  readonly ran: Promise<CommandOutput>;
   readonly detached: number;
-  /** The process that started the program: the helper of the node, or the command line. */
+  /** The pid of the process that started the command: the node's spawn helper, or the CLI. */
   readonly starter: number;
 }
 
-async function detach(run: (...command: readonly string[]) => Promise<Ran>, then: 'exit' | 'stay'): Promise<Detached> {
+async function detach(
+  run: (...command: readonly string[]) => Promise<CommandOutput>,
+  then: 'exit' | 'stay',
+): Promise<Detached> {
   const file = join(swarm.winFolder, 'pids');
-  const ran = run('--', 'node', windowsPath(join(import.meta.dirname, 'detaching.ts')), windowsPath(file), then);
+  const ran = run(
+    '--',
+    'node',
+    windowsPath(join(import.meta.dirname, 'spawn-detached-child.ts')),
+    windowsPath(file),
+    then,
+  );
   await fileAppears(file);
   const started = { ...(JSON.parse(await readFile(file, 'utf8')) as Omit<Detached, 'ran'>), ran };
   if (then === 'stay') expect(await isRunning(started.detached)).toBe(true);
   return started;
 }
 
-const asTask = (...command: readonly string[]): Promise<Ran> => swarm.onWin(...command);
+const asTask = (...command: readonly string[]): Promise<CommandOutput> => swarm.onWin(...command);
 const underLock =
   (name: string) =>
-  (...command: readonly string[]): Promise<Ran> =>
+  (...command: readonly string[]): Promise<CommandOutput> =>
     swarm.win('lock', name, ...command);
 
 async function isRunning(pid: number): Promise<boolean> {
@@ -43,14 +52,14 @@ describe('a detached child', () => {
     expect(await isRunning(detached)).toBe(false);
   });
 
-  it('ends when its task is cancelled', async () => {
+  it('is killed when its task is cancelled', async () => {
     const { ran, detached } = await detach(asTask, 'stay');
     await succeed(swarm.lin('cancel', 'last'));
     await ran;
     await ends(detached);
   });
 
-  it('ends when the helper of the node is killed', async () => {
+  it('is killed when the spawn helper of the node is killed', async () => {
     const { ran, detached, starter } = await detach(asTask, 'stay');
     await swarm.killOnWindows(starter);
     await ends(detached);
@@ -58,20 +67,20 @@ describe('a detached child', () => {
     await ran;
   });
 
-  it('ends with the program that held the lock', async () => {
+  it('is killed when the command that held the lock exits', async () => {
     const { ran, detached } = await detach(underLock('a'), 'exit');
     await succeed(ran);
     await ends(detached);
   });
 
-  it('ends when skein lock is killed, and the lock comes free', async () => {
+  it('is killed when skein lock is killed, and the lock is released', async () => {
     const { detached, starter } = await detach(underLock('b'), 'stay');
     await swarm.killOnWindows(starter);
     await ends(detached);
     await succeed(swarm.lin('lock', 'b', '--', 'true'));
   });
 
-  it('ends when the lock is taken away, which skein lock reports', async () => {
+  it('is killed when the lock is force-released, which skein lock reports', async () => {
     const { ran, detached } = await detach(underLock('c'), 'stay');
     const [, token = ''] = /"token": ?(\d+)/.exec(await succeed(swarm.lin('lock', 'show', 'c', '--json'))) ?? [];
     await succeed(swarm.lin('lock', 'force', 'c', '--token', token, '--reason', 'a test'));
@@ -80,7 +89,7 @@ describe('a detached child', () => {
   });
 });
 
-it('a task is ended when its processes together take more than --memory', async () => {
+it('a task is killed when its processes together use more than --memory', async () => {
   const hold = 'globalThis.held = Buffer.alloc(400e6, 1); setTimeout(() => {}, 600_000)';
   const parent = `child_process.spawnSync(process.execPath, ['-e', '${hold}'])`;
   const { code, output } = await swarm.onWin('--memory', '300M', '--', 'node', '-e', parent);
@@ -88,12 +97,12 @@ it('a task is ended when its processes together take more than --memory', async 
   expect(output).toContain('more than the 300M that it asked for');
 });
 
-it.runIf(availableParallelism() > 1)('a task is bound to as many processors as --cores says', async () => {
+it.runIf(availableParallelism() > 1)('a task is bound to the number of processors given by --cores', async () => {
   expect(await succeed(swarm.onWin('--cores', '1', '--', 'node', '-p', 'os.availableParallelism()'))).toBe('1');
 });
 
 describe('when the node is killed', () => {
-  it('its tasks and the programs under its locks end', async () => {
+  it('its tasks and the processes under its locks are killed', async () => {
     const task = await detach(asTask, 'stay');
     await swarm.newFolders();
     const locked = await detach(underLock('d'), 'stay');

@@ -1,19 +1,24 @@
 import type { Command } from 'commander';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
-import type { OwnerQuestion } from '../../../../shared/contract/peers.ts';
-import { choiceWords, filesPerSecondMin, lentMemoryMin, savedIn } from '../../../../shared/domain/accept-limits.ts';
-import { startsOthers } from '../../../../shared/domain/starter-programs.ts';
-import { anyTime } from '../../../../shared/domain/lending.ts';
-import { typedSize } from '../../../../shared/domain/sizes.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
+import type { ConsentRequest } from '../../../../shared/contract/peers.ts';
+import {
+  formatAllowlist,
+  filesPerSecondMin,
+  sharedMemoryMin,
+  parseSavedJobEntry,
+} from '../../../../shared/domain/accept-limits.ts';
+import { isCommandLauncher } from '../../../../shared/domain/command-launchers.ts';
+import { noSharingConditions } from '../../../../shared/domain/sharing-conditions.ts';
+import { toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
-import { parseSize } from '../size.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { parseSizeArgument } from '../parse-size.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { termsOf, termsWords } from '../lending-terms.ts';
-import { machineId } from '../machine-id.ts';
-import { savedChoiceWords, starterWords } from '../saved-choice-words.ts';
-import { countWords } from '../words.ts';
+import { parseSharingTerms, formatSharingTerms } from '../sharing-terms.ts';
+import { resolveMachineId } from '../resolve-machine.ts';
+import { describeAllowedSavedJobs, launcherWarnings } from '../allowed-saved-jobs.ts';
+import { formatCountOf } from '../format.ts';
 
 interface AcceptFlags extends AnswerFlags {
   readonly from?: string[];
@@ -57,8 +62,8 @@ Your own jobs run at any time. Whatever runs for others when its time is over st
 to another machine as soon as one has room.
 `;
 
-/** What this machine runs for others, and the word of its owner where that is asked for. */
-export function addAcceptCommand(program: Command, run: Run): void {
+/** Adds `skein accept` and `skein refuse`, which set what this machine runs for others and answer approval requests. */
+export function addAcceptCommand(program: Command, run: ActionFactory): void {
   program
     .command('accept')
     .argument('[what]', 'commands, nothing, or the number of a job that waits for your word')
@@ -85,26 +90,26 @@ export function addAcceptCommand(program: Command, run: Run): void {
     .description('do not run a job of another machine here')
     .option('--always', 'nor whatever its machine submits from now on')
     .option('--always-program', 'nor its program from now on, whoever asks')
-    .action(run((context, flags: AnswerFlags, job: string) => answer(context, flags, job, false)));
+    .action(run((context, flags: AnswerFlags, job: string) => answerRequest(context, flags, job, false)));
 }
 
 async function accept(context: CliContext, flags: AcceptFlags, what: string | undefined): Promise<number> {
-  if (what === undefined && Object.keys(flags).length === 0) return show(context);
-  if (what !== undefined && /^\d+$/.test(what)) return answer(context, flags, what, true);
+  if (what === undefined && Object.keys(flags).length === 0) return showPolicy(context);
+  if (what !== undefined && /^\d+$/.test(what)) return answerRequest(context, flags, what, true);
   if (flags.always === true || flags.alwaysProgram === true)
     throw usage('which job?', 'Say its number: skein accept 81 --always. See them: skein accept');
-  const slots = wholeNumber('--slots', flags.slots, 0, 1_024);
+  const slots = parseIntegerOption('--slots', flags.slots, 0, 1_024);
   const { client } = await context.node();
   const { when, wake, only, ask, askAgain, cores, memory, network } = flags;
-  const isAboutTerms = [when, wake, only, ask, askAgain, cores, memory, network, slots].some(
+  const changesTerms = [when, wake, only, ask, askAgain, cores, memory, network, slots].some(
     (flag) => flag !== undefined,
   );
-  const keepsFrom = what === 'commands' && flags.from === undefined && isAboutTerms;
-  const accepts = keepsFrom ? undefined : await acceptsOf(client, what ?? '', flags.from ?? []);
+  const keepsFrom = what === 'commands' && flags.from === undefined && changesTerms;
+  const accepts = keepsFrom ? undefined : await resolveAccepts(client, what ?? '', flags.from ?? []);
   const asks = flags.askAgain === true ? true : flags.ask;
-  const choices = flags.only === undefined ? undefined : choicesOf(flags.only);
-  // Who names a saved job means it as it is now, and is shown what that is.
-  const anew = (choices ?? []).flatMap((choice) => savedIn(choice.trim()) ?? []).map((name) => ({ name }));
+  const choices = flags.only === undefined ? undefined : parseAllowList(flags.only);
+  // Naming a saved job approves its current version, which is then shown to the user.
+  const anew = (choices ?? []).flatMap((choice) => parseSavedJobEntry(choice.trim()) ?? []).map((name) => ({ name }));
   const policy = await client.policy.set({
     ...(accepts === undefined ? {} : { accepts }),
     ...(choices === undefined ? {} : { only: choices }),
@@ -114,50 +119,52 @@ async function accept(context: CliContext, flags: AcceptFlags, what: string | un
     ...(flags.wake === undefined ? {} : { wakes: flags.wake }),
     ...(cores === undefined
       ? {}
-      : { cores: partOf(cores, (typed) => wholeNumber('--cores', typed, 1, 1_024) ?? null) }),
-    ...(memory === undefined ? {} : { memoryBytes: partOf(memory, sizeOf('--memory', lentMemoryMin)) }),
-    ...(network === undefined ? {} : { filesPerSecond: partOf(network, sizeOf('--network', filesPerSecondMin)) }),
+      : { cores: parseLimit(cores, (input) => parseIntegerOption('--cores', input, 1, 1_024) ?? null) }),
+    ...(memory === undefined ? {} : { memoryBytes: parseLimit(memory, sizeParser('--memory', sharedMemoryMin)) }),
+    ...(network === undefined
+      ? {}
+      : { filesPerSecond: parseLimit(network, sizeParser('--network', filesPerSecondMin)) }),
     ...(slots === undefined ? {} : { slots }),
-    ...(flags.when === undefined ? {} : { when: termsOf(flags.when) }),
+    ...(flags.when === undefined ? {} : { when: parseSharingTerms(flags.when) }),
   });
   if (context.outJson('Policy', policy)) return exitCodes.done;
-  context.note(await policyWords(client, policy));
+  context.note(await formatPolicy(client, policy));
   if (flags.wake === true) context.note('Wake-on-LAN has to be switched on in its BIOS and in its system, too.');
   if (choices !== undefined) {
-    for (const line of savedChoiceWords(policy.saved ?? [], policy.only ?? [])) context.note(line);
-    for (const line of starterWords(policy.saved ?? [])) context.note(line);
-    await cautionAbout(context, policy.only ?? []);
+    for (const line of describeAllowedSavedJobs(policy.saved ?? [], policy.only ?? [])) context.note(line);
+    for (const line of launcherWarnings(policy.saved ?? [])) context.note(line);
+    await warnAboutPrograms(context, policy.only ?? []);
   }
   if (keepsFrom && policy.accepts.from === 'nobody')
     context.note('Say whose, too: skein accept commands --from everyone');
   return exitCodes.done;
 }
 
-/** Without a word: how it is now, and what waits for the owner. */
-async function show(context: CliContext): Promise<number> {
+/** `skein accept` without arguments: shows the current policy and the jobs that await the owner's approval. */
+async function showPolicy(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const policy = await client.policy.get();
   const questions = policy.asks === true ? await client.policy.questions() : [];
   if (context.outJson('Policy', { ...policy, questions })) return exitCodes.done;
-  context.out(await policyWords(client, policy));
-  for (const line of savedChoiceWords(policy.saved ?? [], policy.only ?? [])) context.out(line);
+  context.out(await formatPolicy(client, policy));
+  for (const line of describeAllowedSavedJobs(policy.saved ?? [], policy.only ?? [])) context.out(line);
   for (const { name, yes } of policy.answers ?? []) context.out(`Always ${yes ? 'yes' : 'no'}: ${name}`);
-  for (const question of questions) context.out(questionWords(question));
+  for (const question of questions) context.out(formatApprovalRequest(question));
   if (questions.length > 0) context.note('Say: skein accept JOB, or skein refuse JOB. For good: --always');
   else if (policy.asks === true) context.note('Nothing waits for your word.');
   return exitCodes.done;
 }
 
-export const questionWords = ({ id, jobs, machine, command, tasks }: OwnerQuestion): string =>
-  `job ${id}${jobs.length === 1 ? '' : ` and ${jobs.length - 1} more`}: ${machine.name} wants to run ${countWords(tasks, 'task')} here: ${command}`;
+export const formatApprovalRequest = ({ id, jobs, machine, command, tasks }: ConsentRequest): string =>
+  `job ${id}${jobs.length === 1 ? '' : ` and ${jobs.length - 1} more`}: ${machine.name} wants to run ${formatCountOf(tasks, 'task')} here: ${command}`;
 
-async function answer(
+async function answerRequest(
   context: CliContext,
   { always, alwaysProgram }: AnswerFlags,
-  typed: string,
+  input: string,
   yes: boolean,
 ): Promise<number> {
-  const job = wholeNumber('the job', typed, 1, Number.MAX_SAFE_INTEGER) ?? 0;
+  const job = parseIntegerOption('the job', input, 1, Number.MAX_SAFE_INTEGER) ?? 0;
   if (always === true && alwaysProgram === true)
     throw usage('--always and --always-program do not go together', 'Say one after the other.');
   const about = always === true ? 'machine' : alwaysProgram === true ? 'program' : undefined;
@@ -167,14 +174,14 @@ async function answer(
   const undo = about === undefined ? '' : ' To be asked again: skein accept commands --ask-again';
   context.note(`${yes ? 'It may run here.' : 'It does not run here.'}${undo}`);
   const program = policy.answers?.findLast((each) => each.about === 'program')?.value;
-  if (yes && about === 'program' && program !== undefined) await cautionAbout(context, [program]);
+  if (yes && about === 'program' && program !== undefined) await warnAboutPrograms(context, [program]);
   return exitCodes.done;
 }
 
-/** What a choice of programs cannot promise. */
-async function cautionAbout(context: CliContext, programs: readonly string[]): Promise<void> {
+/** Warns about what an allow list of programs does not protect against. */
+async function warnAboutPrograms(context: CliContext, programs: readonly string[]): Promise<void> {
   if (programs.length === 0) return;
-  const starters = programs.filter(startsOthers);
+  const starters = programs.filter(isCommandLauncher);
   if (starters.length > 0)
     context.note(
       `${starters.join(' and ')} can start any other program: whoever may use ${starters.length === 1 ? 'it' : 'them'} can do here whatever you can.`,
@@ -185,50 +192,50 @@ async function cautionAbout(context: CliContext, programs: readonly string[]): P
     context.note('What runs for others can read and write your files. To keep it from them: skein sandbox on');
 }
 
-/** Null for all of it. */
-const partOf = (typed: string, read: (typed: string) => number | null): number | null =>
-  typed.trim().toLowerCase() === 'all' ? null : read(typed);
+/** Parses a resource limit; "all" gives null, meaning unlimited. */
+const parseLimit = (input: string, read: (input: string) => number | null): number | null =>
+  input.trim().toLowerCase() === 'all' ? null : read(input);
 
-const sizeOf =
+const sizeParser =
   (flag: string, least: number) =>
-  (typed: string): number => {
-    const bytes = parseSize(typed);
+  (input: string): number => {
+    const bytes = parseSizeArgument(input);
     if (bytes >= least) return bytes;
-    throw usage(`${flag} cannot be “${typed}”`, `Give at least ${typedSize(least)}, or “all”.`);
+    throw usage(`${flag} cannot be “${input}”`, `Give at least ${toSizeOption(least)}, or “all”.`);
   };
 
-const choicesOf = (typed: readonly string[]): string[] => {
-  const choices = typed.flatMap((each) => each.split(',')).filter((each) => each.trim() !== '');
+const parseAllowList = (input: readonly string[]): string[] => {
+  const choices = input.flatMap((each) => each.split(',')).filter((each) => each.trim() !== '');
   if (choices.length === 0) throw usage('--only what?', 'Name programs, such as --only ffmpeg, or --only any.');
   return choices.some((each) => each.trim().toLowerCase() === 'any') ? [] : choices;
 };
 
-async function policyWords(client: SkeinClient, policy: Policy): Promise<string> {
+async function formatPolicy(client: SkeinClient, policy: Policy): Promise<string> {
   const { accepts, only = [], asks, slots, cores = null, memoryBytes = null, filesPerSecond = null } = policy;
   const part = [
-    ...(cores === null ? [] : [countWords(cores, 'core')]),
-    ...(memoryBytes === null ? [] : [`${typedSize(memoryBytes)} of memory`]),
+    ...(cores === null ? [] : [formatCountOf(cores, 'core')]),
+    ...(memoryBytes === null ? [] : [`${toSizeOption(memoryBytes)} of memory`]),
   ];
-  const when = termsWords(policy.when ?? anyTime);
+  const when = formatSharingTerms(policy.when ?? noSharingConditions);
   return [
-    `This machine runs commands from: ${await acceptedWords(client, accepts)}.`,
-    ...(only.length === 0 ? [] : [`Only: ${choiceWords(only)}.`]),
+    `This machine runs commands from: ${await formatAccepted(client, accepts)}.`,
+    ...(only.length === 0 ? [] : [`Only: ${formatAllowlist(only)}.`]),
     ...(asks === true ? ['You are asked first.'] : []),
     ...(part.length === 0 ? [] : [`Others get ${part.join(' and ')} of it.`]),
-    ...(filesPerSecond === null ? [] : [`Files: ${typedSize(filesPerSecond)} a second.`]),
+    ...(filesPerSecond === null ? [] : [`Files: ${toSizeOption(filesPerSecond)} a second.`]),
     `Slots: ${slots}.`,
     ...(policy.wakes === true ? ['Others may wake it.'] : []),
     ...(when === 'always' ? [] : [`When: ${when}.`]),
   ].join(' ');
 }
 
-async function acceptedWords(client: SkeinClient, accepts: Accepts): Promise<string> {
+async function formatAccepted(client: SkeinClient, accepts: Accepts): Promise<string> {
   if (accepts.from !== 'listed') return accepts.from;
   const { peers } = (await client.peers.list()).view;
   return accepts.members.map((id) => peers.find((peer) => peer.id === id)?.name ?? id).join(', ');
 }
 
-async function acceptsOf(client: SkeinClient, what: string, from: readonly string[]): Promise<Accepts> {
+async function resolveAccepts(client: SkeinClient, what: string, from: readonly string[]): Promise<Accepts> {
   if (what === 'nothing') return { from: 'nobody' };
   if (what !== 'commands')
     throw usage(
@@ -238,5 +245,5 @@ async function acceptsOf(client: SkeinClient, what: string, from: readonly strin
   if (from.length === 0)
     throw usage('whose commands?', 'Say: skein accept commands --from everyone, or name machines after --from');
   if (from.includes('everyone')) return { from: 'everyone' };
-  return { from: 'listed', members: await Promise.all(from.map((machine) => machineId(client, machine))) };
+  return { from: 'listed', members: await Promise.all(from.map((machine) => resolveMachineId(client, machine))) };
 }

@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import type { Command } from 'commander';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { startGroup } from '../process-group.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { setLongTimeout } from '../../../../shared/domain/long-timer.ts';
 
 interface BarrierFlags {
@@ -16,8 +16,11 @@ interface BarrierFlags {
 
 const nameCharsMax = 200;
 
-/** A barrier over stored values: nobody goes on before so many have come, and nobody leaves before all are done. */
-export function addBarrierCommand(lock: Command, run: Run): void {
+/**
+ * Adds `skein lock barrier`, a barrier on the key-value store: no party proceeds until all have arrived, and none
+ * leaves until all are done.
+ */
+export function addBarrierCommand(lock: Command, run: ActionFactory): void {
   lock
     .command('barrier')
     .argument('<name>', 'which barrier')
@@ -26,19 +29,19 @@ export function addBarrierCommand(lock: Command, run: Run): void {
     .requiredOption('--parties <n>', 'how many must come; all must say the same number')
     .action(
       run((context, flags: BarrierFlags, name: string) =>
-        meet(context, { ...flags, ...lock.opts<Pick<BarrierFlags, 'timeout'>>() }, name),
+        runBarrier(context, { ...flags, ...lock.opts<Pick<BarrierFlags, 'timeout'>>() }, name),
       ),
     );
 }
 
-async function meet(context: CliContext, flags: BarrierFlags, name: string): Promise<number> {
-  const parties = wholeNumber('--parties', flags.parties, 1, 1_000) ?? 1;
+async function runBarrier(context: CliContext, flags: BarrierFlags, name: string): Promise<number> {
+  const parties = parseIntegerOption('--parties', flags.parties, 1, 1_000) ?? 1;
   if (name.length > nameCharsMax) throw usage('the name is too long', `Use at most ${nameCharsMax} characters.`);
   const timeoutMs = flags.timeout === undefined ? null : parseDuration(flags.timeout, '--timeout');
-  const leaving = new AbortController();
-  const unhook = context.world.onInterrupt(() => leaving.abort());
-  const cancelTimeout = timeoutMs === null ? null : setLongTimeout(() => leaving.abort('timed-out'), timeoutMs);
-  const barrier = new Barrier(context, name, leaving.signal);
+  const stop = new AbortController();
+  const unhook = context.world.onInterrupt(() => stop.abort());
+  const cancelTimeout = timeoutMs === null ? null : setLongTimeout(() => stop.abort('timed-out'), timeoutMs);
+  const barrier = new Barrier(context, name, stop.signal);
   try {
     await barrier.enter(parties);
     const code = context.command === null ? exitCodes.done : await runCommand(context, context.command);
@@ -46,13 +49,13 @@ async function meet(context: CliContext, flags: BarrierFlags, name: string): Pro
     return code;
   } catch (error) {
     await barrier.withdraw();
-    if (leaving.signal.reason === 'timed-out') throw new FailureError(notAll(name, parties));
-    if (leaving.signal.aborted) return exitCodes.interrupted;
+    if (stop.signal.reason === 'timed-out') throw new FailureError(timeoutFailure(name, parties));
+    if (stop.signal.aborted) return exitCodes.interrupted;
     throw error;
   } finally {
     cancelTimeout?.();
     unhook();
-    leaving.abort();
+    stop.abort();
   }
 }
 
@@ -65,45 +68,48 @@ async function runCommand(context: CliContext, argv: readonly string[]): Promise
   return code;
 }
 
-/** ZooKeeper's double barrier (its recipes page): a key for each that has come, and one that says it is open. */
+/**
+ * ZooKeeper's double barrier (see its recipes page): one key per party that has arrived, and one that marks the barrier
+ * as open.
+ */
 class Barrier {
   readonly #context: CliContext;
   readonly #signal: AbortSignal;
   readonly #prefix: string;
-  readonly #own: string;
-  readonly #open: string;
-  #isIn = false;
-  /** The revision at which it was opened: no other meeting has the same. */
+  readonly #ownKey: string;
+  readonly #openKey: string;
+  #hasEntered = false;
+  /** The revision at which the barrier opened, which uniquely identifies this round. */
   #round: number | null = null;
 
   constructor(context: CliContext, name: string, signal: AbortSignal) {
     this.#context = context;
     this.#signal = signal;
     this.#prefix = `barrier/${name}/in/`;
-    this.#own = `${this.#prefix}${randomUUID()}`;
-    this.#open = `barrier/${name}/open`;
+    this.#ownKey = `${this.#prefix}${randomUUID()}`;
+    this.#openKey = `barrier/${name}/open`;
   }
 
   async enter(parties: number): Promise<void> {
     const { client } = await this.#context.node();
-    await this.#until(async () => {
-      // Those of the round before have not all left yet: the next round begins after them.
+    await this.#waitUntil(async () => {
+      // This fails while parties of the previous round are still leaving; the next round starts after them.
       const done = await client.kv.transact({
-        compares: [{ type: 'version', key: this.#open, version: 0 }],
-        thenOperations: [{ type: 'put', key: this.#own, value: '', withSession: true }],
+        compares: [{ type: 'version', key: this.#openKey, version: 0 }],
+        thenOperations: [{ type: 'put', key: this.#ownKey, value: '', withSession: true }],
       });
-      this.#isIn = done.succeeded;
+      this.#hasEntered = done.succeeded;
       return done.succeeded;
     });
-    await this.#until(async () => {
+    await this.#waitUntil(async () => {
       const { total } = await client.kv.range({ prefix: this.#prefix, limit: 1, keysOnly: true });
       if (total >= parties) {
         await client.kv.transact({
-          compares: [{ type: 'version', key: this.#open, version: 0 }],
-          thenOperations: [{ type: 'put', key: this.#open, value: String(parties) }],
+          compares: [{ type: 'version', key: this.#openKey, version: 0 }],
+          thenOperations: [{ type: 'put', key: this.#openKey, value: String(parties) }],
         });
       }
-      this.#round = await this.#openSince();
+      this.#round = await this.#openRevision();
       if (this.#round === null) this.#context.note(`${total} of ${parties} have come.`);
       return this.#round !== null;
     });
@@ -111,49 +117,49 @@ class Barrier {
 
   async leave(): Promise<void> {
     const { client } = await this.#context.node();
-    await client.kv.delete({ key: this.#own });
-    this.#isIn = false;
-    await this.#until(async () => {
-      // Once it is closed, the others may have met again already.
-      if ((await this.#openSince()) !== this.#round) return true;
+    await client.kv.delete({ key: this.#ownKey });
+    this.#hasEntered = false;
+    await this.#waitUntil(async () => {
+      // If the barrier has closed, the other parties may already have started another round.
+      if ((await this.#openRevision()) !== this.#round) return true;
       const { total } = await client.kv.range({ prefix: this.#prefix, limit: 1, keysOnly: true });
       if (total > 0 || this.#round === null) return false;
       await client.kv.transact({
-        compares: [{ type: 'revision', key: this.#open, revision: this.#round }],
-        thenOperations: [{ type: 'delete', key: this.#open }],
+        compares: [{ type: 'revision', key: this.#openKey, revision: this.#round }],
+        thenOperations: [{ type: 'delete', key: this.#openKey }],
       });
       return true;
     });
   }
 
-  /** Nobody shall wait for one that gave up. */
+  /** Removes this party's key so that the others do not wait for a party that gave up. */
   async withdraw(): Promise<void> {
-    if (!this.#isIn) return;
+    if (!this.#hasEntered) return;
     const { client } = await this.#context.node();
-    await client.kv.delete({ key: this.#own }).catch((error: unknown) => {
+    await client.kv.delete({ key: this.#ownKey }).catch((error: unknown) => {
       this.#context.note(
         `skein: ${this.#context.failureOf(error).message}; the node’s end removes it from the barrier`,
       );
     });
   }
 
-  async #openSince(): Promise<number | null> {
+  async #openRevision(): Promise<number | null> {
     const { client } = await this.#context.node();
-    return (await client.kv.get({ key: this.#open })).entry?.revision ?? null;
+    return (await client.kv.get({ key: this.#openKey })).entry?.revision ?? null;
   }
 
-  /** Looks now and after every change of the barrier. */
-  async #until(isSo: () => Promise<boolean>): Promise<void> {
+  /** Checks `condition` now and after every change to the barrier's keys, until it holds. */
+  async #waitUntil(condition: () => Promise<boolean>): Promise<void> {
     const { client } = await this.#context.node();
     const prefix = this.#prefix.slice(0, -'in/'.length);
     for await (const _frame of await client.kv.watch({ prefix }, { signal: this.#signal })) {
-      if (await isSo()) return;
+      if (await condition()) return;
     }
     throw new FailureError({ code: 'cancelled', message: 'Waiting at the barrier was given up.' });
   }
 }
 
-const notAll = (name: string, parties: number) => ({
+const timeoutFailure = (name: string, parties: number) => ({
   code: 'timed-out' as const,
   message: `Not all of ${parties} came to the barrier ${name} in time.`,
   hint: `See who is there: skein kv range barrier/${name}/`,

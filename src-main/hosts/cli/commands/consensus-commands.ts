@@ -1,18 +1,18 @@
 import type { Command } from 'commander';
 import type { ConsensusView, ReplicaView } from '../../../../shared/contract/consensus.ts';
-import { noteProvenance, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import { warnIfStale, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { followUntilInterrupted } from '../reconnect.ts';
 import { provenanceFields } from '../json-output.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
-import { tableLines } from '../table.ts';
-import { agoWords, bytesWords, spanWords } from '../words.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatTable } from '../format-table.ts';
+import { formatTimeAgo, formatBinarySize, formatTimeSpan } from '../format.ts';
 
 const eventsShown = 8;
 
-/** How the machines agree on one log: for people who want to see it, and for those who must find out what is wrong. */
-export function addConsensusCommands(program: Command, run: Run): void {
+/** Adds `skein consensus`, which shows ballots, voters and the replicated log for inspection and troubleshooting. */
+export function addConsensusCommands(program: Command, run: ActionFactory): void {
   const group = program.command('consensus').description('how the machines agree: ballot, voters, log');
   group
     .command('status')
@@ -40,7 +40,7 @@ async function status(context: CliContext): Promise<number> {
   const frame = await client.consensus.status();
   if (context.outJson('Consensus', { ...provenanceFields(frame, context.world.wall()), ...frame.view }))
     return exitCodes.done;
-  noteProvenance(context, frame);
+  warnIfStale(context, frame);
   for (const line of statusLines(context, frame.view)) context.out(line);
   return exitCodes.done;
 }
@@ -54,7 +54,7 @@ function statusLines(context: CliContext, view: ConsensusView): string[] {
       'coordinator',
       coordinator === null
         ? '—'
-        : `${coordinator.node.name} for ${spanWords(now - coordinator.since)}: ${coordinator.reason}`,
+        : `${coordinator.node.name} for ${formatTimeSpan(now - coordinator.since)}: ${coordinator.reason}`,
     ],
     [
       'ballot',
@@ -64,17 +64,20 @@ function statusLines(context: CliContext, view: ConsensusView): string[] {
     ],
     ['voters', config === null ? '—' : `${config.voters} in configuration ${config.id}, from slot ${config.firstSlot}`],
     ['may fail', quorum.words],
-    ['log', `decided to ${log.committed}, applied here to ${log.applied}, ${bytesWords(log.journalBytes)} of journal`],
+    [
+      'log',
+      `decided to ${log.committed}, applied here to ${log.applied}, ${formatBinarySize(log.journalBytes)} of journal`,
+    ],
     ['snapshot', log.snapshot === null ? 'none yet' : `up to slot ${log.snapshot.slot}`],
     ['compared', log.comparedSlot === null ? 'not yet' : `log and state with the others, at slot ${log.comparedSlot}`],
     [
       'disk',
       sync === null
         ? '—'
-        : `${millis(sync.p50Ms)} to keep a write, 99 % within ${millis(sync.p99Ms)}, worst ${millis(sync.worstMs)}`,
+        : `${formatMillis(sync.p50Ms)} to keep a write, 99 % within ${formatMillis(sync.p99Ms)}, worst ${formatMillis(sync.worstMs)}`,
     ],
   ].map(([name = '', value = '']) => [paint(name), value]);
-  const lines = tableLines(['', ''], rows, { paint: context.paint, headers: false, columns: null });
+  const lines = formatTable(['', ''], rows, { paint: context.paint, headers: false, columns: null });
   if (log.singleCopies !== null)
     lines.push(
       context.paint('warn', `1 copy: ${log.singleCopies.count} entries from slot ${log.singleCopies.firstSlot} on`),
@@ -82,7 +85,7 @@ function statusLines(context: CliContext, view: ConsensusView): string[] {
   for (const { text, reason } of view.divergences) lines.push(context.paint('bad', `${text}: ${reason}`));
   for (const wait of view.waits) lines.push(context.paint('warn', wait));
   for (const event of view.history.slice(0, eventsShown))
-    lines.push(`${paint(agoWords(event.at, now))}  ${event.text}: ${event.reason}`);
+    lines.push(`${paint(formatTimeAgo(event.at, now))}  ${event.text}: ${event.reason}`);
   return lines;
 }
 
@@ -107,9 +110,9 @@ function replicaRow(context: CliContext, replica: ReplicaView): string[] {
     context.paint(replica.reachable ? 'good' : 'bad', replica.reachable ? 'yes' : 'no'),
     orDash(replica.committed),
     orDash(replica.lagEntries),
-    replica.sync === null ? '—' : millis(replica.sync.p50Ms),
-    replica.sync === null ? '—' : millis(replica.sync.p99Ms),
-    replica.self ? 'here' : replica.roundTripMs === null ? '—' : millis(replica.roundTripMs),
+    replica.sync === null ? '—' : formatMillis(replica.sync.p50Ms),
+    replica.sync === null ? '—' : formatMillis(replica.sync.p99Ms),
+    replica.self ? 'here' : replica.roundTripMs === null ? '—' : formatMillis(replica.roundTripMs),
     orDash(replica.rank),
     replica.pin === 'none' ? '—' : replica.pin,
     replica.incarnation?.slice(0, 8) ?? '—',
@@ -117,7 +120,7 @@ function replicaRow(context: CliContext, replica: ReplicaView): string[] {
 }
 
 async function log(context: CliContext, last: string | undefined): Promise<number> {
-  const limit = wholeNumber('--last', last, 1, 500) ?? 50;
+  const limit = parseIntegerOption('--last', last, 1, 500) ?? 50;
   const { client } = await context.node();
   const frame = await client.consensus.log({ limit });
   const entries = [...frame.view.entries].reverse();
@@ -134,12 +137,12 @@ type Entry = ConsensusLog['entries'][number];
 type ConsensusLog = Awaited<ReturnType<Awaited<ReturnType<CliContext['node']>>['client']['consensus']['log']>>['view'];
 
 function entryRow(context: CliContext, entry: Entry): string[] {
-  const when = agoWords(entry.at, context.world.wall());
+  const when = formatTimeAgo(entry.at, context.world.wall());
   const outcome = entry.refused ? context.paint('bad', entry.outcome) : entry.outcome === '' ? 'done' : entry.outcome;
   return [String(entry.slot), when, entry.node?.name ?? '—', entry.type, entry.text, outcome];
 }
 
-/** One line an entry, as they take effect, until Ctrl+C. */
+/** Prints one line per log entry as it is applied, until Ctrl+C. */
 async function followLog(context: CliContext): Promise<number> {
   let shown = 0;
   await followUntilInterrupted(context, async (client, signal) => {
@@ -153,5 +156,5 @@ async function followLog(context: CliContext): Promise<number> {
   return exitCodes.interrupted;
 }
 
-/** Disks answer within fractions of a millisecond. */
-const millis = (ms: number): string => (ms < 10 ? `${ms.toFixed(2)} ms` : spanWords(ms));
+/** Formats short durations with decimals, because disk latencies are often below a millisecond. */
+const formatMillis = (ms: number): string => (ms < 10 ? `${ms.toFixed(2)} ms` : formatTimeSpan(ms));

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { CliContext } from '../cli-context.ts';
-import { askControl } from '../control.ts';
+import { controlRequest } from '../control-request.ts';
 import { runNode, startNodeInBackground, waitUntilStopped } from '../node-process.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { hasDesktop, openInBrowser } from '../open-browser.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 
 interface NodeFlags {
   readonly name?: string;
@@ -17,8 +17,8 @@ interface NodeFlags {
   readonly logLevel?: string;
 }
 
-/** The node process of this machine. */
-export function addDaemonCommands(program: Command, run: Run): void {
+/** Adds `skein daemon`, which manages this machine's node process. */
+export function addDaemonCommands(program: Command, run: ActionFactory): void {
   const daemon = program.command('daemon').description('the node process of this machine');
   addNodeFlags(daemon.command('start').description('start it in the background')).action(
     run((context, flags: NodeFlags) => start(context, flags)),
@@ -44,7 +44,7 @@ function addNodeFlags(command: Command): Command {
 }
 
 function nodeArguments(context: CliContext, flags: NodeFlags): string[] {
-  const given: [string, string | undefined][] = [
+  const options: [string, string | undefined][] = [
     ['--home', context.home],
     ['--name', flags.name],
     ['--port', flags.port],
@@ -54,7 +54,7 @@ function nodeArguments(context: CliContext, flags: NodeFlags): string[] {
     ['--session-ttl-ms', flags.sessionTtlMs],
     ['--log-level', flags.logLevel],
   ];
-  const args = given.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
+  const args = options.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
   return flags.mdns === false ? [...args, '--no-mdns'] : args;
 }
 
@@ -70,15 +70,15 @@ async function start(context: CliContext, flags: NodeFlags): Promise<number> {
 }
 
 async function stop(context: CliContext): Promise<number> {
-  const before = await askControl(context.home, 'GET', '/control/status');
-  await askControl(context.home, 'POST', '/control/stop');
+  const before = await controlRequest(context.home, 'GET', '/control/status');
+  await controlRequest(context.home, 'POST', '/control/stop');
   await waitUntilStopped(context.home, Number(before['pid']));
   if (!context.outJson('Daemon', { running: false })) context.note('The node has stopped.');
   return exitCodes.done;
 }
 
 async function status(context: CliContext): Promise<number> {
-  const now = await askControl(context.home, 'GET', '/control/status');
+  const now = await controlRequest(context.home, 'GET', '/control/status');
   const pid = Number(now['pid']);
   const web = String(now['web']);
   if (context.outJson('Daemon', { running: true, pid, web, home: context.home })) return exitCodes.done;
@@ -89,7 +89,7 @@ async function status(context: CliContext): Promise<number> {
 }
 
 async function open(context: CliContext): Promise<number> {
-  const address = String((await askControl(context.home, 'POST', '/control/ui-address'))['address']);
+  const address = String((await controlRequest(context.home, 'POST', '/control/ui-address'))['address']);
   if (context.outJson('Address', { address })) return exitCodes.done;
   context.out(address);
   if (context.world.stdout.isTTY !== true) return exitCodes.done;
@@ -101,11 +101,11 @@ async function open(context: CliContext): Promise<number> {
   return exitCodes.done;
 }
 
-/** Opens the window in the system's browser; false where that cannot be. */
+/** Opens the UI in the system browser. Returns false if that is not possible. */
 async function showWindow(context: CliContext): Promise<boolean> {
   const { env } = context.world;
   if (!hasDesktop(env)) return false;
   // A node that was started by an older release has no such page.
-  const { page } = await askControl(context.home, 'POST', '/control/ui-page');
+  const { page } = await controlRequest(context.home, 'POST', '/control/ui-page');
   return typeof page === 'string' && openInBrowser(page, env);
 }

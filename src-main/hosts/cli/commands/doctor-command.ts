@@ -2,14 +2,14 @@ import type { Command } from 'commander';
 import type { Finding } from '../../../../shared/contract/diagnosis.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
-import { ask, isYes, requireTerminal } from '../confirm.ts';
-import type { Run } from '../command-action.ts';
-import { askControl } from '../control.ts';
+import { promptUser, isYes, requireTerminal } from '../prompt.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { controlRequest } from '../control-request.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { waitUntilReady } from '../node-process.ts';
-import type { Tone } from '../style.ts';
+import type { Tone } from '../terminal-colours.ts';
 
-const looks: Readonly<Record<Finding['state'], readonly [glyph: string, tone: Tone]>> = {
+const findingStyles: Readonly<Record<Finding['state'], readonly [glyph: string, tone: Tone]>> = {
   good: ['✓', 'good'],
   notice: ['!', 'warn'],
   bad: ['✗', 'bad'],
@@ -20,28 +20,30 @@ interface DoctorFlags {
   readonly yes?: boolean;
 }
 
-export function addDoctorCommand(program: Command, run: Run): void {
+export function addDoctorCommand(program: Command, run: ActionFactory): void {
   program
     .command('doctor')
     .description('why machines do not see or reach each other; exit code 1 when something is in the way')
     .option('--new-key', 'on a copy of another machine: make this one a machine of its own, which joins anew')
     .option('-y, --yes', 'with --new-key: do not ask')
-    .action(run((context, flags: DoctorFlags) => (flags.newKey === true ? renew(context, flags) : examine(context))));
+    .action(
+      run((context, flags: DoctorFlags) => (flags.newKey === true ? renewKey(context, flags) : diagnose(context))),
+    );
 }
 
-async function renew(context: CliContext, { yes = false }: DoctorFlags): Promise<number> {
+async function renewKey(context: CliContext, { yes = false }: DoctorFlags): Promise<number> {
   const { client } = await context.node();
   const { swarm } = (await client.swarm.overview()).view;
   if (!yes) {
     requireTerminal(context, 'Give --yes in a script.');
-    const place =
+    const consequence =
       swarm === null ? '' : ` It is then in no swarm; the machine it is a copy of keeps its place in “${swarm.name}”.`;
-    if (!isYes(await ask(context, `Make a new key for this machine?${place} [y/N] `))) {
+    if (!isYes(await promptUser(context, `Make a new key for this machine?${consequence} [y/N] `))) {
       context.note('Nothing was changed.');
       return exitCodes.interrupted;
     }
   }
-  const before = await askControl(context.home, 'GET', '/control/status');
+  const before = await controlRequest(context.home, 'GET', '/control/status');
   const { renewed } = await client.swarm.renew();
   const problem = await waitUntilReady(context.home, ({ since }) => since !== before['since']);
   if (problem !== null)
@@ -52,14 +54,14 @@ async function renew(context: CliContext, { yes = false }: DoctorFlags): Promise
   return exitCodes.done;
 }
 
-async function examine(context: CliContext): Promise<number> {
+async function diagnose(context: CliContext): Promise<number> {
   const { client } = await context.node();
   context.note('Asking the network; this takes a few seconds.');
   const { findings } = await client.swarm.diagnose();
   const code = findings.some(({ state }) => state === 'bad') ? exitCodes.error : exitCodes.done;
   if (context.outJson('Diagnosis', { findings })) return code;
   for (const { state, text, next, rules = [] } of findings) {
-    const [glyph, tone] = looks[state];
+    const [glyph, tone] = findingStyles[state];
     context.out(`${context.paint(tone, glyph)} ${text}`);
     if (next !== '') context.out(`  ${next}`);
     for (const { firewall, commands } of rules) {

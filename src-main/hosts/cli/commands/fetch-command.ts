@@ -1,17 +1,17 @@
 import type { Command } from 'commander';
 import { createdFilesLimits, deferredDays } from '../../../../shared/domain/created-files.ts';
 import type { CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { isDelivering } from '../job-outcome.ts';
-import { noteResults, waitForJob } from '../waiting.ts';
-import { bytesWords } from '../words.ts';
+import { reportResultFiles, waitForJob } from '../wait-for-job.ts';
+import { formatBinarySize } from '../format.ts';
 
 const help = `
-Without --output, the files that a task creates come back by themselves up to ${bytesWords(createdFilesLimits.bytes)} and
+Without --output, the files that a task creates come back by themselves up to ${formatBinarySize(createdFilesLimits.bytes)} and
 ${createdFilesLimits.fileCount} files. Larger results stay on the machine that made them for ${deferredDays} days.`;
 
-export function addFetchCommand(program: Command, run: Run): void {
+export function addFetchCommand(program: Command, run: ActionFactory): void {
   program
     .command('fetch')
     .argument('<job>')
@@ -26,7 +26,7 @@ async function fetchResults(context: CliContext, selector: string): Promise<numb
   const detail = await waitForJob(context, String(job), null, (latest) => !isDelivering(latest));
   if (!context.outJson('Job', detail.job)) {
     if (tasks === 0) context.note(`No results of job ${job} are waiting to be fetched.`);
-    noteResults(context, detail.job);
+    reportResultFiles(context, detail.job);
   }
   return detail.job.delivery?.error ? exitCodes.error : exitCodes.done;
 }

@@ -2,11 +2,11 @@ import type { Command } from 'commander';
 import { contractVersion } from '../../../../shared/contract/version.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { exitCodes, exitCodesHelp } from '../exit-codes.ts';
-import type { Run } from '../command-action.ts';
-import { nearest } from '../nearest-command.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { suggestCommand } from '../command-suggestions.ts';
 import { ownPackage } from '../own-package.ts';
 
-export function addHelpCommands(program: Command, run: Run): void {
+export function addHelpCommands(program: Command, run: ActionFactory): void {
   program
     .command('help')
     .argument('[topic...]', 'a command, or exit-codes')
@@ -28,7 +28,7 @@ async function help(context: CliContext, program: Command, topic: readonly strin
   let found = program;
   for (const word of topic) {
     const next = found.commands.find((command) => command.name() === word || command.aliases().includes(word));
-    if (next === undefined) throw usage(`there is no command “${topic.join(' ')}”`, nearest(found, word));
+    if (next === undefined) throw usage(`there is no command “${topic.join(' ')}”`, suggestCommand(found, word));
     found = next;
   }
   found.outputHelp();

@@ -1,21 +1,21 @@
 import type { Command } from 'commander';
 import { failureOf, type SkeinClient } from '../../../../shared/contract/client.ts';
 import { invitationMachinesMax, type Invitation } from '../../../../shared/contract/swarm.ts';
-import { isOnlyThisMachine } from '../../../../shared/domain/address.ts';
+import { isLoopbackOnly } from '../../../../shared/domain/address.ts';
 import { roles } from '../../../../shared/domain/member.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
-import { ask, canAsk, isYes } from '../confirm.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { promptUser, canPrompt, isYes } from '../prompt.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
-import { decide } from '../deciding.ts';
+import { decideJoinRequest } from '../join-approval.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
-import { spanWords } from '../words.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatTimeSpan } from '../format.ts';
 
-const requestsEveryMs = 500;
+const requestPollMs = 500;
 
-/** Letting machines in. */
-export function addInvitationCommands(program: Command, run: Run): void {
+/** Adds the commands that invite machines and approve or deny their join requests. */
+export function addInvitationCommands(program: Command, run: ActionFactory): void {
   program
     .command('invite')
     .argument('[machine]', 'one that skein nearby shows, or its address: it needs no link')
@@ -45,13 +45,13 @@ export function addInvitationCommands(program: Command, run: Run): void {
       .command(verb)
       .argument('<id>', 'from skein requests')
       .description(verb === 'approve' ? 'let a machine in' : 'turn a machine away')
-      .action(run((context, _flags, id: string) => decide(context, id, verb === 'approve')));
+      .action(run((context, _flags, id: string) => decideJoinRequest(context, id, verb === 'approve')));
   }
 }
 
 async function inviteNearby(context: CliContext, machine: string): Promise<number> {
   const { client } = await context.node();
-  const { meetNearby } = await import('./nearby-command.ts');
+  const { pairWithNearby: meetNearby } = await import('./nearby-command.ts');
   return meetNearby(context, client, machine, ({ swarm }) => swarm === null);
 }
 
@@ -66,37 +66,40 @@ interface InviteFlags {
 async function invite(context: CliContext, flags: InviteFlags): Promise<number> {
   const role = flags.role === undefined ? 'worker' : roles.find((known) => known === flags.role);
   if (role === undefined) throw usage(`--role cannot be “${flags.role ?? ''}”`, `Give one of ${roles.join(', ')}.`);
-  const machines = wholeNumber('--machines', flags.machines, 1, invitationMachinesMax) ?? 1;
+  const machines = parseIntegerOption('--machines', flags.machines, 1, invitationMachinesMax) ?? 1;
   const ttlMs = parseDuration(flags.ttl ?? '10m', '--ttl');
   const { client } = await context.node();
   const invitation = await client.swarm.invite({ role, ttlMs, autoApprove: flags.yes === true, machines });
   if (!context.outJson('Invitation', invitation)) context.out(invitation.link);
   if (flags.qr === true) {
-    const { codeLines } = await import('../scannable-code.ts');
+    const { renderQrCode: codeLines } = await import('../qr-code.ts');
     for (const line of codeLines(invitation.link)) context.note(context.paint('paper', line));
   }
   const whom = isForMany(invitation) ? `${invitation.machines} machines` : 'one machine';
-  context.note(`For ${whom}, as ${role}, for ${spanWords(ttlMs)}. There: skein join LINK`);
+  context.note(`For ${whom}, as ${role}, for ${formatTimeSpan(ttlMs)}. There: skein join LINK`);
   if (isForMany(invitation))
     context.note(`How many have used it: skein invitations. To take it back: skein uninvite ${invitation.id}`);
   else if (machines > 1)
     context.note(
       'The node process is of an older version, which invites one at a time. Start it again: skein daemon stop',
     );
-  if (isOnlyThisMachine(invitation.addresses))
+  if (isLoopbackOnly(invitation.addresses))
     context.note(
       'Only programs on this machine can use it: the machine is on no network now, or listens to itself alone.',
     );
   if (flags.yes === true) return exitCodes.done;
-  if (canAsk(context) && context.format === 'table') return askUntilDecided(context, client, invitation);
+  if (canPrompt(context) && context.format === 'table') return askUntilDecided(context, client, invitation);
   context.note('When it asks: skein requests, then skein approve ID or skein deny ID');
   return exitCodes.done;
 }
 
-/** An older node process says nothing of it, and means one. */
+/** An older node omits `machines`; its invitations are for one machine. */
 const isForMany = ({ machines }: Invitation): boolean => machines > 1;
 
-/** Shows the words of each machine that asks and takes the answer, until all have come. Ctrl+C leaves the invitation standing. */
+/**
+ * Shows each joining machine's verification words and prompts for approval, until the invitation is used up or expires.
+ * Ctrl+C leaves the invitation valid.
+ */
 async function askUntilDecided(context: CliContext, client: SkeinClient, invitation: Invitation): Promise<number> {
   const many = isForMany(invitation);
   context.note(`Waiting for ${many ? 'them' : 'it'} to ask…`);
@@ -104,16 +107,16 @@ async function askUntilDecided(context: CliContext, client: SkeinClient, invitat
   while (context.world.wall() < invitation.expiresAt) {
     const [request] = await client.swarm.requests();
     if (request === undefined) {
-      if (many && !(await hasPlaces(client, invitation))) return exitCodes.done;
-      await new Promise((resolve) => setTimeout(resolve, requestsEveryMs));
+      if (many && !(await hasUsesLeft(client, invitation))) return exitCodes.done;
+      await new Promise((resolve) => setTimeout(resolve, requestPollMs));
       continue;
     }
     if (request.caution !== undefined) context.note(request.caution);
     const question = `“${request.name}” (${request.os}) asks to join as ${request.role}. Its screen shows: ${request.words.join(' ')}. Admit it? [y/N] `;
-    const admit = isYes(await ask(context, question));
-    if (!many) return decide(context, request.id, admit);
+    const admit = isYes(await promptUser(context, question));
+    if (!many) return decideJoinRequest(context, request.id, admit);
     try {
-      await decide(context, request.id, admit);
+      await decideJoinRequest(context, request.id, admit);
       decided += 1;
     } catch (error) {
       if (failureOf(error).code !== 'not-found') throw error;
@@ -125,8 +128,8 @@ async function askUntilDecided(context: CliContext, client: SkeinClient, invitat
   return exitCodes.timedOut;
 }
 
-/** False once it is used up or taken back. */
-async function hasPlaces(client: SkeinClient, { id }: Invitation): Promise<boolean> {
+/** Returns false once the invitation is used up or withdrawn. */
+async function hasUsesLeft(client: SkeinClient, { id }: Invitation): Promise<boolean> {
   const open = (await client.swarm.invitations()).find((invitation) => invitation.id === id);
   return open !== undefined && open.used < open.machines;
 }
@@ -145,7 +148,7 @@ async function invitations(context: CliContext): Promise<number> {
     id,
     role,
     `${used} of ${machines}`,
-    spanWords(expiresAt - now),
+    formatTimeSpan(expiresAt - now),
   ]);
   context.table(['ID', 'ROLE', 'USED', 'ENDS IN'], rows);
   return exitCodes.done;

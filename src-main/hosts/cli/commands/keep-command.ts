@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { parseSize } from '../size.ts';
-import { bytesWords } from '../words.ts';
+import { parseSizeArgument } from '../parse-size.ts';
+import { formatBinarySize } from '../format.ts';
 
-export function addKeepCommand(program: Command, run: Run): void {
+export function addKeepCommand(program: Command, run: ActionFactory): void {
   program
     .command('keep')
     .argument('[size...]', 'such as 20G, 500 MB or 1.5 GiB; auto leaves it to this machine')
@@ -22,15 +22,15 @@ Inputs and results stay for a while, so that the next run starts sooner, and go 
 async function keep(context: CliContext, flags: { free?: boolean }, size: string): Promise<number> {
   if (flags.free === true && size !== '')
     throw usage('a size and --free do not go together', 'Say: skein keep 20G, then skein keep --free');
-  const keepBytes = size === '' ? undefined : size === 'auto' ? null : parseSize(size);
+  const keepBytes = size === '' ? undefined : size === 'auto' ? null : parseSizeArgument(size);
   const { client } = await context.node();
   if (keepBytes !== undefined) await client.policy.set({ keepBytes });
   const freed = flags.free === true ? await client.disk.free() : null;
   const kept = freed ?? (await client.disk.kept());
   if (context.outJson('Kept', kept)) return exitCodes.done;
-  if (freed !== null) context.note(`${bytesWords(freed.freedBytes)} freed.`);
-  context.out(`${bytesWords(kept.bytes)} of at most ${bytesWords(kept.limitBytes)} in ${kept.folder}`);
+  if (freed !== null) context.note(`${formatBinarySize(freed.freedBytes)} freed.`);
+  context.out(`${formatBinarySize(kept.bytes)} of at most ${formatBinarySize(kept.limitBytes)} in ${kept.folder}`);
   for (const sentence of kept.stays) context.out(sentence);
-  if (kept.freeableBytes > 0) context.note(`${bytesWords(kept.freeableBytes)} can go at once: skein keep --free`);
+  if (kept.freeableBytes > 0) context.note(`${formatBinarySize(kept.freeableBytes)} can go at once: skein keep --free`);
   return exitCodes.done;
 }

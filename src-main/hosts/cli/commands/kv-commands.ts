@@ -3,17 +3,17 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { KvEntry, KvTransactionInput } from '../../../../shared/contract/kv.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { provenanceFields } from '../json-output.ts';
 import { readStdin } from '../standard-input.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
-import { agoWords, bytesWords } from '../words.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatTimeAgo, formatBinarySize } from '../format.ts';
 import { watchKeys } from './kv-watch-command.ts';
 
 const revisionMax = Number.MAX_SAFE_INTEGER;
-const pageKeys = 500;
-/** What the node takes; more would only be refused there. */
+const keysPerPage = 500;
+/** The node's limit for a value; anything larger would be refused there anyway. */
 const valueBytesMax = 16_384;
 const transactionBytesMax = 1_048_576;
 
@@ -23,8 +23,8 @@ interface Provenance {
   readonly slot: number;
 }
 
-/** Small values that every machine of the swarm agrees on. */
-export function addKvCommands(program: Command, run: Run): void {
+/** Adds `skein kv`, the swarm's replicated key-value store for small values. */
+export function addKvCommands(program: Command, run: ActionFactory): void {
   const kv = program.command('kv').description('small values that the whole swarm agrees on');
   const stale = ['--stale-ok', 'this machine’s own copy, at once'] as const;
   kv.command('get')
@@ -79,7 +79,7 @@ export function addKvCommands(program: Command, run: Run): void {
 async function get(context: CliContext, flags: { readonly staleOk?: boolean }, key: string): Promise<number> {
   const { client } = await context.node();
   const { entry, provenance } = await client.kv.get({ key, stale: flags.staleOk === true });
-  noteStale(context, provenance);
+  warnIfLocalRead(context, provenance);
   if (entry === null) {
     context.note(`skein: there is no key “${key}”`);
     return exitCodes.notFound;
@@ -93,7 +93,7 @@ interface PutFlags {
 }
 
 async function put(context: CliContext, flags: PutFlags, key: string, value: string): Promise<number> {
-  const text = await valueOf(context, value);
+  const text = await readValue(context, value);
   const { client } = await context.node();
   const done = await client.kv.put({ key, value: text, withSession: flags.withSession === true });
   if (!context.outJson('KvPut', { key, ...done })) context.note(`“${key}” has revision ${done.revision} now.`);
@@ -107,13 +107,13 @@ interface CompareFlags extends PutFlags {
 }
 
 async function compareAndSet(context: CliContext, flags: CompareFlags, key: string, value: string): Promise<number> {
-  const revision = wholeNumber('--revision', flags.revision, 1, revisionMax);
+  const revision = parseIntegerOption('--revision', flags.revision, 1, revisionMax);
   const given = [revision, flags.expect, flags.absent].filter((flag) => flag !== undefined);
   if (given.length !== 1) {
     throw usage('say what is expected', 'Give one of --revision N, --expect VALUE and --absent.');
   }
   const expected = flags.absent === true ? null : flags.expect;
-  const text = await valueOf(context, value);
+  const text = await readValue(context, value);
   const { client } = await context.node();
   const done = await client.kv.compareAndSet({
     key,
@@ -127,7 +127,7 @@ async function compareAndSet(context: CliContext, flags: CompareFlags, key: stri
 }
 
 async function remove(context: CliContext, flags: { readonly revision?: string }, key: string): Promise<number> {
-  const revision = wholeNumber('--revision', flags.revision, 1, revisionMax);
+  const revision = parseIntegerOption('--revision', flags.revision, 1, revisionMax);
   const { client } = await context.node();
   const done = await client.kv.delete({ key, ...(revision === undefined ? {} : { revision }) });
   if (!context.outJson('KvDeleted', { key, ...done })) {
@@ -145,7 +145,7 @@ interface RangeFlags {
 }
 
 async function range(context: CliContext, flags: RangeFlags, prefix: string | undefined): Promise<number> {
-  const limit = wholeNumber('--limit', flags.limit, 1, 1_000_000) ?? 100;
+  const limit = parseIntegerOption('--limit', flags.limit, 1, 1_000_000) ?? 100;
   if (prefix !== undefined && (flags.from !== undefined || flags.to !== undefined))
     throw usage('a prefix and --from or --to exclude each other', 'Give one or the other.');
   const { client } = await context.node();
@@ -158,7 +158,7 @@ async function range(context: CliContext, flags: RangeFlags, prefix: string | un
       ...(prefix === undefined ? {} : { prefix }),
       ...(from === undefined ? {} : { from }),
       ...(flags.to === undefined ? {} : { to: flags.to }),
-      limit: Math.min(pageKeys, limit - entries.length),
+      limit: Math.min(keysPerPage, limit - entries.length),
       keysOnly: flags.keysOnly === true,
       stale: flags.staleOk === true,
     });
@@ -168,7 +168,7 @@ async function range(context: CliContext, flags: RangeFlags, prefix: string | un
     if (page.next === null || entries.length >= limit) break;
     from = page.next;
   }
-  noteStale(context, provenance);
+  warnIfLocalRead(context, provenance);
   const now = context.world.wall();
   context.list('KvList', { sequence: 0, provenance, view: null }, entries, {
     headers: ['KEY', 'REVISION', 'VERSION', 'CHANGED', 'BY', ...(flags.keysOnly === true ? [] : ['VALUE'])],
@@ -176,7 +176,7 @@ async function range(context: CliContext, flags: RangeFlags, prefix: string | un
       entry.key,
       String(entry.revision),
       String(entry.version),
-      agoWords(entry.at, now),
+      formatTimeAgo(entry.at, now),
       entry.endsWith === null ? entry.by.name : `${entry.endsWith.name} (with its session)`,
       ...(flags.keysOnly === true ? [] : [oneLine(entry.value)]),
     ]),
@@ -196,7 +196,7 @@ async function transact(context: CliContext, _flags: object, file: string | unde
           throw usage(`${file} cannot be read: ${String(error)}`, 'Name a file with the transaction as JSON.');
         });
   const { client } = await context.node();
-  const done = await client.kv.transact(parsed(text));
+  const done = await client.kv.transact(parseTransaction(text));
   if (!context.outJson('KvTransaction', done)) {
     for (const answer of done.answers) {
       if (answer.type === 'got') context.outRaw(`${answer.key}\t${answer.entry === null ? '—' : answer.entry.value}`);
@@ -210,9 +210,9 @@ async function transact(context: CliContext, _flags: object, file: string | unde
   return done.succeeded ? exitCodes.done : exitCodes.preconditionFailed;
 }
 
-function parsed(text: string): KvTransactionInput {
+function parseTransaction(text: string): KvTransactionInput {
   try {
-    // The node checks it against the contract's schema and says what is wrong with it.
+    // The node validates the transaction against the contract's schema and reports any errors.
     return JSON.parse(text) as KvTransactionInput;
   } catch (error) {
     throw usage(
@@ -227,19 +227,19 @@ async function showUsage(context: CliContext): Promise<number> {
   const { provenance, ...usage } = await client.kv.usage();
   if (context.outJson('KvUsage', { ...provenanceOf(context, provenance), ...usage })) return exitCodes.done;
   context.out(
-    `${usage.keys} of ${usage.keysMax} keys, ${bytesWords(usage.bytes)} of ${bytesWords(usage.bytesMax)}; a watch may begin at revision ${usage.oldestRevision}.`,
+    `${usage.keys} of ${usage.keysMax} keys, ${formatBinarySize(usage.bytes)} of ${formatBinarySize(usage.bytesMax)}; a watch may begin at revision ${usage.oldestRevision}.`,
   );
   return exitCodes.done;
 }
 
-const valueOf = async (context: CliContext, value: string): Promise<string> =>
+const readValue = async (context: CliContext, value: string): Promise<string> =>
   value === '-' ? await readStdin(context, 'the value', valueBytesMax) : value;
 
 const provenanceOf = (context: CliContext, provenance: Provenance): object =>
   provenanceFields({ sequence: 0, provenance, view: null }, context.world.wall());
 
-/** A copy that was asked for says how old it is; silence means that the swarm was asked. */
-function noteStale(context: CliContext, { consistency, ageMs, slot }: Provenance): void {
+/** Reports the age of a read from the local replica. A quorum read prints no warning. */
+function warnIfLocalRead(context: CliContext, { consistency, ageMs, slot }: Provenance): void {
   if (consistency === 'quorum' || context.format !== 'table') return;
   const age = consistency === 'local' ? 'as of' : `${Math.round(ageMs / 1_000)} s old, as of`;
   context.note(context.paint('warn', `This machine’s own copy, ${age} #${slot}.`));

@@ -2,10 +2,10 @@ import type { Command } from 'commander';
 import { usage, type CliContext } from '../cli-context.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { holdAndRun, termsFields, type LockTerms } from '../lock-holder.ts';
-import type { Run } from '../command-action.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
-import { commandWords } from '../words.ts';
+import { holdAndRun, lockTermsFields, type LockTerms } from '../run-under-lock.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatArgv } from '../format.ts';
 import { addBarrierCommand } from './barrier-command.ts';
 import { addLockViewCommands } from './lock-view-commands.ts';
 
@@ -23,13 +23,13 @@ interface HoldFlags {
 
 const tokenMax = Number.MAX_SAFE_INTEGER;
 
-const endsHelp = `
+const exitCodeHelp = `
 The answer is the exit code of the command, or 5 when the lock was lost, for instance because it could not be renewed in
 time. The command was ended then, before anybody else could have the lock.`;
 
-/** Locks: who holds them, working under one, taking one away. */
-export function addLockCommands(program: Command, run: Run): void {
-  // The flags of “lock acquire NAME” are read as those of “lock NAME”, which has the same ones.
+/** Adds `skein lock`: running a command under a lock, inspecting locks and releasing them. */
+export function addLockCommands(program: Command, run: ActionFactory): void {
+  // Commander parses the flags of `lock acquire NAME` as those of its parent `lock NAME`, which declares the same ones.
   const hold = run((context, _flags: object, name: string | undefined) =>
     holdLock(context, lock.opts<HoldFlags>(), name),
   );
@@ -37,7 +37,7 @@ export function addLockCommands(program: Command, run: Run): void {
     .command('lock')
     .description('work under a lock: skein lock NAME -- COMMAND…')
     .usage('NAME [options] -- COMMAND… | list | show | history | release | force | latch | barrier')
-    .addHelpText('after', endsHelp);
+    .addHelpText('after', exitCodeHelp);
   addHoldFlags(lock.argument('[name]', 'which lock')).action(hold);
   addHoldFlags(
     lock
@@ -65,10 +65,10 @@ export function addLockCommands(program: Command, run: Run): void {
   ).action(run((context, _flags: object, name: string) => latch(context, lock.opts<HoldFlags>(), name)));
   addBarrierCommand(lock, run);
   addLockViewCommands(lock, run);
-  addEndCommands(lock, run);
+  addReleaseCommands(lock, run);
 }
 
-function addEndCommands(lock: Command, run: Run): void {
+function addReleaseCommands(lock: Command, run: ActionFactory): void {
   lock
     .command('release')
     .argument('<names...>', 'which locks')
@@ -109,13 +109,13 @@ async function holdLock(context: CliContext, flags: HoldFlags, name: string | un
   if (name === undefined) throw usage('which lock?', 'Say: skein lock NAME -- COMMAND…, or skein lock list');
   const waitMs = flags.timeout === undefined ? null : parseDuration(flags.timeout, '--timeout');
   const wait = flags.wait && flags.try !== true;
-  const terms = termsOf(flags);
-  if (flags.untilReleased === true) return keep(context, flags, { name, terms, wait, waitMs });
-  const argv = commandOf(context, name);
+  const terms = parseLockTerms(flags);
+  if (flags.untilReleased === true) return acquirePersistent(context, flags, { name, terms, wait, waitMs });
+  const argv = requireCommand(context, name);
   return holdAndRun(context, { name, terms, argv, label: flags.label ?? null, wait, waitMs });
 }
 
-function commandOf(context: CliContext, name: string): readonly string[] {
+function requireCommand(context: CliContext, name: string): readonly string[] {
   if (context.command !== null && context.command.length > 0) return context.command;
   throw usage(
     `there is no command to run under the lock “${name}”`,
@@ -123,10 +123,10 @@ function commandOf(context: CliContext, name: string): readonly string[] {
   );
 }
 
-function termsOf(flags: HoldFlags): LockTerms {
+function parseLockTerms(flags: HoldFlags): LockTerms {
   if (flags.shared === true && flags.slots !== undefined)
     throw usage('--shared and --slots exclude each other', 'A semaphore has no readers and writers.');
-  const permits = wholeNumber('--slots', flags.slots, 1, 1_000);
+  const permits = parseIntegerOption('--slots', flags.slots, 1, 1_000);
   return {
     also: flags.also ?? [],
     mode: permits !== undefined ? 'permit' : flags.shared === true ? 'shared' : 'exclusive',
@@ -135,30 +135,30 @@ function termsOf(flags: HoldFlags): LockTerms {
   };
 }
 
-interface KeepRequest {
+interface PersistentLockRequest {
   readonly name: string;
   readonly terms: LockTerms;
   readonly wait: boolean;
   readonly waitMs: number | null;
 }
 
-/** Longest wait for a lock that is kept: a day. */
-const keepWaitMaxMs = 86_400_000;
+/** The longest wait for an `--until-released` lock: one day. */
+const persistentWaitMaxMs = 86_400_000;
 
-async function keep(
+async function acquirePersistent(
   context: CliContext,
   flags: HoldFlags,
-  { name, terms, wait, waitMs }: KeepRequest,
+  { name, terms, wait, waitMs }: PersistentLockRequest,
 ): Promise<number> {
   if (context.command !== null)
     throw usage('--until-released runs no command', 'Leave out what follows “--”, or leave out --until-released.');
   const { client } = await context.node();
-  const label = flags.label ?? `kept by ${commandWords(context.world.argv)}`.slice(0, 200);
+  const label = flags.label ?? `kept by ${formatArgv(context.world.argv)}`.slice(0, 200);
   const { token, names } = await client.locks.acquire({
     name,
     label,
-    ...termsFields(terms),
-    waitMs: wait ? (waitMs ?? keepWaitMaxMs) : 0,
+    ...lockTermsFields(terms),
+    waitMs: wait ? (waitMs ?? persistentWaitMaxMs) : 0,
   });
   if (context.outJson('LockAcquired', { names, token })) return exitCodes.done;
   context.out(String(token));
@@ -166,10 +166,13 @@ async function keep(
   return exitCodes.done;
 }
 
-/** Runs the command whenever this machine holds the lock, until it ends by itself. */
+/**
+ * Runs the command whenever this machine holds the lock, re-acquiring it after a loss, until the command exits by
+ * itself.
+ */
 async function latch(context: CliContext, flags: HoldFlags, name: string): Promise<number> {
-  const argv = commandOf(context, name);
-  const terms = { ...termsOf(flags), mode: 'exclusive' as const };
+  const argv = requireCommand(context, name);
+  const terms = { ...parseLockTerms(flags), mode: 'exclusive' as const };
   for (;;) {
     let isLost = false;
     const code = await holdAndRun(context, {
@@ -190,7 +193,7 @@ interface ReleaseFlags {
 }
 
 async function release(context: CliContext, flags: ReleaseFlags, names: readonly string[]): Promise<number> {
-  const token = wholeNumber('--token', flags.token, 1, tokenMax);
+  const token = parseIntegerOption('--token', flags.token, 1, tokenMax);
   const [name = '', ...more] = names;
   if (token === undefined) throw usage('a release needs --token', `See the token with: skein lock show ${name}`);
   const { client } = await context.node();
@@ -214,10 +217,10 @@ async function release(context: CliContext, flags: ReleaseFlags, names: readonly
 async function downgrade(
   context: CliContext,
   flags: { readonly token?: string },
-  asked: string | undefined,
+  nameArgument: string | undefined,
 ): Promise<number> {
-  const name = asked ?? context.world.env['SKEIN_LOCK'];
-  const token = wholeNumber('--token', flags.token ?? context.world.env['SKEIN_FENCING_TOKEN'], 1, tokenMax);
+  const name = nameArgument ?? context.world.env['SKEIN_LOCK'];
+  const token = parseIntegerOption('--token', flags.token ?? context.world.env['SKEIN_FENCING_TOKEN'], 1, tokenMax);
   if (name === undefined || token === undefined)
     throw usage('which lock, with which token?', 'Run it inside “skein lock NAME -- COMMAND…”, or name both.');
   const { client } = await context.node();

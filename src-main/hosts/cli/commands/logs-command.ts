@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import type { Task } from '../../../../shared/contract/tasks.ts';
 import type { TaskState } from '../../../../shared/domain/task.ts';
-import { pour, usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import { writeAndFlush, usage, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
 import { selectsOneTask } from '../job-outcome.ts';
-import { keptHelp, missingWords, readLog } from '../log-reader.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
-import { notingWait } from '../wait-notice.ts';
+import { outputRetentionHelp, describeMissingOutput, readLog } from '../task-output-reader.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { withWaitNotice } from '../wait-notice.ts';
 import { OutputTranscoder } from '../../../windows/code-page.ts';
 
 const tasksPerPage = 1_000;
@@ -22,7 +22,7 @@ interface LogFlags {
   readonly raw?: boolean;
 }
 
-export function addLogsCommand(program: Command, run: Run): void {
+export function addLogsCommand(program: Command, run: ActionFactory): void {
   program
     .command('logs')
     .argument('<id>', 'job or task: 81, 81.3, last')
@@ -32,30 +32,30 @@ export function addLogsCommand(program: Command, run: Run): void {
     .option('--attempt <n>', 'an earlier attempt')
     .option('--failed', 'only of tasks that failed')
     .option('--raw', 'do not mark each line with its task: skein logs 81 --raw > all.txt')
-    .addHelpText('after', `\nTasks come in their order, one after the other. ${keptHelp}`)
+    .addHelpText('after', `\nTasks come in their order, one after the other. ${outputRetentionHelp}`)
     .action(run((context, flags: LogFlags, id: string) => logs(context, flags, id)));
 }
 
 async function logs(context: CliContext, flags: LogFlags, selector: string): Promise<number> {
-  const attempt = wholeNumber('--attempt', flags.attempt, 1, 1_000_000);
+  const attempt = parseIntegerOption('--attempt', flags.attempt, 1, 1_000_000);
   if (selectsOneTask(selector) && flags.failed === true)
     throw usage(
       '--failed chooses among the tasks of a job',
       `Give the job alone, such as ${selector.split('.')[0] ?? ''}.`,
     );
   let code: number = exitCodes.done;
-  for await (const { task, isOnlyOne } of tasksOf(context, selector)) {
+  for await (const { task, isOnlyOne } of listTasks(context, selector)) {
     if (flags.failed === true && !failedStates.has(task.state)) continue;
     const number = attempt ?? task.attempts.at(-1)?.number;
-    // One machine that is away must not hide what the others have.
+    // With several tasks, one unreachable machine must not hide the output of the others.
     if (isOnlyOne) await printLog(context, flags, { task, attempt: number, mark: '' });
     else code = (await printOneOfMany(context, flags, task, number)) ?? code;
   }
   return code;
 }
 
-/** The tasks of a job in their order, read page by page. */
-async function* tasksOf(
+/** Yields a job's tasks in order, fetching them page by page. */
+async function* listTasks(
   context: CliContext,
   selector: string,
 ): AsyncGenerator<{ readonly task: Task; readonly isOnlyOne: boolean }> {
@@ -68,14 +68,14 @@ async function* tasksOf(
   }
 }
 
-/** An exit code where its output could not be had; null when all is well. */
+/** Prints one task's output as part of a job's. Returns an exit code if the output could not be read, otherwise null. */
 async function printOneOfMany(
   context: CliContext,
   flags: LogFlags,
   task: Task,
   attempt: number | undefined,
 ): Promise<number | null> {
-  // A task that never ran wrote nothing, nor has it an attempt of every number.
+  // Skip tasks that have no such attempt, for example because they never ran.
   if (!task.attempts.some(({ number }) => number === attempt) && flags.follow !== true) return null;
   try {
     await printLog(context, flags, { task, attempt, mark: flags.raw === true ? '' : `${task.job}.${task.index}: ` });
@@ -90,7 +90,7 @@ async function printOneOfMany(
 interface LogSource {
   readonly task: Task;
   readonly attempt: number | undefined;
-  /** What each line begins with. */
+  /** The prefix of each output line. */
   readonly mark: string;
 }
 
@@ -99,40 +99,43 @@ async function printLog(context: CliContext, flags: LogFlags, { task, attempt, m
   const stream = flags.stderr === true ? 'stderr' : 'stdout';
   const selector = `${task.job}.${task.index}`;
   const asJson = context.format === 'json';
-  const marked = new MarkedLines(mark);
+  const prefixer = new LinePrefixer(mark);
   const transcoder = new OutputTranscoder();
   const converts = flags.raw !== true || context.world.stdout.isTTY === true;
   const { signal } = new AbortController();
   const how = { follow: flags.follow === true, hold: false, encoding: asJson ? 'text' : 'base64', signal } as const;
   const parts = readLog(node, { selector, attempt, stream, ...how });
   const waiting = task.state === 'waiting' ? `Waiting for output of ${selector}. Why: skein explain ${selector}` : '';
-  for await (const { bytes, chunk } of notingWait(context, waiting, parts)) {
-    const missing = missingWords(chunk, stream);
+  for await (const { bytes, chunk } of withWaitNotice(context, waiting, parts)) {
+    const missing = describeMissingOutput(chunk, stream);
     if (missing !== '') context.note(`${mark}${missing}`);
     if (!context.outJson('LogChunk', { task: selector, stream, ...chunk }))
-      await pour(context.world.stdout, marked.next(converts ? transcoder.next(bytes, chunk?.codePage) : bytes));
+      await writeAndFlush(
+        context.world.stdout,
+        prefixer.next(converts ? transcoder.next(bytes, chunk?.codePage) : bytes),
+      );
   }
   if (asJson) return;
-  await pour(context.world.stdout, marked.next(transcoder.end()));
-  await pour(context.world.stdout, marked.end());
+  await writeAndFlush(context.world.stdout, prefixer.next(transcoder.end()));
+  await writeAndFlush(context.world.stdout, prefixer.end());
 }
 
-/** Puts a mark before each line, whatever the line holds. Without a mark the bytes stay as they are. */
-class MarkedLines {
-  readonly #mark: Buffer;
+/** Prefixes every line of a byte stream, whatever its encoding. With an empty prefix the bytes pass through unchanged. */
+class LinePrefixer {
+  readonly #prefix: Buffer;
   #atStart = true;
 
   constructor(mark: string) {
-    this.#mark = Buffer.from(mark);
+    this.#prefix = Buffer.from(mark);
   }
 
   next(bytes: Uint8Array): Uint8Array {
-    if (this.#mark.length === 0) return bytes;
+    if (this.#prefix.length === 0) return bytes;
     const parts: Uint8Array[] = [];
     for (let from = 0; from < bytes.length;) {
       const end = bytes.indexOf(newline, from);
       const to = end === -1 ? bytes.length : end + 1;
-      if (this.#atStart) parts.push(this.#mark);
+      if (this.#atStart) parts.push(this.#prefix);
       parts.push(bytes.subarray(from, to));
       this.#atStart = end !== -1;
       from = to;
@@ -140,7 +143,7 @@ class MarkedLines {
     return Buffer.concat(parts);
   }
 
-  /** Ends a last line that has no end of its own, so that the next task begins with a new one. */
+  /** Terminates an unfinished last line so that the next task's output starts on a new line. */
   end(): string {
     return this.#atStart ? '' : '\n';
   }

@@ -5,21 +5,21 @@ import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { MailMessage } from '../../../../shared/contract/mail.ts';
 import type { MessageOutcome } from '../../../../shared/contract/queues.ts';
 import type { CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { withConfirmedOutput, type ConfirmedOutput } from '../confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { sendLines, suggestingEachLine } from '../input-lines.ts';
-import { runForMessage } from '../message-command.ts';
+import { sendLines, withEachLineHint } from '../input-lines.ts';
+import { runForMessage } from '../message-handler-process.ts';
 import { acrossRestarts } from '../reconnect.ts';
 import { readStdin } from '../standard-input.ts';
 import { untilInterrupted } from '../until-interrupted.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
-import { agoWords, bytesWords, countWords } from '../words.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatTimeAgo, formatBinarySize, formatCountOf } from '../format.ts';
 
 const inputBytesMax = 256 * 1_024;
-/** Between tries at a message that the command fails on. */
-const againMs = 1_000;
-const againMsMax = 60_000;
+/** The initial delay before retrying a message on which the command failed. */
+const retryMs = 1_000;
+const retryMsMax = 60_000;
 
 const sendHelp = `
 Exit code 0: it is on the disk of that machine. 8: it cannot be now; it waits here, for up to a week, and goes by itself.
@@ -39,8 +39,8 @@ Examples
   skein mail read orders --follow -- ./brew.sh
 `;
 
-/** Messages for programs of one machine. */
-export function addMailCommands(program: Command, run: Run): void {
+/** Adds `skein mail`, for durable messages addressed to a mailbox on one machine. */
+export function addMailCommands(program: Command, run: ActionFactory): void {
   const mail = program
     .command('mail')
     .description('messages for a program of one machine, which keeps them until read');
@@ -78,10 +78,10 @@ interface SendFlags {
   readonly eachLine?: boolean;
 }
 
-async function send(context: CliContext, flags: SendFlags, to: string, box: string, typed: string): Promise<number> {
-  if (flags.eachLine === true) return sendEachLine(context, { to, box, wait: flags.wait === true }, typed);
+async function send(context: CliContext, flags: SendFlags, to: string, box: string, input: string): Promise<number> {
+  if (flags.eachLine === true) return sendEachLine(context, { to, box, wait: flags.wait === true }, input);
   const read = () => readStdin(context, 'the message', inputBytesMax);
-  const body = typed === '-' ? await suggestingEachLine(context, read) : typed;
+  const body = input === '-' ? await withEachLineHint(context, read) : input;
   const { wait } = flags;
   const message = { to, box, body, key: randomUUID() };
   let code: number = exitCodes.interrupted;
@@ -104,13 +104,13 @@ async function send(context: CliContext, flags: SendFlags, to: string, box: stri
 async function sendEachLine(
   context: CliContext,
   { wait, ...address }: { readonly to: string; readonly box: string; readonly wait: boolean },
-  typed: string,
+  input: string,
 ): Promise<number> {
-  // Renewed only after an answer, so that a line sent again after a restart of the node is there once.
+  // The idempotency key changes only after a response, so that a line resent after a node restart is delivered once.
   let key = randomUUID();
-  // Messages arrive in order, so the last receipt speaks for all.
+  // Messages arrive in order, so the last receipt covers all earlier ones.
   const sent = { count: 0, arrived: true };
-  await sendLines(context, typed, { lineBytesMax: inputBytesMax }, async (client, [body = '']) => {
+  await sendLines(context, input, { lineBytesMax: inputBytesMax }, async (client, [body = '']) => {
     let receipt = await client.mail.send({ ...address, body, key });
     if (!receipt.arrived && sent.arrived)
       context.note(`${receipt.reason} The message waits here, for up to a week, and goes by itself.`);
@@ -120,53 +120,56 @@ async function sendEachLine(
     sent.count += 1;
     sent.arrived = receipt.arrived;
   });
-  if (context.format !== 'json') context.note(`${countWords(sent.count, 'message')} sent to “${address.box}”.`);
+  if (context.format !== 'json') context.note(`${formatCountOf(sent.count, 'message')} sent to “${address.box}”.`);
   return sent.arrived ? exitCodes.done : exitCodes.timedOut;
 }
 
-/** The state of a reader, which outlives restarts of the node. */
-interface Reading {
+/** The state of a mailbox reader, which survives node restarts. */
+interface ReaderState {
   readonly box: string;
   readonly isFollowing: boolean;
   readonly output: ConfirmedOutput;
   restMs: number;
   hasWaited: boolean;
-  /** The last message that was dealt with. It comes again if a restart cut off its confirmation. */
+  /** The id of the last handled message. That message is redelivered if a restart interrupted its confirmation. */
   handled: number | null;
 }
 
 function read(context: CliContext, { follow }: { readonly follow?: boolean }, box: string): Promise<number> {
   return withConfirmedOutput(context, async (output) => {
     const isFollowing = follow === true;
-    const reading: Reading = { box, isFollowing, output, restMs: againMs, hasWaited: false, handled: null };
-    if (!isFollowing) return readOn(context, (await context.node()).client, reading, output.signal);
+    const state: ReaderState = { box, isFollowing, output, restMs: retryMs, hasWaited: false, handled: null };
+    if (!isFollowing) return readMessages(context, (await context.node()).client, state, output.signal);
     return acrossRestarts(context, output.signal, async (client, signal) => {
-      while ((await readOn(context, client, reading, signal)) === exitCodes.error) {
-        // Asked for anew: somebody may have taken it away meanwhile.
-        await pause(reading.restMs, undefined, { signal });
-        reading.restMs = Math.min(2 * reading.restMs, againMsMax);
+      while ((await readMessages(context, client, state, signal)) === exitCodes.error) {
+        // Read the message again after the delay, since it may have been removed meanwhile.
+        await pause(state.restMs, undefined, { signal });
+        state.restMs = Math.min(2 * state.restMs, retryMsMax);
       }
       return undefined;
     });
   });
 }
 
-/** Answers `error` when the command failed on a message, which stays; `done` when nothing is left; nothing when it was stopped. */
-async function readOn(
+/**
+ * Returns `exitCodes.error` if the command failed on a message (which stays in the box), `exitCodes.done` if the box is
+ * empty, and undefined if reading was stopped.
+ */
+async function readMessages(
   context: CliContext,
   client: SkeinClient,
-  reading: Reading,
+  state: ReaderState,
   signal: AbortSignal,
 ): Promise<number | undefined> {
-  const { box, isFollowing } = reading;
+  const { box, isFollowing } = state;
   for await (const next of await client.mail.read({ box }, { signal })) {
     if (next.type === 'behind') context.note(`Another program reads “${box}”: this one is next.`);
     if (next.type === 'empty' && !isFollowing) return exitCodes.done;
-    if (next.type === 'empty' && !reading.hasWaited) context.note(`Waiting for messages in “${box}”. Ctrl+C ends it.`);
-    reading.hasWaited ||= next.type === 'empty';
+    if (next.type === 'empty' && !state.hasWaited) context.note(`Waiting for messages in “${box}”. Ctrl+C ends it.`);
+    state.hasWaited ||= next.type === 'empty';
     if (next.type !== 'message') continue;
-    if (next.id !== reading.handled) {
-      const outcome = await handle(context, reading, next);
+    if (next.id !== state.handled) {
+      const outcome = await handle(context, state, next);
       if (outcome.type === 'back') return undefined;
       if (outcome.type === 'failed') {
         context.note(
@@ -174,43 +177,48 @@ async function readOn(
         );
         return exitCodes.error;
       }
-      reading.handled = next.id;
+      state.handled = next.id;
     }
     await client.mail.confirm({ id: next.id });
-    reading.restMs = againMs;
+    state.restMs = retryMs;
   }
   return undefined;
 }
 
-async function handle(context: CliContext, { box, output }: Reading, message: MailMessage): Promise<MessageOutcome> {
+async function handle(
+  context: CliContext,
+  { box, output }: ReaderState,
+  message: MailMessage,
+): Promise<MessageOutcome> {
   const { id, from, at, body } = message;
   const { signal } = output;
   if (signal.aborted) return { type: 'back' };
   if (context.command === null) {
-    const isWritten = await output.print('MailMessage', { box, id, from, at, body }, lineOf(from.name, body));
+    const isWritten = await output.print('MailMessage', { box, id, from, at, body }, formatMessage(from.name, body));
     return { type: isWritten ? 'done' : 'back' };
   }
   const variables = { SKEIN_MAILBOX: box, SKEIN_FROM: from.name, SKEIN_MESSAGE: String(id) };
   return runForMessage(context, { message, variables, output, signal });
 }
 
-const lineOf = (from: string, body: string): string => `${from}\t${body.replace(/\n$/, '').replaceAll('\n', '\\n')}`;
+const formatMessage = (from: string, body: string): string =>
+  `${from}\t${body.replace(/\n$/, '').replaceAll('\n', '\\n')}`;
 
 async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.mail.list();
-  const { boxes, outbox: leaving } = frame.view;
+  const { boxes, outbox: outgoing } = frame.view;
   context.list('Mailboxes', frame, boxes, {
     headers: ['BOX', 'WAITING', 'SIZE', 'OLDEST', 'FROM'],
     rows: boxes.map(({ name, messages, bytes, oldestAt, from }) => [
-      ...[name, String(messages), bytesWords(bytes), agoWords(oldestAt, context.world.wall())],
+      ...[name, String(messages), formatBinarySize(bytes), formatTimeAgo(oldestAt, context.world.wall())],
       from.map(({ machine }) => machine.name).join(', '),
     ]),
     names: boxes.map(({ name }) => name),
     empty: 'Nothing waits here. Another machine sends with: skein mail send MACHINE BOX TEXT',
   });
-  if (leaving.length > 0 && context.format === 'table')
-    context.note(`${countWords(leaving.length, 'message')} for other machines: skein mail outbox`);
+  if (outgoing.length > 0 && context.format === 'table')
+    context.note(`${formatCountOf(outgoing.length, 'message')} for other machines: skein mail outbox`);
   return exitCodes.done;
 }
 
@@ -221,7 +229,7 @@ async function outbox(context: CliContext): Promise<number> {
   context.list('Outbox', frame, messages, {
     headers: ['NUMBER', 'TO', 'BOX', 'SIZE', 'SENT', 'WHY IT IS HERE'],
     rows: messages.map(({ id, to, box, bytes, at, reason }) => [
-      ...[String(id), to.name, box, bytesWords(bytes), agoWords(at, context.world.wall()), reason],
+      ...[String(id), to.name, box, formatBinarySize(bytes), formatTimeAgo(at, context.world.wall()), reason],
     ]),
     names: messages.map(({ id }) => String(id)),
     empty: 'Other machines have all that was sent.',
@@ -236,7 +244,7 @@ async function peek(context: CliContext, _flags: object, box: string): Promise<n
     context.note(`Nothing waits in “${box}”.`);
     return exitCodes.notFound;
   }
-  if (!context.outJson('MailMessage', { box, ...next })) context.outRaw(lineOf(next.from.name, next.body));
+  if (!context.outJson('MailMessage', { box, ...next })) context.outRaw(formatMessage(next.from.name, next.body));
   return exitCodes.done;
 }
 
@@ -244,12 +252,12 @@ async function clear(context: CliContext, _flags: object, box: string): Promise<
   const { client } = await context.node();
   const { count } = await client.mail.clear({ box });
   if (!context.outJson('MailClear', { box, count }))
-    context.note(`${countWords(count, 'message')} taken away from “${box}”.`);
+    context.note(`${formatCountOf(count, 'message')} taken away from “${box}”.`);
   return exitCodes.done;
 }
 
-async function withdraw(context: CliContext, _flags: object, typed: string): Promise<number> {
-  const id = wholeNumber('the number', typed, 1, Number.MAX_SAFE_INTEGER) ?? 0;
+async function withdraw(context: CliContext, _flags: object, input: string): Promise<number> {
+  const id = parseIntegerOption('the number', input, 1, Number.MAX_SAFE_INTEGER) ?? 0;
   const { client } = await context.node();
   await client.mail.withdraw({ id });
   if (!context.outJson('MailWithdraw', { id })) context.note('Taken back.');

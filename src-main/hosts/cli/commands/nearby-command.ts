@@ -4,17 +4,17 @@ import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { NearbyMachine } from '../../../../shared/contract/swarm.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
-import { ask, canAsk, isYes } from '../confirm.ts';
-import { decide } from '../deciding.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { promptUser, canPrompt, isYes } from '../prompt.ts';
+import { decideJoinRequest } from '../join-approval.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { tableLines } from '../table.ts';
+import { formatTable } from '../format-table.ts';
 
-/** A machine that has just started is seen within this time. */
-const lookMs = 10_000;
-const lookEveryMs = 250;
+/** A machine that has just started is discovered within this time. */
+const discoveryTimeoutMs = 10_000;
+const discoveryPollMs = 250;
 
-export function addNearbyCommand(program: Command, run: Run): void {
+export function addNearbyCommand(program: Command, run: ActionFactory): void {
   program
     .command('nearby')
     .description('machines in this network that could join, or let this one in')
@@ -28,46 +28,51 @@ async function nearby(context: CliContext): Promise<number> {
   if (items.length === 0) context.note('No such machine is seen. Is Skein started there? skein daemon start');
   const rows = items.map((machine) => [machine.name, machine.os, machine.swarm ?? '—']);
   const headers = items.length > 0;
-  for (const line of tableLines(['NAME', 'SYSTEM', 'SWARM'], rows, { paint: context.paint, headers, columns: null }))
+  for (const line of formatTable(['NAME', 'SYSTEM', 'SWARM'], rows, { paint: context.paint, headers, columns: null }))
     context.out(line);
   if (headers) context.note(swarm === null ? 'Next: skein join NAME' : 'Next: skein invite NAME');
   return exitCodes.done;
 }
 
-/** Meets the machine of that name or address, or the only one there is, and takes the person's word for the words on both screens. */
-export async function meetNearby(
+/**
+ * Pairs with the nearby machine of that name or address, or with the only candidate, and asks the user to confirm that
+ * both screens show the same verification words.
+ */
+export async function pairWithNearby(
   context: CliContext,
   client: SkeinClient,
   name: string | undefined,
-  suits: (machine: NearbyMachine) => boolean,
+  isCandidate: (machine: NearbyMachine) => boolean,
 ): Promise<number> {
   const isAddress = name !== undefined && /[.:]/.test(name);
   const { request: id } = isAddress
     ? await client.swarm.meetAt({ host: name })
-    : await client.swarm.meet({ id: (await find(context, client, name, suits)).id });
+    : await client.swarm.meet({ id: (await findNearby(context, client, name, isCandidate)).id });
   const machine = (await client.swarm.requests()).find((request) => request.id === id);
   if (machine === undefined) throw new FailureError({ code: 'not-found', message: 'the other machine has gone' });
   const { words } = machine;
   if (context.outJson('Request', { id, words, machine: machine.name })) return exitCodes.done;
   const shown = context.paint('strong', words.join(' '));
-  if (!canAsk(context)) {
+  if (!canPrompt(context)) {
     context.out(id);
     context.note(`“${machine.name}” must show the same words: ${shown}. Then, on both: skein approve ID`);
     return exitCodes.done;
   }
-  const admit = isYes(await ask(context, `Does “${machine.name}” show the same words? ${words.join(' ')} [y/N] `));
-  return decide(context, id, admit);
+  const admit = isYes(
+    await promptUser(context, `Does “${machine.name}” show the same words? ${words.join(' ')} [y/N] `),
+  );
+  return decideJoinRequest(context, id, admit);
 }
 
-async function find(
+async function findNearby(
   context: CliContext,
   client: SkeinClient,
   name: string | undefined,
-  suits: (machine: NearbyMachine) => boolean,
+  isCandidate: (machine: NearbyMachine) => boolean,
 ): Promise<NearbyMachine> {
-  const until = context.world.wall() + lookMs;
+  const until = context.world.wall() + discoveryTimeoutMs;
   for (;;) {
-    const seen = (await client.swarm.overview()).view.nearby.filter(suits);
+    const seen = (await client.swarm.overview()).view.nearby.filter(isCandidate);
     const named = seen.filter((machine) => name === undefined || machine.name === name);
     const [only] = named;
     if (only !== undefined && named.length === 1) return only;
@@ -83,6 +88,6 @@ async function find(
         message: name === undefined ? 'no such machine is seen in this network' : `no machine “${name}” is seen nearby`,
         hint: 'Start Skein there, in the same network; or make a link with skein invite and give it to skein join.',
       });
-    await pause(lookEveryMs);
+    await pause(discoveryPollMs);
   }
 }

@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
-import { askControl } from '../control.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { controlRequest } from '../control-request.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { startNodeInBackground } from '../node-process.ts';
 import { hasDesktop, openInWindow } from '../open-browser.ts';
 
-/** Skein as an app: what the menu of a desktop starts. */
-export function addOpenCommand(program: Command, run: Run): void {
+/** Adds `skein open`, which shows the UI as an app window. The desktop's menu entry runs this command. */
+export function addOpenCommand(program: Command, run: ActionFactory): void {
   program
     .command('open')
     .description('open the pages in a window of their own, or in the browser; starts Skein here')
@@ -18,9 +18,9 @@ export function addOpenCommand(program: Command, run: Run): void {
 async function open(context: CliContext): Promise<number> {
   const { env } = context.world;
   if (!hasDesktop(env)) throw noWindow('there is no desktop to open a window on');
-  const running = await askControl(context.home, 'GET', '/control/status').catch(() => null);
+  const running = await controlRequest(context.home, 'GET', '/control/status').catch(() => null);
   if (running === null) await startNodeInBackground(context, ['--home', context.home]);
-  const { page } = await askControl(context.home, 'POST', '/control/ui-page');
+  const { page } = await controlRequest(context.home, 'POST', '/control/ui-page');
   if (typeof page === 'string' && (await openInWindow(page, env))) return exitCodes.done;
   throw noWindow('no browser could be started');
 }

@@ -3,17 +3,17 @@ import type { Peer } from '../../../../shared/contract/peers.ts';
 import { coordinationPins, type CoordinationPin } from '../../../../shared/domain/member.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
-import { localClock, timeOfLocalClock } from '../../../local-zone.ts';
+import { localClock, timeOfLocalClock } from '../../../os/local-time-zone.ts';
 import { exitCodes } from '../exit-codes.ts';
-import type { Run } from '../command-action.ts';
-import { machineId } from '../machine-id.ts';
-import { spanWords } from '../words.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { resolveMachineId } from '../resolve-machine.ts';
+import { formatTimeSpan } from '../format.ts';
 import { addAcceptCommand } from './accept-command.ts';
 import { addPeerShow, addTagCommand, addWakeCommand } from './machine-commands.ts';
-import { addPlugCommands } from './plug-commands.ts';
+import { addDrillCommands } from './drill-commands.ts';
 
-/** The other machines, and what this one does for them. */
-export function addPeerCommands(program: Command, run: Run): void {
+/** Adds `skein peer` and the commands that control what this machine does for other members. */
+export function addPeerCommands(program: Command, run: ActionFactory): void {
   const peer = program.command('peer').description('the machines of the swarm');
   peer.command('list').alias('ls').description('list machines').action(run(list));
   addPeerShow(peer, run);
@@ -40,7 +40,7 @@ export function addPeerCommands(program: Command, run: Run): void {
     .description('say which machine decides for all: the one that is always on')
     .addHelpText('after', pinHelp)
     .action(run((context, _flags, machine: string, what: string) => pin(context, machine, what)));
-  addPlugCommands(peer, run);
+  addDrillCommands(peer, run);
   addAcceptCommand(program, run);
   addTagCommand(program, run);
   addWakeCommand(program, run);
@@ -58,7 +58,7 @@ const pinHelp = `
   none              as everybody has seen it come and go
 `;
 
-const pinWords: Readonly<Record<CoordinationPin, string>> = {
+const pinMessages: Readonly<Record<CoordinationPin, string>> = {
   'home-base': 'is the home base: it decides whenever it is on. Keep it on',
   'never-coordinate': 'decides only when nobody else is there',
   none: 'decides as often as it has been here',
@@ -81,7 +81,7 @@ async function list(context: CliContext): Promise<number> {
 function peerRow(context: CliContext, peer: Peer): string[] {
   const now = context.world.wall();
   const tone = peer.state === 'online' ? 'good' : 'warn';
-  const seen = peer.state === 'unreachable' && peer.lastSeen !== null ? ` ${spanWords(now - peer.lastSeen)}` : '';
+  const seen = peer.state === 'unreachable' && peer.lastSeen !== null ? ` ${formatTimeSpan(now - peer.lastSeen)}` : '';
   const via = peer.via === undefined ? '' : ` via ${peer.via.name}`;
   const part = peer.coordinator ? 'coordinator' : peer.voter ? 'voter' : 'learner';
   return [
@@ -101,7 +101,7 @@ function peerRow(context: CliContext, peer: Peer): string[] {
 
 async function ping(context: CliContext, machine: string): Promise<number> {
   const { client } = await context.node();
-  const id = await machineId(client, machine);
+  const id = await resolveMachineId(client, machine);
   const { rttMs } = await client.peers.ping({ id });
   if (!context.outJson('Ping', { id, rttMs })) context.out(`${machine}: ${rttMs.toFixed(1)} ms`);
   return exitCodes.done;
@@ -121,15 +121,15 @@ async function pin(context: CliContext, machine: string, what: string): Promise<
   if (wanted === undefined)
     throw usage(`a machine cannot be pinned as “${what}”`, `Give one of ${coordinationPins.join(', ')}.`);
   const { client } = await context.node();
-  const id = await machineId(client, machine);
+  const id = await resolveMachineId(client, machine);
   await client.peers.pin({ id, pin: wanted });
-  if (!context.outJson('Pin', { id, pin: wanted })) context.note(`${machine} ${pinWords[wanted]}.`);
+  if (!context.outJson('Pin', { id, pin: wanted })) context.note(`${machine} ${pinMessages[wanted]}.`);
   return exitCodes.done;
 }
 
 async function revoke(context: CliContext, machine: string, reason: string): Promise<number> {
   const { client } = await context.node();
-  const member = await machineId(client, machine);
+  const member = await resolveMachineId(client, machine);
   const { revoked } = await client.swarm.revoke({ member, reason });
   if (!context.outJson('Revocation', { member, revoked })) context.note(`${machine} no longer belongs to the swarm.`);
   return exitCodes.done;
@@ -139,20 +139,20 @@ async function pause(context: CliContext, duration: string): Promise<number> {
   const forMs =
     duration === '' || duration === 'forever'
       ? null
-      : (untilClock(duration) ?? parseDuration(duration, 'the duration'));
+      : (parseUntilTime(duration) ?? parseDuration(duration, 'the duration'));
   const { client } = await context.node();
   const policy = await client.policy.pause({ forMs });
   if (context.outJson('Policy', policy)) return exitCodes.done;
   context.note(
     forMs === null
       ? 'This machine is paused. Next: skein resume'
-      : `This machine is paused for ${spanWords(forMs)}. Sooner: skein resume`,
+      : `This machine is paused for ${formatTimeSpan(forMs)}. Sooner: skein resume`,
   );
   return exitCodes.done;
 }
 
-/** Until the clock next says so: “until 18:00”. Null for anything else. */
-function untilClock(words: string): number | null {
+/** Parses "until 18:00" as the milliseconds until that local time next occurs. Returns null for any other input. */
+function parseUntilTime(words: string): number | null {
   const [, hours, minutes = '0'] = /^until ([01]?\d|2[0-3])(?::([0-5]\d))?$/i.exec(words) ?? [];
   if (hours === undefined) return null;
   const now = Date.now();

@@ -1,25 +1,25 @@
 import type { Command } from 'commander';
 import type { Plan, PlanRun } from '../../../../shared/contract/plans.ts';
 import type { Submission } from '../../../../shared/contract/tasks.ts';
-import { planFlags, runWords, whenWords, type Later } from '../../../../shared/domain/plan.ts';
+import { planFlags, planRunLabels, describePlanTrigger, type JobSchedule } from '../../../../shared/domain/plan.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
-import { localTimeZone, timeZoneFailure } from '../../../local-zone.ts';
+import { localTimeZone, timeZoneFailure } from '../../../os/local-time-zone.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { withInputFile } from '../standard-input.ts';
-import type { Paint } from '../style.ts';
+import type { Paint } from '../terminal-colours.ts';
 import { passesInput, type SubmissionFlags } from '../submission-flags.ts';
-import { tableLines } from '../table.ts';
-import { momentWords } from '../words.ts';
+import { formatTable } from '../format-table.ts';
+import { formatLocalTime } from '../format.ts';
 
 export function addPlanFlags(command: Command): Command {
   for (const { flag, help } of Object.values(planFlags)) command.option(flag, help);
   return command;
 }
 
-/** Jobs that this machine submits when their time comes. */
-export function addPlanCommands(program: Command, run: Run): void {
+/** Adds `skein plans` and `skein plan`, which manage this machine's schedules and workflow steps. */
+export function addPlanCommands(program: Command, run: ActionFactory): void {
   program
     .command('plans')
     .description('jobs that this machine submits at their time, and how they went')
@@ -31,7 +31,7 @@ export function addPlanCommands(program: Command, run: Run): void {
     run((context, _flags, selector: string) => show(context, selector)),
   );
   add('now', 'submit its job at once, and print the number of that').action(
-    run((context, _flags, selector: string) => now(context, selector)),
+    run((context, _flags, selector: string) => runNow(context, selector)),
   );
   for (const [verb, description] of [
     ['pause', 'leave out its runs until skein plan resume'],
@@ -41,11 +41,11 @@ export function addPlanCommands(program: Command, run: Run): void {
     add(verb, description).action(run((context, _flags, selector: string) => change(context, verb, selector)));
 }
 
-/** Plans a job instead of submitting it. */
-export async function planJob(
+/** Creates a schedule for a job instead of submitting it now. */
+export async function scheduleJob(
   context: CliContext,
   submission: Submission,
-  { when, missed, overlap }: Later,
+  { when, missed, overlap }: JobSchedule,
   flags: SubmissionFlags,
 ): Promise<number> {
   if (passesInput(flags))
@@ -67,15 +67,15 @@ export async function planJob(
     overlap,
   });
   for (const warning of warnings) context.note(context.paint('warn', warning));
-  if (isListed(submission)) context.note('The list is kept as it is now; files are read anew each time.');
+  if (hasInlineList(submission)) context.note('The list is kept as it is now; files are read anew each time.');
   if (context.outJson('Plan', { ...plan, warnings, existing })) return exitCodes.done;
   context.out(String(plan.id));
-  if (plan.state === 'paused') context.note(nextWords(plan));
-  else context.note(`${nextWords(plan)}, while Skein runs on this machine. Next: skein plan show ${plan.id}`);
+  if (plan.state === 'paused') context.note(formatNextRun(plan));
+  else context.note(`${formatNextRun(plan)}, while Skein runs on this machine. Next: skein plan show ${plan.id}`);
   return exitCodes.done;
 }
 
-const isListed = ({ each }: Submission): boolean => each?.type === 'lines' || each?.type === 'rows';
+const hasInlineList = ({ each }: Submission): boolean => each?.type === 'lines' || each?.type === 'rows';
 
 async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
@@ -86,9 +86,9 @@ async function list(context: CliContext): Promise<number> {
     rows: plans.map((plan) => [
       String(plan.id),
       plan.name === '' ? plan.command : plan.name,
-      whenWords(plan.when),
-      plan.nextAt === null ? stateOf(plan) : momentWords(plan.nextAt),
-      plan.runs[0] === undefined ? plan.step?.waits || '—' : lastWords(plan.runs[0], context.paint),
+      describePlanTrigger(plan.when),
+      plan.nextAt === null ? displayState(plan) : formatLocalTime(plan.nextAt),
+      plan.runs[0] === undefined ? plan.step?.waits || '—' : formatLastRun(plan.runs[0], context.paint),
     ]),
     names: plans.map(({ id }) => String(id)),
     empty: "No plans yet. Make one: skein submit --every 'day at 02:00' -- COMMAND",
@@ -100,26 +100,31 @@ async function show(context: CliContext, selector: string): Promise<number> {
   const { client } = await context.node();
   const { plan, submission } = await client.plans.show({ selector });
   if (context.outJson('Plan', { ...plan, submission })) return exitCodes.done;
-  const facts = [
+  const rows = [
     ['plan', `${plan.id} ${plan.name}`.trim()],
-    ['when', plan.when.type === 'after' ? whenWords(plan.when) : `${whenWords(plan.when)}, ${plan.when.timeZone}`],
-    ['next', plan.nextAt === null ? nextWords(plan) : momentWords(plan.nextAt)],
+    [
+      'when',
+      plan.when.type === 'after'
+        ? describePlanTrigger(plan.when)
+        : `${describePlanTrigger(plan.when)}, ${plan.when.timeZone}`,
+    ],
+    ['next', plan.nextAt === null ? formatNextRun(plan) : formatLocalTime(plan.nextAt)],
     ['command', plan.command],
     ['folder', plan.folder],
   ];
   if (plan.step === undefined)
-    facts.push(
+    rows.push(
       ['missed', plan.missed === 'run' ? 'runs once when this machine is back' : 'left out'],
       ['overlap', plan.overlap ? 'runs may overlap' : 'left out while the run before goes on'],
     );
-  for (const line of tableLines(['', ''], facts, { paint: context.paint, headers: false, columns: null }))
+  for (const line of formatTable(['', ''], rows, { paint: context.paint, headers: false, columns: null }))
     context.out(line);
   if (plan.runs.length > 0) context.out('');
   context.table(
     ['DUE', 'STATE', 'JOB', 'REMARK'],
     plan.runs.map((run) => [
-      momentWords(run.dueAt),
-      stateWords(run, context.paint),
+      formatLocalTime(run.dueAt),
+      formatRunState(run, context.paint),
       run.job === null ? '—' : String(run.job),
       run.reason,
     ]),
@@ -128,7 +133,7 @@ async function show(context: CliContext, selector: string): Promise<number> {
   return exitCodes.done;
 }
 
-async function now(context: CliContext, selector: string): Promise<number> {
+async function runNow(context: CliContext, selector: string): Promise<number> {
   const { client } = await context.node();
   const { job } = await client.plans.now({ selector });
   if (!context.outJson('Submission', { id: job })) context.out(String(job));
@@ -141,23 +146,26 @@ async function change(context: CliContext, verb: 'pause' | 'resume' | 'remove', 
   const plan = await client.plans[verb]({ selector });
   if (context.outJson('Plan', plan)) return exitCodes.done;
   const going = plan.runs.find(({ state }) => state === 'going')?.job ?? null;
-  context.note(verb === 'remove' ? `Plan ${plan.id} is removed.` : nextWords(plan));
+  context.note(verb === 'remove' ? `Plan ${plan.id} is removed.` : formatNextRun(plan));
   if (verb === 'remove' && going !== null) context.note(`Its job ${going} goes on. To end it: skein cancel ${going}`);
   return exitCodes.done;
 }
 
-/** A step runs as soon as it can. */
-const stateOf = ({ state, step, runs }: Plan): string =>
+/** The state to display. An active workflow step has no due time, so it is shown as waiting or stopped. */
+const displayState = ({ state, step, runs }: Plan): string =>
   step === undefined || state !== 'active' ? state : runs.length === 0 ? 'waits' : 'stopped';
 
-function nextWords({ id, state, nextAt, step }: Plan): string {
+function formatNextRun({ id, state, nextAt, step }: Plan): string {
   if (step !== undefined && step.waits !== '') return step.waits;
-  if (nextAt !== null) return `Runs next on ${momentWords(nextAt)}`;
+  if (nextAt !== null) return `Runs next on ${formatLocalTime(nextAt)}`;
   return state === 'paused' ? `Paused. To go on: skein plan resume ${id}` : 'Over';
 }
 
-const stateWords = ({ state }: PlanRun, paint: Paint): string =>
-  paint(state === 'succeeded' ? 'good' : state === 'failed' || state === 'refused' ? 'bad' : 'quiet', runWords[state]);
+const formatRunState = ({ state }: PlanRun, paint: Paint): string =>
+  paint(
+    state === 'succeeded' ? 'good' : state === 'failed' || state === 'refused' ? 'bad' : 'quiet',
+    planRunLabels[state],
+  );
 
-const lastWords = (run: PlanRun, paint: Paint): string =>
-  `${stateWords(run, paint)}${run.job === null ? '' : ` · job ${run.job}`}${run.reason === '' ? '' : ` · ${run.reason}`}`;
+const formatLastRun = (run: PlanRun, paint: Paint): string =>
+  `${formatRunState(run, paint)}${run.job === null ? '' : ` · job ${run.job}`}${run.reason === '' ? '' : ` · ${run.reason}`}`;

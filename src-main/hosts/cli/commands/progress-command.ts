@@ -1,17 +1,19 @@
 import { writeFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 
-export function addProgressCommand(program: Command, run: Run): void {
+export function addProgressCommand(program: Command, run: ActionFactory): void {
   program
     .command('progress')
     .argument('<percent>', 'from 0 to 100')
     .argument('[text...]', 'what it is at')
     .description('say in a task how far it is')
     .addHelpText('after', help)
-    .action(run((context, _flags, percent: string, text: string[]) => tell(context, percent, text.join(' '))));
+    .action(
+      run((context, _flags, percent: string, text: string[]) => reportProgress(context, percent, text.join(' '))),
+    );
 }
 
 const help = `
@@ -19,11 +21,11 @@ It stands on the page of the job and in “skein show”, and tells how much tim
 same into the file that SKEIN_PROGRESS names: echo "42 frame 420 of 1000" > "$SKEIN_PROGRESS"
 `;
 
-/** Needs no node: the one that runs the task reads the file. */
-async function tell(context: CliContext, typed: string, text: string): Promise<number> {
-  const percent = /^\d{1,3}(\.\d+)?%?$/.test(typed) ? Number(typed.replace('%', '')) : NaN;
+/** Writes to the task's progress file. No connection is needed, because the node running the task reads that file. */
+async function reportProgress(context: CliContext, input: string, text: string): Promise<number> {
+  const percent = /^\d{1,3}(\.\d+)?%?$/.test(input) ? Number(input.replace('%', '')) : NaN;
   if (!(percent <= 100))
-    throw usage(`“${typed}” is no percentage`, 'Say a number from 0 to 100, as in: skein progress 42');
+    throw usage(`“${input}” is no percentage`, 'Say a number from 0 to 100, as in: skein progress 42');
   const path = context.world.env['SKEIN_PROGRESS'] ?? '';
   if (path === '')
     throw usage('this is no task of Skein', 'Use it in a command that Skein runs, as in: skein submit -- ./render.sh');

@@ -4,17 +4,17 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { Queue, QueueMessage } from '../../../../shared/contract/queues.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { sendLines, suggestingEachLine } from '../input-lines.ts';
+import { sendLines, withEachLineHint } from '../input-lines.ts';
 import { withStdinFile } from '../standard-input.ts';
 import { readingFile } from '../unfinished-files.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
-import { agoWords, bytesWords } from '../words.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatTimeAgo, formatBinarySize } from '../format.ts';
 import { takeFromQueue } from './queue-take-command.ts';
 
-/** What the node takes at once. */
+/** The limits on what the node accepts in one call. */
 const lineLimits = { lineBytesMax: 1_024 * 1_024, batchLinesMax: 64, batchBytesMax: 512 * 1_024 };
 const textBytesMax = 16 * 1_024;
 const bodyChars = 60;
@@ -36,8 +36,8 @@ Examples
   skein queue take mails --jobs 4 --until-empty -- ./send.sh   four at a time, until nothing is left
 `;
 
-/** Messages that wait until some program has dealt with them. */
-export function addQueueCommands(program: Command, run: Run): void {
+/** Adds `skein queue`, for work queues whose messages are retained until a consumer has processed them. */
+export function addQueueCommands(program: Command, run: ActionFactory): void {
   const queue = program.command('queue').description('messages that wait until a program has dealt with them');
   queue.command('list').alias('ls').description('queues, and how full they are').action(run(list));
   queue
@@ -90,7 +90,7 @@ async function list(context: CliContext): Promise<number> {
   context.list('Queues', frame, queues, {
     headers: ['NAME', 'READY', 'TAKEN', 'RESTING', 'FAILED', 'DONE', 'WAITING PROGRAMS', 'SIZE'],
     rows: queues.map(({ name, ready, taken, resting, failed, done, waiting, bytes }) => [
-      ...[name, ...[ready, taken, resting, failed, done, waiting].map(String), bytesWords(bytes)],
+      ...[name, ...[ready, taken, resting, failed, done, waiting].map(String), formatBinarySize(bytes)],
     ]),
     names: queues.map(({ name }) => name),
     empty: 'There is no queue. The first message makes one: skein queue put NAME TEXT',
@@ -98,61 +98,61 @@ async function list(context: CliContext): Promise<number> {
   return exitCodes.done;
 }
 
-async function put(context: CliContext, flags: PutFlags, name: string, typed: string): Promise<number> {
-  const priority = wholeNumber('--priority', flags.priority, 0, 9) ?? 0;
-  const retries = wholeNumber('--retries', flags.retries, 0, 100) ?? 5;
+async function put(context: CliContext, flags: PutFlags, name: string, input: string): Promise<number> {
+  const priority = parseIntegerOption('--priority', flags.priority, 0, 9) ?? 0;
+  const retries = parseIntegerOption('--retries', flags.retries, 0, 100) ?? 5;
   const delayMs = flags.delay === undefined ? 0 : parseDuration(flags.delay, '--delay');
   if (flags.key !== undefined && flags.eachLine === true)
     throw usage('--key and --each-line do not go together', 'Every line would have the same key.');
-  if (flags.file !== undefined && (flags.eachLine === true || typed !== '-'))
+  if (flags.file !== undefined && (flags.eachLine === true || input !== '-'))
     throw usage('--file is a whole message', 'Leave out the text, and --each-line.');
   const { client } = await context.node();
   const more = { priority, retries, delayMs, key: flags.key ?? '' };
   const putOne = async (message: { readonly file: string } | { readonly body: string }): Promise<number> => {
     const { count } = await client.queues.put({ queue: name, messages: [{ ...message, ...more }] });
-    return added(context, name, count, 1);
+    return reportAdded(context, name, count, 1);
   };
   const file = flags.file === undefined ? undefined : resolve(context.world.cwd, flags.file);
   if (file !== undefined) return readingFile(context, file, () => putOne({ file }));
   if (flags.eachLine === true) {
     let count = 0;
-    await sendLines(context, typed, lineLimits, async ({ queues }, bodies) => {
+    await sendLines(context, input, lineLimits, async ({ queues }, bodies) => {
       count += (await queues.put({ queue: name, messages: bodies.map((body) => ({ body, ...more })) })).count;
     });
-    return added(context, name, count, count);
+    return reportAdded(context, name, count, count);
   }
-  if (typed !== '-') return putOne({ body: typed });
-  return suggestingEachLine(context, (ended) =>
+  if (input !== '-') return putOne({ body: input });
+  return withEachLineHint(context, (ended) =>
     withStdinFile(context, async ({ path, bytes }) => {
       ended();
-      // Also a node of an earlier version takes a short text.
+      // Send short text inline, because older nodes accept that too.
       const text = bytes <= textBytesMax ? await readFile(path) : null;
       return putOne(text !== null && isUtf8(text) ? { body: text.toString('utf8') } : { file: path });
     }),
   );
 }
 
-function added(context: CliContext, name: string, count: number, given: number): number {
+function reportAdded(context: CliContext, name: string, count: number, submitted: number): number {
   if (context.outJson('QueuePut', { queue: name, count })) return exitCodes.done;
-  if (count === 0 && given > 0) context.note('This message is known already, by its key.');
+  if (count === 0 && submitted > 0) context.note('This message is known already, by its key.');
   else context.note(`${count} ${count === 1 ? 'message' : 'messages'} added to “${name}”.`);
   return exitCodes.done;
 }
 
 async function show(context: CliContext, { limit }: { readonly limit?: string }, name: string): Promise<number> {
   const { client } = await context.node();
-  const shown = await client.queues.show({ queue: name, limit: wholeNumber('--limit', limit, 1, 1_000) ?? 20 });
+  const shown = await client.queues.show({ queue: name, limit: parseIntegerOption('--limit', limit, 1, 1_000) ?? 20 });
   if (context.outJson('Queue', shown)) return exitCodes.done;
   const rank = ['failed', 'taken', 'ready', 'resting'];
   const messages = shown.messages.toSorted((left, right) => rank.indexOf(left.state) - rank.indexOf(right.state));
-  context.out(wordsOf(shown.queue));
+  context.out(formatQueueSummary(shown.queue));
   const rows = messages.map((message) => rowOf(context, message));
   const { columns = null } = context.world.stdout;
   context.table(['ID', 'STATE', 'MESSAGE', 'TRIES', 'ADDED', 'WHY'], rows, columns);
   return exitCodes.done;
 }
 
-const wordsOf = ({ name, ready, taken, resting, failed, done }: Queue): string =>
+const formatQueueSummary = ({ name, ready, taken, resting, failed, done }: Queue): string =>
   `${name}: ${ready} ready, ${taken} taken, ${resting} resting, ${failed} failed, ${done} done`;
 
 function rowOf(context: CliContext, message: QueueMessage): readonly string[] {
@@ -161,18 +161,18 @@ function rowOf(context: CliContext, message: QueueMessage): readonly string[] {
   return [
     String(id),
     where,
-    briefly(message),
+    previewBody(message),
     `${tries} of ${triesMax}`,
-    `${agoWords(at, context.world.wall())} by ${by.name}`,
+    `${formatTimeAgo(at, context.world.wall())} by ${by.name}`,
     reason,
   ];
 }
 
-/** Its first line, and how much there is where that is much. */
-function briefly({ body, bytes }: QueueMessage): string {
+/** The first line of a message, truncated, plus the size if the message is large. */
+function previewBody({ body, bytes }: QueueMessage): string {
   const line = body.split('\n', 1)[0] ?? '';
   const short = line.length < body.length || line.length > bodyChars ? `${line.slice(0, bodyChars)}…` : line;
-  return bytes === undefined ? short : `${short} (${bytesWords(bytes)})`.trimStart();
+  return bytes === undefined ? short : `${short} (${formatBinarySize(bytes)})`.trimStart();
 }
 
 async function peek(context: CliContext, _flags: object, name: string): Promise<number> {
@@ -185,12 +185,12 @@ async function peek(context: CliContext, _flags: object, name: string): Promise<
     context.note(`No message of “${name}” is ready.`);
     return exitCodes.notFound;
   }
-  if (!context.outJson('QueueMessage', next)) context.outRaw(next.bytes === undefined ? next.body : briefly(next));
+  if (!context.outJson('QueueMessage', next)) context.outRaw(next.bytes === undefined ? next.body : previewBody(next));
   return exitCodes.done;
 }
 
-async function retry(context: CliContext, _flags: object, name: string, typed: readonly string[]): Promise<number> {
-  const ids = typed.map((id) => wholeNumber('the id', id, 1, Number.MAX_SAFE_INTEGER) ?? 0);
+async function retry(context: CliContext, _flags: object, name: string, input: readonly string[]): Promise<number> {
+  const ids = input.map((id) => parseIntegerOption('the id', id, 1, Number.MAX_SAFE_INTEGER) ?? 0);
   const { client } = await context.node();
   const { count } = await client.queues.retry({ queue: name, ...(ids.length === 0 ? {} : { ids }) });
   if (!context.outJson('QueueRetry', { queue: name, count })) context.note(`${count} of “${name}” have another turn.`);

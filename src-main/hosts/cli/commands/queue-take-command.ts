@@ -3,19 +3,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { MessageOutcome, TakenMessage } from '../../../../shared/contract/queues.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { withConfirmedOutput, type ConfirmedOutput } from '../confirmed-output.ts';
 import { exitCodes, isRetryable } from '../exit-codes.ts';
-import { runForMessage } from '../message-command.ts';
+import { runForMessage } from '../message-handler-process.ts';
 import { acrossRestarts } from '../reconnect.ts';
-import { SharedGate } from '../shared-gate.ts';
-import { notingWait } from '../wait-notice.ts';
+import { ReadWriteLock } from '../read-write-lock.ts';
+import { withWaitNotice } from '../wait-notice.ts';
 
 const jobsMax = 64;
-/** How long a taker that is stopping waits for the answer to its last report. The node logs the report either way. */
+/** How long a stopping consumer waits for the response to its last report. The node logs the report either way. */
 const lastReportMs = 2_000;
-const reportAgainMs = 500;
+const reportRetryMs = 500;
 
 export interface TakeFlags {
   readonly jobs?: string;
@@ -23,41 +23,49 @@ export interface TakeFlags {
   readonly timeout?: string;
 }
 
-/** A taker on one connection to the node. */
-interface Taker {
+/** A queue consumer on one connection to the node. */
+interface Consumer {
   readonly context: CliContext;
   readonly client: SkeinClient;
   readonly queue: string;
   readonly output: ConfirmedOutput;
-  /** Aborts when it has to stop, also because the node is gone. */
+  /** Aborts when the consumer must stop, including when the node is gone. */
   readonly signal: AbortSignal;
 }
 
-/** Takes messages as fast as the command deals with them; each is done, or goes back with the reason. */
+/**
+ * Consumes messages as fast as the command processes them. Each is acknowledged, or returned to the queue with the
+ * reason.
+ */
 export async function takeFromQueue(context: CliContext, flags: TakeFlags, queue: string): Promise<number> {
-  const jobs = wholeNumber('--jobs', flags.jobs, 1, jobsMax) ?? 1;
+  const jobs = parseIntegerOption('--jobs', flags.jobs, 1, jobsMax) ?? 1;
   const timeoutMs = flags.timeout === undefined ? undefined : parseDuration(flags.timeout, '--timeout');
   return withConfirmedOutput(context, async (output) => {
     const end = await acrossRestarts(context, output.signal, (client, signal) => {
-      const taker = { context, client, queue, output, signal };
-      return context.command === null ? printOne(taker) : runAll(taker, jobs, timeoutMs, flags.untilEmpty === true);
+      const consumer = { context, client, queue, output, signal };
+      return context.command === null
+        ? printOne(consumer)
+        : runAll(consumer, jobs, timeoutMs, flags.untilEmpty === true);
     });
     if (typeof end === 'object') throw end.error;
     return end;
   });
 }
 
-/** Once a message is on its way out, an error is final: starting over after a restart would print a second one. */
-async function printOne(taker: Taker): Promise<number | { readonly error: unknown } | undefined> {
-  for await (const message of messagesFor(taker, true)) {
+/**
+ * Prints one message. Once printing has started, errors are final: retrying after a node restart would print a second
+ * message.
+ */
+async function printOne(consumer: Consumer): Promise<number | { readonly error: unknown } | undefined> {
+  for await (const message of receiveMessages(consumer, true)) {
     let outcome: MessageOutcome = { type: 'back' };
     const { mark } = message;
-    if (mark !== undefined && !(await begin(taker, message))) continue;
+    if (mark !== undefined && !(await markStarted(consumer, message))) continue;
     try {
       try {
-        if (await print(taker, message)) outcome = { type: 'done' };
+        if (await print(consumer, message)) outcome = { type: 'done' };
       } finally {
-        await settle(taker, message, outcome);
+        await settle(consumer, message, outcome);
       }
       return outcome.type === 'done' ? exitCodes.done : undefined;
     } catch (error) {
@@ -67,7 +75,7 @@ async function printOne(taker: Taker): Promise<number | { readonly error: unknow
   return undefined;
 }
 
-async function print({ context, queue, output }: Taker, { id, body, file }: TakenMessage): Promise<boolean> {
+async function print({ context, queue, output }: Consumer, { id, body, file }: TakenMessage): Promise<boolean> {
   if (file === undefined || context.format === 'json')
     return output.print('QueueMessage', { id, body, ...(file === undefined ? {} : { file }) }, body);
   if (context.world.stdout.isTTY === true)
@@ -77,20 +85,20 @@ async function print({ context, queue, output }: Taker, { id, body, file }: Take
 }
 
 async function runAll(
-  connected: Taker,
+  connected: Consumer,
   jobs: number,
   timeoutMs: number | undefined,
   endsWhenEmpty: boolean,
 ): Promise<number | undefined> {
   const ending = new AbortController();
-  const taker = { ...connected, signal: AbortSignal.any([connected.signal, ending.signal]) };
-  const gate = new SharedGate();
+  const consumer = { ...connected, signal: AbortSignal.any([connected.signal, ending.signal]) };
+  const gate = new ReadWriteLock();
   const work = async (isFirst: boolean): Promise<undefined> => {
-    for await (const message of messagesFor(taker, isFirst))
-      await gate.run(message.alone === true, () => runOne(taker, message, timeoutMs));
+    for await (const message of receiveMessages(consumer, isFirst))
+      await gate.run(message.alone === true, () => runOne(consumer, message, timeoutMs));
   };
   const parts: Promise<number | undefined>[] = Array.from({ length: jobs }, (_, at) => work(at === 0));
-  if (endsWhenEmpty) parts.push(untilEmpty(taker));
+  if (endsWhenEmpty) parts.push(untilEmpty(consumer));
   try {
     return await Promise.race(parts);
   } finally {
@@ -99,17 +107,17 @@ async function runAll(
   }
 }
 
-async function runOne(taker: Taker, message: TakenMessage, timeoutMs: number | undefined): Promise<void> {
-  const { context, queue, output, signal } = taker;
+async function runOne(consumer: Consumer, message: TakenMessage, timeoutMs: number | undefined): Promise<void> {
+  const { context, queue, output, signal } = consumer;
   const { id, tries, mark } = message;
-  if (signal.aborted || (mark !== undefined && !(await begin(taker, message, { guard: true })))) return;
+  if (signal.aborted || (mark !== undefined && !(await markStarted(consumer, message, { guard: true })))) return;
   const outcome = await runForMessage(context, {
     ...{ message, output, signal, timeoutMs },
     variables: { SKEIN_QUEUE: queue, SKEIN_MESSAGE: String(id), SKEIN_TRY: String(tries) },
-    guard: mark === undefined ? undefined : { mark, watch: (pid) => begin(taker, message, { pid }) },
+    guard: mark === undefined ? undefined : { mark, watch: (pid) => markStarted(consumer, message, { pid }) },
   });
   try {
-    await settle(taker, message, outcome);
+    await settle(consumer, message, outcome);
     if (outcome.type === 'failed') context.note(`Message ${id} of “${queue}”: ${outcome.reason}`);
   } catch (error) {
     const failure = context.failureOf(error);
@@ -119,33 +127,33 @@ async function runOne(taker: Taker, message: TakenMessage, timeoutMs: number | u
 }
 
 /**
- * Ends with `signal`, but never while the caller has a message: the node takes a subscription that ends with an unsettled message
- * for a taker that has died.
+ * Yields messages until `signal` aborts, but never unsubscribes while the caller holds a message: the node treats a
+ * subscription that ends with an unsettled message as a crashed consumer.
  */
-async function* messagesFor(taker: Taker, notesWait: boolean): AsyncGenerator<TakenMessage> {
-  const { context, client, queue, signal } = taker;
-  const leaving = new AbortController();
-  const leave = (): void => leaving.abort();
-  const waiting = notesWait ? `Waiting for a message in “${queue}”. Add one with: skein queue put` : '';
+async function* receiveMessages(consumer: Consumer, showsWaitNotice: boolean): AsyncGenerator<TakenMessage> {
+  const { context, client, queue, signal } = consumer;
+  const subscription = new AbortController();
+  const unsubscribe = (): void => subscription.abort();
+  const waiting = showsWaitNotice ? `Waiting for a message in “${queue}”. Add one with: skein queue put` : '';
   try {
     signal.throwIfAborted();
-    signal.addEventListener('abort', leave);
-    const messages = await client.queues.take({ queue, callsBegin: true }, { signal: leaving.signal });
-    for await (const message of notingWait(context, waiting, messages)) {
-      signal.removeEventListener('abort', leave);
+    signal.addEventListener('abort', unsubscribe);
+    const messages = await client.queues.take({ queue, callsBegin: true }, { signal: subscription.signal });
+    for await (const message of withWaitNotice(context, waiting, messages)) {
+      signal.removeEventListener('abort', unsubscribe);
       yield message;
       if (signal.aborted) return;
-      signal.addEventListener('abort', leave);
+      signal.addEventListener('abort', unsubscribe);
     }
   } finally {
-    signal.removeEventListener('abort', leave);
-    leave();
+    signal.removeEventListener('abort', unsubscribe);
+    unsubscribe();
   }
 }
 
-/** False if the message is no longer this taker's. */
-async function begin(
-  { context, client, queue, signal }: Taker,
+/** Tells the node that processing has started. Returns false if the message is no longer assigned to this consumer. */
+async function markStarted(
+  { context, client, queue, signal }: Consumer,
   { id, token }: TakenMessage,
   process: { readonly guard?: boolean; readonly pid?: number } = {},
 ): Promise<boolean> {
@@ -153,15 +161,23 @@ async function begin(
     await client.queues.begin({ queue, id, token, ...process }, { signal });
     return true;
   } catch (error) {
-    // Stopped while asking: the node may count it as begun, so the caller goes on to give it back.
+    // Aborted during the call: the node may count the message as started, so the caller continues and returns it to the
+    // queue.
     if (signal.aborted) return true;
     if (context.failureOf(error).code === 'precondition-failed') return false;
     throw error;
   }
 }
 
-/** Keeps trying while there is no majority: the node hands out nothing else until this message is settled. */
-async function settle({ context, client, queue, signal }: Taker, { id, token }: TakenMessage, outcome: MessageOutcome) {
+/**
+ * Reports a message's outcome, retrying while there is no majority: the node delivers nothing else until this message
+ * is settled.
+ */
+async function settle(
+  { context, client, queue, signal }: Consumer,
+  { id, token }: TakenMessage,
+  outcome: MessageOutcome,
+) {
   const givingUp = new AbortController();
   const giveUpSoon = (): void => void setTimeout(() => givingUp.abort(), lastReportMs).unref();
   if (signal.aborted) giveUpSoon();
@@ -174,7 +190,7 @@ async function settle({ context, client, queue, signal }: Taker, { id, token }: 
       } catch (error) {
         const failure = context.failureOf(error);
         if (signal.aborted || !(isRetryable(failure) || failure.code === 'unknown-outcome')) throw error;
-        await sleep(reportAgainMs);
+        await sleep(reportRetryMs);
       }
     }
   } finally {
@@ -182,8 +198,8 @@ async function settle({ context, client, queue, signal }: Taker, { id, token }: 
   }
 }
 
-/** Also what others have counts: it may come back. */
-async function untilEmpty({ client, queue, signal }: Taker): Promise<number | undefined> {
+/** Waits until the queue is empty. Messages held by other consumers count, since they may be returned. */
+async function untilEmpty({ client, queue, signal }: Consumer): Promise<number | undefined> {
   for await (const { view } of await client.queues.watch(undefined, { signal })) {
     const found = view.queues.find(({ name }) => name === queue);
     if (found === undefined || found.ready + found.taken + found.resting === 0) return exitCodes.done;

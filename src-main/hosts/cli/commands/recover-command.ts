@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
-import { shellWords } from '../../../../shared/domain/shell-words.ts';
+import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
 import type { CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
-import { ask, canAsk, isYes, requireTerminal } from '../confirm.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { promptUser, canPrompt, isYes, requireTerminal } from '../prompt.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { lackLines, waitForEpoch, type Opened } from '../recovery-waiting.ts';
-import { spanWords } from '../words.ts';
+import { describePendingRecovery, waitForEpoch, type OpenedEpoch } from '../wait-for-recovery.ts';
+import { formatTimeSpan } from '../format.ts';
 
 interface RecoverFlags {
   readonly abandon?: readonly string[];
@@ -20,10 +20,13 @@ interface ReviewFlags {
   readonly done?: boolean;
 }
 
-type Plan = Awaited<ReturnType<SkeinClient['swarm']['recoverPlan']>>;
+type RecoveryPlan = Awaited<ReturnType<SkeinClient['swarm']['recoverPlan']>>;
 
-/** Going on without a majority of the voters, and looking through what that left behind. */
-export function addRecoverCommand(program: Command, run: Run): void {
+/**
+ * Adds `skein recover`, which forces a new quorum after a majority of voters is lost and reviews the requests that were
+ * dropped.
+ */
+export function addRecoverCommand(program: Command, run: ActionFactory): void {
   const recover = program
     .command('recover')
     .description('go on without voters that are gone for good: a new quorum, forced by an admin')
@@ -36,7 +39,7 @@ export function addRecoverCommand(program: Command, run: Run): void {
     .command('object')
     .alias('withdraw')
     .description('stop a new quorum that another admin has asked for, or take back your own')
-    .action(run(object));
+    .action(run(objectToRecovery));
   recover
     .command('review')
     .description('requests this machine had that the swarm went on without')
@@ -50,18 +53,18 @@ async function recoverSwarm(context: CliContext, flags: RecoverFlags): Promise<n
   const plan = await client.swarm.recoverPlan();
   const names = flags.abandon ?? [];
   if (names.length > 0) {
-    if (flags.yes === true || (await confirmed(context, plan)))
-      return carryOut(context, names, flags.wait ? timeoutMs : 0);
+    if (flags.yes === true || (await confirmByNames(context, plan)))
+      return executeRecovery(context, names, flags.wait ? timeoutMs : 0);
     context.note('Nothing was changed.');
     return exitCodes.interrupted;
   }
-  if (context.outJson('RecoveryPlan', plan)) return obstacleCode(plan);
+  if (context.outJson('RecoveryPlan', plan)) return exitCodeForPlan(plan);
   showPlan(context, plan);
   const asked = plan.obstacle === null ? plan.orders.find(({ mayConfirm }) => mayConfirm) : undefined;
-  if (asked === undefined || !canAsk(context)) return obstacleCode(plan);
+  if (asked === undefined || !canPrompt(context)) return exitCodeForPlan(plan);
   const question = `Confirm it, so that the swarm goes on at once? [y/N] `;
-  if (isYes(await ask(context, question)))
-    return carryOut(
+  if (isYes(await promptUser(context, question)))
+    return executeRecovery(
       context,
       asked.abandon.map(({ id }) => id),
       timeoutMs,
@@ -70,15 +73,18 @@ async function recoverSwarm(context: CliContext, flags: RecoverFlags): Promise<n
   return exitCodes.interrupted;
 }
 
-const obstacleCode = ({ obstacle }: Plan): number =>
+const exitCodeForPlan = ({ obstacle }: RecoveryPlan): number =>
   obstacle === null ? exitCodes.done : exitCodes.preconditionFailed;
 
-/** Gives this machine's word and, where another is missing, waits for it: 0 does not wait. */
-async function carryOut(context: CliContext, abandon: readonly string[], timeoutMs: number): Promise<number> {
+/**
+ * Signs the recovery order and, if a second admin's signature is needed, waits up to `timeoutMs` for it (0 does not
+ * wait).
+ */
+async function executeRecovery(context: CliContext, abandon: readonly string[], timeoutMs: number): Promise<number> {
   const { client } = await context.node();
   const { opened, order } = await client.swarm.recover({ abandon: [...abandon] });
-  if (opened !== null) return begun(context, opened);
-  const lacks = lackLines(order);
+  if (opened !== null) return reportRecovered(context, opened);
+  const lacks = describePendingRecovery(order);
   if (timeoutMs === 0) {
     if (!context.outJson('RecoveryOrder', order)) for (const line of lacks) context.note(line);
     return exitCodes.preconditionFailed;
@@ -86,10 +92,10 @@ async function carryOut(context: CliContext, abandon: readonly string[], timeout
   context.note('This machine has signed. Nothing has changed yet.');
   for (const line of lacks) context.note(line);
   context.note(
-    `Waiting for ${spanWords(timeoutMs)} at most. Ctrl+C ends the waiting, “skein recover object” takes it back.`,
+    `Waiting for ${formatTimeSpan(timeoutMs)} at most. Ctrl+C ends the waiting, “skein recover object” takes it back.`,
   );
   const ending = await waitForEpoch(context, order, timeoutMs);
-  if (ending.type === 'opened') return begun(context, ending.opened);
+  if (ending.type === 'opened') return reportRecovered(context, ending.opened);
   context.outJson('RecoveryOrder', order);
   if (ending.type === 'over') {
     context.note(ending.why);
@@ -99,7 +105,7 @@ async function carryOut(context: CliContext, abandon: readonly string[], timeout
   return ending.type === 'timed-out' ? exitCodes.timedOut : exitCodes.interrupted;
 }
 
-function begun(context: CliContext, opened: Opened): number {
+function reportRecovered(context: CliContext, opened: OpenedEpoch): number {
   if (context.outJson('Recovery', opened)) return exitCodes.done;
   context.note(
     `The swarm goes on in epoch ${opened.epoch}, from entry ${opened.from}. Voters: ${nameList(opened.voters)}.`,
@@ -108,7 +114,7 @@ function begun(context: CliContext, opened: Opened): number {
   return exitCodes.done;
 }
 
-function showPlan(context: CliContext, plan: Plan): void {
+function showPlan(context: CliContext, plan: RecoveryPlan): void {
   const rows = plan.survivors.map((machine) => [
     machine.node.name,
     String(machine.epoch),
@@ -119,8 +125,8 @@ function showPlan(context: CliContext, plan: Plan): void {
   const headers = ['CAN BE REACHED', 'EPOCH', 'CONFIG', 'ENTRIES', 'VOTED THROUGH'];
   context.table(headers, rows);
   for (const order of plan.orders) {
-    context.note(`${order.by.name} asks ${purposeOf(order.abandon)}.`);
-    for (const line of order.mayConfirm ? [] : lackLines(order)) context.note(line);
+    context.note(`${order.by.name} asks ${formatPurpose(order.abandon)}.`);
+    for (const line of order.mayConfirm ? [] : describePendingRecovery(order)) context.note(line);
   }
   if (plan.obstacle !== null) {
     context.note(plan.obstacle);
@@ -135,7 +141,7 @@ function showPlan(context: CliContext, plan: Plan): void {
       `Their votes were on disks that are lost or were put back from a copy: ${nameList(renewedOf(plan))}. They are there and vote anew.`,
     );
   if (plan.abandon.length > 0) context.note(plan.warning);
-  const names = shellWords(toName(plan).map(({ name }) => name));
+  const names = quoteShellCommand(machinesToConfirm(plan).map(({ name }) => name));
   const command = `skein recover --abandon ${names}`;
   const condition = plan.abandon.length > 0 ? 'If they are gone for good' : 'If the earlier disks cannot be had back';
   const asked = plan.orders.find(({ waitMs }) => waitMs !== null);
@@ -143,7 +149,7 @@ function showPlan(context: CliContext, plan: Plan): void {
     if (plan.aloneAfterMs > 0) {
       const others = plan.otherAdmins.map(({ node, reachable }) => (reachable ? node.name : `${node.name}, away now`));
       const second = others.length === 0 ? 'and no other is left' : `the other on ${others.join(' or ')}`;
-      context.note(`It takes two admins, ${second}; or one and ${spanWords(plan.aloneAfterMs)}.`);
+      context.note(`It takes two admins, ${second}; or one and ${formatTimeSpan(plan.aloneAfterMs)}.`);
     }
     context.note(`${condition}: ${command}`);
   } else {
@@ -153,28 +159,28 @@ function showPlan(context: CliContext, plan: Plan): void {
   }
 }
 
-const purposeOf = (abandon: Plan['abandon']): string =>
+const formatPurpose = (abandon: RecoveryPlan['abandon']): string =>
   abandon.length === 0 ? 'for a new vote of the disks that are there' : `to go on without ${nameList(abandon)}`;
 
-const renewedOf = ({ renewed = [] }: Plan): Plan['abandon'] => renewed;
+const renewedOf = ({ renewed = [] }: RecoveryPlan): RecoveryPlan['abandon'] => renewed;
 
-/** Machines whose names show that the person knows what happens. */
-const toName = (plan: Plan): Plan['abandon'] => [...plan.abandon, ...renewedOf(plan)];
+/** The machines whose names the user must type to show that the consequences are understood. */
+const machinesToConfirm = (plan: RecoveryPlan): RecoveryPlan['abandon'] => [...plan.abandon, ...renewedOf(plan)];
 
 const nameList = (nodes: readonly { readonly name: string }[]): string => nodes.map(({ name }) => name).join(', ');
 
-/** The names are typed once more by a person; a script says --yes. */
-async function confirmed(context: CliContext, plan: Plan): Promise<boolean> {
+/** Asks the user to retype the machines' names. Scripts pass `--yes` instead. */
+async function confirmByNames(context: CliContext, plan: RecoveryPlan): Promise<boolean> {
   requireTerminal(context, 'Give --yes with --abandon NAME… in a script.');
   context.note(plan.warning);
-  const expected = toName(plan)
+  const expected = machinesToConfirm(plan)
     .map(({ name }) => name)
     .join(' ');
-  const typed = await ask(context, `Type the names of the machines to give up (${expected}): `);
-  return typed.split(/\s+/).sort().join(' ') === expected.split(/\s+/).sort().join(' ');
+  const input = await promptUser(context, `Type the names of the machines to give up (${expected}): `);
+  return input.split(/\s+/).sort().join(' ') === expected.split(/\s+/).sort().join(' ');
 }
 
-async function object(context: CliContext): Promise<number> {
+async function objectToRecovery(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const { objected } = await client.swarm.recoverObject();
   if (context.outJson('RecoveryObjection', { objected })) return exitCodes.done;

@@ -3,10 +3,16 @@ import { runAttached } from '../attached-run.ts';
 import type { CliContext } from '../cli-context.ts';
 import { dryRun } from '../dry-run.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
-import type { Run } from '../command-action.ts';
-import { keptHelp } from '../log-reader.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { outputRetentionHelp } from '../task-output-reader.ts';
 import { printFailure } from '../failure-output.ts';
-import { addTaskFlags, passesInput, requireFilters, submissionOf, type SubmissionFlags } from '../submission-flags.ts';
+import {
+  addTaskFlags,
+  passesInput,
+  requireFilterSupport,
+  buildSubmission,
+  type SubmissionFlags,
+} from '../submission-flags.ts';
 
 const inputHelp = `
 What is piped into it reaches the program as it comes:
@@ -14,9 +20,9 @@ What is piped into it reaches the program as it comes:
 In a loop that reads a pipe itself, give -n, or the program gets the rest of the loop’s lines, as with ssh.
 A file (“< list”) is passed on, too, and stays whole for the loop around the command.
 
-All of its output comes here: where more is written than is taken, the program waits. ${keptHelp}`;
+All of its output comes here: where more is written than is taken, the program waits. ${outputRetentionHelp}`;
 
-export function addRunCommand(program: Command, run: Run): void {
+export function addRunCommand(program: Command, run: ActionFactory): void {
   addTaskFlags(
     program.command('run').description('run one command in the swarm, with its output here and its exit code'),
   )
@@ -26,18 +32,18 @@ export function addRunCommand(program: Command, run: Run): void {
 }
 
 async function runCommand(context: CliContext, flags: SubmissionFlags): Promise<number> {
-  const submission = await submissionOf(context, flags);
+  const submission = await buildSubmission(context, flags);
   if (flags.dryRun === true) return dryRun(context, [{ name: '', submission, after: [] }]);
   const hasInput = context.world.stdinKind !== 'none' && passesInput(flags);
   try {
-    await requireFilters(context, submission);
+    await requireFilterSupport(context, submission);
     return await runAttached(context, {
       ...submission,
       isFollowed: true,
       ...(hasInput ? { stdin: { type: 'fed' } } : {}),
     });
   } catch (error) {
-    // The codes below 125 belong to the program, so that scripts can tell its failures from ours.
+    // Exit codes below 125 are reserved for the task, so that scripts can tell its failures from Skein's.
     const failure = context.failureOf(error);
     printFailure(context.world, failure, context.format === 'json');
     const code = exitCodeOf(failure);

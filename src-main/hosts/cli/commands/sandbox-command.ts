@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 
 interface SandboxFlags {
   readonly network?: boolean;
 }
 
-export function addSandboxCommand(program: Command, run: Run): void {
+export function addSandboxCommand(program: Command, run: ActionFactory): void {
   program
     .command('sandbox')
     .argument('[on|off]')
@@ -15,7 +15,7 @@ export function addSandboxCommand(program: Command, run: Run): void {
     .option('--network', 'let it use the network')
     .option('--no-network', 'keep it from the network; so it is unless you say otherwise')
     .addHelpText('after', help)
-    .action(run((context, flags: SandboxFlags, turn?: string) => sandbox(context, flags, turn)));
+    .action(run((context, flags: SandboxFlags, setting?: string) => sandbox(context, flags, setting)));
 }
 
 const help = `
@@ -23,13 +23,16 @@ Inside, a program reads what the system has for everybody, and writes to the fol
 Linux only, with bubblewrap. Without a word: how it stands, tried out anew.
 `;
 
-async function sandbox(context: CliContext, { network }: SandboxFlags, turn?: string): Promise<number> {
-  if (turn !== undefined && turn !== 'on' && turn !== 'off')
-    throw usage(`“${turn}” is neither on nor off`, 'Say: skein sandbox on');
+async function sandbox(context: CliContext, { network }: SandboxFlags, setting?: string): Promise<number> {
+  if (setting !== undefined && setting !== 'on' && setting !== 'off')
+    throw usage(`“${setting}” is neither on nor off`, 'Say: skein sandbox on');
   const { client } = await context.node();
-  const isSaid = turn !== undefined || network !== undefined;
-  const wish = { ...(turn === undefined ? {} : { on: turn === 'on' }), ...(network === undefined ? {} : { network }) };
-  const now = isSaid ? await client.sandbox.set(wish) : await client.sandbox.get();
+  const hasChanges = setting !== undefined || network !== undefined;
+  const changes = {
+    ...(setting === undefined ? {} : { on: setting === 'on' }),
+    ...(network === undefined ? {} : { network }),
+  };
+  const now = hasChanges ? await client.sandbox.set(changes) : await client.sandbox.get();
   if (context.outJson('Sandbox', now)) return exitCodes.done;
   context.out(
     now.on

@@ -1,20 +1,20 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import type { Service } from '../../../../shared/contract/services.ts';
-import { callHeaders } from '../../../../shared/contract/service-calls.ts';
-import { balancePolicies, type BalancePolicy } from '../../../../shared/domain/balance.ts';
+import { serviceCallHeaders } from '../../../../shared/contract/service-calls.ts';
+import { balancePolicies, type BalancePolicy } from '../../../../shared/domain/balance-policies.ts';
 import { encodeMachine, encodeTarget } from '../../call-target.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { serveCommand } from '../command-server.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseLocalAddress } from '../local-address.ts';
 import { callService } from '../service-call.ts';
 import { followUntilInterrupted } from '../reconnect.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 
-interface ChoiceFlags {
+interface RoutingFlags {
   readonly on?: string;
   readonly policy?: string;
 }
@@ -30,7 +30,7 @@ interface ServeFlags {
   readonly slots?: string;
 }
 
-interface CallFlags extends ChoiceFlags {
+interface CallFlags extends RoutingFlags {
   readonly timeout?: string;
   readonly method?: string;
   readonly header?: readonly string[];
@@ -52,9 +52,9 @@ Examples
   skein call wiki /search?q=boat
 `;
 
-/** Programs that machines offer to each other. */
-export function addServiceCommands(program: Command, run: Run): void {
-  const gather = (value: string, before: readonly string[] | undefined): readonly string[] => [
+/** Adds the commands that list, register, call and forward services. */
+export function addServiceCommands(program: Command, run: ActionFactory): void {
+  const collect = (value: string, before: readonly string[] | undefined): readonly string[] => [
     ...(before ?? []),
     value,
   ];
@@ -67,32 +67,34 @@ export function addServiceCommands(program: Command, run: Run): void {
     .option('--http <port>', 'a web server of this machine: PORT, localhost:PORT or its URL')
     .option('--tcp <port>', 'any other server of this machine: a database, SSH, a game')
     .option('--check <path>', 'leave it out while a GET of this path does not answer 2xx or 3xx')
-    .option('--for <machine...>', 'only these machines may call; may be repeated', gather)
+    .option('--for <machine...>', 'only these machines may call; may be repeated', collect)
     .option('--repeatable', 'a call that broke off may be made again elsewhere')
     .option(
       '--slots <n>',
       'runs of the command at a time, further calls wait; as many as there are processors by default',
     )
     .option('--release <text>', 'version of the program, for people')
-    .option('--tag <text>', 'for people; may be repeated', gather)
+    .option('--tag <text>', 'for people; may be repeated', collect)
     .addHelpText('after', serveHelp)
     .action(run(serve));
-  addChoice(program.command('call').argument('<name>', 'which service').argument('[path]', 'what to ask for', '/'))
+  addRoutingFlags(
+    program.command('call').argument('<name>', 'which service').argument('[path]', 'what to ask for', '/'),
+  )
     .description('ask a service: standard input is the request, the answer goes to standard output')
     .option('--timeout <duration>', 'give up after this long, waiting for a free slot included')
     .option('--method <method>', 'POST where there is an input, else GET')
-    .option('--header <line>', 'such as “accept: text/plain”; may be repeated', gather)
+    .option('--header <line>', 'such as “accept: text/plain”; may be repeated', collect)
     .option('-n, --no-stdin', 'do not pass on standard input')
     .addHelpText('after', callHelp)
     .action(run(call));
-  addChoice(
+  addRoutingFlags(
     program.command('forward').argument('<name>', 'which service').argument('[port]', 'of this machine; any free one'),
   )
     .description('open a port on this machine that leads to a service, until Ctrl+C')
     .action(run(forward));
 }
 
-const addChoice = (command: Command): Command =>
+const addRoutingFlags = (command: Command): Command =>
   command
     .option('--on <machine>', 'use the one there')
     .option('--policy <policy>', `how one of several is chosen: ${balancePolicies.join(', ')}`);
@@ -124,7 +126,7 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
       ways > 1 ? 'only one thing can be offered at a time' : 'there is nothing to offer',
       `Say: skein serve ${name} -- COMMAND…, or --http PORT, or --tcp PORT`,
     );
-  const slots = wholeNumber('--slots', flags.slots, 1, 10_000) ?? availableParallelism();
+  const slots = parseIntegerOption('--slots', flags.slots, 1, 10_000) ?? availableParallelism();
   const { cwd, env } = context.world;
   const onProblem = (problem: string): void => context.note(`A call failed: ${problem}`);
   const server = command === null ? null : await serveCommand({ argv: command, cwd, env, slots, onProblem });
@@ -156,30 +158,31 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
   return exitCodes.interrupted;
 }
 
-async function forward(context: CliContext, flags: ChoiceFlags, name: string, typed?: string): Promise<number> {
-  let port = wholeNumber('the port', typed, 1, 65_535);
+async function forward(context: CliContext, flags: RoutingFlags, name: string, input?: string): Promise<number> {
+  let port = parseIntegerOption('the port', input, 1, 65_535);
   let isAnnounced = false;
   await followUntilInterrupted(context, async (client, signal) => {
-    const wanted = { name: name.toLowerCase(), ...choiceOf(flags), ...(port === undefined ? {} : { port }) };
-    for await (const news of await client.services.forward(wanted, { signal })) {
-      if (news.type === 'listening' && !isAnnounced) {
-        // Clients have been given this port, so it is opened again after a restart.
-        port = news.port;
+    const wanted = { name: name.toLowerCase(), ...parseRoutingFlags(flags), ...(port === undefined ? {} : { port }) };
+    for await (const event of await client.services.forward(wanted, { signal })) {
+      if (event.type === 'listening' && !isAnnounced) {
+        // Remember the port: clients already know it, so the same one is reopened after a node restart.
+        port = event.port;
         isAnnounced = true;
         if (!context.outJson('Forward', { port })) context.outRaw(`127.0.0.1:${port}`);
         context.note(`This port leads to “${wanted.name}”. Ctrl+C closes it.`);
-      } else if (news.type === 'failed') context.note(`A connection found nobody: ${news.failure.message}`);
+      } else if (event.type === 'failed') context.note(`A connection found nobody: ${event.failure.message}`);
     }
   });
   return exitCodes.interrupted;
 }
 
 function call(context: CliContext, flags: CallFlags, name: string, path: string): Promise<number> {
-  const { on, policy } = choiceOf(flags);
-  const headers = Object.fromEntries((flags.header ?? []).map(headerOf));
-  if (on !== undefined) headers[callHeaders.on] = encodeMachine(on);
-  if (policy !== undefined) headers[callHeaders.policy] = policy;
-  if (flags.timeout !== undefined) headers[callHeaders.timeoutMs] = String(parseDuration(flags.timeout, '--timeout'));
+  const { on, policy } = parseRoutingFlags(flags);
+  const headers = Object.fromEntries((flags.header ?? []).map(parseHeader));
+  if (on !== undefined) headers[serviceCallHeaders.on] = encodeMachine(on);
+  if (policy !== undefined) headers[serviceCallHeaders.policy] = policy;
+  if (flags.timeout !== undefined)
+    headers[serviceCallHeaders.timeoutMs] = String(parseDuration(flags.timeout, '--timeout'));
   return callService(context, {
     name: name.toLowerCase(),
     path,
@@ -189,14 +192,17 @@ function call(context: CliContext, flags: CallFlags, name: string, path: string)
   });
 }
 
-function choiceOf({ on, policy: typed }: ChoiceFlags): { readonly on?: string; readonly policy?: BalancePolicy } {
-  const policy = balancePolicies.find((known) => known === typed);
-  if (typed !== undefined && policy === undefined)
-    throw usage(`--policy cannot be “${typed}”`, `Give one of ${balancePolicies.join(', ')}.`);
+function parseRoutingFlags({ on, policy: input }: RoutingFlags): {
+  readonly on?: string;
+  readonly policy?: BalancePolicy;
+} {
+  const policy = balancePolicies.find((known) => known === input);
+  if (input !== undefined && policy === undefined)
+    throw usage(`--policy cannot be “${input}”`, `Give one of ${balancePolicies.join(', ')}.`);
   return { ...(on === undefined ? {} : { on }), ...(policy === undefined ? {} : { policy }) };
 }
 
-function headerOf(line: string): readonly [string, string] {
+function parseHeader(line: string): readonly [string, string] {
   const at = line.indexOf(':');
   if (at < 1) throw usage(`--header cannot be “${line}”`, 'Give NAME: VALUE.');
   return [line.slice(0, at).trim().toLowerCase(), line.slice(at + 1).trim()];

@@ -1,19 +1,19 @@
 import type { Command } from 'commander';
-import type { Kept } from '../../../../shared/contract/disk.ts';
+import type { DiskUsage } from '../../../../shared/contract/disk.ts';
 import type { Overview } from '../../../../shared/contract/swarm.ts';
-import { noteProvenance, type CliContext, type ViewFrame } from '../cli-context.ts';
+import { warnIfStale, type CliContext, type ViewFrame } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { followUntilInterrupted } from '../reconnect.ts';
 import { provenanceFields } from '../json-output.ts';
-import type { Run } from '../command-action.ts';
-import { questionWords } from './accept-command.ts';
-import { tableLines } from '../table.ts';
-import { bytesWords, countWords, spanWords } from '../words.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { formatApprovalRequest } from './accept-command.ts';
+import { formatTable } from '../format-table.ts';
+import { formatBinarySize, formatCountOf, formatTimeSpan } from '../format.ts';
 
-/** More are a list of their own. */
+/** The most join or approval requests that the status shows; their own commands list the rest. */
 const requestsMax = 3;
 
-export function addStatusCommand(program: Command, run: Run): void {
+export function addStatusCommand(program: Command, run: ActionFactory): void {
   program
     .command('status')
     .description('this machine and the swarm in ten lines')
@@ -45,17 +45,17 @@ async function watch(context: CliContext): Promise<number> {
 
 function print(context: CliContext, frame: ViewFrame<Overview>): void {
   if (context.outJson('Status', { ...provenanceFields(frame, context.world.wall()), ...frame.view })) return;
-  noteProvenance(context, frame);
+  warnIfStale(context, frame);
   for (const line of statusLines(context, frame.view)) context.out(line);
 }
 
-/** One fact a line. What is unknown is shown as “—”, never as 0. */
+/** Formats the status with one item per line. Unknown values are shown as “—”, never as 0. */
 export function statusLines(context: CliContext, view: Overview): string[] {
   const { self, swarm, coordinator, quorum, members, log, tasks, locks, kept } = view;
   const now = context.world.wall();
   const tone = view.state === 'healthy' || view.state === 'alone' ? 'good' : 'warn';
   const rows: [string, string][] = [
-    ['machine', `${self.name} (${self.role}), up ${spanWords(now - self.startedAt)}, skein ${view.version}`],
+    ['machine', `${self.name} (${self.role}), up ${formatTimeSpan(now - self.startedAt)}, skein ${view.version}`],
     [
       'swarm',
       swarm === null
@@ -68,7 +68,7 @@ export function statusLines(context: CliContext, view: Overview): string[] {
       'coordinator',
       coordinator === null
         ? '—'
-        : `${coordinator.node.name} for ${spanWords(now - coordinator.since)}, ballot ${coordinator.ballot}`,
+        : `${coordinator.node.name} for ${formatTimeSpan(now - coordinator.since)}, ballot ${coordinator.ballot}`,
     ],
     [
       'voters',
@@ -83,11 +83,11 @@ export function statusLines(context: CliContext, view: Overview): string[] {
     ],
     ['slots', `${tasks.slotsUsed} of ${tasks.slotsTotal} in use, ${self.running} of ${self.slots} here`],
     ...(self.rests === undefined ? [] : [['for others', self.rests] as [string, string]]),
-    ['locks', `${locks.held} held, ${countWords(locks.waiting, 'waiter')}`],
+    ['locks', `${locks.held} held, ${formatCountOf(locks.waiting, 'waiter')}`],
     ...inboxRows(view.inbox ?? []),
-    ['home', kept === null ? self.home : `${self.home}, files kept: ${keptWords(kept)}`],
+    ['home', kept === null ? self.home : `${self.home}, files kept: ${formatDiskUsage(kept)}`],
   ];
-  const lines = tableLines(
+  const lines = formatTable(
     ['', ''],
     rows.map(([name, value]) => [context.paint('quiet', name), value]),
     { paint: context.paint, headers: false, columns: null },
@@ -103,7 +103,7 @@ export function statusLines(context: CliContext, view: Overview): string[] {
   if (view.requests.length > requestsMax) lines.push(`More machines ask to join: skein requests`);
   for (const question of (view.questions ?? []).slice(0, requestsMax))
     lines.push(
-      context.paint('warn', `Waits for your word: ${questionWords(question)}`),
+      context.paint('warn', `Waits for your word: ${formatApprovalRequest(question)}`),
       `  skein accept ${question.id}, or skein refuse ${question.id}`,
     );
   if (self.undecided)
@@ -125,4 +125,5 @@ const inboxRows = ([first, ...others]: readonly string[]): [string, string][] =>
     ? []
     : [['inbox', `${first}${others.length === 0 ? '' : `, and ${others.length} more`}: skein inbox`]];
 
-const keptWords = ({ bytes, limitBytes }: Kept): string => `${bytesWords(bytes)} of at most ${bytesWords(limitBytes)}`;
+const formatDiskUsage = ({ bytes, limitBytes }: DiskUsage): string =>
+  `${formatBinarySize(bytes)} of at most ${formatBinarySize(limitBytes)}`;

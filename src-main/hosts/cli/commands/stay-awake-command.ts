@@ -1,10 +1,10 @@
 import { Argument, type Command } from 'commander';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 
-export function addStayAwakeCommand(program: Command, run: Run): void {
+export function addStayAwakeCommand(program: Command, run: ActionFactory): void {
   program
     .command('stay-awake')
     .addArgument(new Argument('[setting]', 'omit it to see the current one').choices(['on', 'off']))

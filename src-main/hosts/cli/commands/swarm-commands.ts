@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import { joinSwarm } from '../../../../shared/contract/client.ts';
 import type { CliContext } from '../cli-context.ts';
-import { ask, isYes, requireTerminal } from '../confirm.ts';
-import { askOwner } from '../deciding.ts';
+import { promptUser, isYes, requireTerminal } from '../prompt.ts';
+import { promptSharingPolicy } from '../join-approval.ts';
 import { exitCodes } from '../exit-codes.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 
-/** Founding a swarm, joining one, leaving it. */
-export function addSwarmCommands(program: Command, run: Run): void {
+/** Adds `skein init`, `join` and `leave`. */
+export function addSwarmCommands(program: Command, run: ActionFactory): void {
   program
     .command('init')
     .argument('<name>', 'what the swarm is called')
@@ -25,8 +25,8 @@ export function addSwarmCommands(program: Command, run: Run): void {
     .action(run((context, flags: LeaveFlags) => leave(context, flags)));
 }
 
-/** Who founds or joins a swarm wants the node of this machine to run. */
-async function startedNode(context: CliContext): ReturnType<CliContext['node']> {
+/** Connects to the local node, starting it first if necessary, since `init` and `join` both need it. */
+async function ensureNodeRunning(context: CliContext): ReturnType<CliContext['node']> {
   try {
     return await context.node();
   } catch (error) {
@@ -39,7 +39,7 @@ async function startedNode(context: CliContext): ReturnType<CliContext['node']> 
 }
 
 async function init(context: CliContext, name: string): Promise<number> {
-  const { client } = await startedNode(context);
+  const { client } = await ensureNodeRunning(context);
   const swarm = await client.swarm.create({ name });
   if (context.outJson('Swarm', swarm)) return exitCodes.done;
   context.out(swarm.id);
@@ -50,9 +50,9 @@ async function init(context: CliContext, name: string): Promise<number> {
 }
 
 async function join(context: CliContext, link: string | undefined): Promise<number> {
-  const { client } = await startedNode(context);
+  const { client } = await ensureNodeRunning(context);
   if (link === undefined || !link.includes('://')) {
-    const { meetNearby } = await import('./nearby-command.ts');
+    const { pairWithNearby: meetNearby } = await import('./nearby-command.ts');
     return meetNearby(context, client, link, ({ swarm }) => swarm !== null);
   }
   context.note('Asking to join; the inviting side may have to say yes…');
@@ -63,7 +63,7 @@ async function join(context: CliContext, link: string | undefined): Promise<numb
   if (context.outJson('Membership', joined)) return exitCodes.done;
   context.out(joined.id);
   context.note(`Joined the swarm “${joined.name}” as ${joined.role}.`);
-  if (joined.role === 'worker' || joined.role === 'admin') await askOwner(context, client, joined.name);
+  if (joined.role === 'worker' || joined.role === 'admin') await promptSharingPolicy(context, client, joined.name);
   return exitCodes.done;
 }
 
@@ -80,7 +80,7 @@ async function leave(context: CliContext, { yes = false }: LeaveFlags): Promise<
       members.total > 1
         ? 'It needs a new invitation to come back, and results that are not here yet do not come.'
         : 'It is the last machine: nobody can join this swarm again.';
-    if (!isYes(await ask(context, `Leave “${swarm.name}”? ${consequence} [y/N] `))) {
+    if (!isYes(await promptUser(context, `Leave “${swarm.name}”? ${consequence} [y/N] `))) {
       context.note('Nothing was changed.');
       return exitCodes.interrupted;
     }

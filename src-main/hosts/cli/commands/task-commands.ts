@@ -1,32 +1,32 @@
 import type { Command } from 'commander';
 import type { Job, JobDetail, Submission } from '../../../../shared/contract/tasks.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
-import { whenWords } from '../../../../shared/domain/plan.ts';
+import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
 import { jobFields } from '../../../../shared/domain/job-fields.ts';
-import { roughTime } from '../../../../shared/domain/rough-time.ts';
-import { noteProvenance, usage, type CliContext } from '../cli-context.ts';
+import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
+import { warnIfStale, usage, type CliContext } from '../cli-context.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { outcomeExitCode, selectsOneTask } from '../job-outcome.ts';
 import { provenanceFields } from '../json-output.ts';
-import { keptHelp } from '../log-reader.ts';
-import type { Run } from '../command-action.ts';
+import { outputRetentionHelp } from '../task-output-reader.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { dryRun } from '../dry-run.ts';
 import { addEachFlags } from '../each-flags.ts';
-import { followJobs } from '../following-jobs.ts';
-import { askedJobs } from '../job-file.ts';
-import { noteHandover, submitWatched, type Submitted } from '../submitting.ts';
-import { stateWords } from '../style.ts';
+import { submitWorkflow } from '../submit-workflow.ts';
+import { resolveRequestedJobs } from '../requested-jobs.ts';
+import { reportHandover, submitWithProgress, type Submitted } from '../submit-job.ts';
+import { formatTaskState } from '../terminal-colours.ts';
 import { addTaskFlags, passesInput, type SubmissionFlags } from '../submission-flags.ts';
-import { parseSize } from '../size.ts';
-import { typedSize } from '../../../../shared/domain/sizes.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
-import { inputLeftWords, withInputFile } from '../standard-input.ts';
-import { tableLines } from '../table.ts';
-import { noteOutcome, resultRemarks, waitForJob } from '../waiting.ts';
+import { parseSizeArgument } from '../parse-size.ts';
+import { toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { stdinUnsupportedMessage, withInputFile } from '../standard-input.ts';
+import { formatTable } from '../format-table.ts';
+import { reportJobOutcome, resultRemarks, waitForJob } from '../wait-for-job.ts';
 import { addLogsCommand } from './logs-command.ts';
-import { addPlanFlags, planJob } from './plan-commands.ts';
-import { agoWords, bytesWords, commandWords, countWords, spanWords } from '../words.ts';
+import { addPlanFlags, scheduleJob } from './plan-commands.ts';
+import { formatTimeAgo, formatBinarySize, formatArgv, formatCountOf, formatTimeSpan } from '../format.ts';
 
 interface WaitFlags {
   readonly wait?: boolean;
@@ -38,8 +38,8 @@ interface ShowFlags {
   readonly asFile?: boolean;
 }
 
-/** Submitting work, looking at it and steering it. */
-export function addTaskCommands(program: Command, run: Run): void {
+/** Adds the commands that submit, inspect and control jobs. */
+export function addTaskCommands(program: Command, run: ActionFactory): void {
   addPlanFlags(addEachFlags(addTaskFlags(program.command('submit').description('submit a job and print its id'))))
     .option('--wait', 'wait for its end; 10 to 12 say how it ended')
     .option('-f, --file <file>', 'take the job from a file in YAML or JSON, “-” for standard input; flags win over it')
@@ -49,7 +49,7 @@ export function addTaskCommands(program: Command, run: Run): void {
     .usage('[options] -- COMMAND…')
     .addHelpText(
       'after',
-      `\nWhat is piped into it, up to its end, is what every task reads as its standard input.\n${keptHelp}`,
+      `\nWhat is piped into it, up to its end, is what every task reads as its standard input.\n${outputRetentionHelp}`,
     )
     .action(run((context, flags: SubmissionFlags & WaitFlags, words: string[]) => submit(context, flags, words)));
   program.command('ps').alias('ls').description('list jobs').action(run(listJobs));
@@ -99,45 +99,45 @@ async function submit(
   flags: SubmissionFlags & WaitFlags,
   words: readonly string[],
 ): Promise<number> {
-  const asked = await askedJobs(context, flags, words);
-  if (flags.dryRun === true) return dryRun(context, [asked.first, ...asked.others]);
-  const { later, isFollowing } = asked;
-  const { submission } = asked.first;
+  const requested = await resolveRequestedJobs(context, flags, words);
+  if (flags.dryRun === true) return dryRun(context, [requested.first, ...requested.others]);
+  const { later, isFollowing } = requested;
+  const { submission } = requested.first;
   if (later !== null) {
     if (flags.wait === true)
       throw usage('--wait does not go with a job that runs later', 'See how it went: skein plans');
-    return planJob(context, submission, later, flags);
+    return scheduleJob(context, submission, later, flags);
   }
-  if (isFollowing) return followJobs(context, asked, flags);
+  if (isFollowing) return submitWorkflow(context, requested, flags);
   const submitted = await (passesInput(flags)
     ? withInputFile(context, async (stdin) => {
         const done = await submitNew(context, { ...submission, ...(stdin === undefined ? {} : { stdin }) });
-        if (stdin !== undefined && done !== null && done.stdin !== true) context.note(inputLeftWords);
+        if (stdin !== undefined && done !== null && done.stdin !== true) context.note(stdinUnsupportedMessage);
         return done;
       })
     : submitNew(context, submission));
-  return follow(context, submitted, flags);
+  return reportSubmission(context, submitted, flags);
 }
 
-/** The same job with the files as they are now. */
+/** Resubmits a job with the current contents of its input files. */
 async function again(
   context: CliContext,
   flags: WaitFlags & { newOnly?: boolean; memory?: string },
   selector: string,
 ): Promise<number> {
-  const memoryBytes = flags.memory === undefined ? undefined : parseSize(flags.memory);
-  const submission = await askedBefore(context, selector);
+  const memoryBytes = flags.memory === undefined ? undefined : parseSizeArgument(flags.memory);
+  const submission = await originalSubmission(context, selector);
   const wanted = {
     ...submission,
     skipOwnResults: true,
     ...(flags.newOnly === true ? { newOnly: true } : {}),
     ...(memoryBytes === undefined ? {} : { memoryBytes }),
   };
-  return follow(context, await submitNew(context, wanted), flags);
+  return reportSubmission(context, await submitNew(context, wanted), flags);
 }
 
-/** A job of this machine as it was asked for. Throws `not-found` where that is not known. */
-async function askedBefore(context: CliContext, selector: string): Promise<Submission> {
+/** Returns the original submission of one of this machine's jobs. Throws `not-found` if the node does not have it. */
+async function originalSubmission(context: CliContext, selector: string): Promise<Submission> {
   const { client } = await context.node();
   const { submission } = await client.tasks.asked({ selector });
   if (submission !== null) return submission;
@@ -150,10 +150,10 @@ async function askedBefore(context: CliContext, selector: string): Promise<Submi
   );
 }
 
-/** Null when all of it was done before: then there is no job, and nothing is wrong. */
+/** Submits a job. Returns null if `--new-only` left no work to do, which is not an error. */
 async function submitNew(context: CliContext, submission: Submission): Promise<Submitted | null> {
   try {
-    return await submitWatched(context, submission);
+    return await submitWithProgress(context, submission);
   } catch (error) {
     const { code, message } = context.failureOf(error);
     if (submission.newOnly !== true || code !== 'already-exists') throw error;
@@ -162,7 +162,7 @@ async function submitNew(context: CliContext, submission: Submission): Promise<S
   }
 }
 
-async function follow(context: CliContext, submitted: Submitted | null, flags: WaitFlags): Promise<number> {
+async function reportSubmission(context: CliContext, submitted: Submitted | null, flags: WaitFlags): Promise<number> {
   if (submitted === null) {
     context.outJson('Submission', { id: null, taskCount: 0, inputBytes: 0, warnings: [] });
     return exitCodes.done;
@@ -170,18 +170,18 @@ async function follow(context: CliContext, submitted: Submitted | null, flags: W
   const { job, taskCount, inputBytes, warnings = [] } = submitted;
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (flags.wait === true) {
-    context.note(`Job ${job}: ${countWords(taskCount, 'task')}, ${bytesWords(inputBytes)} of input.`);
+    context.note(`Job ${job}: ${formatCountOf(taskCount, 'task')}, ${formatBinarySize(inputBytes)} of input.`);
     const detail = await waitForJob(context, String(job), null);
-    noteOutcome(context, detail);
+    reportJobOutcome(context, detail);
     if (!context.outJson('Job', detail.job)) context.out(String(job));
     return outcomeExitCode(detail, false);
   }
   if (context.outJson('Submission', { id: job, taskCount, inputBytes, warnings })) return exitCodes.done;
   context.out(String(job));
   context.note(
-    `${countWords(taskCount, 'task')}, ${bytesWords(inputBytes)} of input. Next: skein wait ${job}, skein show ${job}`,
+    `${formatCountOf(taskCount, 'task')}, ${formatBinarySize(inputBytes)} of input. Next: skein wait ${job}, skein show ${job}`,
   );
-  await noteHandover(context, job);
+  await reportHandover(context, job);
   return exitCodes.done;
 }
 
@@ -195,12 +195,12 @@ async function listJobs(context: CliContext): Promise<number> {
     names: jobs.map((job) => String(job.id)),
     empty: 'No jobs yet. Submit one: skein run -- echo hello',
   });
-  if (context.format === 'table') await noteSteps(context);
+  if (context.format === 'table') await printPendingSteps(context);
   return exitCodes.done;
 }
 
-/** What this machine submits when others have ended. */
-async function noteSteps(context: CliContext): Promise<void> {
+/** Lists the workflow steps that this machine will submit once their dependencies finish. */
+async function printPendingSteps(context: CliContext): Promise<void> {
   const { client } = await context.node();
   const { view } = await client.plans.list();
   for (const { name, command, step } of view.plans)
@@ -210,23 +210,23 @@ async function noteSteps(context: CliContext): Promise<void> {
 
 const jobRow = (context: CliContext, job: Job): string[] => [
   String(job.id),
-  stateWords(job.state, context.paint),
+  formatTaskState(job.state, context.paint),
   `${job.counts.succeeded}/${job.taskCount}${job.counts.failed > 0 ? ` (${job.counts.failed} failed)` : ''}`,
   job.name === '' ? job.command : job.name,
   job.submitter.name,
-  spanWords(context.world.wall() - job.submittedAt),
+  formatTimeSpan(context.world.wall() - job.submittedAt),
   job.reason,
 ];
 
 async function show(context: CliContext, flags: ShowFlags, selector: string): Promise<number> {
   const { client } = await context.node();
   if (flags.asFile === true) {
-    const { text } = await client.jobFiles.write({ submission: await askedBefore(context, selector) });
+    const { text } = await client.jobFiles.write({ submission: await originalSubmission(context, selector) });
     if (!context.outJson('JobFile', { text })) context.outRaw(text.trimEnd());
     return exitCodes.done;
   }
-  const offset = wholeNumber('--offset', flags.offset, 0, 1_000_000_000) ?? 0;
-  const limit = wholeNumber('--limit', flags.limit, 1, 1_000) ?? 100;
+  const offset = parseIntegerOption('--offset', flags.offset, 0, 1_000_000_000) ?? 0;
+  const limit = parseIntegerOption('--limit', flags.limit, 1, 1_000) ?? 100;
   const frame = await client.tasks.show({ selector, offset, limit });
   if (context.outJson('Task', { ...provenanceFields(frame, context.world.wall()), ...frame.view }))
     return exitCodes.done;
@@ -234,7 +234,7 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
     context.out(String(frame.view.job.id));
     return exitCodes.done;
   }
-  noteProvenance(context, frame);
+  warnIfStale(context, frame);
   printDetail(context, frame.view);
   const { tasks, tasksTotal } = frame.view;
   if (tasks.length < tasksTotal && !selectsOneTask(selector)) {
@@ -248,48 +248,48 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
 function printDetail(context: CliContext, detail: JobDetail): void {
   const { job } = detail;
   const now = context.world.wall();
-  const facts: [string, string][] = [
+  const fields: [string, string][] = [
     ['job', `${job.id} ${job.name}`.trim()],
-    ['state', `${stateWords(job.state, context.paint)}${job.reason === '' ? '' : ` · ${job.reason}`}`],
-    ['command', commandWords(detail.argv)],
-    ['submitted', `by ${job.submitter.name}, ${agoWords(job.submittedAt, now)}`],
+    ['state', `${formatTaskState(job.state, context.paint)}${job.reason === '' ? '' : ` · ${job.reason}`}`],
+    ['command', formatArgv(detail.argv)],
+    ['submitted', `by ${job.submitter.name}, ${formatTimeAgo(job.submittedAt, now)}`],
     [
       'tasks',
       `${job.counts.succeeded} of ${job.taskCount} succeeded, ${job.counts.active} active, ${job.counts.waiting} waiting, ${job.counts.failed} failed`,
     ],
     [
       'again',
-      `${countWords(job.extraAttempts, 'further attempt')}, ${countWords(job.refusedResults, 'late result')} refused`,
+      `${formatCountOf(job.extraAttempts, 'further attempt')}, ${formatCountOf(job.refusedResults, 'late result')} refused`,
     ],
     [
       'placement',
       `${job.assign ?? job.policy}${job.priority === undefined ? '' : `, ${job.priority} priority`}${job.lock === null ? '' : `, holds the lock ${job.lock}`}, retries ${detail.retries}`,
     ],
   ];
-  if (job.hint !== undefined) facts.splice(2, 0, ['', job.hint]);
-  if (job.handover !== undefined) facts.push(['this machine', job.handover.words]);
-  if (detail.needs !== undefined) facts.push(['needs', detail.needs]);
+  if (job.hint !== undefined) fields.splice(2, 0, ['', job.hint]);
+  if (job.handover !== undefined) fields.push(['this machine', job.handover.words]);
+  if (detail.needs !== undefined) fields.push(['needs', detail.needs]);
   const { memoryBytes, cores } = detail;
   const takes = [
-    ...(memoryBytes === undefined ? [] : [`${typedSize(memoryBytes)} memory`]),
-    ...(cores === undefined ? [] : [countWords(cores, 'core')]),
+    ...(memoryBytes === undefined ? [] : [`${toSizeOption(memoryBytes)} memory`]),
+    ...(cores === undefined ? [] : [formatCountOf(cores, 'core')]),
   ];
-  if (takes.length > 0) facts.push(['each takes', takes.join(', ')]);
-  if (detail.notOn !== undefined) facts.push(['not on', detail.notOn.map(({ name }) => name).join(', ')]);
-  if (detail.prefer !== undefined) facts.push(['prefers', detail.prefer.join(', ')]);
-  if (job.after !== undefined) facts.push(['after', job.after.join(', ')]);
-  if (job.stopAfter !== undefined) facts.push(['stops after', job.stopAfter]);
+  if (takes.length > 0) fields.push(['each takes', takes.join(', ')]);
+  if (detail.notOn !== undefined) fields.push(['not on', detail.notOn.map(({ name }) => name).join(', ')]);
+  if (detail.prefer !== undefined) fields.push(['prefers', detail.prefer.join(', ')]);
+  if (job.after !== undefined) fields.push(['after', job.after.join(', ')]);
+  if (job.stopAfter !== undefined) fields.push(['stops after', job.stopAfter]);
   if (job.private === true)
-    facts.push(['private', `only ${job.submitter.name} and machines that run it read its output`]);
+    fields.push(['private', `only ${job.submitter.name} and machines that run it read its output`]);
   if (job.delivery !== null) {
     const { delivered, pending, folder, error } = job.delivery;
-    facts.push([
+    fields.push([
       'outputs',
       `${delivered} delivered, ${pending} pending, into ${folder}${error === '' ? '' : ` · ${error}`}`,
     ]);
-    for (const remark of resultRemarks(job)) facts.push(['', remark]);
+    for (const remark of resultRemarks(job)) fields.push(['', remark]);
   }
-  for (const line of tableLines(['', ''], facts, { paint: context.paint, headers: false, columns: null }))
+  for (const line of formatTable(['', ''], fields, { paint: context.paint, headers: false, columns: null }))
     context.out(line);
   context.out('');
   const hasMemory = detail.tasks.some(({ attempts }) => attempts.some(({ peakBytes }) => peakBytes !== undefined));
@@ -297,13 +297,15 @@ function printDetail(context: CliContext, detail: JobDetail): void {
   const rows = detail.tasks.flatMap((task) => {
     const id = `${task.job}.${task.index}`;
     if (task.attempts.length === 0)
-      return [[id, stateWords(task.state, context.paint), '—', '—', ...memory('—'), task.label ?? '—', task.reason]];
+      return [
+        [id, formatTaskState(task.state, context.paint), '—', '—', ...memory('—'), task.label ?? '—', task.reason],
+      ];
     return task.attempts.map((attempt, at) => [
       at === 0 ? id : '',
-      stateWords(at === task.attempts.length - 1 ? task.state : attempt.state, context.paint),
+      formatTaskState(at === task.attempts.length - 1 ? task.state : attempt.state, context.paint),
       attempt.node.name,
       String(attempt.number),
-      ...memory(attempt.peakBytes === undefined ? '—' : bytesWords(attempt.peakBytes)),
+      ...memory(attempt.peakBytes === undefined ? '—' : formatBinarySize(attempt.peakBytes)),
       at === 0 ? (task.label ?? '—') : '',
       attempt.outcome === '' && at === task.attempts.length - 1 ? task.reason : attempt.outcome,
     ]);
@@ -315,7 +317,7 @@ async function cancel(context: CliContext, flags: { reason?: string }, selector:
   const { client } = await context.node();
   const { cancelled } = await client.tasks.cancel({ selector, reason: flags.reason ?? '' });
   if (!context.outJson('Cancelled', { selector, cancelled }))
-    context.note(`Cancelled ${countWords(cancelled, 'task')} of ${selector}.`);
+    context.note(`Cancelled ${formatCountOf(cancelled, 'task')} of ${selector}.`);
   return exitCodes.done;
 }
 
@@ -325,7 +327,7 @@ async function retry(context: CliContext, selector: string): Promise<number> {
   const words =
     retried === 0
       ? `Nothing to run again: no task of ${selector} has failed.`
-      : `Running ${countWords(retried, 'task')} of ${selector} again. Next: skein wait ${selector}`;
+      : `Running ${formatCountOf(retried, 'task')} of ${selector} again. Next: skein wait ${selector}`;
   if (!context.outJson('Retried', { selector, retried, changedInputs })) context.note(words);
   if (changedInputs !== undefined) {
     const { paths, count } = changedInputs;
@@ -341,7 +343,7 @@ async function explain(context: CliContext, selector: string): Promise<number> {
   if (!/^(last|\d+)(\.|$)/.test(selector)) {
     const { plan } = await client.plans.show({ selector });
     const [run] = plan.runs;
-    const sentence = plan.step?.waits || run?.reason || `It runs ${whenWords(plan.when)}.`;
+    const sentence = plan.step?.waits || run?.reason || `It runs ${describePlanTrigger(plan.when)}.`;
     if (!context.outJson('Explanation', { selector, sentence, machines: [], history: [] })) context.out(sentence);
     return exitCodes.done;
   }
@@ -352,7 +354,7 @@ async function explain(context: CliContext, selector: string): Promise<number> {
   const isFar = explanation.machines.some(({ distance }) => distance !== undefined);
   const rows = explanation.machines.map(({ node, verdict, eligible, doneInMs, distance }) => [
     context.paint(eligible ? 'good' : 'quiet', `${eligible ? '✓' : '✗'} ${node.name}`),
-    ...(isTimed ? [doneInMs === undefined ? '' : roughTime(doneInMs)] : []),
+    ...(isTimed ? [doneInMs === undefined ? '' : formatApproximateDuration(doneInMs)] : []),
     ...(isFar ? [distance?.toFixed(3) ?? ''] : []),
     verdict,
   ]);
@@ -364,6 +366,6 @@ async function explain(context: CliContext, selector: string): Promise<number> {
 async function wait(context: CliContext, timeout: string | undefined, selector: string): Promise<number> {
   const timeoutMs = timeout === undefined ? null : parseDuration(timeout, '--timeout');
   const detail = await waitForJob(context, selector, timeoutMs);
-  if (!context.outJson('Job', detail.job)) noteOutcome(context, detail);
+  if (!context.outJson('Job', detail.job)) reportJobOutcome(context, detail);
   return outcomeExitCode(detail, selectsOneTask(selector));
 }

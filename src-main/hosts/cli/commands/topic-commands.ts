@@ -1,27 +1,27 @@
 import type { Command } from 'commander';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
-import type { TopicNews } from '../../../../shared/contract/topics.ts';
-import { topicOrders, topicOrderWords } from '../../../../shared/domain/topic-order.ts';
+import type { TopicEvent } from '../../../../shared/contract/topics.ts';
+import { topicOrders, topicOrderLabels } from '../../../../shared/domain/topic-order.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import type { Run } from '../command-action.ts';
+import type { ActionFactory } from '../command-action.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
-import { wholeNumber } from '../../../../shared/domain/whole-number.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { withConfirmedOutput } from '../confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { sendLines, suggestingEachLine } from '../input-lines.ts';
+import { sendLines, withEachLineHint } from '../input-lines.ts';
 import { acrossRestarts } from '../reconnect.ts';
 import { readStdin } from '../standard-input.ts';
-import { agoWords } from '../words.ts';
+import { formatTimeAgo } from '../format.ts';
 
 const bodyBytesMax = 12_000;
 
 const help = `
 Orders
-${topicOrders.map((order) => `  ${order.padEnd(8)}${topicOrderWords[order]}${order === 'total' ? ', which needs a majority' : ''}`).join('\n')}
+${topicOrders.map((order) => `  ${order.padEnd(8)}${topicOrderLabels[order]}${order === 'total' ? ', which needs a majority' : ''}`).join('\n')}
 `;
 
-/** Texts for whoever listens. */
-export function addTopicCommands(program: Command, run: Run): void {
+/** Adds `skein topic`, for publishing and subscribing to text messages. */
+export function addTopicCommands(program: Command, run: ActionFactory): void {
   const topic = program.command('topic').description('tell something to whoever listens, on any machine');
   topic.command('list').alias('ls').description('topics with news lately').action(run(list));
   topic
@@ -50,7 +50,7 @@ async function list(context: CliContext): Promise<number> {
   context.list('Topics', frame, topics, {
     headers: ['NAME', 'ORDER', 'KEPT', 'A MINUTE', 'LAST'],
     rows: topics.map(({ name, order, kept, perMinute, lastAt, lastBy }) => [
-      ...[name, order, String(kept), String(perMinute), `${agoWords(lastAt, now)} by ${lastBy.name}`],
+      ...[name, order, String(kept), String(perMinute), `${formatTimeAgo(lastAt, now)} by ${lastBy.name}`],
     ]),
     names: topics.map(({ name }) => name),
     empty: 'Nobody has told anything lately. Begin with: skein topic pub NAME TEXT',
@@ -62,7 +62,7 @@ async function publish(
   context: CliContext,
   flags: { readonly order?: string; readonly eachLine?: boolean },
   name: string,
-  typed: string,
+  input: string,
 ): Promise<number> {
   const order = topicOrders.find((known) => known === flags.order);
   if (order === undefined)
@@ -71,11 +71,11 @@ async function publish(
     context.outJson('TopicPost', { topic: name, ...(await client.topics.publish({ topic: name, body, order })) });
   };
   if (flags.eachLine === true) {
-    await sendLines(context, typed, { lineBytesMax: bodyBytesMax }, (client, [body = '']) => post(client, body));
+    await sendLines(context, input, { lineBytesMax: bodyBytesMax }, (client, [body = '']) => post(client, body));
     return exitCodes.done;
   }
   const read = async () => (await readStdin(context, 'the text', bodyBytesMax)).replace(/\r?\n$/, '');
-  const body = typed === '-' ? await suggestingEachLine(context, read) : typed;
+  const body = input === '-' ? await withEachLineHint(context, read) : input;
   await post((await context.node()).client, body);
   return exitCodes.done;
 }
@@ -87,37 +87,40 @@ interface SubscribeFlags {
 
 async function subscribe(context: CliContext, flags: SubscribeFlags, name: string): Promise<number> {
   const sinceMs = flags.since === undefined ? 0 : parseDuration(flags.since, '--since');
-  const from = wholeNumber('--from', flags.from, 0, Number.MAX_SAFE_INTEGER);
+  const from = parseIntegerOption('--from', flags.from, 0, Number.MAX_SAFE_INTEGER);
   let cursor: Record<string, number> | undefined;
-  let leftAt: number | undefined;
+  let disconnectedAt: number | undefined;
   return withConfirmedOutput(context, (output) =>
     acrossRestarts(context, output.signal, async (client, signal) => {
-      const isResumed = leftAt !== undefined;
-      // A node from before an update gave no cursor: then the time of the restart has to do.
-      const start = leftAt === undefined ? { sinceMs, from } : { sinceMs: Math.max(1, Date.now() - leftAt), cursor };
+      const isResumed = disconnectedAt !== undefined;
+      // An older node provides no cursor, so resume from the time of the disconnect instead.
+      const start =
+        disconnectedAt === undefined
+          ? { sinceMs, from }
+          : { sinceMs: Math.max(1, Date.now() - disconnectedAt), cursor };
       let isListening = false;
       try {
-        for await (const one of await client.topics.subscribe({ topic: name, ...start }, { signal })) {
-          if (one.type === 'listening') {
+        for await (const event of await client.topics.subscribe({ topic: name, ...start }, { signal })) {
+          if (event.type === 'listening') {
             if (!isResumed) context.note(`Listening to “${name}”. Ctrl+C ends it.`);
-            ({ cursor } = one);
+            ({ cursor } = event);
             isListening = true;
-          } else if (one.type === 'missed') {
-            if (!context.outJson('TopicNews', one)) context.note(missedWords(one));
+          } else if (event.type === 'missed') {
+            if (!context.outJson('TopicNews', event)) context.note(formatMissed(event));
           } else {
-            const { source, ...post } = one;
+            const { source, ...post } = event;
             const line = `${post.sender.name}\t${post.body.replaceAll('\n', '\\n')}`;
             if (!(await output.print('TopicNews', post, line))) break;
             if (cursor !== undefined && source !== undefined) cursor[source] = post.number;
           }
         }
       } finally {
-        if (isListening) leftAt = Date.now();
+        if (isListening) disconnectedAt = Date.now();
       }
       return undefined;
     }),
   );
 }
 
-const missedWords = ({ sender, count }: Extract<TopicNews, { type: 'missed' }>): string =>
+const formatMissed = ({ sender, count }: Extract<TopicEvent, { type: 'missed' }>): string =>
   `${count} ${sender === null ? '' : `of ${sender.name} `}did not come through.`;

@@ -5,19 +5,19 @@ import type { Command } from '../../../core/state-machine/command.ts';
 import type { Assignment } from '../../../core/tasks/commands.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
-import { Pace } from '../../../core/tasks/pace.ts';
-import { place, waitingFor, type PlacementView } from '../../../core/tasks/placement.ts';
+import { PrefetchDepth } from '../../../core/tasks/prefetch-depth.ts';
+import { placeTasks, schedulableJobs, type PlacementView } from '../../../core/tasks/placement.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import type { JobStore, JobStores, StoreEvent } from '../log/job-store.ts';
-import type { CatchUp } from './catch-up.ts';
-import { strategyOf } from './strategies.ts';
-import type { SwarmView } from './swarm-view.ts';
+import type { CatchUpGuard } from './catch-up-guard.ts';
+import { strategyOf } from './assignment-strategies.ts';
+import type { SchedulingView } from './scheduling-view.ts';
 
 const tickMs = 1_000;
-/** How long planning waits for a log to answer before it goes on without that log. */
-const answerMs = 500;
-/** After a proposal that assigned nothing: the log knows something that this machine does not know yet. */
+/** How long planning waits for a proposal's result before it continues without that log. */
+const proposalWaitMs = 500;
+/** The delay after a proposal that assigned nothing, which means that this machine's view of the log is behind. */
 const retryMs = 100;
 
 /** With several proposers, each waits this long for events that the others may have seen first, so that their plans agree. */
@@ -26,18 +26,21 @@ const alignMs = 25;
 interface SchedulerOptions {
   readonly self: NodeId;
   readonly stores: JobStores;
-  readonly view: SwarmView;
-  readonly catchUp: Pick<CatchUp, 'observe' | 'holds'>;
+  readonly view: SchedulingView;
+  readonly catchUp: Pick<CatchUpGuard, 'observe' | 'holds'>;
   readonly clock: Clock;
 }
 
-/** Runs on every machine. It plans over the waiting tasks of all logs, and proposes what the jobs' strategies leave to this machine. */
+/**
+ * Runs on every machine. Plans placements for the waiting tasks of all logs, and proposes those that the job's
+ * assignment strategy leaves to this machine.
+ */
 export class Scheduler {
   readonly #options: SchedulerOptions;
-  readonly #pace = new Pace();
+  readonly #pace = new PrefetchDepth();
   /** Logs with an unanswered proposal, and when it was made. */
   readonly #proposedAt = new Map<JobStore, Instant>();
-  /** Since when the plan has given all free slots to other proposers, without any of them acting. */
+  /** Since when the plan has left all free slots to other proposers without any of them assigning a task. */
   #yieldedAt: Instant | null = null;
   #roundRobinFrom = 0;
   #isShared = false;
@@ -54,9 +57,9 @@ export class Scheduler {
       for (const change of event.type === 'applied' ? event.events : []) {
         if (change.type === 'attempt-assigned') this.#yieldedAt = null;
         if (change.type === 'attempt-ended')
-          this.#pace.noteEnded(tasks.job(change.key.job), tasks.task(change.key.job, change.key.index));
+          this.#pace.recordEnded(tasks.job(change.key.job), tasks.task(change.key.job, change.key.index));
       }
-      if (mayMatter(event)) this.#planSoon();
+      if (mayAffectScheduling(event)) this.#planSoon();
     });
     this.#timer.within(0);
   }
@@ -74,10 +77,11 @@ export class Scheduler {
     const { self, stores, catchUp, clock } = this.#options;
     this.#timer.within(tickMs);
     catchUp.observe();
-    if ([...this.#proposedAt.values()].some((at) => clock.now() - at < answerMs)) return this.#timer.within(answerMs);
+    if ([...this.#proposedAt.values()].some((at) => clock.now() - at < proposalWaitMs))
+      return this.#timer.within(proposalWaitMs);
     const ready = stores.all.filter((store) => store.writer !== null && !this.#proposedAt.has(store));
     const jobs = ready.flatMap((store) =>
-      waitingFor(store.state).filter((job) => stores.of(job.id) === store && !catchUp.holds(job)),
+      schedulableJobs(store.state).filter((job) => stores.of(job.id) === store && !catchUp.holds(job)),
     );
     const own = jobs.filter((job) => this.#proposes(job, self));
     this.#isShared =
@@ -102,7 +106,7 @@ export class Scheduler {
   #plan(jobs: readonly MutableJob[], mayDuplicate: boolean): readonly Assignment[] {
     const { view } = this.#options;
     const placeWith = (placement: PlacementView): readonly Assignment[] => {
-      const { assignments, roundRobinNext } = place(
+      const { assignments, roundRobinNext } = placeTasks(
         placement,
         tasksPerCommandMax,
         jobs.filter((job) => placement.candidates(job).next().done !== true),
@@ -140,5 +144,5 @@ export class Scheduler {
 }
 
 /** Values, queues and renewals make up most of the consensus log, and never let a task start. */
-const mayMatter = (event: StoreEvent): boolean =>
+const mayAffectScheduling = (event: StoreEvent): boolean =>
   event.type !== 'applied' || !/^(kv-|message|sessions?-renewed)/.test(event.request?.command.type ?? '');

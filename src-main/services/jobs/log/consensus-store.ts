@@ -2,8 +2,8 @@ import { ok } from '../../../../shared/domain/failure.ts';
 import type { CommandResult } from '../../../core/state-machine/command.ts';
 import type { Assignment } from '../../../core/tasks/commands.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import type { Replica, ReplicaStatus } from '../../log/replica.ts';
-import type { SessionKeeper } from '../../log/session-keeper.ts';
+import type { Replica, ReplicaStatus } from '../../replica/replica.ts';
+import type { SessionManager } from '../../replica/session-manager.ts';
 import type { JobStore, JobStores } from './job-store.ts';
 
 /** Assignments are not resent: if they have not been applied after this time, the scheduler plans again. */
@@ -12,13 +12,13 @@ const assignMs = 3_000;
 interface ConsensusStoreOptions {
   readonly stores: JobStores;
   readonly log: Pick<Replica, 'state' | 'propose' | 'onEvent'> & { status(): Pick<ReplicaStatus, 'coordinator'> };
-  readonly keeper: Pick<SessionKeeper, 'session' | 'held' | 'onState'>;
+  readonly keeper: Pick<SessionManager, 'session' | 'held' | 'onState'>;
   /** Proposes assignments in the coordinator's own name. */
   readonly assign: (assignments: readonly Assignment[]) => void;
   readonly clock: Clock;
 }
 
-/** Adds the consensus log to the stores. */
+/** Wraps the consensus log as a `JobStore` and adds it to `stores`. */
 export function addConsensusStore({ stores, log, keeper, assign, clock }: ConsensusStoreOptions): JobStore {
   let answer: ((result: CommandResult) => void) | null = null;
   const store: JobStore = {

@@ -1,29 +1,29 @@
-import { fail, failureIn, valueOf, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import { fail, toFailure, unwrapResult, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
 import { outranks, takeoverDelayMs } from '../../../core/job-log/deputies.ts';
 import { LogCopy, type LogUpdate } from '../../../core/job-log/log-copy.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { Command, CommandResult, Request } from '../../../core/state-machine/command.ts';
 import type { SwarmState } from '../../../core/state-machine/state.ts';
-import { inBatches } from '../../../runtime/batches.ts';
-import { Requests } from '../../../runtime/requests.ts';
+import { createBatcher } from '../../../runtime/batcher.ts';
+import { RequestTracker } from '../../../runtime/request-tracker.ts';
 import { malformed } from '../../common/stream-messages.ts';
-import type { ProposeOptions } from '../../log/replica.ts';
+import type { ProposeOptions } from '../../replica/replica.ts';
 import type { JobStore, StoreEvent } from './job-store.ts';
-import { mayWriteLogs, type LogContext } from './log-context.ts';
-import { LogDisk, type LogFolder } from './log-disk.ts';
-import { jobLogService } from './log-protocol.ts';
-import { LogWriter } from './log-writer.ts';
-import type { Upstream } from './upstream.ts';
+import { mayWriteLogs, type JobLogContext } from './job-log-context.ts';
+import { JobLogStorage, type JobLogFolder } from './job-log-storage.ts';
+import { jobLogService } from './job-log-protocol.ts';
+import { JobLogWriter } from './job-log-writer.ts';
+import type { WriterStream } from './writer-stream.ts';
 
-/** How long a disk that has failed is left alone. */
+/** How long to wait after a disk failure before using the disk again. */
 const diskRetryMs = 3_000;
 
-interface JobLogOptions extends LogContext {
+interface JobLogOptions extends JobLogContext {
   readonly owner: NodeId;
   readonly service: string;
   /** Null for a log that is only followed in memory. */
-  readonly folder: LogFolder | null;
+  readonly folder: JobLogFolder | null;
   readonly emit: (event: StoreEvent) => void;
 }
 
@@ -32,20 +32,23 @@ export class JobLog implements JobStore {
   readonly owner: NodeId;
   readonly session: SessionId;
   readonly #options: JobLogOptions;
-  readonly #disk: LogDisk | null;
-  readonly #requests: Requests;
-  /** Own requests by sequence. They are repeated to each new writer until the log shows their result. */
-  readonly #unanswered = new Map<number, Request>();
+  readonly #disk: JobLogStorage | null;
+  readonly #requests: RequestTracker;
+  /**
+   * This machine's pending requests by sequence number. They are resent to each new writer until the log shows their
+   * result.
+   */
+  readonly #pending = new Map<number, Request>();
   #copy: LogCopy;
-  /** The epoch that the copy belongs to; empty while there is nothing in it. */
+  /** The epoch of the local copy; an empty string while the copy is empty. */
   #epoch = '';
   #epochs = 0;
   #loading: 'due' | 'running' | 'done' = 'due';
   #storedAt = 0;
-  #writer: LogWriter | null = null;
+  #writer: JobLogWriter | null = null;
   /** Resolves when the last write of the previous writer has taken effect. */
   #steppedDown: Promise<void> = Promise.resolve();
-  #upstream: Upstream | null = null;
+  #upstream: WriterStream | null = null;
   #isInSync = false;
   #silentSince: Instant;
   #fault: { readonly failure: Failure; readonly at: Instant } | null = null;
@@ -56,15 +59,15 @@ export class JobLog implements JobStore {
     this.owner = owner;
     this.session = run;
     this.#options = options;
-    this.#disk = folder && new LogDisk(folder);
+    this.#disk = folder && new JobLogStorage(folder);
     this.#copy = LogCopy.empty(owner, options.random());
     this.#silentSince = clock.now();
-    const send = inBatches<Request>((requests) => this.#send(requests));
+    const send = createBatcher<Request>((requests) => this.#send(requests));
     const submit = (request: Request): void => {
-      this.#unanswered.set(request.sequence, request);
+      this.#pending.set(request.sequence, request);
       send(request);
     };
-    this.#requests = new Requests({ client: run, clock, submit, hasCoordinator: () => true });
+    this.#requests = new RequestTracker({ client: run, clock, submit, hasCoordinator: () => true });
   }
 
   get state(): SwarmState {
@@ -85,7 +88,7 @@ export class JobLog implements JobStore {
     return this.#storedAt;
   }
 
-  /** Why the log could not be read or written, until it can be again. */
+  /** The last failure to read or write the log; null once it works again. */
   get failure(): Failure | null {
     return this.#fault?.failure ?? null;
   }
@@ -116,12 +119,12 @@ export class JobLog implements JobStore {
       this.#options.emit({ type: 'state-replaced', slot: this.#copy.slot });
       this.tick();
     } catch (error) {
-      const failure = failureIn(error);
-      this.#noteFault(failure);
+      const failure = toFailure(error);
+      this.#recordFault(failure);
       await this.#disk?.close();
-      // The other members' copies restore what was in it.
+      // The other members' copies will restore the damaged log.
       if (failure.code === 'corrupt' || failure.code === 'malformed')
-        await folder?.setAside().catch((cause: unknown) => this.#noteFault(failureIn(cause)));
+        await folder?.setAside().catch((cause: unknown) => this.#recordFault(toFailure(cause)));
       this.#loading = this.owner === self ? 'due' : 'done';
     }
   }
@@ -137,9 +140,9 @@ export class JobLog implements JobStore {
 
   /** Called twice a second. */
   tick(): void {
-    if (this.#isStopped || this.#upstream !== null || this.#isDiskResting) return;
+    if (this.#isStopped || this.#upstream !== null || this.#isDiskBackingOff) return;
     if (!this.isLoaded) return void this.load();
-    if (this.#writer === null && this.#isOwnTurn()) this.#startWriting();
+    if (this.#writer === null && this.#shouldBecomeWriter()) this.#startWriting();
     if (this.state.tasks.records().next().done !== true) this.#writer?.followers.dial();
     void this.#writer?.tick();
   }
@@ -147,18 +150,18 @@ export class JobLog implements JobStore {
   /** Before a submission: brings the log to the swarm's feature level, and lets all reachable machines join it. */
   async prepare(): Promise<void> {
     this.#writer?.followers.dial();
-    await this.#writer?.followers.gathered();
+    await this.#writer?.followers.sessionsOpened();
     if (this.state.levels.level < this.#options.consensus.state.levels.level) await this.#writer?.tick();
   }
 
   /** Follows another writer until its stream ends, unless the current writer outranks it. */
-  async follow(upstream: Upstream): Promise<void> {
+  async follow(upstream: WriterStream): Promise<void> {
     const { self, service, clock, emit } = this.#options;
     await this.load();
     if (this.#isStopped || !this.isLoaded) return upstream.decline();
     const current = this.owner === self || this.#writer !== null ? self : this.#upstream?.peer;
     if (current !== undefined && outranks(this.owner, current, upstream.peer)) {
-      // A deputy is calling, so there are jobs, even if this machine has lost them.
+      // A deputy is dialling, so the log has jobs even if this machine has lost them.
       this.#writer?.followers.dial();
       return upstream.decline();
     }
@@ -185,11 +188,11 @@ export class JobLog implements JobStore {
     }
   }
 
-  get #isDiskResting(): boolean {
+  get #isDiskBackingOff(): boolean {
     return this.#fault !== null && this.#options.clock.now() - this.#fault.at < diskRetryMs;
   }
 
-  #isOwnTurn(): boolean {
+  #shouldBecomeWriter(): boolean {
     const { self, clock, connected, roleOf } = this.#options;
     if (self === this.owner) return true;
     const isNeeded = this.state.tasks.jobs().some(({ endedAt }) => this.#copy.isResilient || endedAt === null);
@@ -206,7 +209,7 @@ export class JobLog implements JobStore {
     if (self !== this.owner) logger.info('taking over the job log of an unreachable machine', { owner: this.owner });
     const base = { epoch: this.#epoch, slot: this.#copy.slot };
     const epoch = (this.#epoch = `${run}/${++this.#epochs}`);
-    this.#writer = new LogWriter({
+    this.#writer = new JobLogWriter({
       ...this.#options,
       epoch,
       base,
@@ -217,7 +220,7 @@ export class JobLog implements JobStore {
         this.#apply(update, epoch);
       },
       failed: (failure) => {
-        this.#noteFault(failure);
+        this.#recordFault(failure);
         void this.#stepDown();
         emit({ type: 'contact-changed' });
       },
@@ -232,7 +235,7 @@ export class JobLog implements JobStore {
   }
 
   #resume(): void {
-    this.#send([...this.#unanswered.values()]);
+    this.#send([...this.#pending.values()]);
     this.#options.emit({ type: 'contact-changed' });
   }
 
@@ -241,15 +244,18 @@ export class JobLog implements JobStore {
     else for (const request of requests) this.#writer?.accept(this.#options.self, request);
   }
 
-  /** A follower does not wait for its disk, and carries on in memory while that fails. */
+  /**
+   * Applies an update from the writer. A follower does not wait for its disk, and continues in memory while the disk
+   * fails.
+   */
   #receive(update: LogUpdate, epoch: string): void {
     const sync =
       update.type === 'snapshot' ||
       update.entries.some(({ logged }) => logged.request.command.type === 'job-submitted');
-    if (!this.#isDiskResting)
+    if (!this.#isDiskBackingOff)
       this.#disk?.append(this.#copy, update, sync).then(
         () => (this.#fault = null),
-        (error: unknown) => this.#noteFault(failureIn(error)),
+        (error: unknown) => this.#recordFault(toFailure(error)),
       );
     try {
       this.#apply(update, epoch);
@@ -263,10 +269,10 @@ export class JobLog implements JobStore {
   #apply(update: LogUpdate, epoch: string): void {
     const { emit } = this.#options;
     if (update.type === 'snapshot') {
-      this.#copy = valueOf(LogCopy.restore(this.owner, update.snapshot, this.#copy));
+      this.#copy = unwrapResult(LogCopy.restore(this.owner, update.snapshot, this.#copy));
       this.#epoch = epoch;
       emit({ type: 'state-replaced', slot: this.#copy.slot });
-      for (const request of [...this.#unanswered.values()])
+      for (const request of [...this.#pending.values()])
         this.#answer(request, this.state.clients.resultOf(request.client, request.sequence));
       return;
     }
@@ -283,11 +289,11 @@ export class JobLog implements JobStore {
   }
 
   #answer(request: Request, result: CommandResult | null): void {
-    if (result !== null && request.client === this.session && this.#unanswered.delete(request.sequence))
+    if (result !== null && request.client === this.session && this.#pending.delete(request.sequence))
       this.#requests.onEvent({ type: 'request-answered', request, result });
   }
 
-  #noteFault(failure: Failure): void {
+  #recordFault(failure: Failure): void {
     const { clock, logger } = this.#options;
     if (this.#fault === null) logger.error('a job log cannot be read or written', { owner: this.owner, ...failure });
     this.#fault = { failure, at: clock.now() };

@@ -2,25 +2,25 @@ import type { Result } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId, SessionId } from '../../../../shared/domain/ids.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
 import type { Command, CommandResult } from '../../../core/state-machine/command.ts';
-import type { KnownState } from '../../../core/state-machine/state.ts';
+import type { SwarmStateView } from '../../../core/state-machine/state.ts';
 import type { Logger } from '../../../ports/logger.ts';
-import type { ProposeOptions } from '../../log/replica.ts';
+import type { ProposeOptions } from '../../replica/replica.ts';
 
-/** A log that holds jobs, as seen from this machine: the consensus log or somebody's job log. */
+/** A log that holds jobs, as seen from this machine: the consensus log or one member's job log. */
 export interface JobStore {
-  /** Whose job log it is; null for the consensus log. */
+  /** The machine that owns this job log; null for the consensus log. */
   readonly owner: NodeId | null;
-  readonly state: KnownState;
-  /** The reachable machine that appends to it now, if any. */
+  readonly state: SwarmStateView;
+  /** The reachable machine that currently appends to the log, if any. */
   readonly writer: NodeId | null;
-  /** The session under which this machine works for it; null while it has none. */
+  /** This machine's session in the log; null while it has none. */
   readonly session: SessionId | null;
-  /** Whether an exclusive program that was assigned to this session may still run. */
+  /** Whether the session's lease still holds, so that exclusive tasks assigned to it may keep running. */
   holdsLease(session: SessionId): boolean;
   propose(command: Command, options?: ProposeOptions): Promise<Result<CommandResult>>;
 }
 
-/** What a store reports. `contact-changed`: its writer, this machine's session or its lease is different now. */
+/** An event of a job store. `contact-changed` means that the writer, this machine's session or its lease has changed. */
 export type StoreEvent =
   Extract<NodeEvent, { type: 'applied' | 'state-replaced' }> | { readonly type: 'contact-changed' };
 

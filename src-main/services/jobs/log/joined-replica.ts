@@ -4,10 +4,10 @@ import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
 import type { Command, CommandResult } from '../../../core/state-machine/command.ts';
 import { isEssential } from '../../../core/state-machine/command-table.ts';
-import { rulesOf, type KnownState } from '../../../core/state-machine/state.ts';
+import { taskRulesOf, type SwarmStateView } from '../../../core/state-machine/state.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
-import { attemptWith } from '../../../core/tasks/job.ts';
-import type { ProposeOptions, Replica, ReplicaStatus } from '../../log/replica.ts';
+import { findAttemptByKey } from '../../../core/tasks/job.ts';
+import type { ProposeOptions, Replica, ReplicaStatus } from '../../replica/replica.ts';
 import type { JobStores } from './job-store.ts';
 import { JoinedTasks } from './joined-tasks.ts';
 
@@ -31,7 +31,7 @@ export class JoinedReplica implements Replica {
     return this.#options.log.self;
   }
 
-  state(): KnownState {
+  state(): SwarmStateView {
     const state = this.#options.log.state();
     return { ...state, tasks: new JoinedTasks(this.#options.stores.all.map((store) => store.state.tasks)) };
   }
@@ -47,10 +47,10 @@ export class JoinedReplica implements Replica {
     if (store.owner === null) return log.hasReached(key);
     // The attempt may be in a branch that has not been merged yet. That no longer matters once the task has ended.
     const task = store.state.tasks.task(key.job, key.index);
-    return task === null || finalTaskStates.has(task.state) || attemptWith(task, key) !== undefined;
+    return task === null || finalTaskStates.has(task.state) || findAttemptByKey(task, key) !== undefined;
   }
 
-  /** A command about a job goes to the log that holds it. */
+  /** Routes a command about a job to the log that holds the job. */
   propose(command: Command, options?: ProposeOptions): Promise<Result<CommandResult>> {
     const { log, stores, refusal } = this.#options;
     const store = 'job' in command ? stores.of(command.job) : null;
@@ -58,7 +58,7 @@ export class JoinedReplica implements Replica {
     const failure = isEssential(command) ? null : refusal();
     if (failure !== null) return Promise.resolve({ ok: false, failure });
     // From feature level 33 on a deputy takes over within seconds, so it is worth waiting.
-    if (store.writer !== null || rulesOf(store.state).isResilient) return store.propose(command, options);
+    if (store.writer !== null || taskRulesOf(store.state).isResilient) return store.propose(command, options);
     return Promise.resolve(
       fail('peer-unreachable', 'The machine that submitted this job is out of reach.', 'Ask again when it is back.'),
     );

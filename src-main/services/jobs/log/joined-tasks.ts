@@ -1,19 +1,19 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { firstLocalJob } from '../../../core/machine/limits.ts';
 import type { Job } from '../../../core/tasks/job.ts';
-import { Expected } from '../../../core/tasks/run-times.ts';
-import { noShare, plus, type Share } from '../../../core/tasks/share.ts';
-import type { Tasks } from '../../../core/tasks/task-table.ts';
+import { ExpectedRunTime } from '../../../core/tasks/run-times.ts';
+import { noResources, addResources, type TaskResources } from '../../../core/tasks/task-resources.ts';
+import type { TaskTableView } from '../../../core/tasks/task-table.ts';
 
 /** The jobs of several logs as one table. */
-export class JoinedTasks implements Tasks {
-  readonly #tables: readonly Tasks[];
+export class JoinedTasks implements TaskTableView {
+  readonly #tables: readonly TaskTableView[];
 
-  constructor(tables: readonly Tasks[]) {
+  constructor(tables: readonly TaskTableView[]) {
     this.#tables = tables;
   }
 
-  /** Newest first. Numbers from the consensus log give the order where there are any, since clocks may differ. */
+  /** All jobs, newest first. Ids from the consensus log decide the order where they exist, since clocks may differ. */
   jobs(): readonly Job[] {
     const all = this.#tables.flatMap((table) => table.jobs());
     const numbered = all.filter(({ id }) => id < firstLocalJob).sort((left, right) => right.id - left.id);
@@ -28,75 +28,75 @@ export class JoinedTasks implements Tasks {
     return [...jobs, ...local];
   }
 
-  job(...[id]: Parameters<Tasks['job']>): ReturnType<Tasks['job']> {
-    return this.#with(id)?.job(id) ?? null;
+  job(...[id]: Parameters<TaskTableView['job']>): ReturnType<TaskTableView['job']> {
+    return this.#tableWith(id)?.job(id) ?? null;
   }
 
-  task(...[id, index]: Parameters<Tasks['task']>): ReturnType<Tasks['task']> {
-    return this.#with(id)?.task(id, index) ?? null;
+  task(...[id, index]: Parameters<TaskTableView['task']>): ReturnType<TaskTableView['task']> {
+    return this.#tableWith(id)?.task(id, index) ?? null;
   }
 
-  tasksPage(...[id, ...page]: Parameters<Tasks['tasksPage']>): ReturnType<Tasks['tasksPage']> {
-    return this.#with(id)?.tasksPage(id, ...page) ?? { tasks: [], total: 0 };
+  tasksPage(...[id, ...page]: Parameters<TaskTableView['tasksPage']>): ReturnType<TaskTableView['tasksPage']> {
+    return this.#tableWith(id)?.tasksPage(id, ...page) ?? { tasks: [], total: 0 };
   }
 
-  begunTasks(...[id]: Parameters<Tasks['begunTasks']>): ReturnType<Tasks['begunTasks']> {
-    return this.#with(id)?.begunTasks(id) ?? [];
+  begunTasks(...[id]: Parameters<TaskTableView['begunTasks']>): ReturnType<TaskTableView['begunTasks']> {
+    return this.#tableWith(id)?.begunTasks(id) ?? [];
   }
 
-  record(id: Job['id']): ReturnType<Tasks['record']> {
-    return this.#with(id)?.record(id);
+  record(id: Job['id']): ReturnType<TaskTableView['record']> {
+    return this.#tableWith(id)?.record(id);
   }
 
-  *records(): ReturnType<Tasks['records']> {
+  *records(): ReturnType<TaskTableView['records']> {
     for (const table of this.#tables) yield* table.records();
   }
 
-  *waitingJobs(): ReturnType<Tasks['waitingJobs']> {
+  *waitingJobs(): ReturnType<TaskTableView['waitingJobs']> {
     for (const table of this.#tables) yield* table.waitingJobs();
   }
 
-  runningOn(node: NodeId): ReturnType<Tasks['runningOn']> {
+  runningOn(node: NodeId): ReturnType<TaskTableView['runningOn']> {
     return this.#tables.flatMap((table) => table.runningOn(node));
   }
 
-  openOn(node: NodeId): ReturnType<Tasks['openOn']> {
+  openOn(node: NodeId): ReturnType<TaskTableView['openOn']> {
     return this.#tables.flatMap((table) => table.openOn(node));
   }
 
-  takenOn(node: NodeId): Share {
-    return this.#tables.reduce((taken, table) => plus(taken, table.takenOn(node)), noShare);
+  takenOn(node: NodeId): TaskResources {
+    return this.#tables.reduce((taken, table) => addResources(taken, table.takenOn(node)), noResources);
   }
 
   slotsAssignedTo(node: NodeId): number {
     return this.#sum((table) => table.slotsAssignedTo(node));
   }
 
-  coresUsedFor(...[submitter]: Parameters<Tasks['coresUsedFor']>): number {
+  coresUsedFor(...[submitter]: Parameters<TaskTableView['coresUsedFor']>): number {
     return this.#sum((table) => table.coresUsedFor(submitter));
   }
 
-  expected(...[job]: Parameters<Tasks['expected']>): ReturnType<Tasks['expected']> {
-    const own = this.#with(job.id)?.expected(job) ?? new Expected();
+  expected(...[job]: Parameters<TaskTableView['expected']>): ReturnType<TaskTableView['expected']> {
+    const own = this.#tableWith(job.id)?.expected(job) ?? new ExpectedRunTime();
     // Another machine may have submitted the same command before.
     return own.isCertain
       ? own
       : (this.#tables.map((table) => table.expected(job)).find(({ isCertain }) => isCertain) ?? own);
   }
 
-  filesOf(...[job]: Parameters<Tasks['filesOf']>): ReturnType<Tasks['filesOf']> {
-    return this.#with(job.id)?.filesOf(job) ?? null;
+  filesOf(...[job]: Parameters<TaskTableView['filesOf']>): ReturnType<TaskTableView['filesOf']> {
+    return this.#tableWith(job.id)?.filesOf(job) ?? null;
   }
 
-  attemptsUnder(...[lock]: Parameters<Tasks['attemptsUnder']>): number {
+  attemptsUnder(...[lock]: Parameters<TaskTableView['attemptsUnder']>): number {
     return this.#sum((table) => table.attemptsUnder(lock));
   }
 
-  #with(id: Job['id']): Tasks | undefined {
+  #tableWith(id: Job['id']): TaskTableView | undefined {
     return this.#tables.find((table) => table.job(id) !== null);
   }
 
-  #sum(of: (table: Tasks) => number): number {
+  #sum(of: (table: TaskTableView) => number): number {
     return this.#tables.reduce((sum, table) => sum + of(table), 0);
   }
 }

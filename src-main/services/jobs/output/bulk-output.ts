@@ -1,28 +1,35 @@
-import type { BulkOutput } from '../../../api/services.ts';
+import type { BulkOutput } from '../../../api/service-interfaces.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
-import { requireReadable } from '../../common/may-read.ts';
-import { readSelector, type Selection } from '../../common/names.ts';
+import { requireReadable } from '../../common/job-read-access.ts';
+import { parseJobSelector, type JobSelection } from '../../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../../common/peer-holder.ts';
-import type { Replica } from '../../log/replica.ts';
-import type { Logs } from './logs.ts';
+import type { Replica } from '../../replica/replica.ts';
+import type { OutputReader } from './output-reader.ts';
 
 const bytesMax = 1_048_576;
 
 export interface BulkOutputDependencies extends AttemptDependencies {
-  readonly logs: Logs;
+  readonly logs: OutputReader;
 }
 
-/** Passes on what lies ready of one output stream, until there is a gap, an end or nothing yet. */
+/**
+ * Streams the bytes of one output stream that are available now. Stops at a gap, at the end, or when no more has been
+ * written yet.
+ */
 export const createBulkOutput = (holder: PeerHolder<BulkOutputDependencies>): BulkOutput =>
-  async function* (place, { signal }) {
+  async function* (position, { signal }) {
     const peer = requirePeer(holder);
-    const attempt = attemptOf(peer, readSelector(peer.replica.state(), peer.self, place.selector), place.attempt);
+    const attempt = findAttempt(
+      peer,
+      parseJobSelector(peer.replica.state(), peer.self, position.selector),
+      position.attempt,
+    );
     if (attempt === null) return;
-    const { stream, hold } = place;
-    for (let offset = place.offset; ;) {
+    const { stream, hold } = position;
+    for (let offset = position.offset; ;) {
       const request = { stream, hold, offset, bytesMax, waitMs: 0 };
       const piece = await peer.logs.readPiece(attempt.key, attempt.node, request, signal);
       if (piece.offset !== offset || piece.bytes.length === 0) return;
@@ -38,14 +45,14 @@ export interface AttemptDependencies {
 }
 
 /**
- * Null while the selected task has no attempt. Throws `not-found` for one with another number, and `not-authorised` where
- * this machine has no part in a private job.
+ * Finds a task's attempt by number, or its latest. Returns null if the task has no attempt yet. Throws `not-found` for
+ * an unknown number, and `not-authorised` if this machine may not read the private job.
  */
-export function attemptOf(
+export function findAttempt(
   peer: AttemptDependencies,
-  { job, index }: Selection,
+  { job, index }: JobSelection,
   number: number | undefined,
-): OwnAttempt | null {
+): AttemptLocation | null {
   const { tasks } = peer.replica.state();
   const asked = tasks.job(job);
   if (asked !== null) requireReadable(asked, peer);
@@ -60,7 +67,7 @@ export function attemptOf(
   throw new FailureError(fail('not-found', `Task ${job}.${index ?? 0} has no attempt ${number}.`).failure);
 }
 
-export interface OwnAttempt {
+export interface AttemptLocation {
   readonly node: NodeId;
   readonly key: AttemptKey;
 }

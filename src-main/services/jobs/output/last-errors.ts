@@ -2,47 +2,50 @@ import { stripVTControlCharacters } from 'node:util';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
-import { Gate } from '../../common/concurrency.ts';
-import type { Replica } from '../../log/replica.ts';
-import { attemptOf } from './bulk-output.ts';
-import type { Logs } from './logs.ts';
+import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+import type { Replica } from '../../replica/replica.ts';
+import { findAttempt } from './bulk-output.ts';
+import type { OutputReader } from './output-reader.ts';
 
-const askedAtOnce = 8;
+const concurrency = 8;
 const lineCharsMax = 400;
 
 export interface LastErrorsDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
-  readonly logs: Logs;
+  readonly logs: OutputReader;
 }
 
-/** What the latest attempts of tasks say of why they failed. A machine that does not answer leaves its tasks out. */
+/** The last error line of each task's latest attempt. Tasks whose worker does not answer are left out. */
 export async function lastErrors(
   peer: LastErrorsDependencies,
   job: JobId,
   tasks: readonly number[],
   signal: AbortSignal,
 ): Promise<{ task: number; text: string }[]> {
-  const gate = new Gate(askedAtOnce);
+  const gate = new ConcurrencyLimiter(concurrency);
   const errors = await Promise.all(
     tasks.map((task) =>
       gate.run(async () => {
-        const attempt = attemptOf(peer, { job, index: task }, undefined);
+        const attempt = findAttempt(peer, { job, index: task }, undefined);
         if (attempt === null) return { task, text: '' };
-        const end = await peer.logs.errorEnd(attempt.key, attempt.node, signal).catch((error: unknown) => {
+        const end = await peer.logs.stderrTail(attempt.key, attempt.node, signal).catch((error: unknown) => {
           if (error instanceof FailureError) return '';
           throw error;
         });
-        return { task, text: errorLine(end) };
+        return { task, text: lastErrorLine(end) };
       }),
     ),
   );
   return errors.filter(({ text }) => text !== '');
 }
 
-/** The last line that is not part of a stack trace: those are indented, and Node.js puts its version behind. */
-export function errorLine(text: string): string {
+/**
+ * The last line that is not part of a stack trace. Stack frames are indented, and Node.js prints its version after
+ * them.
+ */
+export function lastErrorLine(text: string): string {
   const lines = stripVTControlCharacters(text)
     .split(/[\r\n]+/)
     .filter((line) => line.trim() !== '');

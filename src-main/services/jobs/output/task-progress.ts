@@ -1,47 +1,47 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import { visibleText } from '../../../../shared/domain/visible-text.ts';
+import { escapeControls } from '../../../../shared/domain/escape-controls.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import type { Broadcast } from '../../../ports/broadcast.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { parseJson } from '../../common/node-record.ts';
-import type { AttemptFolder } from '../../files/attempt-folder.ts';
-import type { OutputFiles } from '../../files/output-files.ts';
-import { percentIn } from './printed-progress.ts';
+import type { AttemptFolder } from '../../files/task-folders/attempt-folder.ts';
+import type { OutputFiles } from '../../files/task-folders/output-files.ts';
+import { parseToolProgress } from './progress-parsers.ts';
 import { consoleCodePage, decodeOutput } from '../../../windows/code-page.ts';
 
 export const progressTopic = 'skein/progress/1';
-const lookMs = 1_000;
-/** What is not said again for so long is of a task that has ended, or of a machine that has gone. */
+const pollMs = 1_000;
+/** A report that is not repeated within this time is dropped: its task has ended or its machine has gone. */
 const staleMs = 8_000;
 const lineBytesMax = 1_024;
-const looksPerReading = 3;
-/** Of each stream of a program. */
-const [beginBytes, endBytes] = [16_384, 4_096];
+const pollsPerOutputScan = 3;
+/** How much is read from the start and from the end of each output stream. */
+const [headBytes, tailBytes] = [16_384, 4_096];
 const textCharsMax = 80;
-/** Tasks of one machine that are told of at a time. */
-const toldMax = 50;
+/** The most tasks that one machine reports in one message. */
+const entriesPerMessageMax = 50;
 const messageBytesMax = 32 * 1_024;
 
-/** How far a program says that it is. */
-export interface Progress {
-  /** 0 to 100. */
+/** The progress that a task reports. */
+export interface ProgressReport {
+  /** From 0 to 100. */
   readonly percent: number;
   readonly text: string;
 }
 
-interface Own {
+interface LocalTask {
   readonly key: Pick<AttemptKey, 'job' | 'index'>;
   readonly folder: Pick<AttemptFolder, 'progress' | 'stdout' | 'stderr'>;
   readonly argv: readonly string[];
   readonly isPrivate: boolean;
 }
 
-/** What was read of one program here. */
-interface Reading {
+/** The polling state of one local task. */
+interface PollState {
   looks: number;
-  /** The beginning of each stream, once there is enough of it. */
+  /** The start of each stream by path, cached once the stream is long enough. */
   readonly begins: Map<string, string>;
-  printed: Progress | null;
+  printed: ProgressReport | null;
 }
 
 export interface TaskProgressOptions {
@@ -52,120 +52,128 @@ export interface TaskProgressOptions {
   readonly changed: () => void;
 }
 
-/** Reads how far the programs here say that they are, each in a file of its own or in what it prints, and tells the other machines. */
+/** Polls the progress of local tasks, from their progress file or their output, and broadcasts it to the other machines. */
 export class TaskProgress {
   readonly #options: TaskProgressOptions;
-  readonly #own = new Map<Own, Reading>();
-  readonly #heard = new Map<string, Progress & { readonly at: number }>();
+  readonly #local = new Map<LocalTask, PollState>();
+  readonly #reports = new Map<string, ProgressReport & { readonly at: number }>();
   #cancel: (() => void) | null = null;
 
   constructor(options: TaskProgressOptions) {
     this.#options = options;
-    options.broadcast.subscribe(progressTopic, (from, bytes) => this.#hear(from, bytes));
+    options.broadcast.subscribe(progressTopic, (from, bytes) => this.#receive(from, bytes));
   }
 
-  /** Looks into the file of a program from time to time. Answers how to end that. */
-  follow(own: Own): () => void {
-    this.#own.set(own, { looks: 0, begins: new Map(), printed: null });
-    this.#cancel ??= this.#options.clock.setTimer(lookMs, () => void this.#look());
-    return () => void this.#own.delete(own);
+  /** Starts polling a task's progress. Returns a function that stops it. */
+  follow(task: LocalTask): () => void {
+    this.#local.set(task, { looks: 0, begins: new Map(), printed: null });
+    this.#cancel ??= this.#options.clock.setTimer(pollMs, () => void this.#poll());
+    return () => void this.#local.delete(task);
   }
 
-  /** Null where a program says nothing. */
-  of(job: JobId, index: number): Progress | null {
-    const found = this.#heard.get(nameOf(job, index));
+  /** A task's latest progress; null if it reports none. */
+  of(job: JobId, index: number): ProgressReport | null {
+    const found = this.#reports.get(taskKey(job, index));
     if (found === undefined || this.#options.clock.now() - found.at > staleMs) return null;
     return { percent: found.percent, text: found.text };
   }
 
   stop(): void {
     this.#cancel?.();
-    this.#own.clear();
+    this.#local.clear();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { clock, broadcast } = this.#options;
-    this.#forgetOld();
-    const told: unknown[] = [];
-    for (const [own, reading] of this.#own) {
-      const said =
-        progressIn(await this.#endOf(own.folder.progress, lineBytesMax)) ?? (await this.#printed(own, reading));
-      if (said === null || !this.#own.has(own)) continue;
-      const { job, index } = own.key;
-      this.#note(job, index, said);
-      // What a private job writes is not for everybody.
-      if (told.length < toldMax) told.push([job, index, said.percent, own.isPrivate ? '' : said.text]);
+    this.#pruneStale();
+    const entries: unknown[] = [];
+    for (const [task, state] of this.#local) {
+      const report =
+        parseProgressFile(await this.#readTail(task.folder.progress, lineBytesMax)) ??
+        (await this.#scanOutput(task, state));
+      if (report === null || !this.#local.has(task)) continue;
+      const { job, index } = task.key;
+      this.#record(job, index, report);
+      // The progress text of a private job is not broadcast.
+      if (entries.length < entriesPerMessageMax)
+        entries.push([job, index, report.percent, task.isPrivate ? '' : report.text]);
     }
-    if (told.length > 0) {
-      broadcast.publish(progressTopic, Buffer.from(JSON.stringify(told)));
+    if (entries.length > 0) {
+      broadcast.publish(progressTopic, Buffer.from(JSON.stringify(entries)));
       this.#options.changed();
     }
-    this.#cancel = this.#own.size === 0 ? null : clock.setTimer(lookMs, () => void this.#look());
+    this.#cancel = this.#local.size === 0 ? null : clock.setTimer(pollMs, () => void this.#poll());
   }
 
-  /** Not at each look, and not of quick programs: most print nothing of the kind. What was found stands until there is more. */
-  async #printed({ folder, argv }: Own, reading: Reading): Promise<Progress | null> {
-    if (++reading.looks % looksPerReading !== 0) return reading.printed;
+  /**
+   * Scans the output only on every few polls, which also skips short tasks: most print no progress. The last value
+   * found stays until there is a new one.
+   */
+  async #scanOutput({ folder, argv }: LocalTask, state: PollState): Promise<ProgressReport | null> {
+    if (++state.looks % pollsPerOutputScan !== 0) return state.printed;
     for (const path of [folder.stderr, folder.stdout]) {
-      const end = await this.#endOf(path, endBytes);
+      const end = await this.#readTail(path, tailBytes);
       if (end === '') continue;
-      const begin = reading.begins.get(path) ?? (await this.#beginOf(path));
-      if (end.length >= endBytes) reading.begins.set(path, begin);
-      const percent = percentIn({ command: argv.join(' '), begin, end });
-      if (percent !== null) reading.printed = { percent, text: '' };
+      const begin = state.begins.get(path) ?? (await this.#readHead(path));
+      if (end.length >= tailBytes) state.begins.set(path, begin);
+      const percent = parseToolProgress({ command: argv.join(' '), begin, end });
+      if (percent !== null) state.printed = { percent, text: '' };
     }
-    return reading.printed;
+    return state.printed;
   }
 
-  async #endOf(path: string, bytesMax: number): Promise<string> {
+  async #readTail(path: string, bytesMax: number): Promise<string> {
     const end = await this.#options.outputFiles.tail(path, bytesMax);
     return end.ok ? textOf(end.value.bytes) : '';
   }
 
-  async #beginOf(path: string): Promise<string> {
-    const begin = await this.#options.outputFiles.read(path, 0, beginBytes, 0);
+  async #readHead(path: string): Promise<string> {
+    const begin = await this.#options.outputFiles.read(path, 0, headBytes, 0);
     return begin.ok ? textOf(begin.value.bytes) : '';
   }
 
-  #hear(from: NodeId, bytes: Uint8Array): void {
+  #receive(from: NodeId, bytes: Uint8Array): void {
     if (bytes.length > messageBytesMax || !this.#options.isMember(from)) return;
-    const said = parseJson(Buffer.from(bytes).toString('utf8'));
-    if (!Array.isArray(said) || said.length > toldMax) return;
-    this.#forgetOld();
-    for (const entry of said as readonly unknown[]) {
+    const report = parseJson(Buffer.from(bytes).toString('utf8'));
+    if (!Array.isArray(report) || report.length > entriesPerMessageMax) return;
+    this.#pruneStale();
+    for (const entry of report as readonly unknown[]) {
       const [job, index, percent, text] = Array.isArray(entry) ? (entry as readonly unknown[]) : [];
       if (typeof job !== 'number' || typeof index !== 'number' || typeof text !== 'string') continue;
       if (typeof percent !== 'number' || !(percent >= 0 && percent <= 100)) continue;
-      this.#note(job as JobId, index, { percent, text: shownText(text) });
+      this.#record(job as JobId, index, { percent, text: sanitizeText(text) });
     }
     this.#options.changed();
   }
 
-  #note(job: JobId, index: number, said: Progress): void {
-    this.#heard.set(nameOf(job, index), { ...said, at: this.#options.clock.now() });
+  #record(job: JobId, index: number, report: ProgressReport): void {
+    this.#reports.set(taskKey(job, index), { ...report, at: this.#options.clock.now() });
   }
 
-  #forgetOld(): void {
+  #pruneStale(): void {
     const now = this.#options.clock.now();
-    for (const [name, { at }] of this.#heard) if (now - at > staleMs) this.#heard.delete(name);
+    for (const [name, { at }] of this.#reports) if (now - at > staleMs) this.#reports.delete(name);
   }
 }
 
-/** What overwrites a line in a terminal is a line here. */
+/** Decodes output and treats a carriage return, which overwrites a line in a terminal, as a line break. */
 const textOf = (bytes: Uint8Array): string =>
   decodeOutput(Buffer.from(bytes), consoleCodePage()).replaceAll('\r', '\n');
 
-const nameOf = (job: JobId, index: number): string => `${job}.${index}`;
+const taskKey = (job: JobId, index: number): string => `${job}.${index}`;
 
-/** Its last line, such as `42 frame 420 of 1000`. Null where that does not begin with a percentage. */
-export function progressIn(file: string): Progress | null {
+/**
+ * Parses the last line of a progress file, such as `42 frame 420 of 1000`. Returns null unless it starts with a
+ * percentage.
+ */
+export function parseProgressFile(file: string): ProgressReport | null {
   const line =
     file
       .trimEnd()
       .split(/[\r\n]/)
       .at(-1) ?? '';
   const [, percent = '', text = ''] = /^\s*(\d{1,3}(?:\.\d+)?)\s*%?(?:\s+(.*))?$/.exec(line) ?? [];
-  return percent === '' || Number(percent) > 100 ? null : { percent: Number(percent), text: shownText(text) };
+  return percent === '' || Number(percent) > 100 ? null : { percent: Number(percent), text: sanitizeText(text) };
 }
 
-const shownText = (text: string): string => visibleText(text).slice(0, textCharsMax);
+const sanitizeText = (text: string): string => escapeControls(text).slice(0, textCharsMax);

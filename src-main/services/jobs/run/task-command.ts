@@ -1,6 +1,6 @@
 import { fillCommand, type CmdJoining } from '../../common/fill-command.ts';
 import { expandPlaceholders, isPathPlaceholder, type PlaceholderValues } from '../../common/placeholders.ts';
-import { passableCommand } from './raw-arguments.ts';
+import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
 
 /**
  * The command of one task as it is started: placeholders are replaced, and quoted where a shell will parse them. Throws `bad-input`
@@ -11,10 +11,10 @@ export function taskCommand(
   values: PlaceholderValues,
   platform: NodeJS.Platform = process.platform,
 ): readonly string[] {
-  return passableCommand(quotedCommand(argv, values, platform === 'win32' ? 'always' : 'never'), platform);
+  return wrapNonUtf8Arguments(quotedCommand(argv, values, platform === 'win32' ? 'always' : 'never'), platform);
 }
 
-/** The same before it is adapted to a system. */
+/** The task's command with placeholders replaced and quoted, before it is adapted to a platform. */
 export const quotedCommand = (
   argv: readonly string[],
   values: PlaceholderValues,

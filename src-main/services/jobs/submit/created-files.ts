@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
-import { FailureError, usage } from '../../../../shared/domain/failure.ts';
+import { FailureError, usageError } from '../../../../shared/domain/failure.ts';
 import { safeDefaultsLevel } from '../../../core/levels/feature-levels.ts';
-import { downloadsFolder } from '../../files/downloads-folder.ts';
-import { whyNoResults } from '../../files/results-place.ts';
-import type { SubmissionPlan } from './submission.ts';
+import { downloadsFolder } from '../../files/results/downloads-folder.ts';
+import { checkResultsFolder } from '../../files/results/results-folder-errors.ts';
+import type { SubmissionPlan } from './submission-plan.ts';
 
 /** Makes a job without output patterns bring back the files that its tasks create, if the submission asks for that. */
 export async function withCreatedFiles(
@@ -13,13 +13,13 @@ export async function withCreatedFiles(
   level: number,
 ): Promise<SubmissionPlan> {
   if (noOutput === true && outputs.length > 0)
-    throw usage('--output and --no-output cannot be used together.', 'Leave out one of them.');
+    throw usageError('--output and --no-output cannot be used together.', 'Leave out one of them.');
   if (createdFiles !== true || noOutput === true || outputs.length > 0) return plan;
   if (level < safeDefaultsLevel) {
     const remark = 'Until Skein is updated on every machine, only files named with --output come back.';
     return { ...plan, remarks: [...plan.remarks, remark] };
   }
-  const unwritable = await whyNoResults(plan.folder);
+  const unwritable = await checkResultsFolder(plan.folder);
   if (unwritable !== null && outputFolder !== undefined) throw new FailureError(unwritable);
   // Most commands create no file, so a read-only current folder is no reason to refuse one.
   const folder = unwritable === null ? plan.folder : join(await downloadsFolder(), 'Skein');

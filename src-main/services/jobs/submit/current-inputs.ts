@@ -1,24 +1,24 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
-import { partsOfPath } from '../../common/placeholders.ts';
-import { fileAt, realPath, type SelectedFile } from '../../files/folder-walk.ts';
-import { pathWithin } from '../../files/selected-paths.ts';
-import { withheldRemark } from './earlier-results.ts';
+import { pathPlaceholders } from '../../common/placeholders.ts';
+import { toSelectedFile, realPath, type SelectedFile } from '../../files/inputs/folder-walk.ts';
+import { pathWithin } from '../../files/inputs/path-matching.ts';
+import { withheldRemark } from './exclude-earlier-results.ts';
 import { literalOutputs } from './expected-outputs.ts';
-import { gatheredFiles } from './gathered.ts';
-import { nameList } from './name-list.ts';
+import { gatheredFiles } from './gather-results.ts';
+import { formatNameList } from './format-name-list.ts';
 import { filesOfPlan, withFiles } from './planned-files.ts';
 import { realFolder, type ResultsPeer } from './recorded-results.ts';
 import { isSameJob, pathKey, ResultIndex, withoutRenameSuffix } from './result-index.ts';
-import type { PlannedItem, SubmissionPlan } from './submission.ts';
+import type { PlannedItem, SubmissionPlan } from './submission-plan.ts';
 import { withUniqueNames } from './unique-names.ts';
 import { UpstreamOverlay, type SelectedBy } from './upstream-overlay.ts';
-import { upstreamOf, type UpstreamStep } from './upstream.ts';
+import { findUpstreamSteps, type UpstreamStep } from './upstream-steps.ts';
 
 /**
- * Gives a plan the files of this run: what upstream steps made replaces older files of the same name, and what earlier runs left
- * behind is left out. Throws where the tasks would get an outdated file, or none is left to make tasks for.
+ * Updates a plan's inputs for this run: results of upstream steps replace older files of the same name, and leftovers
+ * of earlier runs are dropped. Throws if a task would get an outdated file, or if no file is left to make tasks for.
  */
 export async function withCurrentInputs(
   peer: ResultsPeer,
@@ -46,7 +46,7 @@ export async function withCurrentInputs(
   const gatheredByPath = new Map(gathered.map((file) => [file.path, file]));
   const skipped = new Set<string>();
 
-  /** A result may be state that the next run builds on, where the submission asks for it or for a folder with it. */
+  /** A result may be state that the next run builds on, if the submission names it or a folder that contains it. */
   const isStateFile = (file: SelectedFile): boolean => {
     const folder = namedFolderOf(file, named);
     if (!isCleanRun || folder === null) return !isCleanRun;
@@ -85,7 +85,7 @@ export async function withCurrentInputs(
     for (const { file } of items.filter(isOutput)) skipped.add(file?.path ?? '');
     items = items.filter((item) => !isOutput(item));
   }
-  const names = nameList([...skipped]);
+  const names = formatNameList([...skipped]);
   if (items.length === 0 && plan.items.length > 0)
     throw new FailureError(
       fail('not-found', `Only results of earlier runs match: ${names}.`, 'To work on one of them, give its full name.')
@@ -99,18 +99,18 @@ export async function withCurrentInputs(
   );
 }
 
-/** The submission with the path of its list of lines or rows as upstream steps made it in this run. */
+/** Redirects the submission's list of lines or rows to the version that upstream steps produced in this run. */
 export async function withCurrentList(peer: ResultsPeer, submission: CheckedSubmission): Promise<CheckedSubmission> {
   const { list, cwd } = submission;
-  const upstream = list === undefined ? [] : await upstreamOf(peer, submission);
+  const upstream = list === undefined ? [] : await findUpstreamSteps(peer, submission);
   if (list === undefined || upstream.length === 0) return submission;
   const path = pathWithin(cwd, list.path) ?? list.path;
   const gathered = (await gatheredFiles(peer, upstream)).find((file) => file.path === path);
   if (gathered !== undefined) return { ...submission, list: { ...list, path: gathered.absolute } };
   const real = await realPath(resolve(cwd, list.path)).catch(() => null);
-  const [found] = real === null ? [] : await peer.store.looks.look([real]);
+  const [found] = real === null ? [] : await peer.store.looks.stat([real]);
   if (real === null || found?.type !== 'file') return submission;
-  const current = (await UpstreamOverlay.of(peer, upstream, [])).resolve(fileAt(path, real, found), 'path');
+  const current = (await UpstreamOverlay.of(peer, upstream, [])).resolve(toSelectedFile(path, real, found), 'path');
   return typeof current === 'object' ? { ...submission, list: { ...list, path: current.absolute } } : submission;
 }
 
@@ -119,14 +119,17 @@ function selectionOf(file: SelectedFile, named: ReadonlySet<string>): SelectedBy
   return namedFolderOf(file, named) === null ? 'match' : 'folder';
 }
 
-/** The innermost folder around a file that the submission names. */
+/** The innermost folder that contains the file and is named by the submission. */
 function namedFolderOf({ absolute }: SelectedFile, named: ReadonlySet<string>): string | null {
   for (let folder = dirname(absolute); basename(folder) !== ''; folder = dirname(folder))
     if (named.has(pathKey(folder))) return folder;
   return null;
 }
 
-/** The files that tasks declare as outputs, besides their own. Unlike the records of earlier jobs, this never gets lost. */
+/**
+ * The files that tasks declare as outputs, except each task's own input. Unlike the records of earlier jobs, this
+ * information cannot be lost.
+ */
 async function outputsOfOthers(plan: SubmissionPlan, items: readonly PlannedItem[]): Promise<ReadonlySet<string>> {
   const folder = await realFolder(plan.folder);
   return new Set(
@@ -138,12 +141,12 @@ async function outputsOfOthers(plan: SubmissionPlan, items: readonly PlannedItem
   );
 }
 
-/** Gives tasks for files the `{index}` and `{unique}` that they would have if the others had never been selected. */
+/** Gives per-file tasks the `{index}` and `{unique}` that they would have if the skipped files had never been selected. */
 const renumbered = (items: readonly PlannedItem[]): readonly PlannedItem[] =>
   withUniqueNames(
     items.flatMap(({ file, named, ...item }, index) => {
       if (file === null) return [];
-      const unique = named?.['unique'] === undefined ? undefined : partsOfPath(file.path)['unique'];
+      const unique = named?.['unique'] === undefined ? undefined : pathPlaceholders(file.path)['unique'];
       return { ...item, file, index, named: unique === undefined ? named : { ...named, unique } };
     }),
   );

@@ -1,9 +1,9 @@
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
-import type { SkeinServices } from '../../../api/services.ts';
+import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { labelOf } from '../../common/placeholders.ts';
 import { taskCommand } from '../run/task-command.ts';
-import type { SubmissionPlan } from './submission.ts';
-import { valuesOf, warningsOf } from './submit-job.ts';
+import type { SubmissionPlan } from './submission-plan.ts';
+import { taskPlaceholderValues, planWarnings } from './submit-job.ts';
 
 /** The tasks, commands and files of a job that is not submitted. */
 export function dryRunOf(plan: SubmissionPlan): Awaited<ReturnType<SkeinServices['tasks']['dryRun']>> {
@@ -14,9 +14,9 @@ export function dryRunOf(plan: SubmissionPlan): Awaited<ReturnType<SkeinServices
   return {
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
-    warnings: warningsOf(plan),
+    warnings: planWarnings(plan),
     files: listed(plan.shared),
-    tasks: valuesOf(plan).map((values, at) => ({
+    tasks: taskPlaceholderValues(plan).map((values, at) => ({
       label: labelOf(values),
       argv: [...taskCommand(plan.spec.argv, values)],
       files: listed([plan.items[at]?.file ?? []].flat()),

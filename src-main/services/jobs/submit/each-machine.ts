@@ -1,32 +1,35 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
-import { waitsForOwner } from '../../../../shared/domain/accept-limits.ts';
+import { awaitingConsentReason } from '../../../../shared/domain/accept-limits.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../shared/domain/ids.ts';
-import { lacksFor } from '../../../core/tasks/needs.ts';
-import { whyNot } from '../../../core/tasks/placement.ts';
+import { unmetJobRequirements } from '../../../core/tasks/job-requirements.ts';
+import { whyIneligible } from '../../../core/tasks/placement.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
-import { memberNamed } from '../../common/names.ts';
+import { resolveMember } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
-import { wordsInBraces } from '../../common/placeholders.ts';
-import { notNow } from '../../common/rest-words.ts';
-import type { Jobs } from '../jobs.ts';
+import { namesInBraces } from '../../common/placeholders.ts';
+import { unavailableMessage } from '../../common/unavailability.ts';
+import type { JobManager } from '../job-manager.ts';
 import { workersOf } from '../views/jobs-view.ts';
-import type { Replica } from '../../log/replica.ts';
-import type { SubmissionPlan } from './submission.ts';
+import type { Replica } from '../../replica/replica.ts';
+import type { SubmissionPlan } from './submission-plan.ts';
 
 export interface EachMachineDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
-  readonly jobs: Jobs;
+  readonly jobs: JobManager;
   readonly hints: PeerHints;
 }
 
-/** `on: all`, unless a machine is called so: one command goes to each machine, a list to any. Throws a FailureError. */
-export function withAll({ membership }: EachMachineDependencies, submission: CheckedSubmission): CheckedSubmission {
+/**
+ * Resolves `on: all`, unless a machine has that name: a single command runs on each machine, and a list on any. Throws
+ * a FailureError.
+ */
+export function expandOnAll({ membership }: EachMachineDependencies, submission: CheckedSubmission): CheckedSubmission {
   const { on, ...rest } = submission;
   const [name, second] = [on ?? []].flat();
-  if (name?.toLowerCase() !== 'all' || second !== undefined || memberNamed(membership, name).ok) return submission;
+  if (name?.toLowerCase() !== 'all' || second !== undefined || resolveMember(membership, name).ok) return submission;
   if (rest.isFollowed === true)
     throw new FailureError(
       fail(
@@ -39,8 +42,8 @@ export function withAll({ membership }: EachMachineDependencies, submission: Che
 }
 
 /**
- * Gives a plan a task for each machine: those that `--on` names, or all that may run it. Whoever is away has its task when it is
- * back. Throws a FailureError when no machine is left.
+ * Gives a plan one task per machine: those that `--on` names, or all that may run it. Offline machines run their task
+ * when they return. Throws a FailureError if no machine is left.
  */
 export function forEachMachine(
   peer: EachMachineDependencies,
@@ -49,35 +52,35 @@ export function forEachMachine(
 ): SubmissionPlan {
   if (each.type !== 'machines') return plan;
   const { on, among, ...spec } = plan.spec;
-  const asked = among ?? (on === null ? null : [on]);
-  const here = new Map(workersOf(peer).map((worker) => [worker.node, worker]));
+  const requested = among ?? (on === null ? null : [on]);
+  const online = new Map(workersOf(peer).map((worker) => [worker.node, worker]));
   const job = { spec: { ...spec, on: null }, submitter: peer.self, rejectedBy: new Map(), lacking: new Set<never>() };
-  const isNamed = wordsInBraces([...spec.argv, ...spec.outputs, ...Object.values(spec.env)]).includes('machine');
+  const isNamed = namesInBraces([...spec.argv, ...spec.outputs, ...Object.values(spec.env)]).includes('machine');
   const { inventory } = peer.replica.state();
-  const lackWhileAway = (id: NodeId): string | null => {
-    const facts = inventory.factsOf(id);
-    const lacks = facts === null ? [] : lacksFor(plan.spec, facts);
+  const unmetNeedsOffline = (id: NodeId): string | null => {
+    const attributes = inventory.attributesOf(id);
+    const lacks = attributes === null ? [] : unmetJobRequirements(plan.spec, attributes);
     return lacks.length === 0 ? null : lacks.join(', ');
   };
   const remarks: string[] = [];
   const machines = peer.membership
     .members()
-    .filter(({ id, role }) => (asked === null ? role !== 'observer' : asked.includes(id)))
+    .filter(({ id, role }) => (requested === null ? role !== 'observer' : requested.includes(id)))
     .filter(({ id }) => spec.notOn?.includes(id) !== true)
     .toSorted((one, other) => compareText(one.name, other.name))
     .filter(({ id, name }) => {
-      const worker = here.get(id);
-      const rest = worker === undefined ? null : peer.hints.restOf(id);
-      const obstacle =
+      const worker = online.get(id);
+      const rest = worker === undefined ? null : peer.hints.unavailabilityOf(id);
+      const reason =
         worker === undefined
-          ? lackWhileAway(id)
-          : whyNot(job, rest === null ? worker : { ...worker, accepts: { from: 'everyone' } });
-      const isAsked = obstacle === waitsForOwner;
-      if (isAsked) remarks.push(`${name}: its owner is asked first. Its task waits.`);
-      else if (obstacle !== null) remarks.push(`${name} is left out: ${obstacle}.`);
-      else if (rest !== null) remarks.push(`${name}: ${notNow(rest, Date.now())}. Its task waits.`);
+          ? unmetNeedsOffline(id)
+          : whyIneligible(job, rest === null ? worker : { ...worker, accepts: { from: 'everyone' } });
+      const needsApproval = reason === awaitingConsentReason;
+      if (needsApproval) remarks.push(`${name}: its owner is asked first. Its task waits.`);
+      else if (reason !== null) remarks.push(`${name} is left out: ${reason}.`);
+      else if (rest !== null) remarks.push(`${name}: ${unavailableMessage(rest, Date.now())}. Its task waits.`);
       else if (worker === undefined) remarks.push(`${name} is away: its task waits until it is back.`);
-      return obstacle === null || isAsked;
+      return reason === null || needsApproval;
     });
   if (machines.length === 0)
     throw new FailureError(
@@ -98,8 +101,8 @@ export function forEachMachine(
   };
 }
 
-/** A plan of which some tasks were left out: each keeps its machine. */
-export function withTheirMachines(plan: SubmissionPlan): SubmissionPlan {
+/** Keeps each remaining task on its machine after some tasks were dropped from the plan. */
+export function realignMachines(plan: SubmissionPlan): SubmissionPlan {
   const { eachMachine, among = [] } = plan.spec;
   if (eachMachine !== true || among.length === plan.items.length) return plan;
   return { ...plan, spec: { ...plan.spec, among: plan.items.flatMap(({ index }) => among[index] ?? []) } };

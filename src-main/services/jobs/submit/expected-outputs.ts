@@ -1,25 +1,25 @@
 import { posix } from 'node:path';
 import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
-import { pathTest } from '../../files/path-pattern.ts';
+import { compileGlobMatcher } from '../../files/results/glob-matcher.ts';
 import type { RecordedResults } from './recorded-results.ts';
 
 export const hasWildcard = (pattern: string): boolean => /[*?[]|\{[^{}]*,/.test(pattern);
 
 /** The names that output patterns without wildcards stand for in one task. */
 export const literalOutputs = (outputs: readonly string[], task: PlaceholderValues): readonly string[] =>
-  outputs.filter((output) => !hasWildcard(output)).map((output) => normal(expandPlaceholders(output, task)));
+  outputs.filter((output) => !hasWildcard(output)).map((output) => normalize(expandPlaceholders(output, task)));
 
-const normal = (pattern: string): string => posix.normalize(pattern).replace(/\/$/, '');
+const normalize = (pattern: string): string => posix.normalize(pattern).replace(/\/$/, '');
 
 /** A pattern such as `*` says nothing about the names of results. */
 const isCatchAll = (pattern: string): boolean => /^[*./]*$/.test(pattern);
 
-/** What the description of a job says about its files, by their paths within its results folder. */
+/** Predicts from a job's spec and manifest which files it will produce, by path within its results folder. */
 export class ExpectedOutputs {
   readonly #literal: ReadonlySet<string>;
   readonly #tests: readonly ((name: string) => boolean)[];
   readonly #inputs: ReadonlySet<string>;
-  /** The words of the commands, for a job that does not say what it makes. */
+  /** The words of the tasks' commands, used for a job that declares no outputs. */
   readonly #mentioned: ReadonlySet<string>;
 
   constructor({ job: { spec }, manifest }: RecordedResults) {
@@ -27,13 +27,15 @@ export class ExpectedOutputs {
     this.#literal = new Set(items.flatMap((item) => literalOutputs(spec.outputs, item)));
     this.#tests = spec.outputs
       .filter((output) => !isCatchAll(output) && (hasWildcard(output) || items.length === 0))
-      .map((output) => pathTest(normal(output.replace(/\{[^{},]*\}/g, '*').replace(/\*{2,}(?=[^/])/g, '*'))));
+      .map((output) =>
+        compileGlobMatcher(normalize(output.replace(/\{[^{},]*\}/g, '*').replace(/\*{2,}(?=[^/])/g, '*'))),
+      );
     const inputs = [...(manifest?.shared ?? []), ...items.flatMap((item) => item.inputs)];
     this.#inputs = new Set(inputs.map(({ path }) => path));
     const isUndeclared = spec.createdFiles === true || spec.outputs.some(isCatchAll);
     const words = isUndeclared ? items.flatMap((item) => spec.argv.map((word) => expandPlaceholders(word, item))) : [];
     const parts = [...new Set(words)].flatMap((word) => [word, ...word.split(/[\s<>|&;="'()]+/)]);
-    this.#mentioned = new Set(parts.map(normal));
+    this.#mentioned = new Set(parts.map(normalize));
   }
 
   /** Whether an output pattern is exactly this name. */
@@ -45,7 +47,7 @@ export class ExpectedOutputs {
     return this.#inputs.has(path);
   }
 
-  /** Whether there is a sign that the job will bring back a file of this name. */
+  /** Whether the job is likely to return a file of this name. */
   isLikely(name: string): boolean {
     for (let path = name; path !== '.'; path = posix.dirname(path)) if (this.#literal.has(path)) return true;
     return this.#tests.some((test) => test(name)) || (this.#mentioned.has(name) && !this.wasSent(name));

@@ -1,9 +1,9 @@
 import { join, matchesGlob, posix, resolve } from 'node:path';
-import { bytesText } from '../../../../shared/domain/sizes.ts';
-import { Exclusions } from '../../files/exclusions.ts';
-import type { SelectedEntry, SelectedFile } from '../../files/folder-walk.ts';
-import { isSecretName, looksSecret } from '../../files/secret-files.ts';
-import { flagsFor, nameList } from './name-list.ts';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { Exclusions } from '../../files/inputs/exclusions.ts';
+import type { SelectedEntry, SelectedFile } from '../../files/inputs/folder-walk.ts';
+import { isSecretName, looksSecret } from '../../files/inputs/secret-files.ts';
+import { flagsFor, formatNameList } from './format-name-list.ts';
 
 /** Folders that tools manage, and that are rarely meant to be sent whatever their size. */
 const toolFolders = new Set(['.git', '.hg', '.svn', 'node_modules', '.venv', '.tox', '.terraform']);
@@ -11,7 +11,7 @@ const toolFolders = new Set(['.git', '.hg', '.svn', 'node_modules', '.venv', '.t
 const buildFolders = new Set(['target', 'venv', '.gradle', '.cache', '.next', '__pycache__']);
 const large = { bytes: 1_024 ** 2, files: 200 };
 
-/** What the user asked for. */
+/** The input patterns that the user gave. */
 interface Request {
   readonly cwd: string;
   readonly patterns: readonly string[];
@@ -34,7 +34,7 @@ export function inputWarnings(entries: readonly SelectedEntry[], request: Reques
     request.patterns.some((pattern) => pattern.split(/[\\/]/).includes(posix.basename(folder)));
   const folders = new Map<string, FolderSize>();
   for (const [path, size] of folderSizes(files)) {
-    if (liesIn(folders, path) || isAskedFor(path)) continue;
+    if (isInside(folders, path) || isAskedFor(path)) continue;
     const name = posix.basename(path);
     const isLarge = size.bytes >= large.bytes || size.files >= large.files;
     // Inside an ignored folder that was asked for, everything counts as ignored.
@@ -42,30 +42,32 @@ export function inputWarnings(entries: readonly SelectedEntry[], request: Reques
     if (toolFolders.has(name) || (isLarge && (buildFolders.has(name) || isIgnored()))) folders.set(path, size);
   }
   const secrets = files
-    .filter((file) => looksSecret(file) && !liesIn(folders, file.path) && !isNamed(file, request))
+    .filter((file) => looksSecret(file) && !isInside(folders, file.path) && !isNamed(file, request))
     .map(({ path }) => path);
   const remedy = (paths: readonly string[], areFolders: boolean): string =>
     paths.every((path) => isGitIgnored(path, areFolders)) ? '--gitignore' : flagsFor('--exclude', paths);
-  const sized = [...folders].map(([path, { bytes }]) => `${path} (${bytesText(bytes)})`);
+  const sized = [...folders].map(([path, { bytes }]) => `${path} (${formatIecSize(bytes)})`);
   return [
     ...(secrets.length === 0
       ? []
-      : [`Sending files that look like secrets: ${nameList(secrets)}. To leave them out: ${remedy(secrets, false)}`]),
+      : [
+          `Sending files that look like secrets: ${formatNameList(secrets)}. To leave them out: ${remedy(secrets, false)}`,
+        ]),
     ...(sized.length === 0
       ? []
       : [
-          `Sending folders that are usually ignored: ${nameList(sized)}. To leave them out: ${remedy([...folders.keys()], true)}`,
+          `Sending folders that are usually ignored: ${formatNameList(sized)}. To leave them out: ${remedy([...folders.keys()], true)}`,
         ]),
   ];
 }
 
-/** Named by its path, or by a glob that itself asks for secrets, such as `*.pem`. */
+/** Whether the user named the file, by its path or by a glob that itself asks for secrets, such as `*.pem`. */
 function isNamed({ path, absolute }: SelectedFile, { cwd, patterns, literal }: Request): boolean {
   if (literal.has(absolute) || literal.has(join(cwd, path))) return true;
   return patterns.some((pattern) => isSecretName(pattern) && matchesGlob(join(cwd, path), resolve(cwd, pattern)));
 }
 
-/** Every folder comes before those inside it. */
+/** The total size of each folder. Every folder comes before those inside it. */
 function folderSizes(files: readonly SelectedFile[]): ReadonlyMap<string, FolderSize> {
   const sizes = new Map<string, FolderSize>();
   for (const { path, bytes } of files)
@@ -79,9 +81,9 @@ function folderSizes(files: readonly SelectedFile[]): ReadonlyMap<string, Folder
   return sizes;
 }
 
-function liesIn(folders: ReadonlyMap<string, unknown>, path: string): boolean {
+function isInside(folders: ReadonlyMap<string, unknown>, path: string): boolean {
   const above = posix.dirname(path);
-  return above !== '.' && (folders.has(above) || liesIn(folders, above));
+  return above !== '.' && (folders.has(above) || isInside(folders, above));
 }
 
 function gitIgnoredIn(cwd: string): (path: string, isFolder: boolean) => boolean {

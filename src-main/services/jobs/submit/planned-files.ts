@@ -1,16 +1,16 @@
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import type { SelectedEntry, SelectedFile } from '../../files/folder-walk.ts';
-import { isSameFile } from '../../files/same-bytes.ts';
-import { sentRemark } from './named-files.ts';
-import { filesOfItem, type SubmissionPlan } from './submission.ts';
+import type { SelectedEntry, SelectedFile } from '../../files/inputs/folder-walk.ts';
+import { isSameFile } from '../../files/manifests/compare-files.ts';
+import { sentRemark } from './files-named-in-command.ts';
+import { filesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 export const filesOfPlan = ({ shared, items }: Pick<SubmissionPlan, 'shared' | 'items'>): readonly SelectedFile[] => [
   ...shared.filter((entry) => entry.type === 'file'),
   ...items.flatMap(filesOfItem),
 ];
 
-/** The plan with other files or tasks, and with what it says about them brought up to date. */
+/** Returns the plan with other files or tasks, and with its counts and remarks updated to match. */
 export function withFiles(
   plan: SubmissionPlan,
   change: Partial<Pick<SubmissionPlan, 'shared' | 'items'>>,

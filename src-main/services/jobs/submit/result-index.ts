@@ -2,18 +2,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import type { Job } from '../../../core/tasks/job.ts';
-import type { SelectedFile } from '../../files/folder-walk.ts';
-import { foldedPath } from '../../files/foreign-names.ts';
-import { isAsBrought, RecordedResults, type RecordedResult, type ResultsPeer } from './recorded-results.ts';
+import type { SelectedFile } from '../../files/inputs/folder-walk.ts';
+import { foldPath } from '../../files/manifests/portable-paths.ts';
+import { isUnmodifiedResult, RecordedResults, type RecordedResult, type ResultsPeer } from './recorded-results.ts';
 
 /** Older jobs are not read once so many results are known: a schedule may have run a thousand times. */
 const resultsMax = 300_000;
 
-/** What `nameFrom` adds to the name of a result. */
+/** The suffix added to a result's name when that name is already taken. */
 const renameSuffix = / \(from (?:job \d+|task \d+\.\d+)(?:, \d+)?\)(?=(?:\.[^./\\]*)?$)/;
 
-/** Equal for paths that the file system takes for the same. */
-export const pathKey = (path: string): string => foldedPath(path, process.platform);
+/** A key that is equal for paths that the file system treats as the same. */
+export const pathKey = (path: string): string => foldPath(path, process.platform);
 
 /** `page.txt` for `page (from job 81).txt`. */
 export const withoutRenameSuffix = (path: string): string => path.replace(renameSuffix, '');
@@ -55,14 +55,14 @@ export class ResultIndex {
 
   /** Whether a file is a result that nobody has edited since. */
   has(file: SelectedFile): boolean {
-    return this.#resultsAt(file).some((result) => isAsBrought(result, file));
+    return this.#resultsAt(file).some((result) => isUnmodifiedResult(result, file));
   }
 
-  /** The newest result that a file is, unless it was edited since or jobs only ever updated it in place. */
+  /** The newest result that matches a file, unless the file was edited since or jobs only ever updated it in place. */
   find(file: SelectedFile): RecordedResult | undefined {
     const results = this.#resultsAt(file);
     if (results.every(({ wasInput, name }) => wasInput && name === file.path)) return undefined;
-    return results.find((result) => isAsBrought(result, file));
+    return results.find((result) => isUnmodifiedResult(result, file));
   }
 
   #resultsAt({ absolute }: SelectedFile): readonly RecordedResult[] {

@@ -1,16 +1,22 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
-import { resultsWord } from '../../../../shared/domain/allowed-commands.ts';
+import { resultsPlaceholder } from '../../../../shared/domain/allowed-commands.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
-import { shellWords } from '../../../../shared/domain/shell-words.ts';
-import { commandWordsMax } from '../../../../shared/domain/task.ts';
+import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
+import { argvLengthMax } from '../../../../shared/domain/task.ts';
 import { cmdCommandIndex } from '../../../windows/cmd-quoting.ts';
 import { fillCommand } from '../../common/fill-command.ts';
 import { placeholderNames, replaceBraces } from '../../common/placeholders.ts';
 import { shellScriptsIn } from '../../common/shell-scripts.ts';
-import type { SelectedEntry } from '../../files/folder-walk.ts';
+import type { SelectedEntry } from '../../files/inputs/folder-walk.ts';
 
-/** The command with the names of results: as words of their own, or quoted within a line for a shell. */
-export function withResults({ argv }: Pick<CheckedSubmission, 'argv'>, results: readonly SelectedEntry[]): string[] {
+/**
+ * Replaces `{results}` in a command with the names of the results: as separate arguments, or quoted inside a shell
+ * script.
+ */
+export function expandResultsPlaceholder(
+  { argv }: Pick<CheckedSubmission, 'argv'>,
+  results: readonly SelectedEntry[],
+): string[] {
   const names = results.map(({ path }) => withLiteralBraces(path));
   const scripts = shellScriptsIn(argv);
   const isScript = (at: number): boolean =>
@@ -18,22 +24,22 @@ export function withResults({ argv }: Pick<CheckedSubmission, 'argv'>, results: 
   const words = fillCommand((mark) => {
     const marks = (): string[] => names.map((text) => mark({ text, isPath: true }));
     return argv.flatMap((word, at) => {
-      if (word === resultsWord) return marks();
+      if (word === resultsPlaceholder) return marks();
       // Other programs, such as ssh, get a list that a shell can read.
-      if (!isScript(at)) return withList(word, () => shellWords(names));
+      if (!isScript(at)) return replacePlaceholder(word, () => quoteShellCommand(names));
       // Like "$@", a quoted "{results}" is still one argument for each name.
       const unquoted = word.replace(
         quotedResults,
         (_, quote: string) => quote + marks().join(`${quote} ${quote}`) + quote,
       );
-      return withList(unquoted, () => marks().join(' '));
+      return replacePlaceholder(unquoted, () => marks().join(' '));
     });
   }, 'if-needed');
-  if (words.length > commandWordsMax)
+  if (words.length > argvLengthMax)
     throw new FailureError(
       fail(
         'precondition-failed',
-        `The command would have ${words.length} words, more than ${commandWordsMax}.`,
+        `The command would have ${words.length} words, more than ${argvLengthMax}.`,
         "Have a shell list the files, such as: -- sh -c 'cat *.txt'",
       ).failure,
     );
@@ -42,8 +48,8 @@ export function withResults({ argv }: Pick<CheckedSubmission, 'argv'>, results: 
 
 const quotedResults = /(?<=\s)(["'])\{results\}\1(?![^\s;|&)<>])/g;
 
-const withList = (word: string, list: () => string): string =>
-  replaceBraces(word, (name) => (`{${name}}` === resultsWord ? '' : undefined), list);
+const replacePlaceholder = (word: string, list: () => string): string =>
+  replaceBraces(word, (name) => (`{${name}}` === resultsPlaceholder ? '' : undefined), list);
 
 /** The worker replaces placeholders later, and must not find one in a name such as `page{index}.txt`. */
 const withLiteralBraces = (name: string): string =>

@@ -1,79 +1,84 @@
-import type { SkeinServices } from '../../../api/services.ts';
+import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
-import { FailureError, fail, type FailureCode, valueOf } from '../../../../shared/domain/failure.ts';
-import { eitherLevel, hasAlternatives } from '../../../../shared/domain/needs.ts';
+import { FailureError, fail, type FailureCode, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { alternativesLevel, hasAlternatives } from '../../../../shared/domain/job-requirements.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
-import { inputLevel, longJobsLevel, longResultsLevel, namesLevel } from '../../../core/levels/feature-levels.ts';
+import {
+  taskStdinLevel,
+  longJobsLevel,
+  longResultsLevel,
+  namedPlaceholdersLevel,
+} from '../../../core/levels/feature-levels.ts';
 import { pieceBytes, tasksPerJobMax } from '../../../core/machine/limits.ts';
-import { tooEarlyFor } from '../../../core/node/level-gate.ts';
+import { checkFeatureLevel } from '../../../core/node/level-gate.ts';
 import { commandTable } from '../../../core/state-machine/command-table.ts';
-import { notAllowed } from '../../../core/state-machine/rights.ts';
-import { isLong } from '../../../core/tasks/long-jobs.ts';
-import { unfinishedWarning } from '../../../file-writers.ts';
+import { checkPermission } from '../../../core/state-machine/permissions.ts';
+import { isLongJob } from '../../../core/tasks/long-jobs.ts';
+import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
 import type { StagingOptions } from '../../../ports/content-store.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import type { Signer } from '../../../swarm/signature.ts';
-import { levelViewOf } from '../../common/level-view.ts';
-import { memberNamed } from '../../common/names.ts';
+import { levelViewOf } from '../../common/feature-level-view.ts';
+import { resolveMember } from '../../common/name-resolution.ts';
 import type { PlaceholderValues } from '../../common/placeholders.ts';
-import type { ContentExchange } from '../../files/content-exchange.ts';
-import type { JobUploads } from '../../files/job-uploads.ts';
-import { filesOf } from '../../files/staged-entries.ts';
-import { itemOf } from '../../files/long-list.ts';
+import type { BlobExchange } from '../../files/transfer/blob-exchange.ts';
+import type { JobUploads } from '../../files/inputs/job-uploads.ts';
+import { filesOf } from '../../files/manifests/staged-entries.ts';
+import { taskItemAt } from '../../files/manifests/long-list.ts';
 import {
-  longFolder,
+  longJobFolderName,
   longOutputsCollide,
   outputsCollide,
-  patternsForAll,
-  taskFolders,
-} from '../../files/task-folders.ts';
-import type { ResultMessages } from '../result-messages.ts';
-import type { ProposeOptions } from '../../log/replica.ts';
-import { withMessages, type ClaimedMessages, type ClaimedMessagesDependencies } from './claimed-messages.ts';
+  perTaskOutputPatterns,
+  taskFolderNames,
+} from '../../files/results/per-task-folders.ts';
+import type { ResultQueuePublisher } from '../result-queue-publisher.ts';
+import type { ProposeOptions } from '../../replica/replica.ts';
+import { withClaimedMessages, type ClaimedMessages, type ClaimedMessagesDependencies } from './claimed-messages.ts';
 import { withCreatedFiles } from './created-files.ts';
 import { withCurrentInputs, withCurrentList } from './current-inputs.ts';
-import { withoutDone } from './done-before.ts';
-import { forEachMachine, withAll, withTheirMachines, type EachMachineDependencies } from './each-machine.ts';
-import { withoutEarlierResults } from './earlier-results.ts';
-import { filesOfJob } from './files-of-job.ts';
-import { checkFirst, firstAlone } from './first-only.ts';
-import { following } from './following.ts';
+import { skipUpToDateTasks } from './skip-up-to-date.ts';
+import { forEachMachine, expandOnAll, realignMachines, type EachMachineDependencies } from './each-machine.ts';
+import { withoutEarlierResults } from './exclude-earlier-results.ts';
+import { inputSizeHint } from './input-size-hint.ts';
+import { checkFirstOnly, planFirstTaskOnly } from './first-task-only.ts';
+import { withJobDependencies } from './job-dependencies.ts';
 import { signJob } from '../job-signature.ts';
-import { outlookOf, outlookWarnings, passedOver, type ProgramQuestions } from '../program-questions.ts';
-import { gatheredFiles } from './gathered.ts';
-import { withList } from './listed.ts';
-import { checkOlderWorkers } from './older-workers.ts';
-import type { Readings } from './readings.ts';
+import { probePlacementOutlook, outlookWarnings, machinesToSkip, type ExecutableProbe } from '../executable-probe.ts';
+import { gatheredFiles } from './gather-results.ts';
+import { withListFileRead } from './read-task-list.ts';
+import { checkOlderWorkers } from './old-worker-compatibility.ts';
+import type { InputReadProgress } from './input-read-progress.ts';
 import type { ResultsPeer } from './recorded-results.ts';
-import { withResults } from './results-placeholder.ts';
-import { checkAssigner, planSubmission, storePlan, valuesOfItem, type SubmissionPlan } from './submission.ts';
-import { upstreamOf } from './upstream.ts';
-import { withPolicy } from './usual-policy.ts';
+import { expandResultsPlaceholder } from './results-placeholder.ts';
+import { checkAssigner, planSubmission, storePlan, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
+import { findUpstreamSteps } from './upstream-steps.ts';
+import { withDefaultPolicy } from './default-placement-policy.ts';
 
 const warningsShown = 20;
-const valuesOfLong = 20;
-/** Failures after which a proposal may yet be chosen. */
-const mayStillHappen: ReadonlySet<FailureCode> = new Set([
+const longJobSampleSize = 20;
+/** The failures after which a proposal may still be chosen. */
+const indeterminateFailures: ReadonlySet<FailureCode> = new Set([
   'unknown-outcome',
   'no-coordinator',
   'timed-out',
   'cancelled',
 ]);
 
-/** How a submission is watched and waited for. */
+/** Options for cancelling a submission and following its progress. */
 export interface SubmitOptions extends ProposeOptions {
   readonly signal: AbortSignal;
-  readonly readings: Readings;
-  /** Told on the way to the log, when only its answer is missing. The job is not asked for before it resolves. */
+  readonly readings: InputReadProgress;
+  /** Called once the submission is stored. The job is not proposed until the returned promise resolves. */
   readonly recorded?: (manifest: ContentHash) => Promise<void>;
 }
 
 export interface SubmitDependencies extends SubmissionPlanDependencies, ClaimedMessagesDependencies {
   readonly signer: Signer;
-  readonly programs: ProgramQuestions;
-  readonly exchange: ContentExchange;
-  readonly resultMessages: ResultMessages;
+  readonly programs: ExecutableProbe;
+  readonly exchange: BlobExchange;
+  readonly resultMessages: ResultQueuePublisher;
 }
 
 /** Submits a job with the files as they are now. Throws a FailureError. */
@@ -82,24 +87,27 @@ export async function submitJob(
   asked: CheckedSubmission,
   options: SubmitOptions,
 ): ReturnType<SkeinServices['tasks']['submit']> {
-  const input = await withList(await withCurrentList(peer, asked));
+  const input = await withListFileRead(await withCurrentList(peer, asked));
   checkAssigner(input);
-  checkFirst(input);
-  return withMessages(peer, input, options.signal, (messages) => submit(peer, input, messages, options));
+  checkFirstOnly(input);
+  return withClaimedMessages(peer, input, options.signal, (messages) => submit(peer, input, messages, options));
 }
 
-/** Before any file is read: throws `not-authorised` for machines that were admitted to look on. */
+/**
+ * Throws `not-authorised` if this machine's role may not submit jobs, as with observers. Called before any file is
+ * read.
+ */
 export function requireSubmitter(peer: { readonly self: NodeId; readonly membership: MembershipSet }): void {
   const role = peer.membership.member(peer.self)?.role;
-  const failure = role === undefined ? null : notAllowed(role, commandTable['job-submitted'].right);
+  const failure = role === undefined ? null : checkPermission(role, commandTable['job-submitted'].right);
   if (failure !== null) throw new FailureError(failure);
 }
 
-/** The submitter may be off when others need the files. */
-async function tellOfInputs({ manifests, exchange }: SubmitDependencies, manifest: ContentHash): Promise<void> {
+/** Advertises the job's large blobs, because the submitter may be offline when workers need them. */
+async function advertiseInputs({ manifests, exchange }: SubmitDependencies, manifest: ContentHash): Promise<void> {
   const list = await manifests.read(manifest).catch(() => null);
   const files = filesOf([...(list?.shared ?? []), ...(list?.items ?? []).flatMap(({ inputs }) => inputs)]);
-  for (const { hash, bytes } of files) if (bytes > pieceBytes) exchange.holders.tell(hash);
+  for (const { hash, bytes } of files) if (bytes > pieceBytes) exchange.holders.announce(hash);
 }
 
 async function submit(
@@ -109,19 +117,19 @@ async function submit(
   { signal, timeoutMs, readings, recorded }: SubmitOptions,
 ): ReturnType<SkeinServices['tasks']['submit']> {
   requireSubmitter(peer);
-  const hasInput = stdin !== undefined && peer.replica.state().levels.level >= inputLevel;
+  const hasInput = stdin !== undefined && peer.replica.state().levels.level >= taskStdinLevel;
   const submission = hasInput ? { ...input, stdin } : input;
   const plan = await planFor(peer, submission, messages);
-  const asking = outlookOf(peer, plan.spec, valuesOf(plan)[0], plan.isFollowed);
-  const restless: string[] = [];
-  // Whoever asks for it again says anew what is to be left out.
+  const probing = probePlacementOutlook(peer, plan.spec, taskPlaceholderValues(plan)[0], plan.isFollowed);
+  const unfinished: string[] = [];
+  // These options are not stored: a later rerun decides for itself what to leave out.
   const { isFollowed: _isFollowed, newOnly: _newOnly, ...asked } = input;
   const manifest = await readings.follow(ticket, plan.inputBytes, (progress) =>
-    record(peer, plan, asked, { signal, progress, restless: (path) => restless.push(path) }),
+    storeSubmission(peer, plan, asked, { signal, progress, onUnstableFile: (path) => unfinished.push(path) }),
   );
-  const outlook = await asking;
-  const lacking = passedOver(peer, outlook);
-  const spec = { ...plan.spec, ...(await filesOfJob(peer, plan.spec, manifest, input.gather)) };
+  const outlook = await probing;
+  const lacking = machinesToSkip(peer, outlook);
+  const spec = { ...plan.spec, ...(await inputSizeHint(peer, plan.spec, manifest, input.gather)) };
   const job = { submitter: peer.self, spec, taskCount: plan.taskCount, manifest, lacking };
   if (plan.resultsTo !== undefined) peer.resultMessages.expect(manifest);
   await recorded?.(manifest);
@@ -131,22 +139,22 @@ async function submit(
     { type: 'job-submitted', ...job, signature, attended },
     { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) },
   );
-  // Its files may go: on a full disk they would be in the way of whatever makes room.
-  if (!proposed.ok && !mayStillHappen.has(proposed.failure.code)) await peer.submissions.forget(manifest);
-  const answer = valueOf(proposed);
+  // Release the job's files: on a full disk they would block whatever frees space.
+  if (!proposed.ok && !indeterminateFailures.has(proposed.failure.code)) await peer.submissions.forget(manifest);
+  const answer = unwrapResult(proposed);
   if (answer.type !== 'job-accepted')
     throw new FailureError(fail('internal', 'The log gave the job no number.').failure);
   const { taskCount, inputBytes } = plan;
-  if (plan.spec.private !== true && inputBytes > pieceBytes) void tellOfInputs(peer, manifest);
+  if (plan.spec.private !== true && inputBytes > pieceBytes) void advertiseInputs(peer, manifest);
   return {
     job: answer.job,
     taskCount,
     inputBytes,
     stdin: hasInput,
     warnings: [
-      ...warningsOf(plan),
+      ...planWarnings(plan),
       ...outlookWarnings(peer, outlook),
-      ...restless.slice(0, warningsShown).map(unfinishedWarning),
+      ...unfinished.slice(0, warningsShown).map(stillBeingWrittenWarning),
     ],
   };
 }
@@ -155,23 +163,26 @@ export interface SubmissionPlanDependencies extends ResultsPeer, EachMachineDepe
   readonly jobUploads: JobUploads;
 }
 
-/** The plan of a submission that the whole swarm can carry out. */
+/** Builds the complete plan of a submission, and checks that the swarm's feature level supports it. */
 export async function planFor(
   peer: SubmissionPlanDependencies,
   asked: CheckedSubmission,
   messages: ClaimedMessages | null,
 ): Promise<SubmissionPlan> {
-  const typed = await peer.jobUploads.settled(asked);
-  const upstream = await upstreamOf(peer, typed);
+  const resolved = await peer.jobUploads.resolveSubmission(asked);
+  const upstream = await findUpstreamSteps(peer, resolved);
   const results = await gatheredFiles(peer, upstream);
-  const submission = withPolicy(
+  const submission = withDefaultPolicy(
     peer,
-    withAll(peer, results.length === 0 ? typed : { ...typed, argv: withResults(typed, results) }),
+    expandOnAll(
+      peer,
+      results.length === 0 ? resolved : { ...resolved, argv: expandResultsPlaceholder(resolved, results) },
+    ),
   );
   const whole = await planSubmission(
     submission,
     peer.store.looks,
-    (text) => memberNamed(peer.membership, text),
+    (text) => resolveMember(peer.membership, text),
     messages,
     results,
   );
@@ -181,40 +192,40 @@ export async function planFor(
   const all = forEachMachine(peer, submission, await withoutEarlierResults(peer, current));
   const wanted =
     submission.newOnly === true
-      ? withTheirMachines(await withoutDone(peer, { ...all, isPerTask: collides(all) }))
+      ? realignMachines(await skipUpToDateTasks(peer, { ...all, isPerTask: needsFolderPerTask(all) }))
       : all;
-  const few = submission.firstOnly === true ? firstAlone(peer, wanted) : wanted;
-  const plan = following(peer, submission, few);
+  const few = submission.firstOnly === true ? planFirstTaskOnly(peer, wanted) : wanted;
+  const plan = withJobDependencies(peer, submission, few);
   if (plan.long !== undefined) requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks`, longJobsLevel);
   if (plan.long !== undefined && returnsFiles(plan.spec))
     requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks with results`, longResultsLevel);
   if (plan.long?.type === 'some') requireLevel(peer, 'To leave out some of so many elements', longResultsLevel);
-  if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, 'A need with alternatives', eitherLevel);
+  if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, 'A need with alternatives', alternativesLevel);
   if (plan.items.some((item) => item.named !== undefined))
     requireLevel(
       peer,
       submission.each.type === 'rows' ? 'A job over rows' : 'A job with {dir}, {noext} or the like',
-      namesLevel,
+      namedPlaceholdersLevel,
     );
   checkOlderWorkers(plan, levelViewOf(peer));
   return plan;
 }
 
-/** Throws a FailureError that names the machines whose update is missing. */
+/** Throws a FailureError that names the machines that still need an update. */
 function requireLevel(peer: SubmissionPlanDependencies, what: string, level: number): void {
-  const failure = tooEarlyFor(what, level, levelViewOf(peer));
+  const failure = checkFeatureLevel(what, level, levelViewOf(peer));
   if (failure !== null) throw new FailureError(failure);
 }
 
-/** Those of a job, from which on it matters what is written for each. */
+/** From this many tasks on, the amount written per task matters. */
 const manyTasks = 50;
 
-/** Stores what the job needs, and notes on disk that it does. Answers the manifest. */
-async function record(
+/** Stores the job's input files and its submission record on disk. Returns the manifest's hash. */
+async function storeSubmission(
   peer: SubmitDependencies,
   plan: SubmissionPlan,
   asked: CheckedSubmission,
-  options: Pick<StagingOptions, 'signal' | 'progress' | 'restless'>,
+  options: Pick<StagingOptions, 'signal' | 'progress' | 'onUnstableFile'>,
 ): Promise<ContentHash> {
   const hold = peer.store.hold();
   try {
@@ -225,17 +236,17 @@ async function record(
     await Promise.all([
       peer.submissions.write(manifest, {
         folder,
-        perTask: collides(plan),
+        perTask: needsFolderPerTask(plan),
         named: true,
         overwrite,
         submittedAt: Date.now(),
         umask: asked.umask,
         resultsTo,
         sharedIn,
-        listsResults: isLong(plan),
+        listsResults: isLongJob(plan),
         listsFew: plan.taskCount >= manyTasks && level >= longResultsLevel,
       }),
-      peer.submissions.writeAsked(manifest, { ...asked, reused: plan.reused }),
+      peer.submissions.writeRequest(manifest, { ...asked, reused: plan.reused }),
     ]);
     return manifest;
   } finally {
@@ -243,14 +254,17 @@ async function record(
   }
 }
 
-export function warningsOf(plan: SubmissionPlan): string[] {
+export function planWarnings(plan: SubmissionPlan): string[] {
   const { remarks } = plan;
   const more = remarks.length - warningsShown;
   const warnings = [...remarks.slice(0, warningsShown), ...(more > 0 ? [`And ${more} more like these.`] : [])];
-  if (!collides(plan)) return warnings;
-  const names = plan.long === undefined ? taskFolders(valuesOf(plan)) : valuesOf(plan).map(longFolder);
+  if (!needsFolderPerTask(plan)) return warnings;
+  const names =
+    plan.long === undefined
+      ? taskFolderNames(taskPlaceholderValues(plan))
+      : taskPlaceholderValues(plan).map(longJobFolderName);
   const folders = names.slice(0, 3).join(', ');
-  const forAll = patternsForAll(plan.spec.outputs, valuesOf(plan))?.join(' ');
+  const forAll = perTaskOutputPatterns(plan.spec.outputs, taskPlaceholderValues(plan))?.join(' ');
   return [
     ...warnings,
     `Tasks may bring back files of the same names: each gets a folder in ${plan.folder}, such as ${folders}.`,
@@ -258,16 +272,16 @@ export function warningsOf(plan: SubmissionPlan): string[] {
   ];
 }
 
-/** What the placeholders of its tasks stand for; of a long job those of the first tasks. */
-export const valuesOf = (plan: SubmissionPlan): readonly PlaceholderValues[] =>
+/** The placeholder values of a plan's tasks; for a long job, only of the first few. */
+export const taskPlaceholderValues = (plan: SubmissionPlan): readonly PlaceholderValues[] =>
   plan.long === undefined
     ? plan.items.map(valuesOfItem)
-    : Array.from({ length: valuesOfLong }, (_, at) => itemOf({ items: [], long: plan.long }, at)).filter(
+    : Array.from({ length: longJobSampleSize }, (_, at) => taskItemAt({ items: [], long: plan.long }, at)).filter(
         (item) => item !== undefined,
       );
 
-const collides = (plan: SubmissionPlan): boolean =>
+const needsFolderPerTask = (plan: SubmissionPlan): boolean =>
   plan.isPerTask ??
   (plan.long === undefined
-    ? outputsCollide(plan.spec.outputs, valuesOf(plan))
+    ? outputsCollide(plan.spec.outputs, taskPlaceholderValues(plan))
     : longOutputsCollide(plan.spec.outputs, plan.long));

@@ -1,33 +1,33 @@
 import { resolve } from 'node:path';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
-import { readableName } from '../../../../shared/domain/file-names.ts';
-import type { SelectedFile } from '../../files/folder-walk.ts';
-import { pathTest } from '../../files/path-pattern.ts';
-import { isSameFile } from '../../files/same-bytes.ts';
-import { pathWithin } from '../../files/selected-paths.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { SelectedFile } from '../../files/inputs/folder-walk.ts';
+import { compileGlobMatcher } from '../../files/results/glob-matcher.ts';
+import { isSameFile } from '../../files/manifests/compare-files.ts';
+import { pathWithin } from '../../files/inputs/path-matching.ts';
 import { ExpectedOutputs, hasWildcard } from './expected-outputs.ts';
-import { refuseGone } from './gathered.ts';
+import { refuseGone } from './gather-results.ts';
 import type { RecordedResults, ResultsPeer } from './recorded-results.ts';
 import { isSameJob, pathKey, ResultIndex, withoutRenameSuffix } from './result-index.ts';
-import type { StepResults, UpstreamStep } from './upstream.ts';
+import type { StepResults, UpstreamStep } from './upstream-steps.ts';
 
-type Made = StepResults['files'][number];
+type StepResult = StepResults['files'][number];
 
 interface Producer {
   readonly recorded: RecordedResults;
   readonly expected: ExpectedOutputs;
   readonly isPending: boolean;
-  /** Its wildcard outputs that the submission uses, word for word, to select files. */
+  /** Tests for the step's wildcard outputs that the submission also uses, verbatim, to select files. */
   readonly sharedPatterns: readonly ((name: string) => boolean)[];
 }
 
 /** How a submission came to select a file: by its own path, within a folder that it names, or by a glob or a word of the command. */
 export type SelectedBy = 'path' | 'folder' | 'match';
 
-/** Lays the results that upstream steps made in this run over the files of the submitter. */
+/** Overlays the submitter's files with the results that upstream steps produced in this run. */
 export class UpstreamOverlay {
-  readonly #byTarget = new Map<string, Made>();
-  readonly #byPlace = new Map<string, Made>();
+  readonly #byTarget = new Map<string, StepResult>();
+  readonly #byCurrentPath = new Map<string, StepResult>();
   readonly #producers: Producer[] = [];
   #earlierRuns = new ResultIndex();
 
@@ -47,7 +47,7 @@ export class UpstreamOverlay {
           recorded,
           expected: new ExpectedOutputs(recorded),
           isPending: pending.includes(recorded),
-          sharedPatterns: recorded.job.spec.outputs.filter(hasWildcard).filter(isShared).map(pathTest),
+          sharedPatterns: recorded.job.spec.outputs.filter(hasWildcard).filter(isShared).map(compileGlobMatcher),
         });
       }
     }
@@ -57,9 +57,9 @@ export class UpstreamOverlay {
   }
 
   /**
-   * The result of this run that takes the place of a selected file; `duplicate` for another copy of such a result, `left-over` for what
-   * only an earlier run made, and undefined for a file that upstream steps have nothing to do with. Throws `precondition-failed` where
-   * the task would get an outdated file that cannot be left out.
+   * Returns the result of this run that replaces a selected file; `duplicate` for another copy of such a result,
+   * `left-over` for a file that only an earlier run produced, and undefined for a file unrelated to upstream steps.
+   * Throws `precondition-failed` if the task would get an outdated file that cannot be left out.
    */
   resolve(file: SelectedFile, selectedBy: SelectedBy): SelectedFile | 'duplicate' | 'left-over' | undefined {
     const made = this.#byTarget.get(pathKey(file.absolute));
@@ -82,12 +82,12 @@ export class UpstreamOverlay {
 
   /** Whether a renamed result had to give way to another task of the same step, so that both are current. */
   #isSibling(file: SelectedFile): boolean {
-    const made = this.#byPlace.get(pathKey(file.absolute));
+    const made = this.#byCurrentPath.get(pathKey(file.absolute));
     const winner = made === undefined ? undefined : this.#byTarget.get(pathKey(made.result.target));
     return made !== undefined && winner !== undefined && winner !== made && areSiblings(made, winner);
   }
 
-  /** The upstream job that was expected to make the file, and has not. */
+  /** The upstream job that was expected to produce the file but did not. */
   #staleFor(file: SelectedFile, selectedBy: SelectedBy): number | undefined {
     // A file that a step was given and left unchanged is still part of the run.
     if (this.#producers.some(({ expected }) => expected.wasSent(file.path))) return undefined;
@@ -110,11 +110,11 @@ export class UpstreamOverlay {
     return expected.isLikely(name) || (earlier !== undefined && isSameJob(earlier.job.spec, recorded.job.spec));
   }
 
-  async #add({ store }: ResultsPeer, made: Made): Promise<void> {
+  async #add({ store }: ResultsPeer, made: StepResult): Promise<void> {
     const { result, file } = made;
     const key = pathKey(result.target);
     const before = this.#byTarget.get(key);
-    if (file !== null) this.#byPlace.set(pathKey(file.absolute), made);
+    if (file !== null) this.#byCurrentPath.set(pathKey(file.absolute), made);
     if (before?.file && areSiblings(before, made) && pathKey(before.file.absolute) === key) return;
     // A step that brought back its input unchanged has written no second copy of it.
     if (file === null && before?.file && (await isSameFile(before.file.absolute, result.entry, store))) return;
@@ -122,7 +122,8 @@ export class UpstreamOverlay {
   }
 }
 
-const areSiblings = (one: Made, other: Made): boolean => isSameJob(one.result.job.spec, other.result.job.spec);
+const areSiblings = (one: StepResult, other: StepResult): boolean =>
+  isSameJob(one.result.job.spec, other.result.job.spec);
 
 function refuseEarly({ path }: SelectedFile, job: number): never {
   throw new FailureError(

@@ -1,20 +1,26 @@
 import type { Finding } from '../../../../shared/contract/diagnosis.ts';
-import { bytesText } from '../../../../shared/domain/sizes.ts';
-import type { KeptResults } from '../../files/kept-results.ts';
-import type { Jobs } from '../jobs.ts';
-import type { LocalFaults } from '../run/local-faults.ts';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import type { RetainedResults } from '../../files/results/retained-results.ts';
+import type { JobManager } from '../job-manager.ts';
+import type { LocalFaultBreaker } from '../run/fault-breaker.ts';
 
 /** What is wrong with this machine as a worker or submitter, in a sentence; empty if nothing is. */
-export function faultNotice({ faults, jobs }: { readonly jobs: Jobs; readonly faults: LocalFaults }): string {
+export function faultNotice({
+  faults,
+  jobs,
+}: {
+  readonly jobs: JobManager;
+  readonly faults: LocalFaultBreaker;
+}): string {
   if (faults.message !== null) return `A fault on this machine keeps tasks from running here: ${faults.message}`;
   const failure = jobs.logs.all.find((log) => log.failure !== null)?.failure;
   return failure ? `This machine cannot store its list of jobs: ${failure.message}` : '';
 }
 
 export interface JobFindingsDependencies {
-  readonly jobs: Jobs;
-  readonly faults: LocalFaults;
-  readonly keptResults: KeptResults;
+  readonly jobs: JobManager;
+  readonly faults: LocalFaultBreaker;
+  readonly keptResults: RetainedResults;
 }
 
 /** The part of `skein doctor` that is about jobs. */
@@ -32,7 +38,7 @@ export function* jobFindings(peer: JobFindingsDependencies): Generator<Finding> 
     yield {
       about: 'swarm',
       state: 'notice',
-      text: `Results wait here for the machines that asked for them: ${bytesText(bytes)}.`,
+      text: `Results wait here for the machines that asked for them: ${formatIecSize(bytes)}.`,
       next: lastError === '' ? '' : `The last delivery failed: ${lastError}`,
     };
 }

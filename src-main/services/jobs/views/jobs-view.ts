@@ -1,44 +1,44 @@
 import type { AttemptView, Job as JobView, JobDetail, Task as TaskView } from '../../../../shared/contract/tasks.ts';
-import { shellWords } from '../../../../shared/domain/shell-words.ts';
+import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
 import type { Attempt, AttemptOutcome, JobManifest, TaskState } from '../../../../shared/domain/task.ts';
-import { soonerThanFree } from '../../../core/tasks/explain.ts';
-import { awaitedEnd } from '../../../core/tasks/following.ts';
-import { forTask, liveCount, priorityOf, whyHeldBack, type Job, type Task } from '../../../core/tasks/job.ts';
-import { whereabouts } from '../../../core/tasks/lacking.ts';
-import { isFreeFor, whyNot, type PlacementView, type Worker } from '../../../core/tasks/placement.ts';
-import type { Share } from '../../../core/tasks/share.ts';
-import { nodeRef } from '../../common/names.ts';
+import { findAwaitedFasterWorker } from '../../../core/tasks/explain-placement.ts';
+import { describeUnmetDependencies } from '../../../core/tasks/job-dependencies.ts';
+import { narrowJobToTask, liveCount, priorityOf, whyHeldBack, type Job, type Task } from '../../../core/tasks/job.ts';
+import { describeExecutableAvailability } from '../../../core/tasks/missing-executable.ts';
+import { hasCapacityFor, whyIneligible, type PlacementView, type Worker } from '../../../core/tasks/placement.ts';
+import type { TaskResources } from '../../../core/tasks/task-resources.ts';
+import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { labelOf } from '../../common/placeholders.ts';
-import type { Transfers } from '../../files/transfers.ts';
-import type { Jobs } from '../jobs.ts';
+import type { TransferProgressTracker } from '../../files/transfer/transfer-progress.ts';
+import type { JobManager } from '../job-manager.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
-import { demandsView } from '../submit/demands.ts';
-import type { Replica } from '../../log/replica.ts';
-import { absenceOf, type AbsenceDependencies } from './absence.ts';
-import { failedFirst } from './failed-first.ts';
-import { handoverOf } from './handover.ts';
-import { boundTo, obstacleOf } from './obstacle.ts';
-import { prospectOf } from './prospects.ts';
-import { jobWords, outcomeWords, taskWords } from './task-words.ts';
-import type { TimesLeft } from './time-left.ts';
-import { standstillWords } from './why-not-now.ts';
-import { itemOf } from '../../files/long-list.ts';
+import { placementConstraintsView } from '../submit/placement-constraints.ts';
+import type { Replica } from '../../replica/replica.ts';
+import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
+import { failedFirstPage } from './failed-first-page.ts';
+import { handoverStatus } from './handover-status.ts';
+import { boundTo, unschedulableReason } from './unschedulable-reason.ts';
+import { findUnmetRequirements } from './unmet-requirements.ts';
+import { formatJobStatus, formatAttemptOutcome, formatTaskStatus } from './format-task-status.ts';
+import type { EtaEstimator } from './eta-estimator.ts';
+import { formatTaskSuspension } from './unavailable-reason.ts';
+import { taskItemAt } from '../../files/manifests/long-list.ts';
 
 export interface TaskPage {
   readonly offset: number;
   readonly limit: number;
   readonly state: TaskState | null;
-  /** Of all tasks: those that failed before the others. */
+  /** List failed tasks first. Applies only when there is no state filter. */
   readonly failedFirst: boolean;
-  /** Only this task. */
+  /** If set, only the task with this index. */
   readonly index: number | null;
 }
 
 export interface JobViewDependencies extends WaitReasonDependencies {
-  readonly transfers: Transfers;
+  readonly transfers: TransferProgressTracker;
   readonly progress: TaskProgress;
-  readonly timesLeft: TimesLeft;
+  readonly timesLeft: EtaEstimator;
 }
 
 export const jobsView = (peer: JobViewDependencies): { jobs: JobView[] } => ({
@@ -50,11 +50,11 @@ export const jobsView = (peer: JobViewDependencies): { jobs: JobView[] } => ({
 
 export function jobView(peer: JobViewDependencies, job: Job): JobView {
   const { counts } = job;
-  const absence = absenceOf(peer, job);
+  const unreachable = unreachableReason(peer, job);
   return {
     id: job.id,
     name: job.spec.name,
-    command: shellWords(job.spec.argv),
+    command: quoteShellCommand(job.spec.argv),
     state: job.state,
     taskCount: job.taskCount,
     counts: {
@@ -81,10 +81,10 @@ export function jobView(peer: JobViewDependencies, job: Job): JobView {
     after: job.spec.after === undefined ? undefined : [...job.spec.after],
     lock: job.spec.lock,
     where: [...job.where].map((node) => nodeRef(peer.membership, node)),
-    reason: absence !== null && counts.waiting === 0 ? absence.reason : reasonOf(peer, job),
-    hint: (absence?.hint ?? hintFor(peer, job)) || undefined,
-    handover: handoverOf(peer, job),
-    transfer: peer.transfers.of(job.id, null) ?? undefined,
+    reason: unreachable !== null && counts.waiting === 0 ? unreachable.reason : reasonOf(peer, job),
+    hint: (unreachable?.hint ?? hintFor(peer, job)) || undefined,
+    handover: handoverStatus(peer, job),
+    transfer: peer.transfers.progressOf(job.id, null) ?? undefined,
     endsAt: peer.timesLeft.endOf(job) ?? undefined,
     delivery: deliveryOf(peer, job),
   };
@@ -99,21 +99,21 @@ function deliveryOf({ delivery, membership }: JobViewDependencies, job: Job): Jo
   return { ...rest, deferred: { ...size, on: workers.map((node) => nodeRef(membership, node)) } };
 }
 
-/** A job of one task says what its task says. */
+/** The job's status line. A job with a single task shows that task's status. */
 function reasonOf(peer: JobViewDependencies, job: Job): string {
   const only = job.taskCount === 1 && job.counts.waiting === 0 ? peer.replica.state().tasks.task(job.id, 0) : null;
-  const transfer = peer.transfers.of(job.id, null);
-  const left = peer.timesLeft.wordsOf(job);
+  const transfer = peer.transfers.progressOf(job.id, null);
+  const left = peer.timesLeft.format(job);
   const name = (node: Attempt['node']): string => nodeRef(peer.membership, node).name;
-  const words =
+  const text =
     only === null
       ? ''
-      : standstillWords(peer, job, only) || taskWords(only, name, transfer, peer.progress.of(job.id, 0));
-  if (words === '') return jobWords(job, whyWaiting(peer, job), transfer, left);
-  return left === '' ? words : `${words}, ${left}`;
+      : formatTaskSuspension(peer, job, only) || formatTaskStatus(only, name, transfer, peer.progress.of(job.id, 0));
+  if (text === '') return formatJobStatus(job, whyWaiting(peer, job), transfer, left);
+  return left === '' ? text : `${text}, ${left}`;
 }
 
-/** `manifest` null: this machine does not hold it, so tasks have no labels. */
+/** `manifest` is null if this machine does not have it; the tasks then have no labels. */
 export function jobDetail(
   peer: JobViewDependencies,
   job: Job,
@@ -127,7 +127,7 @@ export function jobDetail(
     page.index !== null
       ? { tasks: one === null ? [] : [one], total: one === null ? 0 : 1 }
       : isSorted
-        ? { tasks: failedFirst(tasks, job, page.offset, page.limit), total: job.taskCount }
+        ? { tasks: failedFirstPage(tasks, job, page.offset, page.limit), total: job.taskCount }
         : tasks.tasksPage(job.id, page.offset, page.limit, page.state);
   return {
     job: jobView(peer, job),
@@ -141,56 +141,57 @@ export function jobDetail(
     cores: job.spec.cores,
     memoryBytes: job.spec.memoryBytes,
     on: boundTo(job.spec)?.map((node) => nodeRef(peer.membership, node)),
-    ...demandsView(peer, job.spec),
-    owner: ownerOf(peer, job),
+    ...placementConstraintsView(peer, job.spec),
+    owner: blockingOwner(peer, job),
     manifest: job.manifest,
     tasks: found.tasks.map((task) => taskView(peer, job, task, manifest)),
     tasksTotal: found.total,
   };
 }
 
-/** Whose settings keep the waiting tasks of a job waiting. */
-function ownerOf(peer: JobViewDependencies, job: Job): JobDetail['owner'] {
+/** The machine whose owner's settings keep the job's tasks waiting. */
+function blockingOwner(peer: JobViewDependencies, job: Job): JobDetail['owner'] {
   if (job.counts.waiting === 0) return undefined;
   const owner =
-    obstacleOf(
+    unschedulableReason(
       job,
       workersFor(peer, job),
       (node) => node,
-      (node) => peer.hints.restOf(node),
+      (node) => peer.hints.unavailabilityOf(node),
     )?.owner ?? null;
   return owner === null ? undefined : nodeRef(peer.membership, owner);
 }
 
-/** What would let a job start of which nothing runs. */
+/** A hint at what would let a waiting job start. */
 function hintFor(peer: JobViewDependencies, job: Job): string {
   if (job.state !== 'waiting') return '';
   const [first] = peer.replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks;
   const { outcome, node: last } = first?.attempts.at(-1) ?? {};
   if (outcome?.type === 'broken' && last !== undefined)
     return `Last error, on ${nodeRef(peer.membership, last).name}: ${outcome.reason}`;
-  const owner = ownerOf(peer, job);
+  const owner = blockingOwner(peer, job);
   if (owner !== undefined) return `The owner of ${owner.name} can allow it with “skein accept”.`;
   const asked = boundTo(asFirstWaiting(peer, job).spec) ?? [];
   if (asked[0] === undefined || workersFor(peer, job).some(({ node }) => asked.includes(node))) return '';
   return `Turn on ${nodeRef(peer.membership, asked[0]).name}.`;
 }
 
-/** What the scheduler goes by for this job. */
-export const placementOf = ({ jobs: { view } }: { readonly jobs: Jobs }, job: Job): PlacementView => ({
+/** The scheduler's placement view for this job. */
+export const placementOf = ({ jobs: { view } }: { readonly jobs: JobManager }, job: Job): PlacementView => ({
   ...view.placement(),
   workers: view.workers(job),
 });
 
-/** The machines among which is chosen who runs a job. */
-export const workersFor = (peer: { readonly jobs: Jobs }, job: Job): readonly Worker[] => peer.jobs.view.workers(job);
+/** The workers that are considered for a job. */
+export const workersFor = (peer: { readonly jobs: JobManager }, job: Job): readonly Worker[] =>
+  peer.jobs.view.workers(job);
 
-export const workersOf = (peer: { readonly jobs: Jobs }): readonly Worker[] => peer.jobs.view.workers();
+export const workersOf = (peer: { readonly jobs: JobManager }): readonly Worker[] => peer.jobs.view.workers();
 
-/** The tasks of a job for each machine wait for different ones: the first speaks for all. */
+/** The tasks of an each-machine job wait for different machines, so the first waiting task represents the job. */
 export function asFirstWaiting({ replica }: { readonly replica: Replica }, job: Job): Job {
   const [first] = job.spec.eachMachine === true ? replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks : [];
-  return first === undefined ? job : forTask(job, first.index);
+  return first === undefined ? job : narrowJobToTask(job, first.index);
 }
 
 export interface WaitReasonDependencies extends AbsenceDependencies {
@@ -203,9 +204,9 @@ export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
   if (whole.counts.waiting === 0) return '';
   const job = asFirstWaiting(peer, whole);
   const state = peer.replica.state();
-  const absence = absenceOf(peer, whole);
-  if (absence !== null) return absence.reason;
-  const awaited = awaitedEnd(state.tasks, job.spec);
+  const unreachable = unreachableReason(peer, whole);
+  if (unreachable !== null) return unreachable.reason;
+  const awaited = describeUnmetDependencies(state.tasks, job.spec);
   if (awaited !== null) return `it waits ${awaited}`;
   const held = whyHeldBack(job);
   if (held !== null) return `it ${held}`;
@@ -219,33 +220,33 @@ export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
   }
   if (lock !== null && state.tasks.attemptsUnder(lock) > 0) return `the lock ${lock} lets one task run at a time`;
   const workers = workersFor(peer, job);
-  const prospect = prospectOf(peer, job);
-  if (prospect !== null) return prospect.words;
-  const program = whereabouts(job, workers);
+  const unschedulable = findUnmetRequirements(peer, job);
+  if (unschedulable !== null) return unschedulable.words;
+  const program = describeExecutableAvailability(job, workers);
   if (program !== '') return program;
-  const able = workers.filter((worker) => whyNot(job, worker) === null);
-  const obstacle = obstacleOf(
+  const able = workers.filter((worker) => whyIneligible(job, worker) === null);
+  const obstacle = unschedulableReason(
     job,
     workers,
     (node) => nodeRef(peer.membership, node).name,
-    (node) => peer.hints.restOf(node),
+    (node) => peer.hints.unavailabilityOf(node),
   );
   if (obstacle !== null) return obstacle.reason;
-  const taken = (worker: Worker): Share => state.tasks.takenOn(worker.node);
-  if (able.some((worker) => isFreeFor(job, worker, taken(worker)))) return soonerWords(peer, job);
+  const taken = (worker: Worker): TaskResources => state.tasks.takenOn(worker.node);
+  if (able.some((worker) => hasCapacityFor(job, worker, taken(worker)))) return formatFasterMachine(peer, job);
   const machines = `the ${able.length === 1 ? 'machine' : `${able.length} machines`} that may run it`;
   return able.every((worker) => taken(worker).slots + job.spec.slots > worker.slots)
     ? `all slots of ${machines} are taken`
     : `other tasks have the memory or the cores of ${machines}`;
 }
 
-function soonerWords(peer: WaitReasonDependencies, job: Job): string {
-  const sooner = soonerThanFree(placementOf(peer, job), job);
+function formatFasterMachine(peer: WaitReasonDependencies, job: Job): string {
+  const sooner = findAwaitedFasterWorker(placementOf(peer, job), job);
   return sooner === null ? '' : `${sooner} is done with it before the machines that are free`;
 }
 
 function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: JobManifest | null): TaskView {
-  const item = manifest === null ? undefined : itemOf(manifest, task.index);
+  const item = manifest === null ? undefined : taskItemAt(manifest, task.index);
   const name = (node: Attempt['node']): string => nodeRef(peer.membership, node).name;
   const progress = peer.progress.of(job.id, task.index);
   return {
@@ -254,10 +255,11 @@ function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: Job
     state: task.state,
     label: item === undefined ? null : labelOf(item),
     reason:
-      (task.state === 'waiting' ? absenceOf(peer, job, task)?.reason : undefined) ??
+      (task.state === 'waiting' ? unreachableReason(peer, job, task)?.reason : undefined) ??
       (task.state === 'waiting' && task.reason === ''
-        ? whyWaiting(peer, forTask(job, task.index)) || 'about to be assigned'
-        : standstillWords(peer, job, task) || taskWords(task, name, peer.transfers.of(job.id, task.index), progress)),
+        ? whyWaiting(peer, narrowJobToTask(job, task.index)) || 'about to be assigned'
+        : formatTaskSuspension(peer, job, task) ||
+          formatTaskStatus(task, name, peer.transfers.progressOf(job.id, task.index), progress)),
     progress: task.state === 'running' ? (progress ?? undefined) : undefined,
     attempts: task.attempts.map((attempt) => attemptView(peer, attempt)),
   };
@@ -272,7 +274,7 @@ function attemptView(peer: JobViewDependencies, attempt: Attempt): AttemptView {
     assignedAt: attempt.assignedAt,
     startedAt: attempt.startedAt,
     endedAt: attempt.endedAt,
-    outcome: outcomeWords(attempt.outcome),
+    outcome: formatAttemptOutcome(attempt.outcome),
     exitCode: exitCodeOf(attempt.outcome),
     signal: attempt.outcome?.type === 'signalled' ? attempt.outcome.signal : null,
     peakBytes: attempt.outcome !== null && 'peakBytes' in attempt.outcome ? attempt.outcome.peakBytes : undefined,

@@ -1,49 +1,52 @@
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
-import type { Tasks } from '../../../core/tasks/task-table.ts';
+import type { TaskTableView } from '../../../core/tasks/task-table.ts';
 
-interface Found {
+interface AttemptRef {
   readonly job: JobId;
   readonly task: number;
   readonly attempt: Attempt;
 }
 
 export interface LatestAttempts {
-  /** All that went on since then is there: what was asked for, or later where that is more than `most`. */
+  /** The time from which the result is complete: the requested time, or later if there were more than `most` attempts. */
   readonly since: number;
-  readonly found: readonly Found[];
+  readonly found: readonly AttemptRef[];
 }
 
-const endOf = ({ attempt }: Found): number => attempt.endedAt ?? Infinity;
+const endOf = ({ attempt }: AttemptRef): number => attempt.endedAt ?? Infinity;
 
 /**
- * The attempts of all jobs that went on after a moment, about `most` of them: those that ended last, and all that still run.
- * Tasks that ended before are not looked at where their job, or their part of a long one, tells so.
+ * About `most` of the attempts of all jobs that were active after `since`: those that ended last, and all that still
+ * run. Jobs, and parts of long jobs, that ended earlier are skipped without reading their tasks.
  */
-export function latestAttempts(tasks: Pick<Tasks, 'jobs' | 'begunTasks'>, since: number, most: number): LatestAttempts {
-  const latest = { since, found: [] as Found[] };
-  let room = 1.25 * most;
-  const portions = tasks
+export function latestAttempts(
+  tasks: Pick<TaskTableView, 'jobs' | 'begunTasks'>,
+  since: number,
+  most: number,
+): LatestAttempts {
+  const latest = { since, found: [] as AttemptRef[] };
+  let trimAt = 1.25 * most;
+  const chunks = tasks
     .jobs()
     .filter(({ endedAt }) => (endedAt ?? Infinity) >= since)
-    .flatMap(({ id }) => tasks.begunTasks(id).map((portion) => ({ job: id, ...portion })))
+    .flatMap(({ id }) => tasks.begunTasks(id).map((chunk) => ({ job: id, ...chunk })))
     .sort((left, right) => (left.endedAt < right.endedAt ? 1 : -1));
-  for (const portion of portions) {
-    if (portion.endedAt < latest.since) break;
-    for (const { index, attempts } of portion.tasks())
+  for (const chunk of chunks) {
+    if (chunk.endedAt < latest.since) break;
+    for (const { index, attempts } of chunk.tasks())
       for (const attempt of attempts)
-        if ((attempt.endedAt ?? Infinity) >= latest.since)
-          latest.found.push({ job: portion.job, task: index, attempt });
-    if (latest.found.length > room) {
+        if ((attempt.endedAt ?? Infinity) >= latest.since) latest.found.push({ job: chunk.job, task: index, attempt });
+    if (latest.found.length > trimAt) {
       keepLatest(latest, most);
-      room = latest.found.length + most / 4;
+      trimAt = latest.found.length + most / 4;
     }
   }
   if (latest.found.length > most) keepLatest(latest, most);
   return latest;
 }
 
-function keepLatest(latest: { since: number; found: Found[] }, most: number): void {
+function keepLatest(latest: { since: number; found: AttemptRef[] }, most: number): void {
   const ends = Float64Array.from(latest.found, endOf).sort();
   latest.since = ends.at(-most) ?? latest.since;
   latest.found = latest.found.filter((each) => endOf(each) >= latest.since);

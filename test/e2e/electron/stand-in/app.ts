@@ -7,9 +7,9 @@ import { createServer } from 'node:net';
 import { homedir, tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { record } from './record.ts';
+import { record } from './recorded-calls.ts';
 
-/** The real one: `process.execPath` is the app's executable, as in Electron. */
+/** The real Node.js path, saved before `process.execPath` is replaced by the app's executable as in Electron. */
 const nodePath = process.execPath;
 const appPath = process.env['STAND_IN_APP'] ?? '';
 const ready = Promise.withResolvers<void>();

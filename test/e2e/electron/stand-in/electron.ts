@@ -1,15 +1,16 @@
 /**
- * Stands in for the module `electron` of the main process: Node and Debian's Chromium. It refuses what Electron's source refuses, but it
- * is NOT Electron: it has no isolated worlds, no sandbox, no fuses and no archive, and says nothing about those.
+ * A fake of the main process's `electron` module, built on Node.js and Debian's Chromium. It rejects what Electron's
+ * source rejects, but it is NOT Electron: it has no isolated worlds, sandbox, fuses or asar archive, so it proves
+ * nothing about those.
  */
 import { EventEmitter } from 'node:events';
 import { requireReady } from './app.ts';
-import { record } from './record.ts';
+import { record } from './recorded-calls.ts';
 import { BrowserWindow } from './window.ts';
 
 export { app } from './app.ts';
 export { Menu, nativeImage, Tray } from './menus.ts';
-export { MessageChannelMain } from './ports.ts';
+export { MessageChannelMain } from './message-ports.ts';
 export { ipcMain, session } from './session.ts';
 export { BrowserWindow };
 

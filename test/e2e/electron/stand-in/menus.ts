@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { existsSync } from 'node:fs';
 import { requirePlatform, requireReady } from './app.ts';
-import { record } from './record.ts';
+import { record } from './recorded-calls.ts';
 
 interface Entry {
   readonly label?: string;
@@ -53,7 +53,7 @@ export class Menu {
     record('popup', labelsOf(this.entries));
   }
 
-  /** Picks an entry by its labels, from the outside in. */
+  /** Clicks the menu item at the given path of labels, outermost first. */
   pick(labels: readonly string[]): void {
     let found: Entry | undefined = { submenu: this.entries };
     for (const label of labels) found = found?.submenu?.find((one) => one.label === label && one.enabled !== false);
@@ -101,7 +101,7 @@ export class Tray extends EventEmitter {
   }
   isDestroyed = (): boolean => this.#isDestroyed;
 
-  /** What a user does. On macOS a context menu opens on the left click, and never on the right one. */
+  /** Simulates a user's click. On macOS the context menu opens on a left click, never on a right click. */
   click(button: 'left' | 'right'): void {
     const isMac = process.platform === 'darwin';
     if (button === 'left') this.emit('click', { ctrlKey: false });

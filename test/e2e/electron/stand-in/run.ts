@@ -1,4 +1,4 @@
-/** Runs a built app on the stand-in and obeys the test that started it. */
+/** Runs a built app on the Electron stand-in, and executes commands from the test that started it. */
 import crypto from 'node:crypto';
 import { registerHooks, syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { app, becomeReady, isPrevented } from './app.ts';
 import { nativeTheme, Notification, openBoxes, powerMonitor } from './electron.ts';
 import { Menu, Tray } from './menus.ts';
-import { recorded } from './record.ts';
+import { recorded } from './recorded-calls.ts';
 import { answerInvoke, session } from './session.ts';
 import { BrowserWindow, closeBrowser, refuseInsecure } from './window.ts';
 
@@ -17,8 +17,8 @@ registerHooks({
     specifier === 'electron' ? { url: standIn, shortCircuit: true } : next(specifier, context),
 });
 
-/** What a test may ask. */
-export interface Order {
+/** A command from the test. */
+export interface StandInCommand {
   readonly id: number;
   readonly verb: keyof typeof verbs;
   readonly args: readonly unknown[];
@@ -49,7 +49,7 @@ const verbs = {
       return true;
     }
   },
-  /** Whether the program prevents an event of the page. */
+  /** Whether the app prevents the default of a page event. */
   prevents: (event: unknown) =>
     isPrevented(firstWindow().webContents, text(event), { url: 'https://example.org/', isMainFrame: true }),
   rightClick: (details: unknown) => firstWindow().webContents.emit('context-menu', {}, details),
@@ -69,7 +69,7 @@ const verbs = {
     const response = await session.defaultSession.protocols.get('app')?.(new Request(text(url)));
     return { status: response?.status, policy: response?.headers.get('content-security-policy') };
   },
-  /** Sends a request on a channel as some frame, the way a page of ours never would. */
+  /** Sends an IPC request as an arbitrary frame, which the app's own pages would never do. */
   invokeAs: async (channel: unknown, frame: unknown, request: unknown) => {
     const sender = firstWindow().webContents;
     return answerInvoke(text(channel), { sender, senderFrame: frame }, [request]);
@@ -97,12 +97,12 @@ const verbs = {
   quit: () => app.quit(),
 };
 
-async function obey(order: Order): Promise<void> {
+async function execute(command: StandInCommand): Promise<void> {
   try {
-    const verb: (...args: readonly unknown[]) => unknown = verbs[order.verb];
-    process.send?.({ id: order.id, value: await verb(...order.args) });
+    const verb: (...args: readonly unknown[]) => unknown = verbs[command.verb];
+    process.send?.({ id: command.id, value: await verb(...command.args) });
   } catch (error) {
-    process.send?.({ id: order.id, error: error instanceof Error ? error.message : String(error) });
+    process.send?.({ id: command.id, error: error instanceof Error ? error.message : String(error) });
   }
 }
 
@@ -111,14 +111,14 @@ const end = (code: number): void => {
   process.on('unhandledRejection', () => undefined);
   void closeBrowser().finally(() => process.exit(code));
 };
-process.on('message', (order) => void obey(order as Order));
+process.on('message', (command) => void execute(command as StandInCommand));
 process.on('disconnect', () => end(0));
 app.on('stand-in-exit', end);
 
-// Electron's executable is no Node, and its BoringSSL has fewer ciphers.
+// Imitate Electron, whose executable is not Node.js and whose BoringSSL has fewer ciphers.
 const { STAND_IN_EXECUTABLE: execPath = '', STAND_IN_PLATFORM: platform = process.platform } = process.env;
-const given = process.argv.slice(2);
-const argv = app.isPackaged ? [execPath, ...given] : [execPath, app.getAppPath(), ...given];
+const appArgs = process.argv.slice(2);
+const argv = app.isPackaged ? [execPath, ...appArgs] : [execPath, app.getAppPath(), ...appArgs];
 for (const [name, value] of Object.entries({ execPath, platform, argv, resourcesPath: dirname(app.getAppPath()) }))
   Object.defineProperty(process, name, { value });
 nativeTheme.shouldUseDarkColorsForSystemIntegratedUI = platform === 'win32';
@@ -128,7 +128,7 @@ crypto.createCipheriv = () => {
 syncBuiltinESMExports();
 
 await import(pathToFileURL(join(app.getAppPath(), 'out', 'main', 'main.js')).href);
-// As macOS does.
+// macOS emits `activate` at launch.
 app.emit('activate', {}, false);
 becomeReady();
 process.send?.({ id: 0, value: 'started' });

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { requireReady } from './app.ts';
-import { record } from './record.ts';
+import { record } from './recorded-calls.ts';
 
 type Invoked = (event: unknown, ...args: unknown[]) => unknown;
 const handlers = new Map<string, Invoked>();

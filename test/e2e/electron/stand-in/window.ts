@@ -1,12 +1,12 @@
 import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { chromium, type Browser, type Page, type Request as PageRequest, type Route } from 'playwright-core';
-import { carry, uncarry, type Carried, type StandInPort } from './ports.ts';
+import { encodePortPayload, decodePortPayload, type PortPayload, type StandInPort } from './message-ports.ts';
 import { app, isPrevented, requireReady, windows } from './app.ts';
-import { record } from './record.ts';
+import { record } from './recorded-calls.ts';
 import { answerInvoke, session } from './session.ts';
 
-/** Chromium has no `app://` here, so the pages lie at an address of their own, and are called `app://skein` to the program. */
+/** Plain Chromium has no `app://` scheme, so the UI is served from this origin, which the app sees as `app://skein`. */
 const standInOrigin = 'https://skein.stand-in';
 const appOrigin = 'app://skein';
 const appAddress = (address: string): string => address.replace(standInOrigin, appOrigin);
@@ -15,7 +15,7 @@ let browser: Promise<Browser> | null = null;
 const launch = (): Promise<Browser> =>
   (browser ??= chromium.launch({
     executablePath: process.env['SKEIN_CHROMIUM'] ?? '/usr/bin/chromium',
-    // A signal is for the program under test.
+    // Leave signals to the app under test.
     ...{ handleSIGTERM: false, handleSIGINT: false, handleSIGHUP: false },
     args: [
       // Electron turns this on: `renderer_client_base.cc`.
@@ -38,7 +38,7 @@ interface WindowOptions {
   readonly webPreferences?: Readonly<Record<string, unknown>> & { readonly preload?: string };
 }
 
-/** Refuses what Electron would allow and we never want. */
+/** Rejects insecure preferences that Electron would allow. */
 export function refuseInsecure(preferences: Readonly<Record<string, unknown>>): void {
   const wanted = {
     sandbox: true,
@@ -74,11 +74,11 @@ class WebContents extends EventEmitter {
     const numbers = ports.map((port) => {
       const number = ++this.#portCount;
       this.ports.set(number, port);
-      port.raw.on('message', (data: unknown) => this.#window.tell('port', number, carry(data)));
-      port.raw.on('close', () => this.#window.tell('close', number, null));
+      port.raw.on('message', (data: unknown) => this.#window.sendToPage('port', number, encodePortPayload(data)));
+      port.raw.on('close', () => this.#window.sendToPage('close', number, null));
       return number;
     });
-    this.#window.tell('message', channel, { message, ports: numbers });
+    this.#window.sendToPage('message', channel, { message, ports: numbers });
   }
 }
 
@@ -90,7 +90,7 @@ export class BrowserWindow extends EventEmitter {
   readonly webContents: WebContents;
   readonly page: Promise<Page>;
   #isShown = false;
-  /** Electron emits no `will-navigate` for these. */
+  /** The number of loads in progress that the app started itself. Electron emits no `will-navigate` for these. */
   #ownLoads = 0;
 
   constructor(options: WindowOptions) {
@@ -152,8 +152,8 @@ export class BrowserWindow extends EventEmitter {
     return events.some((event) => isPrevented(this.webContents, event, details));
   }
 
-  /** Hands something to the part of the preload's stand-in that lives in the page. */
-  tell(kind: string, name: string | number, content: unknown): void {
+  /** Sends a message to the in-page part of the preload stand-in. */
+  sendToPage(kind: string, name: string | number, content: unknown): void {
     this.page
       .then((page) =>
         page.evaluate(
@@ -183,17 +183,17 @@ export class BrowserWindow extends EventEmitter {
       const senderFrame = { url: appAddress(frame.url()), parent: frame.parentFrame() };
       return answerInvoke(channel, { sender: this.webContents, senderFrame }, args);
     });
-    await page.exposeBinding('standInPort', (_source, number: number, data: Carried | null) => {
+    await page.exposeBinding('standInPort', (_source, number: number, data: PortPayload | null) => {
       const port = this.webContents.ports.get(number);
       if (data === null) port?.close();
-      else port?.postMessage(uncarry(data));
+      else port?.postMessage(decodePortPayload(data));
     });
     await page.addInitScript({ content: preloadScript(this.options.webPreferences?.preload ?? '') });
     return page;
   }
 }
 
-/** Every request of the page goes first through the session's filter, then to the protocol handler the program registered. */
+/** Passes each request of the page through the session's filter, then to the protocol handler that the app registered. */
 async function serve(route: Route): Promise<void> {
   const url = appAddress(route.request().url());
   const { filter, protocols } = session.defaultSession;
@@ -215,7 +215,7 @@ async function serve(route: Route): Promise<void> {
   });
 }
 
-/** The real built preload, with what it requires of `electron` written for a page. */
+/** Returns the real built preload script, wrapped with an in-page implementation of what it needs from `electron`. */
 function preloadScript(file: string): string {
   return `(() => {
   const invoke = window.standInInvoke, toPort = window.standInPort, listeners = new Map(), ports = new Map();

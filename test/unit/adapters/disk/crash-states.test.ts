@@ -2,30 +2,30 @@ import { describe, expect, it, vi } from 'vitest';
 import { seededRandom } from '../../../../src-main/core/machine/random.ts';
 import type * as JournalFormat from '../../../../src-main/adapters/disk/journal-format.ts';
 import type * as SegmentJournal from '../../../../src-main/adapters/disk/segment-journal.ts';
-import { enumerate, type Tally, type Writer } from '../../../crash-states/enumerate.ts';
-import { fullForAWhile, oneFailedSync, trustingTheCache, wrongWriters } from '../../../crash-states/faults.ts';
+import { enumerateCrashes, type CrashStats, type CrashTestWriter } from '../../../crash-states/enumerate-crashes.ts';
+import { temporarilyFullDisk, failOneSync, cacheTrustingWriter, buggyWriters } from '../../../crash-states/faults.ts';
 import { fileWriter } from '../../../crash-states/file-writer.ts';
 import { journalWriter } from '../../../crash-states/journal-writer.ts';
 import { MemoryDisk } from '../../../crash-states/memory-disk.ts';
 
-const newTally = (): Tally => ({ images: 0, moments: 0, again: 0, violation: null });
+const newTally = (): CrashStats => ({ images: 0, moments: 0, again: 0, violation: null });
 
-/** `node test/crash-states/run.ts --images 300000` goes on where this stops. */
-async function enumerated(writer: Writer, images: number): Promise<Tally> {
+/** Checks at least `images` crash images. For a longer run, use `node test/crash-states/run.ts --images 300000`. */
+async function enumerated(writer: CrashTestWriter, images: number): Promise<CrashStats> {
   const tally = newTally();
   for (let seed = 1; tally.images < images && tally.violation === null; seed++)
-    await enumerate(writer, seed, { imagesPerMoment: 60, tally });
+    await enumerateCrashes(writer, seed, { imagesPerMoment: 60, tally });
   return tally;
 }
 
-describe('what a power cut leaves', () => {
-  const writers: readonly (readonly [Writer, number])[] = [
+describe('the disk state after a power cut', () => {
+  const writers: readonly (readonly [CrashTestWriter, number])[] = [
     [journalWriter(), 5_000],
-    [journalWriter({ name: 'the journal on a disk that fails a sync', faults: oneFailedSync }), 2_500],
-    [journalWriter({ name: 'the journal on a disk that is full', faults: fullForAWhile }), 1_500],
+    [journalWriter({ name: 'the journal on a disk that fails a sync', faults: failOneSync }), 2_500],
+    [journalWriter({ name: 'the journal on a disk that is full', faults: temporarilyFullDisk }), 1_500],
     [fileWriter(), 600],
-    [fileWriter({ name: 'a small file on a disk that fails a sync', faults: oneFailedSync }), 300],
-    [fileWriter({ name: 'a small file on a disk that is full', faults: fullForAWhile }), 300],
+    [fileWriter({ name: 'a small file on a disk that fails a sync', faults: failOneSync }), 300],
+    [fileWriter({ name: 'a small file on a disk that is full', faults: temporarilyFullDisk }), 300],
   ];
   for (const [writer, images] of writers) {
     it(`by ${writer.name} holds everything promised and nothing that was never written, on ${images} disks`, async () => {
@@ -36,8 +36,8 @@ describe('what a power cut leaves', () => {
   }
 });
 
-describe('the enumeration notices a writer', () => {
-  for (const wrong of wrongWriters) {
+describe('the crash-state enumeration catches a faulty writer', () => {
+  for (const wrong of buggyWriters) {
     it(`of the journal that does this: ${wrong.name}`, async () => {
       expect((await enumerated(journalWriter(wrong), 20_000)).violation).not.toBeNull();
     }, 60_000);
@@ -47,14 +47,14 @@ describe('the enumeration notices a writer', () => {
     }, 60_000);
   }
 
-  it(`of the journal that does this: ${trustingTheCache.name}`, async () => {
-    expect((await enumerated(journalWriter(trustingTheCache), 40_000)).violation).not.toBeNull();
+  it(`of the journal that does this: ${cacheTrustingWriter.name}`, async () => {
+    expect((await enumerated(journalWriter(cacheTrustingWriter), 40_000)).violation).not.toBeNull();
   }, 60_000);
 });
 
-/** Flips every byte of a journal that ended well; answers the first loss that nobody noticed. */
+/** Flips a bit in each byte of a cleanly closed journal. Returns the first undetected data loss, or null. */
 async function unnoticedDamage(openJournal: typeof SegmentJournal.openJournal): Promise<string | null> {
-  const writer = journalWriter({ openJournal, endsWell: true });
+  const writer = journalWriter({ openJournal, closesCleanly: true });
   const disk = new MemoryDisk();
   await writer.record(disk, seededRandom(7));
   const promise = disk.operations.findLast((operation) => operation.type === 'promise');
@@ -72,13 +72,13 @@ async function unnoticedDamage(openJournal: typeof SegmentJournal.openJournal): 
   return null;
 }
 
-describe('a damaged byte in what was synced', () => {
-  it('is always noticed or harmless', async () => {
+describe('a corrupted byte in synced data', () => {
+  it('is always detected or harmless', async () => {
     const { openJournal } = await import('../../../../src-main/adapters/disk/segment-journal.ts');
     expect(await unnoticedDamage(openJournal)).toBeNull();
   });
 
-  it('is a loss nobody notices where a recovery cuts the journal at the damage', async () => {
+  it('causes undetected data loss if recovery truncates the journal at the damage', async () => {
     vi.resetModules();
     vi.doMock('../../../../src-main/adapters/disk/journal-format.ts', async (original) => {
       const real = await original<typeof JournalFormat>();
@@ -91,7 +91,7 @@ describe('a damaged byte in what was synced', () => {
     const { openJournal } = await import('../../../../src-main/adapters/disk/segment-journal.ts');
     expect(await unnoticedDamage(openJournal)).not.toBeNull();
     vi.doUnmock('../../../../src-main/adapters/disk/journal-format.ts');
-    // Whoever is tested next gets the real one.
+    // Later tests must get the real module.
     vi.resetModules();
   });
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { valueOf } from '../../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../../src-main/adapters/disk/file-content-store.ts';
 import type { ContentStore, StoredFile } from '../../../../src-main/ports/content-store.ts';
@@ -13,7 +13,7 @@ import { chosenFiles } from '../../services/fakes.ts';
 const bytes = 64 * 1_024 * 1_024 + 3;
 const modifiedMs = 1_700_000_000_000;
 
-describe('a large content that becomes a file', () => {
+describe('exporting a large blob to a file', () => {
   let root: string;
   let store: ContentStore;
   let film: StoredFile;
@@ -31,16 +31,16 @@ describe('a large content that becomes a file', () => {
 
   beforeEach(async () => {
     root = await mkdtemp(join(tmpdir(), 'skein-departures-'));
-    store = valueOf(await openContentStore(join(root, 'store')));
+    store = unwrapResult(await openContentStore(join(root, 'store')));
     await writeFile(join(root, 'made'), content);
     const hold = store.hold();
-    const staged = valueOf(await store.stage(await chosenFiles(join(root, 'made')), { hold, mayMove: true }));
+    const staged = unwrapResult(await store.stage(await chosenFiles(join(root, 'made')), { hold, mayMove: true }));
     film = staged[0] ?? expect.unreachable();
     hold.release();
   });
   afterEach(() => rm(root, { recursive: true, force: true }));
 
-  it('is the stored one itself when nobody else needs it, and has left the store then', async () => {
+  it('moves the stored file out of the store when nothing else needs the blob', async () => {
     const { ino } = await stat((await store.pathOf(film.hash)) ?? '');
     const file = await place('film');
     expect([file.ino, file.mode & 0o777, file.mtimeMs]).toEqual([ino, 0o640, modifiedMs]);
@@ -50,16 +50,16 @@ describe('a large content that becomes a file', () => {
     expect(await isWhole(join(root, 'film'))).toBe(true);
   });
 
-  it('needs no hashes of its pieces for that, as contents of earlier versions have none', async () => {
+  it('works without piece hashes, which blobs from earlier versions lack', async () => {
     const hash = contentHash(createHash('sha256').update(content).digest('hex'));
-    film = { ...film, ...valueOf(await store.putStream({ hash, bytes }, Readable.from([content]))) };
+    film = { ...film, ...unwrapResult(await store.putStream({ hash, bytes }, Readable.from([content]))) };
     const { ino } = await stat((await store.pathOf(hash)) ?? '');
     expect((await place('film')).ino).toBe(ino);
     store.placed([hash]);
     expect([await store.has(hash), await readdir(join(root, 'store', 'incoming'))]).toEqual([false, []]);
   });
 
-  it('is copied while somebody else needs or holds it', async () => {
+  it('copies the blob while it is needed or held elsewhere', async () => {
     expect((await place('needed', keeping(film.hash))).nlink).toBe(1);
     const hold = store.hold();
     hold.keep([film.hash]);
@@ -67,15 +67,15 @@ describe('a large content that becomes a file', () => {
     expect(await store.has(film.hash)).toBe(true);
   });
 
-  it('lies twice where it is asked for twice, each with its own bytes', async () => {
+  it('creates two independent files when the blob is exported twice', async () => {
     const [one, other] = [await place('one'), await place('other')];
     expect(one.ino).not.toBe(other.ino);
     expect(await isWhole(join(root, 'other'))).toBe(true);
   });
 
-  it('is back in the store after a stop before its place was on record, whatever became of the file', async () => {
+  it('returns the blob to the store after a stop before the export was recorded, even if the file was edited', async () => {
     await place('film');
-    store = valueOf(await openContentStore(join(root, 'store')));
+    store = unwrapResult(await openContentStore(join(root, 'store')));
     await writeFile(join(root, 'film'), 'edited', { flag: 'r+' });
     expect(store.bytes).toBe(bytes);
     await place('again');

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { unreadableFailure } from '../../../../src-main/adapters/disk/disk-failure.ts';
 
-describe('a file that may not be read', () => {
+describe('a file without read permission', () => {
   const denied = (path: string, code = 'EACCES') => Object.assign(new Error(code), { code, path });
   const files = [{ absolute: '/home/anna/secret' }];
 
-  it('is named, and is no trouble of the disk', () => {
+  it('is reported by name, not as a disk failure', () => {
     expect(unreadableFailure(denied('/home/anna/secret'), files)).toMatchObject({
       code: 'not-authorised',
       message: '/home/anna/secret may not be read by this user.',
     });
   });
 
-  it('is something else than a store that may not be written, or a disk that fails', () => {
+  it('is distinguished from an unwritable store and from a failing disk', () => {
     expect(unreadableFailure(denied('/store/tmp'), files)).toBeNull();
     expect(unreadableFailure(denied('/home/anna/secret', 'EIO'), files)).toBeNull();
   });

@@ -5,24 +5,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { valueOf } from '../../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { openContentStore } from '../../../../src-main/adapters/disk/file-content-store.ts';
-import { tellsChanges } from '../../../../src-main/adapters/disk/contents/marks.ts';
+import { hasReliableCtime } from '../../../../src-main/adapters/disk/blobs/change-marks.ts';
 import { pieceBytes } from '../../../../src-main/core/machine/limits.ts';
 import type { ContentStore, FileToStore, StoredFile } from '../../../../src-main/ports/content-store.ts';
-import { chosenFiles, nothingKept } from '../../services/fakes.ts';
+import { chosenFiles, nothingRetained } from '../../services/fakes.ts';
 
-describe('contents in pieces, and files that share one', () => {
+describe('files stored as multi-piece or shared blobs', () => {
   let root: string;
   let store: ContentStore;
   beforeEach(async () => {
     root = await mkdtemp(join(tmpdir(), 'skein-pieces-'));
-    store = valueOf(await openContentStore(join(root, 'store')));
+    store = unwrapResult(await openContentStore(join(root, 'store')));
   });
   afterEach(() => rm(root, { recursive: true, force: true }));
 
-  /** Writes files long ago, so that they count as settled. */
+  /** Writes files with an old modification time, so that they count as settled. */
   async function files(...contents: readonly Uint8Array[]): Promise<readonly FileToStore[]> {
     const long = new Date(Date.now() - 60_000);
     const paths = contents.map((_, index) => join(root, `file ${String(index)}`));
@@ -33,7 +33,7 @@ describe('contents in pieces, and files that share one', () => {
     return chosenFiles(...paths);
   }
   const stage = async (list: readonly FileToStore[], mayMove = false) =>
-    valueOf(await store.stage(list, { hold: store.hold(), mayMove }));
+    unwrapResult(await store.stage(list, { hold: store.hold(), mayMove }));
   const asEntry = (file: StoredFile, path: string): StagedEntry => ({
     ...file,
     type: 'file',
@@ -42,7 +42,7 @@ describe('contents in pieces, and files that share one', () => {
     modifiedMs: 1_700_000_000_000,
   });
 
-  it('come out as they went in, and small ones take one file of the store', async () => {
+  it('are unpacked unchanged, and small ones share one blob', async () => {
     const contents = [randomBytes(2 * pieceBytes + 7), ...Array.from({ length: 30 }, (_, at) => randomBytes(at * 100))];
     const staged = await stage(await files(...contents));
     expect(new Set(staged.map((file) => file.hash)).size).toBe(2);
@@ -67,10 +67,10 @@ describe('contents in pieces, and files that share one', () => {
   it.each([
     ['that is flushed at once', true],
     ['that flushes each file', false],
-  ])('go to their places by the hundred, each as it was, on a system %s', async (_, atOnce) => {
+  ])('are placed unchanged by the hundred, on a system %s', async (_, atOnce) => {
     const flushed: string[] = [];
     const flushAll = async (path: string): Promise<boolean> => flushed.push(path) > 0 && atOnce;
-    store = valueOf(await openContentStore(join(root, 'other'), undefined, flushAll));
+    store = unwrapResult(await openContentStore(join(root, 'other'), undefined, flushAll));
     const contents = Array.from({ length: 200 }, (_, at) => randomBytes(at));
     const staged = await stage(await files(...contents));
     const parts = staged.map(({ at, bytes }, nth) => {
@@ -87,7 +87,7 @@ describe('contents in pieces, and files that share one', () => {
     expect(flushed).toEqual([join(root, 'out', '0')]);
   });
 
-  it('are not read again as long as the file is as it was', async () => {
+  it('are not read again while the file is unchanged', async () => {
     const list = await files(randomBytes(pieceBytes + 1), Buffer.from('small'));
     const [before, small] = await stage(list);
     const [large] = list;
@@ -96,25 +96,25 @@ describe('contents in pieces, and files that share one', () => {
     await appendFile(large.absolute, 'x');
     const [after] = await stage(await chosenFiles(large.absolute));
     expect(after?.hash).not.toBe(before.hash);
-    await store.prune(Number.MAX_SAFE_INTEGER, nothingKept);
+    await store.prune(Number.MAX_SAFE_INTEGER, nothingRetained);
     expect((await stage(list))[1]).toEqual(small);
   });
 
-  it.runIf(tellsChanges(tmpdir()))('are known again also when they were just made', async () => {
+  it.runIf(hasReliableCtime(tmpdir()))('are recognised as unchanged even when they were just created', async () => {
     const path = join(root, 'new');
     await writeFile(path, randomBytes(pieceBytes + 1));
     await sleep(50);
     const list = await chosenFiles(path);
     const read: number[] = [];
     const options = { hold: store.hold(), progress: (bytes: number) => void read.push(bytes) };
-    const before = valueOf(await store.stage(list, options));
+    const before = unwrapResult(await store.stage(list, options));
     read.splice(0);
-    expect(valueOf(await store.stage(list, options))).toEqual(before);
-    // At once, not in pieces.
+    expect(unwrapResult(await store.stage(list, options))).toEqual(before);
+    // Progress is reported in one step, not piece by piece.
     expect(read).toEqual([pieceBytes + 1]);
   });
 
-  it('are read again when somebody writes to them meanwhile, and told when that does not help', async () => {
+  it('are read again if modified during the read, and reported if they keep changing', async () => {
     const [file] = await files(randomBytes(3 * pieceBytes));
     if (file === undefined) throw new Error('one file');
     const told: string[] = [];
@@ -122,8 +122,8 @@ describe('contents in pieces, and files that share one', () => {
     const write = (): void => {
       if (writes-- > 0) writeFileSync(file.absolute, Buffer.alloc(1, writes), { flag: 'r+' });
     };
-    const options = { hold: store.hold(), progress: write, restless: (path: string) => void told.push(path) };
-    const [once] = valueOf(await store.stage([file], options));
+    const options = { hold: store.hold(), progress: write, onUnstableFile: (path: string) => void told.push(path) };
+    const [once] = unwrapResult(await store.stage([file], options));
     expect(told).toEqual([]);
     const path = (await store.pathOf(once?.hash ?? never())) ?? '';
     expect((await readFile(path)).equals(await readFile(file.absolute))).toBe(true);
@@ -132,12 +132,12 @@ describe('contents in pieces, and files that share one', () => {
     expect(told).toEqual([file.absolute]);
   });
 
-  it('are taken in piece by piece, and go on after a restart with what is good', async () => {
+  it('are received piece by piece, and resume from the intact pieces after a restart', async () => {
     const content = randomBytes(2 * pieceBytes + 100);
     const [file] = await stage(await files(content));
     const pieced = file === undefined ? null : await store.pieced(file.hash);
     if (file === undefined || pieced === null) throw new Error('it goes in pieces');
-    const other = (): Promise<ContentStore> => openContentStore(join(root, 'other')).then(valueOf);
+    const other = (): Promise<ContentStore> => openContentStore(join(root, 'other')).then(unwrapResult);
     const piece = (index: number) => {
       const part = content.subarray(index * pieceBytes, (index + 1) * pieceBytes);
       const shared = new Uint8Array(new SharedArrayBuffer(part.length));
@@ -145,39 +145,39 @@ describe('contents in pieces, and files that share one', () => {
       return shared;
     };
     const taking = await other();
-    const first = valueOf(await taking.receive(file, pieced.digests));
+    const first = unwrapResult(await taking.receive(file, pieced.digests));
     expect(await first.put(0, piece(0))).toBe(true);
-    const lacking = await taking.lacking([file]);
+    const lacking = await taking.missingBytes([file]);
     expect(lacking).toBeGreaterThanOrEqual(pieceBytes);
     expect(lacking).toBeLessThan(file.bytes);
-    expect(await store.lacking([file])).toBe(0);
+    expect(await store.missingBytes([file])).toBe(0);
     expect(await first.put(1, piece(0))).toBe(false);
     expect(await first.put(2, piece(2))).toBe(true);
     await first.close();
-    // What a crash may leave: a piece that never came to the disk whole.
+    // Simulates a crash that left a piece partly written.
     const [part = ''] = await readdir(join(root, 'other', 'incoming'));
     const damaged = await readFile(join(root, 'other', 'incoming', part));
     await writeFile(join(root, 'other', 'incoming', part), damaged.fill(0, 2 * pieceBytes));
     const again = await other();
-    const second = valueOf(await again.receive(file, pieced.digests));
+    const second = unwrapResult(await again.receive(file, pieced.digests));
     expect([second.has(0), second.has(1), second.has(2)]).toEqual([true, false, false]);
     const seen = await again.pieced(file.hash);
     expect(await seen?.read(0, new Uint8Array(pieceBytes))).toBe(true);
     expect(await seen?.read(1, new Uint8Array(pieceBytes))).toBe(false);
     await second.put(1, piece(1));
     await second.put(2, piece(2));
-    expect(valueOf(await second.finish())).toMatchObject({ hash: file.hash });
+    expect(unwrapResult(await second.finish())).toMatchObject({ hash: file.hash });
     expect(content.equals(await readFile((await again.pathOf(file.hash)) ?? ''))).toBe(true);
     expect(await readdir(join(root, 'other', 'incoming'))).toEqual([]);
   });
 
-  it('refuse hashes that are not theirs', async () => {
+  it('reject piece hashes that do not match the blob', async () => {
     const [file] = await stage(await files(randomBytes(pieceBytes + 1)));
     const wrong = await store.receive(file ?? never(), createHash('sha512').update('x').digest());
     expect(wrong).toMatchObject({ failure: { code: 'corrupt' } });
   });
 
-  it('are moved in where they are not needed any more, but never from under another name', async () => {
+  it('are moved into the store when the original is no longer needed', async () => {
     const [file] = await files(randomBytes(pieceBytes + 1));
     await stage([file ?? never()], true);
     await expect(stat(file?.absolute ?? '')).rejects.toMatchObject({ code: 'ENOENT' });

@@ -5,7 +5,7 @@ import { openJournal } from '../../../../src-main/adapters/disk/segment-journal.
 import { journalSuite } from '../../../acceptance/journal.suite.ts';
 import { seededRandom } from '../../../../src-main/core/machine/random.ts';
 import { CrashImages } from '../../../crash-states/crash-images.ts';
-import { MemoryDisk, type Image } from '../../../crash-states/memory-disk.ts';
+import { MemoryDisk, type DiskImage } from '../../../crash-states/memory-disk.ts';
 
 const dir = '/journal';
 const segmentBytesMax = 150;
@@ -29,7 +29,7 @@ const steps: readonly Step[] = [
   { type: 'append', records: ['g1'], sync: false },
 ];
 
-/** What may be read back once so many records (a head counts as one) were written. */
+/** Returns the expected journal contents after each number of written records. A head replacement counts as one record. */
 function contentsAfter(): readonly string[] {
   let now: string[] = [];
   const contents = [now.join('|')];
@@ -41,8 +41,8 @@ function contentsAfter(): readonly string[] {
 }
 const contents = contentsAfter();
 
-/** Carries out the steps; `onDone` learns how many records are certainly on disk. */
-async function carryOut(journal: Journal, onDone: (certain: number) => void): Promise<Failure | null> {
+/** Runs the steps. `onDone` receives the number of records that are guaranteed to be on disk. */
+async function runSteps(journal: Journal, onDone: (certain: number) => void): Promise<Failure | null> {
   let written = 0;
   for (const step of steps) {
     const failure = await new Promise<Failure | null>((resolve) => {
@@ -61,14 +61,14 @@ async function recordedRun(): Promise<MemoryDisk> {
   const disk = new MemoryDisk();
   const opened = await open(disk);
   if (!opened.ok) throw new Error(opened.failure.message);
-  const failure = await carryOut(opened.value.journal, () => undefined);
+  const failure = await runSteps(opened.value.journal, () => undefined);
   expect(failure).toBeNull();
   await opened.value.journal.close();
   return disk;
 }
 
 /** The recovered contents, or the code of the failure. */
-async function recovered(state: Image): Promise<{ readonly text: string } | { readonly code: string }> {
+async function recovered(state: DiskImage): Promise<{ readonly text: string } | { readonly code: string }> {
   const result = await open(new MemoryDisk(state));
   if (!result.ok) return { code: result.failure.code };
   await result.value.journal.close();
@@ -83,7 +83,7 @@ journalSuite('the segment journal on a disk in memory', async () => {
 });
 
 describe('a segment journal after a power cut', () => {
-  it('goes on from any state: what is appended next is there the next time', async () => {
+  it('continues from any crash state: a record appended after recovery survives the next restart', async () => {
     const { operations } = await recordedRun();
     const images = new CrashImages();
     const random = seededRandom(1);
@@ -105,7 +105,7 @@ describe('a segment journal after a power cut', () => {
 });
 
 describe('a segment journal on a full disk', () => {
-  it('makes a write again from its beginning once room was made, and acknowledges all of it or nothing', async () => {
+  it('retries a write from the start once space is freed, and acknowledges all of it or nothing', async () => {
     for (let at = 0; at < 60; at++) {
       const disk = new MemoryDisk();
       let room = false;
@@ -122,14 +122,14 @@ describe('a segment journal on a full disk', () => {
         expect(opened.failure.code).toBe('disk-full');
         continue;
       }
-      expect(await carryOut(opened.value.journal, () => undefined)).toBeNull();
+      expect(await runSteps(opened.value.journal, () => undefined)).toBeNull();
       await opened.value.journal.close();
       expect(asked).toBeLessThanOrEqual(1);
       expect(await recovered(disk.snapshot())).toEqual({ text: contents.at(-1) });
     }
   });
 
-  it('tries to grow each of its files ahead once, not with every record, where there is no room to spare', async () => {
+  it('tries to preallocate each file once, not for every record, when space is short', async () => {
     const disk = new MemoryDisk();
     let refused = 0;
     disk.fault = (change) => {
@@ -139,14 +139,14 @@ describe('a segment journal on a full disk', () => {
     };
     const opened = await openJournal(dir, { files: disk, lockPath: null });
     if (!opened.ok) throw new Error(opened.failure.message);
-    expect(await carryOut(opened.value.journal, () => undefined)).toBeNull();
-    // There are two: the head is replaced on the way.
+    expect(await runSteps(opened.value.journal, () => undefined)).toBeNull();
+    // There are two files, because one of the steps replaces the head.
     expect(refused).toBe(2);
     await opened.value.journal.close();
     expect(await recovered(disk.snapshot())).toEqual({ text: contents.at(-1) });
   });
 
-  it('never makes a sync again', async () => {
+  it('never retries a failed sync', async () => {
     const disk = new MemoryDisk();
     let syncs = 0;
     const opened = await openJournal(dir, { files: disk, lockPath: null, makeRoom: () => Promise.resolve(true) });
@@ -156,14 +156,14 @@ describe('a segment journal on a full disk', () => {
       syncs += 1;
       return { code: 'ENOSPC' };
     };
-    expect((await carryOut(opened.value.journal, () => undefined))?.code).toBe('disk-full');
+    expect((await runSteps(opened.value.journal, () => undefined))?.code).toBe('disk-full');
     await opened.value.journal.close();
     expect(syncs).toBe(1);
   });
 });
 
 describe('a torn tail', () => {
-  it('is counted, and none of it comes back after the journal went on', async () => {
+  it('is counted, and none of it reappears after the journal is reopened', async () => {
     const disk = new MemoryDisk();
     const first = await open(disk);
     if (!first.ok) throw new Error(first.failure.message);
@@ -180,7 +180,7 @@ describe('a torn tail', () => {
     const second = await open(after);
     if (!second.ok) throw new Error(second.failure.message);
     expect(second.value.records).toEqual([]);
-    // The zeros behind them are room for what comes next, and no loss.
+    // The zeros after the records are preallocated space and do not count as torn bytes.
     const end = Buffer.from(bytes).indexOf('undead') + 'undead'.length;
     expect(second.value.tornBytes).toBe(end - (at - 9));
     await second.value.journal.close();
@@ -189,7 +189,7 @@ describe('a torn tail', () => {
 });
 
 describe('a segment journal with a changed byte', () => {
-  it('says that it is damaged, or still holds every acknowledged record, whichever byte it is', async () => {
+  it('reports corruption or still holds every acknowledged record, whichever byte changed', async () => {
     const disk = await recordedRun();
     const whole = disk.snapshot();
     const certain = contents.length - 2;
@@ -210,7 +210,7 @@ describe('a segment journal with a changed byte', () => {
     expect(noticed).toBeGreaterThan(100);
   });
 
-  it('is noticed in the last record, too, when the journal was closed while that was being written', async () => {
+  it('detects corruption in a last record that was being written while the journal closed', async () => {
     const disk = new MemoryDisk();
     const opened = await open(disk);
     if (!opened.ok) throw new Error(opened.failure.message);
@@ -224,7 +224,7 @@ describe('a segment journal with a changed byte', () => {
     expect(await recovered(new Map([[path, changed]]))).toEqual({ code: 'corrupt' });
   });
 
-  it('names the file and the place', async () => {
+  it('reports the file and the byte offset', async () => {
     const whole = (await recordedRun()).snapshot();
     const [path, bytes] = [...whole][0] ?? ['', new Uint8Array()];
     const changed = Uint8Array.from(bytes);
@@ -252,7 +252,7 @@ describe('a segment journal on a failing disk', () => {
         }
         let certain = 0;
         const { journal } = opened.value;
-        const failure = await carryOut(journal, (count) => (certain = count));
+        const failure = await runSteps(journal, (count) => (certain = count));
         if (failure !== null) {
           expect(failure.code).toBe(code);
           disk.failure = null;

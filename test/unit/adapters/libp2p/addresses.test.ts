@@ -1,8 +1,8 @@
 import { multiaddr } from '@multiformats/multiaddr';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { AddressBook, addressListsIn } from '../../../../src-main/adapters/libp2p/address-book.ts';
-import { addressOf, endpointOf, parseHostAndPort } from '../../../../src-main/adapters/libp2p/endpoint.ts';
+import { AddressBook, parseAddressLists } from '../../../../src-main/adapters/libp2p/address-book.ts';
+import { formatMultiaddr, parseMultiaddr, parseHostAndPort } from '../../../../src-main/adapters/libp2p/endpoint.ts';
 import { announcedHosts } from '../../../../src-main/adapters/libp2p/local-addresses.ts';
 import { createSigner } from '../../swarm/signers.ts';
 import { fakeInterfaces } from './fake-interfaces.ts';
@@ -24,7 +24,7 @@ const fragments = [
 const noise = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: fc.constantFrom(...fragments), maxLength: 7 }));
 
 describe('announced addresses', () => {
-  it('are ordered by usefulness, with one per IPv6 prefix and no link-local one that leads nowhere', () => {
+  it('are ordered by usefulness, with one per IPv6 prefix and no useless link-local ones', () => {
     fakeInterfaces({
       docker0: ['172.17.0.1', 'fe80::d'],
       utun0: ['fe80::e'],
@@ -36,7 +36,7 @@ describe('announced addresses', () => {
     );
   });
 
-  it('keep to what the node listens on', () => {
+  it('are limited to the addresses that the node listens on', () => {
     fakeInterfaces({ eth0: ['192.168.1.2', 'fe80::1'] });
     expect(['0.0.0.0', '::', 'fe80::1%eth0'].map((host) => announcedHosts(host))).toEqual([
       ['192.168.1.2', '127.0.0.1'],
@@ -46,37 +46,37 @@ describe('announced addresses', () => {
   });
 });
 
-describe('a typed address', () => {
+describe('an address entered by the user', () => {
   it.each([
     [' desk.local ', 'desk.local', null],
     ['fd00::1:80', 'fd00::1:80', null],
     ['[fe80::1%eth0]:80', 'fe80::1', 80],
     ['/ip4/10.0.0.2/tcp/80/p2p/12D3Koo', '10.0.0.2', 80],
-  ])('%s is understood', (text, host, port) => {
+  ])('%s is parsed', (text, host, port) => {
     expect(parseHostAndPort(text)).toEqual({ ok: true, value: { host, port } });
   });
 
   it.each(['', 'the desk', 'desk:', 'desk:0', 'desk:65536', '192.168.1', 'http://desk', '[::1'])(
-    '“%s” is refused',
+    '“%s” is rejected',
     (text) => {
       expect(parseHostAndPort(text)).toMatchObject({ failure: { code: 'bad-input' } });
     },
   );
 
-  it('keeps any host and port', () => {
+  it('preserves any host and port', () => {
     const hosts = fc.oneof(fc.ipV4(), fc.ipV6(), fc.domain());
     const kept = fc.property(hosts, fc.integer({ min: 1, max: 65_535 }), (host, port) => {
       const text = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
       expect(parseHostAndPort(text)).toEqual({ ok: true, value: { host, port } });
-      expect(endpointOf(addressOf({ host, port }))).toEqual({ host, port });
+      expect(parseMultiaddr(formatMultiaddr({ host, port }))).toEqual({ host, port });
     });
     fc.assert(kept, seeded);
   });
 
-  it('is refused or makes a valid multiaddr, whatever it is', () => {
+  it('is either rejected or yields a valid multiaddr, for any input', () => {
     const valid = fc.property(noise, (text) => {
       const parsed = parseHostAndPort(text);
-      if (parsed.ok) expect(multiaddr(addressOf({ ...parsed.value, port: 1 })).getComponents()).toHaveLength(2);
+      if (parsed.ok) expect(multiaddr(formatMultiaddr({ ...parsed.value, port: 1 })).getComponents()).toHaveLength(2);
       else expect(parsed.failure.code).toBe('bad-input');
     });
     fc.assert(valid, seeded);
@@ -95,12 +95,12 @@ describe('the address book', () => {
     expect(book.of(id).slice(16)).toEqual(['/dns/desk/tcp/1']);
   });
 
-  it('takes only dialable addresses from whatever a peer sends', () => {
+  it('accepts only dialable addresses from whatever a peer sends', () => {
     const documents = fc.oneof(fc.jsonValue(), fc.record({ [id]: fc.array(fc.oneof(noise, fc.jsonValue())) }));
     const dialable = fc.property(documents, (document) => {
       const book = new AddressBook();
-      for (const [peer, list] of addressListsIn(document)) book.add(peer, list);
-      expect(book.all().map(endpointOf)).not.toContain(null);
+      for (const [peer, list] of parseAddressLists(document)) book.add(peer, list);
+      expect(book.all().map(parseMultiaddr)).not.toContain(null);
     });
     fc.assert(dialable, seeded);
   });

@@ -25,14 +25,14 @@ function setUp(isolated = false) {
   return { schedule, state, attemptsIn };
 }
 
-it('an isolated machine still dials within every two seconds after an hour', () => {
+it('an isolated machine still dials at least every two seconds after an hour', () => {
   const { schedule, attemptsIn } = setUp(true);
   schedule.restart(larger);
   attemptsIn(3_600_000);
   for (let round = 0; round < 50; round++) expect(attemptsIn(2_000)).toBeGreaterThan(0);
 });
 
-it('a peer that is long gone is dialled less often, until there is news of it', () => {
+it('a long-absent peer is dialled less often until its schedule is restarted', () => {
   const { schedule, attemptsIn } = setUp();
   schedule.restart(larger);
   attemptsIn(3_600_000);
@@ -49,7 +49,7 @@ it('the larger id lets the smaller one dial first, and stops once connected', ()
   expect([attemptsIn(60_000), vi.getTimerCount()]).toEqual([0, 0]);
 });
 
-it('constant news neither starves nor floods a peer', () => {
+it('constant restarts neither starve nor flood a peer', () => {
   const { schedule, attemptsIn } = setUp();
   for (const peer of [smaller, larger]) {
     const attempts = Array.from({ length: 100 }, () => (schedule.restart(peer), attemptsIn(10))).filter(Boolean);

@@ -96,7 +96,7 @@ it.each([
   ['its address is replaced', { eth0: ['10.0.0.3'], wg0: ['10.9.0.2'] }, ['aborted', 'aborted']],
   ['its address is gone', { wg0: ['10.9.0.2'] }, ['open', 'aborted']],
   ['another address is replaced', { eth0: ['10.0.0.2'], wg0: ['10.9.0.3'] }, ['open', 'open']],
-])('judges a connection at the next poll when %s', (_what, interfaces, expected) => {
+])('checks a connection at the next poll when %s', (_what, interfaces, expected) => {
   connect({ answers: false, silenceMs: 90_000 });
   fakeInterfaces(interfaces);
   expect([...statusAfter(1_000), ...statusAfter(1_600)]).toEqual(expected);

@@ -7,7 +7,7 @@ import { swarmId } from '../../../../shared/domain/ids.ts';
 import { memberService, nearbyService, type MdnsService } from '../../../../src-main/adapters/libp2p/mdns-services.ts';
 import { MdnsDiscovery } from '../../../../src-main/adapters/libp2p/mdns.ts';
 
-/** One network on which everybody hears every packet, its sender too. */
+/** A fake LAN that delivers every packet to every socket, including the sender's. */
 const lan = { sockets: new Set<EventEmitter>(), packets: 0 };
 
 function openSocket(): MulticastDNS {
@@ -43,13 +43,13 @@ afterEach(async () => {
   syncBuiltinESMExports();
 });
 
-/** Starts a machine that knows so many others, and answers whom it hears. */
+/** Starts a machine that knows `known` others. Returns a live list of the names it discovers. */
 function start(name: string, known: number, service: MdnsService = members): string[] {
   const heard: string[] = [];
   const none = (): void => undefined;
   const discovery = new MdnsDiscovery(
     {
-      ...{ service, texts: () => [name], known: () => known, onHeard: (texts) => heard.push(...texts) },
+      ...{ service, texts: () => [name], known: () => known, onTexts: (texts) => heard.push(...texts) },
       logger: { debug: none, info: none, warn: none, error: none },
     },
     openSocket,
@@ -65,7 +65,7 @@ const startUpMs = 4_000;
 
 const swarmOf = (size: number) => Array.from({ length: size }, (_, index) => start(`machine-${index}`, size - 1));
 
-it.each([3, 12, 50])('%i machines that know each other hear less than a packet in two seconds', (size) => {
+it.each([3, 12, 50])('%i machines that know each other send less than one packet every two seconds', (size) => {
   swarmOf(size);
   vi.advanceTimersByTime(startUpMs);
   lan.packets = 0;
@@ -74,7 +74,7 @@ it.each([3, 12, 50])('%i machines that know each other hear less than a packet i
   expect(lan.packets).toBeLessThan(300);
 });
 
-it('a machine that knows nobody hears all at once, and is heard every ten seconds', () => {
+it('a machine that knows no peers discovers all at once, and announces itself every ten seconds', () => {
   const [first = []] = swarmOf(50);
   expect(new Set(start('new', 0)).size).toBe(51);
   vi.advanceTimersByTime(startUpMs);

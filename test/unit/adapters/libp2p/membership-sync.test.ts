@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { wallTime, type NodeId } from '../../../../shared/domain/ids.ts';
-import { valueOf } from '../../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { AddressBook } from '../../../../src-main/adapters/libp2p/address-book.ts';
 import { MembershipSync } from '../../../../src-main/adapters/libp2p/membership-sync.ts';
 import type { Logger } from '../../../../src-main/ports/logger.ts';
 import { decodeMembership, type MembershipSet } from '../../../../src-main/swarm/membership-set.ts';
 import type { Signer } from '../../../../src-main/swarm/signature.ts';
-import { foundSwarm } from '../../../../src-main/swarm/swarm-file.ts';
+import { foundSwarm } from '../../../../src-main/swarm/membership-file.ts';
 import { StreamSwitch } from '../../services/paired-streams.ts';
 import { createSigner } from '../../swarm/signers.ts';
 
@@ -20,22 +20,26 @@ interface Machine {
   readonly signer: Signer;
   readonly membership: MembershipSet;
   readonly sync: MembershipSync;
-  /** Whom it has asked for a list so far. */
+  /** The peers that this machine has asked for their membership list so far. */
   readonly asked: NodeId[];
 }
 
-/** Machines of one swarm, each with a list of its own; the first may sign. `links`: who is connected to whom. */
+/**
+ * Creates machines of one swarm, each with its own membership list. Only the first may sign. `links` says which pairs
+ * are connected.
+ */
 function machines(count: number, links: (from: number, to: number) => boolean): Machine[] {
   const signers = Array.from({ length: count }, createSigner);
   const [founder] = signers as [Signer];
-  const set = valueOf(foundSwarm(founder, { name: 'home', founderName: 'founder', now }));
-  for (const { id } of signers.slice(1)) valueOf(set.grant(founder, { member: id, name: 'm', role: 'worker', now }));
+  const set = unwrapResult(foundSwarm(founder, { name: 'home', founderName: 'founder', now }));
+  for (const { id } of signers.slice(1))
+    unwrapResult(set.grant(founder, { member: id, name: 'm', role: 'worker', now }));
   const streams = new StreamSwitch();
   return signers.map((signer, from) => {
     const others = signers.filter((_, to) => to !== from && links(from, to)).map(({ id }) => id);
     const asked: NodeId[] = [];
     const own = streams.of(signer.id);
-    const membership = valueOf(decodeMembership(set.encode()));
+    const membership = unwrapResult(decodeMembership(set.encode()));
     const sync = new MembershipSync({
       membership,
       book: new AddressBook(),
@@ -59,11 +63,11 @@ function machines(count: number, links: (from: number, to: number) => boolean): 
 
 const admit = ({ membership, signer }: Machine): NodeId => {
   const { id } = createSigner();
-  valueOf(membership.grant(signer, { member: id, name: 'new', role: 'worker', now }));
+  unwrapResult(membership.grant(signer, { member: id, name: 'new', role: 'worker', now }));
   return id;
 };
 
-test('whoever signs tells everybody, and nobody says it again', async () => {
+test('the signer of a change notifies every member, and no one forwards it', async () => {
   const all = machines(10, () => true);
   const newcomer = admit(all[0] as Machine);
   await vi.advanceTimersByTimeAsync(5_000);
@@ -71,7 +75,7 @@ test('whoever signs tells everybody, and nobody says it again', async () => {
   expect(all.map(({ asked }) => asked.length)).toEqual([9, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
 });
 
-test('a machine that the signer does not reach learns of it from one that says that its list is another', async () => {
+test('a machine that the signer cannot reach syncs with a peer that reports a different digest', async () => {
   const [first, second, third] = machines(3, (from, to) => from + to !== 2) as [Machine, Machine, Machine];
   const newcomer = admit(first);
   await vi.advanceTimersByTimeAsync(5_000);
@@ -84,7 +88,7 @@ test('a machine that the signer does not reach learns of it from one that says t
   expect(third.asked).toHaveLength(1);
 });
 
-test('a list that stays another is asked for once, not with every sign of life', async () => {
+test('a list whose digest keeps differing is requested once, not on every heartbeat', async () => {
   const [first, second] = machines(2, () => true) as [Machine, Machine];
   for (let times = 0; times < 5; times += 1) {
     first.sync.compare(second.signer.id, 'another list');

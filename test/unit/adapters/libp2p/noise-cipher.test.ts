@@ -9,19 +9,22 @@ afterEach(() => {
   syncBuiltinESMExports();
 });
 
-it.each([0, 1_199, 1_200, 65_519])('%i bytes are encrypted as the library does it, and read again', (length) => {
-  const [plaintext, nonce, ad, key] = [length, 12, 32, 32].map((bytes) => Uint8Array.from(randomBytes(bytes))) as [
-    ...[Uint8Array, Uint8Array, Uint8Array, Uint8Array],
-  ];
-  const [ours, theirs] = [noiseCipher, defaultCrypto].map((cipher) =>
-    cipher.chaCha20Poly1305Encrypt(plaintext, nonce, ad, key).subarray(),
-  ) as [Uint8Array, Uint8Array];
-  expect(Buffer.compare(ours, theirs)).toBe(0);
-  expect(Buffer.compare(noiseCipher.chaCha20Poly1305Decrypt(ours, nonce, ad, key).subarray(), plaintext)).toBe(0);
-  const changed = Uint8Array.from(ours);
-  changed[0] = (changed[0] ?? 0) ^ 1;
-  expect(() => noiseCipher.chaCha20Poly1305Decrypt(changed, nonce, ad, key)).toThrow();
-});
+it.each([0, 1_199, 1_200, 65_519])(
+  '%i bytes encrypt to the same result as in the library, and decrypt again',
+  (length) => {
+    const [plaintext, nonce, ad, key] = [length, 12, 32, 32].map((bytes) => Uint8Array.from(randomBytes(bytes))) as [
+      ...[Uint8Array, Uint8Array, Uint8Array, Uint8Array],
+    ];
+    const [ours, theirs] = [noiseCipher, defaultCrypto].map((cipher) =>
+      cipher.chaCha20Poly1305Encrypt(plaintext, nonce, ad, key).subarray(),
+    ) as [Uint8Array, Uint8Array];
+    expect(Buffer.compare(ours, theirs)).toBe(0);
+    expect(Buffer.compare(noiseCipher.chaCha20Poly1305Decrypt(ours, nonce, ad, key).subarray(), plaintext)).toBe(0);
+    const changed = Uint8Array.from(ours);
+    changed[0] = (changed[0] ?? 0) ^ 1;
+    expect(() => noiseCipher.chaCha20Poly1305Decrypt(changed, nonce, ad, key)).toThrow();
+  },
+);
 
 it('a Node without chacha20-poly1305 exchanges messages of every size with one that has it', async () => {
   const [nonce, ad, key] = [randomBytes(12), randomBytes(32), randomBytes(32)];

@@ -9,7 +9,7 @@ afterEach(() => {
   for (const close of closers.splice(0)) close();
 });
 
-async function program(serve: (socket: Socket) => void): Promise<number> {
+async function startServer(serve: (socket: Socket) => void): Promise<number> {
   const server = createServer({ allowHalfOpen: true }, serve);
   closers.push(() => server.close());
   server.listen(0, '127.0.0.1');
@@ -18,18 +18,18 @@ async function program(serve: (socket: Socket) => void): Promise<number> {
 }
 
 test.each([false, true])(
-  'a program is heard to its end, and may be answered after that, in bulk: %s',
+  'reads a local server to EOF and can still write to it afterwards, in bulk: %s',
   async (isBulk) => {
     const bytes = Buffer.from(Array.from({ length: 3_000_000 }, (_, at) => (at * at) % 251));
     let answer = '';
     const answered = Promise.withResolvers<void>();
-    const port = await program((socket) => {
+    const port = await startServer((socket) => {
       socket.on('data', (part) => (answer += String(part))).on('end', answered.resolve);
       socket.end(bytes);
     });
     const line = await localSockets.connect({ port }, 5_000, isBulk);
     const hash = createHash('sha256');
-    // As whoever passes it on does: a part is used while the next one is read.
+    // Like a forwarding caller, this uses each chunk while the next one is being read.
     let before: Uint8Array = new Uint8Array();
     for await (const part of line.chunks) {
       hash.update(before);
@@ -44,8 +44,8 @@ test.each([false, true])(
   },
 );
 
-test.each([false, true])('a program that breaks off did not come to its end, in bulk: %s', async (isBulk) => {
-  const port = await program((socket) => socket.once('data', () => socket.resetAndDestroy()).write('half'));
+test.each([false, true])('a connection reset is a failure rather than EOF, in bulk: %s', async (isBulk) => {
+  const port = await startServer((socket) => socket.once('data', () => socket.resetAndDestroy()).write('half'));
   const line = await localSockets.connect({ port }, 5_000, isBulk);
   await line.write(Buffer.from('more?'));
   const hear = async (): Promise<void> => {

@@ -1,62 +1,62 @@
 import fc from '../../../seeded-check.ts';
 import { expect, it } from 'vitest';
-import { balancePolicies } from '../../../../shared/domain/balance.ts';
-import { Balancer, type Candidate } from '../../../../src-main/core/balancer/balancer.ts';
+import { balancePolicies } from '../../../../shared/domain/balance-policies.ts';
+import { Balancer, type BalancerCandidate } from '../../../../src-main/core/balancer/balancer.ts';
 
-const three: readonly Candidate[] = [
+const three: readonly BalancerCandidate[] = [
   { id: 'a', weight: 1, distanceMs: 9 },
   { id: 'b', weight: 2, distanceMs: 1 },
   { id: 'c', weight: 3, distanceMs: null },
 ];
 const always = (value: number) => () => value;
 
-/** Who is chosen for `calls` calls that end at once. */
+/** Counts how often each candidate is chosen in `calls` calls that finish immediately. */
 function shares(policy: (typeof balancePolicies)[number], calls: number): Record<string, number> {
   const balancer = new Balancer();
   const counts: Record<string, number> = {};
   for (let call = 0; call < calls; call++) {
     const { id } = balancer.choose(three, policy, 0, always(0.5)) ?? { id: 'nobody' };
-    balancer.began(id);
-    balancer.ended(id, true, 0);
+    balancer.recordStart(id);
+    balancer.recordEnd(id, true, 0);
     counts[id] = (counts[id] ?? 0) + 1;
   }
   return counts;
 }
 
-it('gives everybody the same in turn, or by weight, or all to the nearest', () => {
+it('distributes calls round-robin, by weight, or all to the nearest candidate', () => {
   expect(shares('round-robin', 30)).toEqual({ a: 10, b: 10, c: 10 });
   expect(shares('weighted', 60)).toEqual({ a: 10, b: 20, c: 30 });
   expect(shares('nearest', 5)).toEqual({ b: 5 });
 });
 
-it('gives the next call to whoever has least to do for its size', () => {
+it('gives the next call to the candidate with the fewest open calls for its weight', () => {
   const balancer = new Balancer();
   const order = Array.from({ length: 6 }, () => {
     const { id } = balancer.choose(three, 'least-loaded', 0, always(0)) ?? { id: 'nobody' };
-    balancer.began(id);
+    balancer.recordStart(id);
     return id;
   });
   expect(order.toSorted()).toEqual(['a', 'b', 'b', 'c', 'c', 'c']);
 });
 
-it('leaves out what fails, longer each time, and tries the one that rested longest when all have failed', () => {
+it('backs off from failing candidates for longer each time, and tries the one that is due first when all have failed', () => {
   const balancer = new Balancer();
   const fail = (id: string, now: number): void => {
-    balancer.began(id);
-    balancer.ended(id, false, now);
+    balancer.recordStart(id);
+    balancer.recordEnd(id, false, now);
   };
   fail('b', 0);
   expect(balancer.choose(three, 'nearest', 999, always(0))?.id).toBe('a');
   expect(balancer.choose(three, 'nearest', 1_000, always(0))?.id).toBe('b');
   fail('b', 1_000);
-  expect(balancer.tally('b', 1_000)).toEqual({ open: 0, done: 0, failed: 2, restsMs: 2_000 });
+  expect(balancer.stats('b', 1_000)).toEqual({ open: 0, done: 0, failed: 2, restsMs: 2_000 });
   fail('a', 1_100);
   fail('c', 1_200);
   expect(balancer.choose(three, 'nearest', 1_300, always(0))?.id).toBe('a');
   expect(balancer.choose([], 'nearest', 0, always(0))).toBeNull();
 });
 
-it('never chooses one that rests while another does not, under any policy and history', () => {
+it('never chooses a candidate in back-off while another is available, under any policy and history', () => {
   const step = fc.record({
     policy: fc.constantFrom(...balancePolicies),
     random: fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
@@ -70,11 +70,11 @@ it('never chooses one that rests while another does not, under any policy and hi
       let now = 0;
       for (const { policy, random, passMs, succeeds, present } of steps) {
         now += passMs;
-        const awake = present.filter(({ id }) => balancer.tally(id, now).restsMs === 0).map(({ id }) => id);
+        const awake = present.filter(({ id }) => balancer.stats(id, now).restsMs === 0).map(({ id }) => id);
         const chosen = balancer.choose(present, policy, now, always(random))?.id ?? 'nobody';
         expect(awake.length === 0 ? present.map(({ id }) => id) : awake).toContain(chosen);
-        balancer.began(chosen);
-        balancer.ended(chosen, succeeds, now);
+        balancer.recordStart(chosen);
+        balancer.recordEnd(chosen, succeeds, now);
       }
     }),
   );

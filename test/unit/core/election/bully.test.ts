@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../../shared/domain/ids.ts';
-import { Bully, type ElectionOutput } from '../../../../src-main/core/election/bully.ts';
+import { BullyElection, type ElectionOutput } from '../../../../src-main/core/election/bully.ts';
 import type { ElectionMessage } from '../../../../src-main/core/election/messages.ts';
 import { seededRandom } from '../../../../src-main/core/machine/random.ts';
 import { instant } from '../../../../src-main/core/machine/time.ts';
@@ -14,8 +14,8 @@ const voters = [
 ];
 const at = (ms: number) => instant(ms);
 
-function bully(self = low, connected = [low, middle, high].filter((node) => node !== self)): Bully {
-  const machine = new Bully(self, lanTiming, seededRandom(1));
+function bully(self = low, connected = [low, middle, high].filter((node) => node !== self)): BullyElection {
+  const machine = new BullyElection(self, lanTiming, seededRandom(1));
   for (const peer of connected) machine.peerConnected(peer);
   machine.configure(voters, false);
   machine.take();
@@ -29,7 +29,7 @@ const sent = (outputs: ElectionOutput[]): [string, ElectionMessage][] =>
 const tries = (outputs: ElectionOutput[]): boolean => outputs.some(({ type }) => type === 'try');
 
 describe('the election', () => {
-  it('asks every voter before it does anything else, and stays silent without a quorum of no', () => {
+  it('starts with a pre-vote, and goes no further unless a quorum has lost the coordinator', () => {
     const machine = bully();
     machine.timerFired(at(2_000), 'suspect');
     const outputs = machine.take();
@@ -41,7 +41,7 @@ describe('the election', () => {
     expect(tries(machine.take())).toBe(false);
   });
 
-  it('ends the candidacy when one voter still hears the coordinator', () => {
+  it('ends the candidacy when one voter still receives heartbeats from the coordinator', () => {
     const machine = bully();
     machine.timerFired(at(2_000), 'suspect');
     machine.receive(at(2_001), middle, { type: 'pre-vote-answer', attempt: 1, coordinatorAlive: true });
@@ -51,7 +51,7 @@ describe('the election', () => {
     expect(sent(outputs).some(([, { type }]) => type === 'election')).toBe(false);
   });
 
-  it('lets voters of higher rank go first, and tries when they say that they cannot', () => {
+  it('lets higher-ranked voters go first, and stands once they all answer not-fit', () => {
     const machine = bully();
     machine.timerFired(at(2_000), 'suspect');
     machine.take();
@@ -63,7 +63,7 @@ describe('the election', () => {
     expect(tries(machine.take())).toBe(true);
   });
 
-  it('tries at once when it has the highest rank', () => {
+  it('stands immediately when it has the highest rank', () => {
     const machine = bully(high);
     machine.timerFired(at(2_000), 'suspect');
     machine.receive(at(2_001), low, { type: 'pre-vote-answer', attempt: 1, coordinatorAlive: false });
@@ -80,7 +80,7 @@ describe('the election', () => {
     expect(tries(machine.take())).toBe(true);
   });
 
-  it('does not wait for the coordinator whose silence it noticed, until that one is heard again', () => {
+  it('does not wait for the coordinator it suspects until it receives a message from it again', () => {
     const machine = bully(middle);
     machine.coordinatorHeard(at(1_000), high);
     machine.timerFired(at(4_000), 'suspect');
@@ -97,7 +97,7 @@ describe('the election', () => {
     ]);
   });
 
-  it('tells a challenger that a coordinator lives instead of starting a round of its own', () => {
+  it('tells a challenger that the coordinator is alive instead of starting its own round', () => {
     const machine = bully(high);
     machine.coordinatorHeard(at(100), middle);
     machine.take();
@@ -105,21 +105,21 @@ describe('the election', () => {
     expect(sent(machine.take())).toEqual([['low', { type: 'answer', attempt: 7, verdict: 'coordinator-alive' }]]);
   });
 
-  it('answers not-fit when it cannot reach a quorum, so that weaker voters go on', () => {
+  it('answers not-fit when it cannot reach a quorum, so that lower-ranked voters proceed', () => {
     const machine = bully(high, []);
     machine.receive(at(2_000), low, { type: 'election', attempt: 1 });
     expect(sent(machine.take())).toEqual([['low', { type: 'answer', attempt: 1, verdict: 'not-fit' }]]);
   });
 
-  it('ignores answers from machines without a seat', () => {
+  it('ignores answers from non-voters', () => {
     const machine = bully(high);
     machine.timerFired(at(2_000), 'suspect');
     machine.receive(at(2_001), nodeId('learner'), { type: 'pre-vote-answer', attempt: 1, coordinatorAlive: false });
     expect(tries(machine.take())).toBe(false);
   });
 
-  it('lets a new voter miss the coordinator as soon as others do, whatever it was told without a vote', () => {
-    const machine = new Bully(low, lanTiming, seededRandom(1));
+  it('gives a new voter the normal suspicion timeout, whatever pause was announced to it as a learner', () => {
+    const machine = new BullyElection(low, lanTiming, seededRandom(1));
     machine.peerConnected(high);
     machine.coordinatorHeard(at(1_000), high, 4_200);
     expect(machine.hearsCoordinator(at(9_000))).toBe(high);
@@ -129,8 +129,8 @@ describe('the election', () => {
   });
 });
 
-describe('a node that was not running on time', () => {
-  it('does not take its own silence for that of the coordinator', () => {
+describe('a node whose timers fired late', () => {
+  it('does not mistake its own pause for silence of the coordinator', () => {
     const machine = bully();
     machine.coordinatorHeard(at(1_000), high);
     machine.take();
@@ -144,9 +144,9 @@ describe('a node that was not running on time', () => {
   });
 });
 
-describe('the heir of an ended configuration', () => {
-  it('asks for a majority of no, but nobody of higher rank', () => {
-    const machine = new Bully(low, lanTiming, seededRandom(1));
+describe('the coordinator carried over from an ended configuration', () => {
+  it('needs a pre-vote majority but does not defer to higher ranks', () => {
+    const machine = new BullyElection(low, lanTiming, seededRandom(1));
     for (const peer of [middle, high]) machine.peerConnected(peer);
     machine.configure(voters, true);
     expect(machine.take()).toContainEqual({ type: 'set-timer', timer: 'suspect', afterMs: 0 });
@@ -156,8 +156,8 @@ describe('the heir of an ended configuration', () => {
     expect(tries(machine.take())).toBe(true);
   });
 
-  it('is left time by those who knew it', () => {
-    const machine = new Bully(high, lanTiming, seededRandom(1));
+  it('is given extra time by the voters that knew it', () => {
+    const machine = new BullyElection(high, lanTiming, seededRandom(1));
     machine.coordinatorHeard(at(1_000), low);
     machine.take();
     machine.configure(voters, false);
@@ -165,8 +165,8 @@ describe('the heir of an ended configuration', () => {
     expect(armed?.afterMs).toBeGreaterThanOrEqual(2 * lanTiming.suspectMs);
   });
 
-  it('goes on hearing whoever coordinates the new configuration already, which its log learns of late', () => {
-    const machine = new Bully(high, lanTiming, seededRandom(1));
+  it('stays accepted by a node that learns of the new configuration late', () => {
+    const machine = new BullyElection(high, lanTiming, seededRandom(1));
     for (const peer of [low, middle]) machine.peerConnected(peer);
     machine.coordinatorHeard(at(1_000), low);
     machine.configure(voters, false, low);

@@ -25,7 +25,7 @@ const put = (key: string, value = 'v', session: SessionId | null = null): KvOper
 const remove = (key: string): KvOperation => ({ type: 'delete', key: kvKey(key) });
 const get = (key: string): KvOperation => ({ type: 'get', key: kvKey(key) });
 
-/** A store whose transactions take one slot after the other. */
+/** Wraps a KvStore and gives each transaction the next slot. */
 class Store {
   store = new KvStore();
   slot = 0;
@@ -55,7 +55,7 @@ class Store {
 }
 
 describe('KvStore', () => {
-  it('counts versions from the creation of a key and takes slots as revisions', () => {
+  it('counts versions from the creation of a key and uses slots as revisions', () => {
     const kv = new Store();
     kv.do([put('k', 'one')]);
     expect(kv.do([put('k', 'two')])).toMatchObject({ value: { answers: [{ type: 'put', previous: 1, version: 2 }] } });
@@ -78,7 +78,7 @@ describe('KvStore', () => {
     expect(kv.store.count({ from: '', to: null })).toBe(3);
   });
 
-  it('compares a missing key as number 0 and as no value', () => {
+  it('compares a missing key as having revision and version 0 and no value', () => {
     const kv = new Store();
     const key = kvKey('none');
     const compares: KvCompare[] = [
@@ -128,7 +128,7 @@ describe('KvStore', () => {
     expect(kv.do([put('k', 'v', run('a'))])).toMatchObject({ failure: { code: 'not-found' } });
   });
 
-  it('tells every change from a revision on, a revision never in parts', () => {
+  it('returns every change from a revision on, and never splits a revision', () => {
     const kv = new Store();
     kv.do([put('a'), put('b')]);
     kv.do([get('a')]);
@@ -141,7 +141,7 @@ describe('KvStore', () => {
     expect(kv.store.changesFrom(slot(4), 9)).toEqual([]);
   });
 
-  it('answers null for a revision whose changes are gone, and names the oldest that is not', () => {
+  it('returns null for a compacted revision, and reports the oldest available one', () => {
     const kv = new Store();
     for (let count = 0; count < kvChangesKeptMax + 5; count++) kv.do([put('k', String(count))]);
     expect(kv.store.oldestRevision).toBe(6);
@@ -150,7 +150,7 @@ describe('KvStore', () => {
     expect(kv.store.changesFrom(slot(6), kvChangesKeptMax * 2)).toHaveLength(kvChangesKeptMax);
   });
 
-  it('bounds what changes of large values take', () => {
+  it('bounds the size of the change history for large values', () => {
     const kv = new Store();
     const large = 'x'.repeat(kvValueBytesMax);
     for (let count = 0; count < 1_100; count++) kv.do([put('k', large)]);
@@ -158,7 +158,7 @@ describe('KvStore', () => {
     expect(kv.store.changesFrom(kv.store.oldestRevision, 5_000)?.length).toBeLessThan(1_050);
   });
 
-  it('refuses what is out of bounds and changes nothing then', () => {
+  it('rejects out-of-bounds transactions without changing anything', () => {
     const kv = new Store();
     const large = 'x'.repeat(kvValueBytesMax + 1);
     expect(kv.do([put('k', large)])).toMatchObject({ failure: { code: 'limit-reached' } });
@@ -177,7 +177,7 @@ describe('KvStore', () => {
     expect(kv.store.bytes).toBe(0);
   });
 
-  it('refuses one key more than fits, and one more of a session', () => {
+  it('enforces the total and the per-session key limits', () => {
     const kv = new Store();
     const entries = Array.from({ length: kvKeysMax }, (_, at): KvEntry => ({
       ...{ key: kvKey(`k${at}`), value: '', created: slot(1), revision: slot(1), version: 1 },

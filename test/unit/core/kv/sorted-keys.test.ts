@@ -1,10 +1,10 @@
 import fc from '../../../seeded-check.ts';
 import { describe, expect, it } from 'vitest';
 import { compareText, kvKey } from '../../../../shared/domain/ids.ts';
-import { isWithin, SortedKeys } from '../../../../src-main/core/kv/sorted-keys.ts';
+import { isInKeyRange, SortedKeys } from '../../../../src-main/core/kv/sorted-keys.ts';
 
 describe('SortedKeys', () => {
-  it('agrees with a set that is sorted each time it is asked', () => {
+  it('agrees with a plain set that is sorted for each query', () => {
     const key = fc.string({ unit: fc.constantFrom('a', 'b', 'ä', '/'), maxLength: 3 });
     const change = fc.record({ key, isAdded: fc.boolean() });
     fc.assert(
@@ -22,7 +22,7 @@ describe('SortedKeys', () => {
             if (change.isAdded) plain.add(change.key);
             else plain.delete(change.key);
           }
-          const expected = [...plain].sort(compareText).filter((each) => isWithin({ from, to }, each));
+          const expected = [...plain].sort(compareText).filter((each) => isInKeyRange({ from, to }, each));
           expect(keys.list({ from, to }, limit)).toEqual(expected.slice(0, limit));
           expect(keys.count({ from, to })).toBe(expected.length);
         },
@@ -30,7 +30,7 @@ describe('SortedKeys', () => {
     );
   });
 
-  it('keeps its order through splits of its blocks and until the last key is gone', () => {
+  it('stays sorted through block splits and until the last key is removed', () => {
     const names = Array.from({ length: 5_000 }, (_, at) => kvKey(`k${(at * 7_919) % 5_000}`));
     const keys = new SortedKeys([kvKey('a')]);
     for (const name of names) keys.add(name);

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { lockName, slot, wallTime } from '../../../../shared/domain/ids.ts';
 import type { LockMode } from '../../../../src-main/core/locks/commands.ts';
 import { LockTable } from '../../../../src-main/core/locks/lock-table.ts';
-import type { LockAnswer, LockChange, LockMoment } from '../../../../src-main/core/locks/records.ts';
+import type { LockRequestResult, LockChange, LockLogPosition } from '../../../../src-main/core/locks/records.ts';
 import type { Result } from '../../../../shared/domain/failure.ts';
 import { machine, run, token } from '../state-machine/harness.ts';
 
@@ -18,7 +18,7 @@ beforeEach(() => {
   now = 0;
 });
 
-const moment = (): LockMoment => ({ slot: slot(++now), at: wallTime(now) });
+const moment = (): LockLogPosition => ({ slot: slot(++now), at: wallTime(now) });
 
 interface Terms {
   readonly wait?: boolean;
@@ -31,7 +31,7 @@ function ask(
   mode: LockMode,
   names = [x],
   { wait = true, delayMs = 0, keeps = false }: Terms = {},
-): Result<LockAnswer> {
+): Result<LockRequestResult> {
   const claim = { session: run(who), node: machine(who), owner: 'client:1', label: '' };
   return table.requestAll({ claim, wishes: names.map((name) => ({ name, mode })), wait, delayMs, keeps }, moment());
 }
@@ -50,7 +50,7 @@ describe('readers and writers', () => {
     expect(holders()).toEqual(['a', 'b']);
   });
 
-  it('makes later readers wait behind a writer, so that it gets its turn', () => {
+  it('makes later readers wait behind a writer, so that the writer is not starved', () => {
     ask('a', shared);
     ask('w', exclusive);
     expect(ask('b', shared)).toMatchObject({ value: { type: 'waiting', position: 2 } });
@@ -59,7 +59,7 @@ describe('readers and writers', () => {
     expect(granted(release('w', 5))).toEqual(['b']);
   });
 
-  it('lets all readers up to the next writer in at one slot', () => {
+  it('grants all readers up to the next writer in one slot', () => {
     ask('w', exclusive);
     for (const who of ['a', 'b']) ask(who, shared);
     ask('v', exclusive);
@@ -77,7 +77,7 @@ describe('readers and writers', () => {
     ]);
   });
 
-  it('turns a writer into a reader with the same token, and lets those behind it read along', () => {
+  it('downgrades a writer to a reader with the same token, and admits the readers behind it', () => {
     ask('w', exclusive);
     ask('a', shared);
     const changes = table.downgrade(x, { session: run('w'), owner: 'client:1' }, token(1), moment());
@@ -85,21 +85,21 @@ describe('readers and writers', () => {
     expect(table.holderOf(x, { session: run('w'), owner: 'client:1' })?.token).toBe(1);
   });
 
-  it('never turns a reader into a writer in place', () => {
+  it('never upgrades a reader to a writer in place', () => {
     ask('a', shared);
     expect(ask('a', exclusive)).toMatchObject({ failure: { code: 'precondition-failed' } });
   });
 });
 
 describe('a semaphore', () => {
-  it('has at most as many holders as permits, and passes a free one to the next in line', () => {
+  it('has at most as many holders as permits, and passes a free permit to the next waiter', () => {
     for (const who of ['a', 'b', 'c', 'd']) ask(who, permit(2));
     expect(holders()).toEqual(['a', 'b']);
     expect(granted(release('b', 2))).toEqual(['c']);
     expect(holders()).toEqual(['a', 'c']);
   });
 
-  it('is refused to whoever takes it for something else', () => {
+  it('rejects a request with a different mode or number of permits', () => {
     ask('a', permit(2));
     expect(ask('b', permit(3))).toMatchObject({ failure: { code: 'precondition-failed' } });
     expect(ask('b', exclusive)).toMatchObject({ failure: { code: 'precondition-failed' } });
@@ -117,7 +117,7 @@ describe('several locks at once', () => {
     expect([x, y, z].map((name) => table.get(name)?.holders[0]?.token)).toEqual([3, 3, 3]);
   });
 
-  it('keep their place in every line: nobody overtakes them where a lock is free', () => {
+  it('keep their position in every wait queue, and are not overtaken on a lock that is free', () => {
     ask('a', exclusive, [y]);
     ask('b', exclusive, [x, y]);
     expect(ask('c', exclusive, [x])).toMatchObject({ value: { type: 'waiting', position: 2 } });
@@ -125,7 +125,7 @@ describe('several locks at once', () => {
     expect([holders(x), holders(y)]).toEqual([['b'], ['b']]);
   });
 
-  it('never wait for each other in a circle', () => {
+  it('never deadlock', () => {
     ask('a', exclusive, [x, y]);
     ask('b', exclusive, [y, z]);
     ask('c', exclusive, [z, x]);
@@ -138,7 +138,7 @@ describe('several locks at once', () => {
     expect([holders(x), holders(z)]).toEqual([['c'], ['c']]);
   });
 
-  it('are all given up when one of them is', () => {
+  it('are all abandoned when one of them is', () => {
     ask('a', exclusive, [x]);
     ask('b', exclusive, [x, y]);
     ask('c', exclusive, [y]);
@@ -156,8 +156,8 @@ describe('several locks at once', () => {
   });
 });
 
-describe('the delay after a loss', () => {
-  it('keeps the place of a holder whose session was lost until its end is in the log', () => {
+describe('the lock delay after a lost session', () => {
+  it('blocks the lock until the end of the delay is in the log', () => {
     ask('a', exclusive, [x], { delayMs: 15_000 });
     ask('b', exclusive);
     expect(table.endSession(run('a'), true, moment())).toMatchObject([{ type: 'ended', delayMs: 15_000 }]);
@@ -167,7 +167,7 @@ describe('the delay after a loss', () => {
     expect(table.delays()).toEqual([]);
   });
 
-  it('is there after force too, and never after a release or a session that was closed', () => {
+  it('also applies after a forced release, but not after a normal release or a closed session', () => {
     ask('a', exclusive, [x], { delayMs: 15_000 });
     table.forceRelease(x, token(1), 'by ann: stuck', moment());
     expect(table.get(x)?.history[0]).toMatchObject({ cause: 'forced', remark: 'by ann: stuck' });
@@ -179,7 +179,7 @@ describe('the delay after a loss', () => {
     expect(table.delays()).toHaveLength(1);
   });
 
-  it('is there when others ended an attempt, whose processes may still run, and not when it ended itself', () => {
+  it('applies when an attempt was ended by others and may still be running, but not when it exited itself', () => {
     const owner = 'client:1';
     ask('a', exclusive, [x], { delayMs: 15_000 });
     table.endOwners([{ session: run('a'), owner }], true, moment());
@@ -189,7 +189,7 @@ describe('the delay after a loss', () => {
     expect(table.delays()).toHaveLength(1);
   });
 
-  it('holds back only whom the lost holder would have held back', () => {
+  it('blocks only the requests that the lost holder would have blocked', () => {
     ask('a', shared, [x], { delayMs: 5 });
     ask('b', permit(2), [y], { delayMs: 5 });
     table.endSession(run('a'), true, moment());
@@ -200,7 +200,7 @@ describe('the delay after a loss', () => {
     expect(ask('d', permit(2), [y])).toMatchObject({ value: { type: 'waiting' } });
   });
 
-  it('is refused an end that names another one', () => {
+  it('is not ended by a command that names a different delay', () => {
     ask('a', exclusive, [x], { delayMs: 5 });
     table.endSession(run('a'), true, moment());
     expect(table.endDelay(x, slot(1), moment())).toMatchObject({ failure: { code: 'precondition-failed' } });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { lockName, slot, wallTime, type LockName } from '../../../../shared/domain/ids.ts';
 import { LockTable } from '../../../../src-main/core/locks/lock-table.ts';
 import { lockHistoryMax } from '../../../../src-main/core/locks/records.ts';
-import type { LockClaim, LockMoment } from '../../../../src-main/core/locks/records.ts';
+import type { LockClaim, LockLogPosition } from '../../../../src-main/core/locks/records.ts';
 import { locksMax } from '../../../../src-main/core/machine/limits.ts';
 import { machine, run, token } from '../state-machine/harness.ts';
 
@@ -14,16 +14,16 @@ const claim = (name: string, owner = 'client:1'): LockClaim => ({
   owner,
   label: '',
 });
-const moment = (at: number): LockMoment => ({ slot: slot(at), at: wallTime(at) });
+const moment = (at: number): LockLogPosition => ({ slot: slot(at), at: wallTime(at) });
 
-/** One exclusive lock. */
+/** Requests a single exclusive lock. */
 function request(
   table: LockTable,
   name: LockName,
   claimed: LockClaim,
   wait: boolean,
   delayMs: number,
-  at: LockMoment,
+  at: LockLogPosition,
 ): ReturnType<LockTable['requestAll']> {
   const wishes = [{ name, mode: { type: 'exclusive' } }] as const;
   return table.requestAll({ claim: claimed, wishes, wait, delayMs, keeps: false }, at);
@@ -39,7 +39,7 @@ describe('LockTable', () => {
     expect(request(table, x, claim('a', 'client:2'), true, 0, moment(7))).toMatchObject({ value: { position: 2 } });
   });
 
-  it('answers the same when the same owner asks again', () => {
+  it('returns the same result when the same owner repeats a request', () => {
     const table = new LockTable();
     request(table, x, claim('a'), true, 0, moment(1));
     request(table, x, claim('b'), true, 0, moment(2));
@@ -74,7 +74,7 @@ describe('LockTable', () => {
     });
   });
 
-  it('takes a lock by force only while the expected token holds it', () => {
+  it('force-releases a lock only while the expected token holds it', () => {
     const table = new LockTable();
     request(table, x, claim('a'), true, 0, moment(1));
     expect(table.forceRelease(x, token(9), '', moment(2)).ok).toBe(false);
@@ -83,7 +83,7 @@ describe('LockTable', () => {
     });
   });
 
-  it('drops the waits of a session before it passes on its locks', () => {
+  it('drops the queued claims of a session before passing on its locks', () => {
     const table = new LockTable();
     request(table, x, claim('a', 'client:1'), true, 0, moment(1));
     request(table, x, claim('a', 'client:2'), true, 0, moment(2));
@@ -103,7 +103,7 @@ describe('LockTable', () => {
     expect(table.get(x)?.holders[0]).toMatchObject({ owner: 'o3', token: 9 });
   });
 
-  it('keeps the latest holders, newest first, with how they ended', () => {
+  it('records recent holders, newest first, with the reason each ended', () => {
     const table = new LockTable();
     for (let at = 1; at <= 30; at++) {
       request(table, x, claim('a'), true, 0, moment(2 * at));
@@ -113,7 +113,7 @@ describe('LockTable', () => {
     expect(table.get(x)?.history[0]).toMatchObject({ token: 60, grantedAt: 60, endedAt: 61, cause: 'released' });
   });
 
-  it('forgets the lock that is free for longest when names run out, and refuses when all are held', () => {
+  it('evicts the longest-free lock at the lock limit, and refuses when all are held', () => {
     const table = new LockTable();
     for (let at = 1; at <= locksMax; at++) request(table, lockName(`l${at}`), claim('a'), true, 0, moment(at));
     expect(request(table, x, claim('a'), true, 0, moment(locksMax + 1))).toMatchObject({
@@ -124,7 +124,7 @@ describe('LockTable', () => {
     expect(table.get(lockName('l7'))).toBeNull();
   });
 
-  it('agrees with a plain list of claims in the order they came', () => {
+  it('agrees with a plain FIFO list of claims', () => {
     const action = fc.record({ who: fc.nat(4), kind: fc.constantFrom('ask', 'abandon', 'release', 'end') });
     fc.assert(
       fc.property(fc.array(action, { maxLength: 80, size: 'max' }), (actions) => {

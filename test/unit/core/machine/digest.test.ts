@@ -9,7 +9,7 @@ function ofText(text: string): string {
 }
 
 describe('a digest', () => {
-  it('is MurmurHash3 with 128 bits for 32-bit machines, by values published for it', () => {
+  it('matches the published test vectors of MurmurHash3 x86 128-bit', () => {
     expect(ofText('')).toBe('0'.repeat(32));
     expect(ofText("I will not buy this tobacconist's, it is scratched.")).toBe('9b5b7ba2ef3f7866889adeaf00f3f98e');
     expect(ofText('The quick brown fox jumps over the lazy dog')).toBe('2f1583c3ecee2c675d7bf66ce5e91d2c');
@@ -26,7 +26,7 @@ describe('a digest', () => {
     expect(digestOf(reversed)).toBe(digestOf(many));
   });
 
-  it('tells values apart that look alike', () => {
+  it('distinguishes values that look alike', () => {
     const values = [
       null,
       false,
@@ -76,7 +76,7 @@ describe('a digest', () => {
     expect(new Set([-1, 0, 1_500, 2_999].map((at) => digestOf(large(at)))).size).toBe(4);
   });
 
-  it('lays out a known value in a known way: who must change this value raises the version of digests, too', () => {
+  it('has a fixed value for a known input, which may change only together with digestVersion', () => {
     const value = [1, 'text', { list: [null, true], number: 1.5 }];
     expect([digestVersion, digestOf(value)]).toEqual([3, '21109d32f58acdbf26a246e1c0d4c68b']);
   });

@@ -3,7 +3,7 @@ import { nodeId, slot, type NodeId } from '../../../../shared/domain/ids.ts';
 import { digestOf } from '../../../../src-main/core/machine/digest.ts';
 import { checkpointsKept, entriesPerCheckpoint } from '../../../../src-main/core/machine/limits.ts';
 import { Checkpoints, type Checkpoint } from '../../../../src-main/core/node/checkpoints.ts';
-import { newChain } from '../../../../src-main/core/paxos/log-chain.ts';
+import { newChain } from '../../../../src-main/core/paxos/hash-chain.ts';
 import type { VoterConfig } from '../../../../src-main/core/paxos/voters.ts';
 
 const [a, b, c, d] = ['a', 'b', 'c', 'd'].map(nodeId) as [NodeId, NodeId, NodeId, NodeId];
@@ -25,20 +25,20 @@ const withVoters = (...voters: NodeId[]): VoterConfig => ({
   cuts: [],
 });
 
-/** As coordinator `a`: what it has, and what was reported to it. */
-function told(own: string, reports: readonly (readonly [NodeId, string])[]): Checkpoints {
+/** Returns the checkpoints of coordinator `a`, given its own state and the states that others reported. */
+function withReports(own: string, reports: readonly (readonly [NodeId, string])[]): Checkpoints {
   const checkpoints = new Checkpoints(a);
-  checkpoints.note(having(own));
+  checkpoints.recordOwn(having(own));
   for (const [from, state] of reports) checkpoints.report(from, having(state));
   return checkpoints;
 }
 
 const found = (checkpoints: Checkpoints, config: VoterConfig): unknown =>
-  checkpoints.judge(at, config).map(({ node, which, settled }) => [node, which, settled]);
+  checkpoints.findDivergences(at, config).map(({ node, which, settled }) => [node, which, settled]);
 
-describe('what machines have at a slot', () => {
-  it('shows who differs from a majority of the voters, once', () => {
-    const checkpoints = told('x', [
+describe('comparing checkpoints at a slot', () => {
+  it('reports each node that differs from a majority of the voters, once', () => {
+    const checkpoints = withReports('x', [
       [b, 'x'],
       [c, 'y'],
       [d, 'z'],
@@ -50,10 +50,10 @@ describe('what machines have at a slot', () => {
     expect(found(checkpoints, withVoters(a, b, c))).toEqual([]);
   });
 
-  it('shows the coordinator itself when the others agree against it', () => {
+  it('reports the coordinator itself when the others agree against it', () => {
     expect(
       found(
-        told('y', [
+        withReports('y', [
           [b, 'x'],
           [c, 'x'],
         ]),
@@ -62,23 +62,23 @@ describe('what machines have at a slot', () => {
     ).toEqual([[a, 'state', true]]);
   });
 
-  it('waits while another voter may yet settle it', () => {
-    expect(found(told('x', [[b, 'y']]), withVoters(a, b, c))).toEqual([]);
-    expect(found(told('x', [[d, 'y']]), withVoters(a, b, c))).toEqual([]);
+  it('waits while another voter may still decide the outcome', () => {
+    expect(found(withReports('x', [[b, 'y']]), withVoters(a, b, c))).toEqual([]);
+    expect(found(withReports('x', [[d, 'y']]), withVoters(a, b, c))).toEqual([]);
   });
 
-  it('says after a while that two differ, though the third voter is away', () => {
-    const checkpoints = told('x', [[b, 'y']]);
-    const late = checkpoints.judge(at, withVoters(a, b, c), true);
+  it('eventually reports that two voters differ, even if the third is offline', () => {
+    const checkpoints = withReports('x', [[b, 'y']]);
+    const late = checkpoints.findDivergences(at, withVoters(a, b, c), true);
     expect(late.map(({ node, settled }) => [node, settled])).toEqual([[b, false]]);
     checkpoints.report(c, having('x'));
     expect(found(checkpoints, withVoters(a, b, c))).toEqual([[b, 'state', true]]);
   });
 
-  it('knows nobody to be right when all differ, or when there are only two copies', () => {
+  it('leaves the difference unsettled when all differ, or when there are only two copies', () => {
     expect(
       found(
-        told('x', [
+        withReports('x', [
           [b, 'y'],
           [c, 'z'],
         ]),
@@ -88,27 +88,29 @@ describe('what machines have at a slot', () => {
       [b, 'state', false],
       [c, 'state', false],
     ]);
-    expect(found(told('x', [[d, 'y']]), withVoters(a))).toEqual([[d, 'state', false]]);
+    expect(found(withReports('x', [[d, 'y']]), withVoters(a))).toEqual([[d, 'state', false]]);
   });
 
-  it('names the one that fewest machines agree with when two voters differ and the third is away', () => {
+  it('names the voter that the fewest machines agree with when two differ and the third is offline', () => {
     const config = withVoters(b, a, c);
-    const checkpoints = told('x', [
+    const checkpoints = withReports('x', [
       [b, 'y'],
       [d, 'x'],
     ]);
-    expect(checkpoints.judge(at, config, true).map(({ node, settled }) => [node, settled])).toEqual([[b, false]]);
-    const others = told('x', [
+    expect(checkpoints.findDivergences(at, config, true).map(({ node, settled }) => [node, settled])).toEqual([
+      [b, false],
+    ]);
+    const others = withReports('x', [
       [b, 'y'],
       [d, 'y'],
     ]);
-    expect(others.judge(at, config, true).map(({ node, settled }) => [node, settled])).toEqual([[a, false]]);
+    expect(others.findDivergences(at, config, true).map(({ node, settled }) => [node, settled])).toEqual([[a, false]]);
   });
 
-  it('never turns copies against the only voter: its log is the one that counts', () => {
+  it('never lets learners outvote the sole voter, whose log is authoritative', () => {
     expect(
       found(
-        told('x', [
+        withReports('x', [
           [b, 'y'],
           [c, 'y'],
         ]),
@@ -120,7 +122,7 @@ describe('what machines have at a slot', () => {
     ]);
     expect(
       found(
-        told('x', [
+        withReports('x', [
           [b, 'y'],
           [c, 'x'],
         ]),
@@ -129,20 +131,20 @@ describe('what machines have at a slot', () => {
     ).toEqual([[b, 'state', true]]);
   });
 
-  it('compares logs first, and only those that begin at the same slot', () => {
+  it('compares logs first, and only those whose hash chains start at the same slot', () => {
     const other = { ...newChain(slot(0)), link: digestOf('other') };
-    const checkpoints = told('x', [[b, 'x']]);
+    const checkpoints = withReports('x', [[b, 'x']]);
     checkpoints.report(c, having('x', { chain: other }));
     expect(found(checkpoints, withVoters(a, b, c))).toEqual([[c, 'log', true]]);
-    const late = told('x', [[b, 'x']]);
+    const late = withReports('x', [[b, 'x']]);
     late.report(c, having('x', { chain: { ...other, origin: slot(7) } }));
     expect(found(late, withVoters(a, b, c))).toEqual([]);
   });
 
-  it('says nothing of machines whose program lays records out otherwise, or that are in another epoch', () => {
+  it('ignores machines with another digest version or in another epoch', () => {
     const { chain } = having('x');
     for (const change of [{ chain: { ...chain, version: chain.version + 1 } }, { epoch: 1 }]) {
-      const checkpoints = told('x', [[b, 'x']]);
+      const checkpoints = withReports('x', [[b, 'x']]);
       checkpoints.report(c, having('y', change));
       expect(found(checkpoints, withVoters(a, b, c))).toEqual([]);
     }
@@ -152,7 +154,7 @@ describe('what machines have at a slot', () => {
     const checkpoints = new Checkpoints(a);
     for (let count = 1; count <= 100; count++) {
       const next = slot(count * entriesPerCheckpoint);
-      checkpoints.note(having('x', { slot: next }));
+      checkpoints.recordOwn(having('x', { slot: next }));
       checkpoints.report(b, having('y', { slot: slot(next + 50 * entriesPerCheckpoint) }));
     }
     expect(checkpoints.ownAt(slot(100 * entriesPerCheckpoint))).toBeDefined();

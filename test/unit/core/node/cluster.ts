@@ -1,10 +1,10 @@
 import { kvKey, nodeId, slot, wallTime, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { MemberRole, Role } from '../../../../shared/domain/member.ts';
 import { instant } from '../../../../src-main/core/machine/time.ts';
-import { foundingSnapshot } from '../../../../src-main/core/node/founding.ts';
+import { foundingSnapshot } from '../../../../src-main/core/node/founding-snapshot.ts';
 import type { NodeEvent, NodeInput, NodeMessage, NodeTimer } from '../../../../src-main/core/node/messages.ts';
 import { createNode, type NodeMachine } from '../../../../src-main/core/node/node.ts';
-import type { Snapshot } from '../../../../src-main/core/paxos/facts.ts';
+import type { Snapshot } from '../../../../src-main/core/paxos/durable-records.ts';
 import type { Request } from '../../../../src-main/core/state-machine/command.ts';
 
 interface Sent {
@@ -19,21 +19,22 @@ interface Member {
   readonly events: NodeEvent[];
 }
 
-/** Every node's disk is instant and every message arrives after `delayMs`, unless the test cuts or catches it. */
+/** Disks are instantaneous, and every message arrives after this delay unless the test drops it. */
 const delayMs = 1;
 
-/** Nodes without processes: messages, timers and clocks are moved by the test, one millisecond at a time. */
+/** A cluster of in-process node state machines. The test drives messages, timers and clocks with millisecond resolution. */
 export class Cluster {
   readonly ids: readonly NodeId[];
   now = 1_000;
-  /** Answers false for messages that are lost. */
-  passes: (sent: Sent) => boolean = () => true;
+  /** Return false to drop a message. */
+  shouldDeliver: (sent: Sent) => boolean = () => true;
   readonly #members = new Map<NodeId, Member>();
   #wire: { readonly dueAt: number; readonly sent: Sent }[] = [];
 
   /**
-   * `ranks` has one entry for each voter, `learners` come behind them; the names go up with the index. `supports`: the
-   * feature levels of their programs by index, that of this one where there is none. `roles`: by index, too, else admins.
+   * `ranks` has one entry per voter, and `learners` follow the voters; node names ascend with the index. `supports`
+   * gives each node's feature level by index, defaulting to the current one. `roles` is also by index, defaulting to
+   * admin.
    */
   constructor(
     ranks: readonly number[],
@@ -88,19 +89,19 @@ export class Cluster {
     for (const effect of machine.step(instant(this.now), input)) {
       if (effect.type === 'send') {
         const sent = { from: id, to: effect.to, message: effect.message };
-        if (effect.to === id || this.passes(sent)) this.#wire.push({ dueAt: this.now + delayMs, sent });
+        if (effect.to === id || this.shouldDeliver(sent)) this.#wire.push({ dueAt: this.now + delayMs, sent });
       } else if (effect.type === 'emit') events.push(effect.event);
       else if (effect.type === 'set-timer') timers.set(effect.timer, this.now + Math.ceil(effect.afterMs));
       else if (effect.type === 'cancel-timer') timers.delete(effect.timer);
     }
   }
 
-  /** Lets this many milliseconds go by. */
-  pass(ms: number): void {
+  /** Advances time by `ms` milliseconds. */
+  advance(ms: number): void {
     for (const end = this.now + ms; this.now < end;) this.#step(end);
   }
 
-  /** To the next millisecond at which something is due, or to the end. */
+  /** Advances to the next millisecond at which something is due, or to `end`. */
   #step(end: number): void {
     let next = end;
     for (const { dueAt } of this.#wire) next = Math.min(next, dueAt);
@@ -118,14 +119,17 @@ export class Cluster {
     }
   }
 
-  /** Goes on until the condition holds; throws after `limitMs`. */
+  /** Advances time until the condition holds. Throws after `limitMs`. */
   until(condition: () => boolean, limitMs = 20_000): void {
     for (const end = this.now + limitMs; !condition(); this.#step(end)) {
       if (this.now >= end) throw new Error(`not so after ${limitMs} ms`);
     }
   }
 
-  /** The one node that coordinates behind its barrier, once all others follow it. */
+  /**
+   * Advances until one coordinator has committed its barrier and all other nodes follow it, and returns that
+   * coordinator.
+   */
   settle(): NodeId {
     this.until(() => {
       const leading = this.ids.filter((id) => this.at(id).role === 'coordinator');
@@ -136,13 +140,13 @@ export class Cluster {
         this.ids.every((id) => this.at(id).coordinator?.node === leader)
       );
     });
-    this.pass(1_000);
+    this.advance(1_000);
     const coordinator = this.ids.find((id) => this.at(id).role === 'coordinator');
     if (coordinator === undefined) throw new Error('nobody coordinates');
     return coordinator;
   }
 
-  /** All others but this one. */
+  /** Returns all nodes except `id`. */
   others(id: NodeId): NodeId[] {
     return this.ids.filter((other) => other !== id);
   }
@@ -150,7 +154,7 @@ export class Cluster {
 
 export const admins = (...ids: readonly NodeId[]): MemberRole[] => ids.map((id) => ({ id, role: 'admin' }));
 
-/** A write of one small value, as a request of a machine. */
+/** A request from machine `by` that writes one small value. */
 export const put = (by: NodeId, sequence: number): Request => ({
   client: `${by}#i1.1`,
   sequence,

@@ -10,18 +10,18 @@ function settled() {
   const [first, second] = cluster.others(coordinator);
   if (first === undefined || second === undefined) throw new Error('three nodes');
   const heartbeats: NodeId[] = [];
-  cluster.passes = ({ message, to }) => {
+  cluster.shouldDeliver = ({ message, to }) => {
     if (message.type === 'heartbeat') heartbeats.push(to);
     return true;
   };
-  // Away from the regular heartbeats, which say the same.
+  // Start just after a regular heartbeat, because those also carry the commit index.
   cluster.until(() => heartbeats.length > 0);
   heartbeats.length = 0;
   return { cluster, coordinator, first, second, heartbeats };
 }
 
-describe('the news that an entry is chosen', () => {
-  it('reaches a machine that waits for it at once, and the others a little later', () => {
+describe('the notification that an entry is chosen', () => {
+  it('reaches a waiting machine immediately, and the others a little later', () => {
     const { cluster, coordinator, first, second, heartbeats } = settled();
     const before = cluster.at(coordinator).committed;
     cluster.input(first, { type: 'requested', requests: [put(first, 1)] });
@@ -31,7 +31,7 @@ describe('the news that an entry is chosen', () => {
     cluster.until(() => cluster.at(second).committed > before, lanTiming.commitNewsMs + 5);
   });
 
-  it('does not go out for a machine that only keeps its session alive', () => {
+  it('is not sent immediately for a mere session renewal', () => {
     const { cluster, coordinator, first, heartbeats } = settled();
     const before = cluster.at(coordinator).committed;
     const renewed = { type: 'session-renewed', session: sessionId(`${first}#i1.1`), renewal: 1 } as const;
@@ -41,14 +41,14 @@ describe('the news that an entry is chosen', () => {
     cluster.until(() => cluster.at(first).committed > before, lanTiming.commitNewsMs + 5);
   });
 
-  it('costs no message of its own while entries follow one another', () => {
+  it('needs no extra message while entries follow one another', () => {
     const { cluster, coordinator, heartbeats } = settled();
     const before = cluster.at(coordinator).committed;
     for (let sequence = 1; sequence <= 20; sequence++) {
       cluster.input(coordinator, { type: 'requested', requests: [put(coordinator, sequence)] });
       cluster.until(() => cluster.at(coordinator).committed === before + sequence, 100);
     }
-    // The first wait ends meanwhile: one round for all, where each entry had one before.
+    // The first notification timer fires meanwhile, causing one round for all entries rather than one per entry.
     expect(heartbeats.length).toBeLessThan(20);
     const last = cluster.at(coordinator).committed;
     cluster.until(() => cluster.ids.every((id) => cluster.at(id).committed === last), lanTiming.commitNewsMs + 5);

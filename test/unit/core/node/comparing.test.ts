@@ -3,7 +3,7 @@ import { kvKey, type NodeId } from '../../../../shared/domain/ids.ts';
 import { entriesPerCheckpoint } from '../../../../src-main/core/machine/limits.ts';
 import { Cluster } from './cluster.ts';
 
-/** Enough requests of one machine that all come to the next slot at which they compare. */
+/** Submits enough requests from one machine for all nodes to reach the next checkpoint. */
 function fill(cluster: Cluster, at: NodeId, first: number): void {
   const requests = Array.from({ length: entriesPerCheckpoint }, (_, index) => ({
     client: `${at}#i1.1`,
@@ -20,19 +20,19 @@ function fill(cluster: Cluster, at: NodeId, first: number): void {
   const target = cluster.at(at).committed + entriesPerCheckpoint;
   cluster.input(at, { type: 'requested', requests });
   cluster.until(() => cluster.ids.every((id) => cluster.at(id).committed >= target || isStopped(cluster, id)));
-  cluster.pass(100);
+  cluster.advance(100);
 }
 
 const isStopped = (cluster: Cluster, id: NodeId): boolean =>
   cluster.events(id, 'diverged').some(({ divergence: { node, settled } }) => node === id && settled);
 
-/** A value in the memory of this machine is not what its log made of it any more. */
+/** Corrupts a value in this machine's memory, so that its state no longer matches its log. */
 function alter(cluster: Cluster, id: NodeId): void {
   const [entry] = cluster.at(id).state.kv.page(0, 1);
   Reflect.set(entry ?? {}, 'value', 'altered');
 }
 
-describe('machines that compare what they have', () => {
+describe('consistency checks between replicas', () => {
   let cluster: Cluster;
   let leader: NodeId;
   let others: NodeId[];
@@ -40,7 +40,7 @@ describe('machines that compare what they have', () => {
     cluster = new Cluster(ranks, learners);
     leader = cluster.settle();
     others = cluster.others(leader);
-    // A name that no later request touches.
+    // A key that no later request touches.
     cluster.input(leader, {
       type: 'requested',
       requests: [
@@ -58,11 +58,11 @@ describe('machines that compare what they have', () => {
         },
       ],
     });
-    cluster.pass(100);
+    cluster.advance(100);
   };
   beforeEach(() => begin([3, 2, 1]));
 
-  it('find nothing as a rule, and have the same at each slot', () => {
+  it('normally find no difference, with equal checkpoints on all nodes', () => {
     fill(cluster, leader, 1);
     fill(cluster, leader, 1 + entriesPerCheckpoint);
     const [first, ...rest] = cluster.ids.map((id) => cluster.at(id).checkpoint);
@@ -71,7 +71,7 @@ describe('machines that compare what they have', () => {
     for (const id of cluster.ids) expect(cluster.events(id, 'diverged')).toEqual([]);
   });
 
-  it('stop the one whose state is not that of a majority, within as many entries as lie between two comparisons', () => {
+  it('stop a node whose state differs from the majority, within one checkpoint interval', () => {
     const [damaged = leader, sound = leader] = others;
     alter(cluster, damaged);
     fill(cluster, leader, 1);
@@ -80,16 +80,16 @@ describe('machines that compare what they have', () => {
     expect(cluster.events(leader, 'diverged')[0]?.divergence).toMatchObject({ node: damaged, settled: true });
     expect(isStopped(cluster, sound) || isStopped(cluster, leader)).toBe(false);
     let heard = 0;
-    cluster.passes = ({ from }) => {
+    cluster.shouldDeliver = ({ from }) => {
       if (from === damaged) heard += 1;
       return true;
     };
-    cluster.pass(5_000);
+    cluster.advance(5_000);
     expect(heard).toBe(0);
     expect(cluster.at(leader).role).toBe('coordinator');
   });
 
-  it('stop the coordinator when it is the one, and another goes on', () => {
+  it('stop a diverged coordinator, and another node takes over', () => {
     alter(cluster, leader);
     fill(cluster, leader, 1);
     expect(isStopped(cluster, leader)).toBe(true);
@@ -97,7 +97,7 @@ describe('machines that compare what they have', () => {
     expect(others.some((id) => isStopped(cluster, id))).toBe(false);
   });
 
-  it('only say so when there are two copies: nobody knows who is right, and both go on', () => {
+  it('only report a difference between two copies, since either could be right, and both continue', () => {
     begin([1], 1);
     const [learner = leader] = others;
     alter(cluster, learner);
@@ -110,7 +110,7 @@ describe('machines that compare what they have', () => {
     expect(cluster.at(learner).committed).toBe(cluster.at(leader).committed);
   });
 
-  it('pay no heed to such word from a machine that they do not follow', () => {
+  it('ignore a divergence message from a node other than the coordinator', () => {
     fill(cluster, leader, 1);
     const [one = leader, other = leader] = others;
     const own = cluster.at(one).checkpoint;

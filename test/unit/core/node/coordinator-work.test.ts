@@ -5,8 +5,8 @@ import { Cluster } from './cluster.ts';
 
 const { voterSilentMs, voterStableMs, placementMs } = lanTiming;
 
-/** A swarm in which nobody wants anything, and who votes there. */
-function resting(others: number) {
+/** Returns an idle cluster, with accessors for its voters. */
+function idleCluster(others: number) {
   const cluster = new Cluster([100, 100, 100], others);
   const coordinator = cluster.settle();
   const voters = (): readonly NodeId[] => cluster.at(coordinator).config?.voters.map(({ node }) => node) ?? [];
@@ -14,27 +14,27 @@ function resting(others: number) {
   return { cluster, voters, spare };
 }
 
-it('a voter that falls silent in a swarm at rest loses its seat about as soon as in a busy one', () => {
-  const { cluster, voters, spare } = resting(1);
-  cluster.pass(voterStableMs + 10_000);
+it('a silent voter is replaced about as quickly in an idle swarm as in a busy one', () => {
+  const { cluster, voters, spare } = idleCluster(1);
+  cluster.advance(voterStableMs + 10_000);
   const [silent] = spare();
-  cluster.passes = ({ from, to }) => from !== silent && to !== silent;
+  cluster.shouldDeliver = ({ from, to }) => from !== silent && to !== silent;
   const from = cluster.now;
   cluster.until(() => !voters().some((id) => id === silent), 60_000);
   expect(cluster.now - from).toBeGreaterThanOrEqual(voterSilentMs);
   expect(cluster.now - from).toBeLessThan(voterSilentMs + 6 * placementMs);
 });
 
-it('machines that hear the coordinator seldom get their seats as soon as they have answered', () => {
-  const { cluster, voters, spare } = resting(12);
+it('learners that get few heartbeats are promoted as soon as they have replied', () => {
+  const { cluster, voters, spare } = idleCluster(12);
   for (let round = 0; round < 8; round++) {
     const from = cluster.now;
     cluster.until(() => voters().length === 5, voterStableMs + 60_000);
     if (round > 0) expect(cluster.now - from).toBeLessThan(voterStableMs + 12_000);
     const silent = new Set(spare().slice(0, 2));
-    cluster.pass(370 * round);
-    cluster.passes = ({ from: sender, to }) => !silent.has(sender) && !silent.has(to);
+    cluster.advance(370 * round);
+    cluster.shouldDeliver = ({ from: sender, to }) => !silent.has(sender) && !silent.has(to);
     cluster.until(() => voters().length === 3, 60_000);
-    cluster.passes = () => true;
+    cluster.shouldDeliver = () => true;
   }
 });

@@ -15,14 +15,14 @@ describe('a founder that two machines join', () => {
     }
   });
 
-  it('does so even when the others hear of the new configuration late', () => {
+  it('stays coordinator even when the others learn of the new configuration late', () => {
     const cluster = new Cluster([100], 2);
     const founder = nodeId('node-a');
-    // Much of what is said is lost.
+    // Drops 30 % of the messages.
     const random = seededRandom(7);
-    cluster.passes = () => random.next() > 0.3;
+    cluster.shouldDeliver = () => random.next() > 0.3;
     cluster.until(() => cluster.ids.every((id) => cluster.at(id).config?.voters.length === 3), 60_000);
-    cluster.passes = () => true;
+    cluster.shouldDeliver = () => true;
     expect(cluster.settle()).toBe(founder);
   });
 });

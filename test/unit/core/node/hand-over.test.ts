@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
-import { handOverPatienceMs, preferredSuccessor } from '../../../../src-main/core/node/hand-over.ts';
+import { handOverTimeoutMs, preferredSuccessor } from '../../../../src-main/core/node/hand-over.ts';
 import { Cluster } from './cluster.ts';
 
 function write(cluster: Cluster, at: NodeId, sequence: number): void {
-  // Refused, for there is no such session; but it takes its way through the log at once.
+  // The command is refused because the session does not exist, but it goes through the log immediately.
   const command = { type: 'session-closed', session: sessionId(`${at}#i1.1`) } as const;
   const request = { client: `${at}#i1.1`, sequence, answeredBelow: 1, command };
   cluster.input(at, { type: 'requested', requests: [request] });
@@ -22,13 +22,13 @@ describe('a hand-over', () => {
     expect(cluster.now - began).toBeLessThan(20);
     expect(coordinatesAt(cluster, old)).toBe(false);
     const next = cluster.settle();
-    // The best of the others is the one of the highest rank.
+    // The best of the other voters is the one with the highest rank.
     expect(next).toBe([...cluster.others(old)].sort().at(-1));
     const reasons = cluster.events(next, 'role-changed').map(({ reason }) => reason);
     expect(reasons).toContain('handed over: it goes to sleep');
   });
 
-  it('goes to the voter that is named', () => {
+  it('goes to the named voter', () => {
     const cluster = new Cluster([1, 2, 3]);
     const old = cluster.settle();
     const [named] = [...cluster.others(old)].sort();
@@ -45,7 +45,7 @@ describe('a hand-over', () => {
     for (let sequence = 1; sequence <= 20; sequence++) {
       write(cluster, writer, sequence);
       if (sequence === 10) cluster.input(old, { type: 'hand-over', to: null, reason: 'test' });
-      cluster.pass(1);
+      cluster.advance(1);
     }
     cluster.until(() => cluster.at(writer).outstandingCount === 0, 5_000);
     expect(coordinatesAt(cluster, old)).toBe(false);
@@ -55,32 +55,32 @@ describe('a hand-over', () => {
     const cluster = new Cluster([1, 2, 3]);
     const old = cluster.settle();
     let took = false;
-    cluster.passes = ({ message }) => {
+    cluster.shouldDeliver = ({ message }) => {
       took ||= message.type === 'take-over';
       return message.type !== 'accepted';
     };
     write(cluster, old, 1);
     cluster.input(old, { type: 'hand-over', to: null, reason: 'test' });
-    cluster.pass(500);
+    cluster.advance(500);
     expect(took).toBe(false);
-    cluster.passes = () => true;
+    cluster.shouldDeliver = () => true;
     cluster.until(() => !coordinatesAt(cluster, old), 2_000);
   });
 
-  it('that comes to nothing leaves the coordinator at work, and it proposes again', () => {
+  it('that fails leaves the coordinator in place, and it resumes proposing', () => {
     const cluster = new Cluster([1, 2, 3]);
     const old = cluster.settle();
-    cluster.passes = ({ message }) => message.type !== 'take-over';
+    cluster.shouldDeliver = ({ message }) => message.type !== 'take-over';
     cluster.input(old, { type: 'hand-over', to: null, reason: 'test' });
     write(cluster, old, 1);
-    cluster.pass(500);
+    cluster.advance(500);
     expect(cluster.at(old).outstandingCount).toBe(1);
-    cluster.pass(handOverPatienceMs);
+    cluster.advance(handOverTimeoutMs);
     expect(coordinatesAt(cluster, old)).toBe(true);
     expect(cluster.at(old).outstandingCount).toBe(0);
   });
 
-  it('is not begun by anybody else, and not towards a voter that is not heard', () => {
+  it('can be started only by the coordinator, and not towards an unreachable voter', () => {
     const cluster = new Cluster([1, 2, 3]);
     const old = cluster.settle();
     const [first, second] = cluster.others(old);
@@ -88,13 +88,13 @@ describe('a hand-over', () => {
     cluster.input(first, { type: 'hand-over', to: first, reason: 'I want to' });
     cluster.input(old, { type: 'peer-disconnected', peer: second });
     cluster.input(old, { type: 'hand-over', to: second, reason: 'gone' });
-    cluster.pass(200);
+    cluster.advance(200);
     expect(coordinatesAt(cluster, old)).toBe(true);
   });
 });
 
-describe('a voter that hears a coordinator', () => {
-  it('does not let a prepare through that names another ballot, and none that the coordinator did not ask for', () => {
+describe('a voter with a live coordinator', () => {
+  it('refuses a prepare that cites another ballot, or that the coordinator did not ask for', () => {
     const cluster = new Cluster([1, 2, 3]);
     const old = cluster.settle();
     const [candidate, voter] = cluster.others(old);
@@ -103,7 +103,7 @@ describe('a voter that hears a coordinator', () => {
     if (followed === null) throw new Error('the coordinator has a ballot');
     const ballot = { ...followed, round: followed.round + 1, voter: candidate };
     const answers: string[] = [];
-    cluster.passes = ({ to, message }) => {
+    cluster.shouldDeliver = ({ to, message }) => {
       if (to === candidate && (message.type === 'promise' || message.type === 'refuse')) answers.push(message.type);
       return true;
     };
@@ -116,12 +116,12 @@ describe('a voter that hears a coordinator', () => {
       });
     ask(voter, null);
     ask(voter, { ...followed, round: followed.round - 1 });
-    // The coordinator knows best that it has not handed over.
+    // The coordinator itself knows that it has not handed over.
     ask(old, followed);
     expect(answers).toEqual(['refuse', 'refuse', 'refuse']);
   });
 
-  it('does not take over for a coordinator that it does not follow', () => {
+  it('ignores a take-over message that is not from its current coordinator and ballot', () => {
     const cluster = new Cluster([1, 2, 3]);
     const old = cluster.settle();
     const [first, second] = cluster.others(old);
@@ -138,8 +138,8 @@ describe('a voter that hears a coordinator', () => {
   });
 });
 
-describe('a voter that is wanted more as coordinator', () => {
-  it('is let go ahead once it has been steady for half an hour, and only when it is two bands above', () => {
+describe('a voter that is preferred as coordinator', () => {
+  it('becomes the successor after half an hour of steadiness, and only if it is two bands higher', () => {
     const seat = (name: string, rank: number) => ({ node: nodeId(name), incarnation: 'i1', rank });
     const self = nodeId('a');
     const steady = (node: NodeId): number | null => (node === 'b' ? 31 * 60_000 : 60_000);
@@ -149,7 +149,7 @@ describe('a voter that is wanted more as coordinator', () => {
     expect(preferredSuccessor(self, [seat('a', 0), seat('b', 100), seat('c', 200)], steady)).toBe('b');
   });
 
-  it('takes over by the word of the coordinator, and nothing else moves it', () => {
+  it('takes over only through a hand-over by the coordinator', () => {
     const cluster = new Cluster([100, 100, 100]);
     const old = cluster.settle();
     const [wanted] = [...cluster.others(old)].sort();
@@ -157,7 +157,7 @@ describe('a voter that is wanted more as coordinator', () => {
     const command = { type: 'rank-pinned', node: wanted, pin: 'home-base', by: 'its owner' } as const;
     const request = { client: `${wanted}#i1.1`, sequence: 1, answeredBelow: 1, command };
     cluster.input(wanted, { type: 'requested', requests: [request] });
-    cluster.pass(10 * 60_000);
+    cluster.advance(10 * 60_000);
     expect(coordinatesAt(cluster, old)).toBe(true);
     cluster.until(() => coordinatesAt(cluster, wanted), 25 * 60_000);
     const reasons = cluster.events(wanted, 'role-changed').map(({ reason }) => reason);

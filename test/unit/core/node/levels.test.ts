@@ -3,7 +3,7 @@ import { contentHash, nodeId, queueName, sessionId, type NodeId } from '../../..
 import { instant } from '../../../../src-main/core/machine/time.ts';
 import { packLevel, privateJobsLevel } from '../../../../shared/domain/task.ts';
 import {
-  lackingLevel,
+  missingExecutableLevel,
   longJobsLevel,
   longResultsLevel,
   queuesLevel,
@@ -12,10 +12,10 @@ import {
   supportedLevel,
 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../../src-main/core/machine/limits.ts';
-import { foundingSnapshot } from '../../../../src-main/core/node/founding.ts';
+import { foundingSnapshot } from '../../../../src-main/core/node/founding-snapshot.ts';
 import { createNode } from '../../../../src-main/core/node/node.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
-import { noveltyOf } from '../../../../src-main/core/state-machine/command-table.ts';
+import { requiredLevelOf } from '../../../../src-main/core/state-machine/command-table.ts';
 import type { NewMessage } from '../../../../src-main/core/queues/commands.ts';
 import { takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
@@ -30,7 +30,10 @@ const urgent = (submitter: NodeId): Command => ({
   manifest: contentHash('ab'.repeat(32)),
 });
 
-/** Three voters of a swarm that older programs began; each says by its session what it supports. */
+/**
+ * Three voters of a swarm founded by an older version. Each reports its supported feature level when it opens a
+ * session.
+ */
 class Swarm extends Cluster {
   readonly #sequences = new Map<NodeId, number>();
 
@@ -46,7 +49,7 @@ class Swarm extends Cluster {
     return sequence;
   }
 
-  /** A new run of the program on that machine. */
+  /** Opens a session, as a newly started node process on that machine would. */
   open(node: NodeId, supports: number, boot = 1): void {
     const session = sessionId(`${node}#i1.${boot}`);
     const program = { version: `0.${supports}`, supports };
@@ -54,7 +57,7 @@ class Swarm extends Cluster {
       ...{ type: 'session-opened', session, node, name: `machine ${node}`, ttlMs: 600_000, capacity: capacity(1) },
       program,
     });
-    this.pass(1_000);
+    this.advance(1_000);
   }
 
   levels(): number[] {
@@ -63,28 +66,28 @@ class Swarm extends Cluster {
 }
 
 describe('a job for one of several machines', () => {
-  it('waits for level 4', () => {
+  it('requires level 4', () => {
     const command = urgent(nodeId('a'));
     if (command.type !== 'job-submitted') throw new Error('no job');
-    expect(noveltyOf({ ...command, spec: spec({ among: [nodeId('a')] }) }).level).toBe(4);
-    expect(noveltyOf(command).level).toBe(2);
+    expect(requiredLevelOf({ ...command, spec: spec({ among: [nodeId('a')] }) }).level).toBe(4);
+    expect(requiredLevelOf(command).level).toBe(2);
   });
 });
 
-describe('a command with several things that older programs do not know', () => {
-  it('waits for the newest, wherever it stands', () => {
+describe('a command that uses several features unknown to older versions', () => {
+  it('requires the level of the newest feature, wherever in the command it is', () => {
     const job = urgent(nodeId('a'));
     if (job.type !== 'job-submitted') throw new Error('no job');
     const long = { ...job, taskCount: tasksPerJobMax + 1 };
-    expect(noveltyOf(long).level).toBe(longJobsLevel);
-    expect(noveltyOf({ ...long, spec: spec({ outputs: ['*.png'] }) }).level).toBe(longResultsLevel);
-    expect(noveltyOf({ ...long, spec: spec({ policy: 'pack' }) }).level).toBe(packLevel);
+    expect(requiredLevelOf(long).level).toBe(longJobsLevel);
+    expect(requiredLevelOf({ ...long, spec: spec({ outputs: ['*.png'] }) }).level).toBe(longResultsLevel);
+    expect(requiredLevelOf({ ...long, spec: spec({ policy: 'pack' }) }).level).toBe(packLevel);
 
     const plain = { body: 'x', priority: 0, key: '', retries: 0, delayMs: 0 };
     const large = { ...plain, large: { hash: contentHash('ab'.repeat(32)), bytes: 1, ticket: 't', at: [nodeId('a')] } };
     const shared = { ...plain, large: { ...large.large, from: 0 } };
     const put = (messages: readonly NewMessage[]) =>
-      noveltyOf({ type: 'messages-put', queue: queueName('work'), by: nodeId('a'), messages }).level;
+      requiredLevelOf({ type: 'messages-put', queue: queueName('work'), by: nodeId('a'), messages }).level;
     expect([put([plain]), put([plain, large, shared]), put([shared, large])]).toEqual([
       queuesLevel,
       sharedMessagesLevel,
@@ -94,38 +97,38 @@ describe('a command with several things that older programs do not know', () => 
 });
 
 describe('the signature of a job', () => {
-  it('waits for level 9, and from there on no job is taken without', () => {
+  it('requires level 9, and is mandatory from that level on', () => {
     const log = new Log();
     const job = { submitter: nodeId('a'), spec: spec(), taskCount: 1, manifest: contentHash('ab'.repeat(32)) };
     const unsigned = { type: 'job-submitted', ...job } as const;
     const signed = { ...unsigned, signature: 'ab'.repeat(64) };
-    expect([noveltyOf(unsigned).level, noveltyOf(signed).level]).toEqual([1, signedJobsLevel]);
-    // The newest of what it has is what counts.
-    expect(noveltyOf({ ...signed, spec: spec({ private: true }) }).level).toBe(privateJobsLevel);
-    expect(noveltyOf({ ...signed, lacking: [nodeId('a')] }).level).toBe(lackingLevel);
+    expect([requiredLevelOf(unsigned).level, requiredLevelOf(signed).level]).toEqual([1, signedJobsLevel]);
+    // The newest feature in the command determines the level.
+    expect(requiredLevelOf({ ...signed, spec: spec({ private: true }) }).level).toBe(privateJobsLevel);
+    expect(requiredLevelOf({ ...signed, lacking: [nodeId('a')] }).level).toBe(missingExecutableLevel);
     expect(log.do(unsigned).type).toBe('job-accepted');
-    log.state.levels.begin(signedJobsLevel);
+    log.state.levels.initialize(signedJobsLevel);
     expect(log.do(unsigned)).toMatchObject({ type: 'refused', failure: { code: 'precondition-failed' } });
     expect(log.do(signed).type).toBe('job-accepted');
   });
 });
 
 describe('the feature level of a swarm', () => {
-  it('is the founder’s where nobody else ever was', () => {
+  it('is the level of the founder in a new swarm', () => {
     const { state } = foundingSnapshot({ node: nodeId('a'), incarnation: 'i1' }, 100);
     expect(JSON.parse(state)).toMatchObject({ levels: { level: supportedLevel, machines: [] } });
   });
 
-  it('rises once every member has said that it supports a higher one, whether it votes or not', () => {
+  it('rises once every member, voter or not, has reported support for a higher one', () => {
     const swarm = new Swarm({ learners: 1 });
     const coordinator = swarm.settle();
     for (const id of swarm.ids.slice(0, 3)) swarm.open(id, 2);
-    swarm.pass(5_000);
+    swarm.advance(5_000);
     expect(swarm.levels()).toEqual([1, 1, 1, 1]);
     const [learner] = swarm.ids.slice(3);
     if (learner === undefined) throw new Error('no learner');
     swarm.open(learner, 2);
-    swarm.pass(5_000);
+    swarm.advance(5_000);
     expect(swarm.levels()).toEqual([2, 2, 2, 2]);
     expect(swarm.events(coordinator, 'applied').flatMap(({ events }) => events)).toContainEqual({
       type: 'level-raised',
@@ -133,18 +136,18 @@ describe('the feature level of a swarm', () => {
     });
   });
 
-  it('does not wait for a machine that is no member any more', () => {
+  it('does not wait for a machine that is no longer a member', () => {
     const swarm = new Swarm({ learners: 1 });
     swarm.settle();
     const [a, b, c] = swarm.ids;
     if (a === undefined || b === undefined || c === undefined) throw new Error('three voters');
     for (const id of [a, b, c]) swarm.open(id, 2);
     for (const id of [a, b, c]) swarm.input(id, { type: 'members-changed', members: admins(a, b, c) });
-    swarm.pass(5_000);
+    swarm.advance(5_000);
     expect(swarm.levels().slice(0, 3)).toEqual([2, 2, 2]);
   });
 
-  it('stays while one machine runs an older program, and rises when that is updated', () => {
+  it('stays while one machine runs an older version, and rises when that machine is updated', () => {
     const swarm = new Swarm();
     swarm.settle();
     const [a, b, c] = swarm.ids;
@@ -152,24 +155,24 @@ describe('the feature level of a swarm', () => {
     swarm.open(a, 2);
     swarm.open(b, 1);
     swarm.open(c, 2);
-    swarm.pass(10_000);
+    swarm.advance(10_000);
     expect(swarm.levels()).toEqual([1, 1, 1]);
     swarm.open(b, 2, 2);
-    swarm.pass(5_000);
+    swarm.advance(5_000);
     expect(swarm.levels()).toEqual([2, 2, 2]);
   });
 
-  it('is raised no higher than the coordinator’s own program understands', () => {
+  it('is raised no higher than the coordinator itself supports', () => {
     const swarm = new Swarm();
     swarm.settle();
     for (const id of swarm.ids) swarm.open(id, supportedLevel + 1);
-    swarm.pass(5_000);
+    swarm.advance(5_000);
     expect(swarm.levels()).toEqual(swarm.ids.map(() => supportedLevel));
   });
 });
 
-describe('a command above the level', () => {
-  it('is refused where it is asked for, and names the machines that are waited for', () => {
+describe('a command above the feature level', () => {
+  it('is refused on the requesting node, naming the machines that hold the level back', () => {
     const swarm = new Swarm();
     swarm.settle();
     const [a, b, c] = swarm.ids;
@@ -183,70 +186,70 @@ describe('a command above the level', () => {
     expect(swarm.at(c).outstandingCount).toBe(0);
   });
 
-  it('is not taken on by the coordinator either, which says why, and is when the level allows it', () => {
+  it('is also refused by the coordinator, with a reason, and accepted once the level allows it', () => {
     const swarm = new Swarm();
     const coordinator = swarm.settle();
     const [other] = swarm.others(coordinator);
     if (other === undefined) throw new Error('nobody else');
     const said: unknown[] = [];
-    swarm.passes = ({ message }) => {
+    swarm.shouldDeliver = ({ message }) => {
       if (message.type === 'propose-refused') said.push(message.failure.code);
       return true;
     };
     const request = { client: `${other}#i1.9`, sequence: 1, answeredBelow: 1, command: urgent(other) };
     const propose = { type: 'propose', requests: [request] } as const;
     swarm.input(coordinator, { type: 'received', from: other, message: propose });
-    swarm.pass(2_000);
+    swarm.advance(2_000);
     expect(said).toEqual(['unsupported-version']);
     expect([...swarm.at(coordinator).state.tasks.jobs()]).toEqual([]);
     for (const id of swarm.ids) swarm.open(id, 2);
-    swarm.pass(3_000);
+    swarm.advance(3_000);
     swarm.input(coordinator, { type: 'received', from: other, message: propose });
-    swarm.pass(2_000);
+    swarm.advance(2_000);
     expect([...swarm.at(coordinator).state.tasks.jobs()]).toHaveLength(1);
   });
 });
 
-describe('a machine whose program is too old', () => {
-  /** `node-c` said that it supports level 2 and was then started with an older program. */
+describe('a machine whose version is too old', () => {
+  /** `node-c` reported support for level 2 and was then started with an older version. */
   const downgraded = (): Swarm => {
     const swarm = new Swarm({ supports: [2, 2, 1] });
     swarm.settle();
     for (const id of swarm.ids) swarm.open(id, 2);
-    swarm.pass(5_000);
+    swarm.advance(5_000);
     return swarm;
   };
   const old = nodeId('node-c');
 
-  it('stops when the level is raised, says so once, and answers nobody', () => {
+  it('stops when the level is raised, reports that once, and sends nothing more', () => {
     const swarm = downgraded();
     expect(swarm.at(old).outdated).toEqual({ level: 2, supports: 1 });
     expect(swarm.events(old, 'outdated')).toHaveLength(1);
     expect(swarm.at(old).role).toBe('learner');
     const silent: NodeId[] = [];
-    swarm.passes = ({ from }) => {
+    swarm.shouldDeliver = ({ from }) => {
       silent.push(from);
       return true;
     };
-    swarm.pass(10_000);
+    swarm.advance(10_000);
     expect(silent).not.toContain(old);
     expect(swarm.levels().slice(0, 2)).toEqual([2, 2]);
   });
 
-  it('stops by the first sign of life of a coordinator, however far behind its log is', () => {
+  it('stops at the first heartbeat of a coordinator, however far behind its log is', () => {
     const swarm = new Swarm({ supports: [2, 2, 1] });
     const coordinator = swarm.settle();
-    swarm.passes = ({ to, message }) => to !== old || message.type === 'heartbeat';
+    swarm.shouldDeliver = ({ to, message }) => to !== old || message.type === 'heartbeat';
     for (const id of swarm.ids) swarm.open(id, 2);
-    swarm.pass(5_000);
+    swarm.advance(5_000);
     expect(swarm.at(coordinator).state.levels.level).toBe(2);
     expect(swarm.at(old).committed).toBeLessThan(swarm.at(coordinator).committed);
     expect(swarm.at(old).outdated).toEqual({ level: 2, supports: 1 });
   });
 
-  it('leaves no trace of what it cannot read all of: the step in which it stops persists nothing', () => {
+  it('persists nothing in the step in which it stops, so data it cannot fully read is not stored', () => {
     const state = createState();
-    state.levels.begin(2);
+    state.levels.initialize(2);
     const machine = createNode({
       self: { node: old, incarnation: 'i1' },
       recovered: { snapshot: null, facts: [] },
@@ -269,12 +272,12 @@ describe('a machine whose program is too old', () => {
     expect(effects.flatMap((effect) => (effect.type === 'emit' ? effect.event.type : effect.type))).toEqual([
       'outdated',
     ]);
-    expect(machine.durableFacts().filter(({ type }) => type === 'learned')).toEqual([]);
+    expect(machine.durableRecords().filter(({ type }) => type === 'learned')).toEqual([]);
   });
 
-  it('knows it from its disk at the next start, and goes on from there with a newer program', () => {
+  it('detects this from its disk at the next start, and resumes with a newer version', () => {
     const state = createState();
-    state.levels.begin(2);
+    state.levels.initialize(2);
     const founding = foundingSnapshot({ node: old, incarnation: 'i1' }, 100);
     const recovered = { snapshot: { ...founding, state: takeSnapshot(state) }, facts: [] };
     const start = (supports: number): string[] => {

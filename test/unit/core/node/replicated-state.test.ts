@@ -4,7 +4,7 @@ import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.
 import { entriesPerSnapshot } from '../../../../src-main/core/machine/limits.ts';
 import { ReplicatedState } from '../../../../src-main/core/node/replicated-state.ts';
 
-it('a snapshot is due after as many renewals, however many of them share an entry', () => {
+it('a snapshot is due after the same number of renewals, however many share an entry', () => {
   const replicated = new ReplicatedState(supportedLevel);
   const command = { type: 'sessions-renewed', renewals: Array.from({ length: 50 }, () => 1) } as const;
   const payload = { request: { client: 'a#coordinator', sequence: 0, answeredBelow: 0, command }, at: wallTime(0) };

@@ -5,22 +5,22 @@ import { Cluster, put } from './cluster.ts';
 const ranks = [300, 200, 100];
 const roles = ['admin', 'worker', 'observer'] as const;
 
-/** What every machine holds under the key that `put` writes. */
+/** Returns each machine's value for the key that `put` writes. */
 const values = (cluster: Cluster): (string | null)[] =>
   cluster.ids.map((id) => cluster.at(id).state.kv.get(kvKey('key'))?.value ?? null);
 
 function write(cluster: Cluster, by: NodeId | undefined, sequence: number): string[] {
   if (by === undefined) throw new Error('three machines');
   cluster.input(by, { type: 'requested', requests: [put(by, sequence)] });
-  cluster.pass(1_000);
+  cluster.advance(1_000);
   return cluster
     .events(by, 'applied')
     .filter(({ request }) => request?.client.startsWith(`${by}#`) === true && request.sequence === sequence)
     .map(({ result }) => (result.type === 'refused' ? result.failure.code : result.type));
 }
 
-describe('the role of whoever asks', () => {
-  it('is asked where the entry takes effect, by every machine alike, also of those that voted for it', () => {
+describe('the role of the requester', () => {
+  it('is checked when the entry is applied, identically on every machine, even if the requester is a voter', () => {
     const cluster = new Cluster(ranks, 0, { roles });
     cluster.settle();
     const [, worker, observer] = cluster.ids;
@@ -30,7 +30,7 @@ describe('the role of whoever asks', () => {
     expect(values(cluster)).toEqual(['2', '2', '2']);
   });
 
-  it('follows a new grant from the moment at which the coordinator hears of it', () => {
+  it('follows a new grant as soon as the coordinator learns of it', () => {
     const cluster = new Cluster(ranks, 0, { roles });
     const coordinator = cluster.settle();
     const [, , observer] = cluster.ids;
@@ -40,10 +40,10 @@ describe('the role of whoever asks', () => {
     expect(values(cluster)).toEqual(['1', '1', '1']);
   });
 
-  it('is in no entry before level 8, which older programs could not read', () => {
+  it('is not written into entries before level 8, because older versions could not read it', () => {
     const cluster = new Cluster(ranks, 0, { roles, level: 7 });
     const written: unknown[] = [];
-    cluster.passes = ({ message }) => {
+    cluster.shouldDeliver = ({ message }) => {
       if (message.type === 'accept') written.push(...message.entries);
       return true;
     };

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { slot } from '../../../../shared/domain/ids.ts';
 import { a, b, ReplicaPair, seat } from './replica-pair.ts';
 
-it('begins an epoch once, although two people ask for it at the same time', () => {
+it('starts an epoch once, even if two people request it at the same time', () => {
   const pair = new ReplicaPair();
   const promised = (): void => {
     const promise = { type: 'epoch-promise', epoch: 1, committed: slot(1), votes: [] } as const;
@@ -14,13 +14,13 @@ it('begins an epoch once, although two people ask for it at the same time', () =
   promised();
   const begun = pair.voter.config;
   expect(begun?.epoch).toBe(1);
-  // Everybody was asked twice, and the second promises come when the epoch has begun.
+  // Every node was asked twice, and the second promises arrive after the epoch has started.
   promised();
   open();
   expect(pair.voter.config).toEqual(begun);
 });
 
-it('takes no more entries of an epoch that is to end, but those that it asks for', () => {
+it('accepts no more entries of an epoch that is ending, except those it pulls itself', () => {
   const { learner, now } = new ReplicaPair();
   const before = learner.committed;
   const entries = [{ type: 'payload', payload: 'late' }] as const;

@@ -5,26 +5,26 @@ import { Learner } from '../../../../src-main/core/paxos/learner.ts';
 import { SlotLog } from '../../../../src-main/core/paxos/slot-log.ts';
 import { Cluster, put } from '../node/cluster.ts';
 
-/** Three voters and two machines without a vote; `asked` counts who asked for entries. */
+/** Returns a cluster of three voters and two learners. `asked` records the sender of each learn request. */
 function settled() {
   const cluster = new Cluster([200, 100, 100], 2);
   const coordinator = cluster.settle();
   const asked: NodeId[] = [];
-  const delivers = cluster.passes;
-  cluster.passes = (sent) => {
+  const delivers = cluster.shouldDeliver;
+  cluster.shouldDeliver = (sent) => {
     if (sent.message.type === 'learn-request') asked.push(sent.from);
     return delivers(sent);
   };
   let sequence = 0;
   const write = (): void => {
     cluster.input(coordinator, { type: 'requested', requests: [put(coordinator, ++sequence)] });
-    cluster.pass(400);
+    cluster.advance(400);
   };
   const reached = (): number[] => cluster.ids.map((id) => cluster.at(id).committed);
   return { cluster, asked, write, reached };
 }
 
-it('machines without a vote are sent what was chosen, and need not ask for it', () => {
+it('learners are sent chosen entries without asking for them', () => {
   const { cluster, asked, write, reached } = settled();
   const before = cluster.at(cluster.ids[0] as NodeId).committed;
   for (let count = 0; count < 20; count++) write();
@@ -32,19 +32,19 @@ it('machines without a vote are sent what was chosen, and need not ask for it', 
   expect(asked).toEqual([]);
 });
 
-it('whoever missed something asks once, and is then sent what follows', () => {
+it('a learner that missed entries asks once, and is then sent the following ones', () => {
   const { cluster, asked, write, reached } = settled();
   const away = cluster.ids.at(-1) as NodeId;
-  const { passes } = cluster;
-  cluster.passes = (sent) => sent.to !== away && passes(sent);
+  const { shouldDeliver: passes } = cluster;
+  cluster.shouldDeliver = (sent) => sent.to !== away && passes(sent);
   write();
-  cluster.passes = passes;
+  cluster.shouldDeliver = passes;
   for (let count = 0; count < 5; count++) write();
   expect(asked).toEqual([away]);
   expect(new Set(reached()).size).toBe(1);
 });
 
-it('whoever does not say how far it is must ask for more once it was sent a good deal', () => {
+it('a learner that reports no progress must ask again once the send window is used up', () => {
   const [log, out] = [new SlotLog<string>(), new EffectList<string>()];
   const learner = new Learner(log, out, () => 400_000);
   const config = { epoch: 0, id: 1, firstSlot: slot(1), voters: [], cuts: [] };
@@ -56,7 +56,7 @@ it('whoever does not say how far it is must ask for more once it was sent a good
     return out.take().length;
   };
   expect(sentAfterOneMore()).toBe(0);
-  learner.noteProgress(peer, log.committed);
+  learner.recordProgress(peer, log.committed);
   expect(Array.from({ length: 5 }, sentAfterOneMore)).toEqual([1, 1, 1, 0, 0]);
   learner.onLearnRequest(peer, { type: 'learn-request', fromSlot: log.committed });
   expect([out.take().length, sentAfterOneMore()]).toEqual([1, 1]);

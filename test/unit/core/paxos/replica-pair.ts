@@ -10,14 +10,14 @@ export const seat = (node: NodeId): Voter => ({ node, incarnation: `${node}1`, r
 
 export const surroundings = { level: () => 1, waits: () => false, pauseMs: () => 0 };
 
-/** Two replicas on a wire that a test may cut, with disks that never fail. The first is the only voter. */
+/** Two Paxos replicas on a link that a test can cut, with disks that never fail. The first is the only voter. */
 export class ReplicaPair {
   readonly voter = new Replica<string>({ node: a, incarnation: 'a1' }, () => 1, surroundings);
   readonly learner = new Replica<string>({ node: b, incarnation: 'b1' }, () => 1, surroundings);
   now = instant(0);
-  /** Whether what is sent to the learner arrives. */
+  /** Whether messages between the two replicas are delivered. */
   connected = true;
-  /** What the voter knows to be chosen, in order. */
+  /** The entries that the voter knows to be chosen, in order. */
   readonly chosen: string[] = [];
   #wire: { readonly from: NodeId; readonly to: NodeId; readonly message: PaxosMessage<string> }[] = [];
 
@@ -50,7 +50,7 @@ export class ReplicaPair {
     this.settle();
   }
 
-  /** Delivers until nothing is under way. */
+  /** Delivers messages until none is in flight. */
   settle(): void {
     this.#collect();
     for (let sent = this.#wire.shift(); sent !== undefined; sent = this.#wire.shift()) {

@@ -28,11 +28,11 @@ describe('what a new coordinator proposes again', () => {
     expect(entries).toEqual([{ type: 'no-op' }, { type: 'no-op' }, value('five')]);
   });
 
-  it('leaves alone what lies below the first open slot', () => {
+  it('ignores votes below the first open slot', () => {
     expect(entriesToRepropose(slot(7), [vote(6, 9, value('six'))])).toEqual({ entries: [], stopped: false });
   });
 
-  it('keeps a stop-sign and drops whatever a lower ballot left behind it', () => {
+  it('keeps a stop-sign and drops later entries of lower ballots', () => {
     const votes = [vote(5, 2, stop), vote(6, 1, value('stale'))];
     expect(entriesToRepropose(slot(5), votes)).toEqual({ entries: [stop], stopped: true });
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { contentHash, queueName, type FencingToken, type SessionId } from '../../../../shared/domain/ids.ts';
 import { safeDefaultsLevel } from '../../../../src-main/core/levels/feature-levels.ts';
-import type { Applied } from '../../../../src-main/core/state-machine/applied.ts';
+import type { ApplyResult } from '../../../../src-main/core/state-machine/apply-result.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import {
   largeMessageBytesMax,
@@ -10,7 +10,7 @@ import {
   takersPerQueueMax,
 } from '../../../../src-main/core/machine/limits.ts';
 import type { MessageOutcome, NewMessage } from '../../../../src-main/core/queues/commands.ts';
-import type { Taken } from '../../../../src-main/core/queues/records.ts';
+import type { QueueDelivery } from '../../../../src-main/core/queues/records.ts';
 import fc from '../../../seeded-check.ts';
 import { capacity, Log, machine, run } from '../state-machine/harness.ts';
 
@@ -23,38 +23,38 @@ class Letters {
     for (const name of machines) this.log.open(name);
   }
 
-  put(body: string, more: Partial<NewMessage> = {}): Applied {
+  put(body: string, more: Partial<NewMessage> = {}): ApplyResult {
     const message = { body, priority: 0, key: '', retries: 2, delayMs: 0, ...more };
     return this.log.full({ type: 'messages-put', queue, by: machine('a'), messages: [message] });
   }
 
-  want(who: string, owner = '1'): readonly Taken[] {
+  want(who: string, owner = '1'): readonly QueueDelivery[] {
     return takenIn(this.log.full({ type: 'message-wanted', queue, session: run(who), owner }));
   }
 
-  settle({ session, message, token }: Taken, outcome: MessageOutcome = { type: 'done' }): Applied {
+  settle({ session, message, token }: QueueDelivery, outcome: MessageOutcome = { type: 'done' }): ApplyResult {
     return this.log.full({ type: 'message-settled', queue, session, message, token, outcome });
   }
 
-  body({ message }: Taken): string | undefined {
+  body({ message }: QueueDelivery): string | undefined {
     return this.log.state.queues.get(queue)?.get(message)?.body;
   }
 
-  /** As the coordinator does when their time is over. */
-  endRests(): readonly Taken[] {
+  /** Ends all message delays, as the coordinator does when they elapse. */
+  endDelays(): readonly QueueDelivery[] {
     return this.log.state.queues
-      .rests()
+      .delays()
       .flatMap(({ since, delayMs }) => takenIn(this.log.full({ type: 'rest-ended', queue, since, delayMs })));
   }
 }
 
-const takenIn = ({ events }: Applied): readonly Taken[] =>
+const takenIn = ({ events }: ApplyResult): readonly QueueDelivery[] =>
   events.flatMap((event) => (event.type === 'message-taken' ? [event] : []));
 
 const failed = { type: 'failed', reason: 'no stamp' } as const;
 
 describe('a message whose machine is lost', () => {
-  /** Machine a has a message, and b waits for one. */
+  /** Sets up a queue in which machine a holds a message and machine b waits for one. */
   function held(level: number, retries = 0) {
     const letters = new Letters();
     letters.log.full({ type: 'level-raised', level });
@@ -74,7 +74,7 @@ describe('a message whose machine is lost', () => {
     return { letters, expire, restart, message: () => letters.log.state.queues.get(queue)?.get(1) };
   }
 
-  it('rests after a crash of its node, so that others go ahead, and fails when its retries are used up', () => {
+  it('is delayed after its node crashes, so that others go first, and fails when its retries are used up', () => {
     const again = held(safeDefaultsLevel, 1);
     again.restart();
     expect(again.message()).toMatchObject({ tries: 1, place: { type: 'resting', delayMs: 1_000 } });
@@ -83,10 +83,10 @@ describe('a message whose machine is lost', () => {
     expect(last.message()?.place.type).toBe('failed');
   });
 
-  it('survives one machine that falls silent, as a laptop that sleeps, but not two in a row', () => {
+  it('survives one machine going silent, such as a sleeping laptop, but not two in a row', () => {
     const { letters, expire, message } = held(safeDefaultsLevel);
     expire('a');
-    expect(letters.endRests()).toMatchObject([{ session: run('b') }]);
+    expect(letters.endDelays()).toMatchObject([{ session: run('b') }]);
     expire('b');
     expect(message()).toMatchObject({ tries: 2, place: { type: 'failed' } });
   });
@@ -97,7 +97,7 @@ describe('a message whose machine is lost', () => {
     expect(message()).toMatchObject({ tries: 1, place: { type: 'taken', session: run('b') } });
   });
 
-  it('is treated as by released versions until all machines are updated', () => {
+  it('is handled as in released versions until all machines are updated', () => {
     const again = held(safeDefaultsLevel - 1, 1);
     expect(takenIn(again.expire('a'))).toMatchObject([{ session: run('b') }]);
     const last = held(safeDefaultsLevel - 1);
@@ -107,7 +107,7 @@ describe('a message whose machine is lost', () => {
 });
 
 describe('a queue', () => {
-  it('gives messages by priority and then by age, to whoever has waited longest', () => {
+  it('delivers messages by priority and then by age, to the longest-waiting consumer', () => {
     const letters = new Letters('a', 'b');
     for (const [body, priority] of [
       ['one', 0],
@@ -123,7 +123,7 @@ describe('a queue', () => {
     expect(takenIn(letters.put('next'))).toMatchObject([{ session: run('b'), owner: '2' }]);
   });
 
-  it('tells a program that asks again of the message that it has', () => {
+  it('returns the same message to a consumer that asks again', () => {
     const letters = new Letters('a');
     letters.put('one');
     letters.put('two');
@@ -131,7 +131,7 @@ describe('a queue', () => {
     expect(letters.want('a')).toEqual(first);
   });
 
-  it('is in snapshots as it is now, also where most of it has not changed since the last one', () => {
+  it('is up to date in snapshots, even when most of it is unchanged since the last one', () => {
     const letters = new Letters('a');
     const snapshots = Array.from({ length: 3 }, () => {
       for (let count = 0; count < 300; count++) letters.put('x');
@@ -146,7 +146,7 @@ describe('a queue', () => {
     );
   });
 
-  it('lets nobody wait beyond its limit, but those who wait already', () => {
+  it('refuses new consumers beyond its limit, but not those already waiting', () => {
     const letters = new Letters('a');
     for (let owner = 1; owner <= takersPerQueueMax; owner++) letters.want('a', String(owner));
     const ask = (owner: string) =>
@@ -155,7 +155,7 @@ describe('a queue', () => {
   });
 
   it.each(['message-unwanted', 'session-closed'] as const)(
-    'goes with the last program that waited in vain: %s',
+    'is deleted when it is empty and its last waiting consumer leaves: %s',
     (type) => {
       const letters = new Letters('a');
       letters.want('a');
@@ -166,28 +166,28 @@ describe('a queue', () => {
     },
   );
 
-  it('refuses a late word on a message that somebody else has now', () => {
+  it('refuses a late acknowledgement of a message that another consumer now holds', () => {
     const letters = new Letters('a', 'b');
     letters.put('one');
-    const [late] = letters.want('a') as [Taken];
+    const [late] = letters.want('a') as [QueueDelivery];
     letters.want('b');
     const given = takenIn(letters.log.full({ type: 'session-expired', session: run('a'), renewal: 0 }));
     expect(given).toMatchObject([{ message: late.message, session: run('b') }]);
     expect(given[0]?.token).toBeGreaterThan(late.token);
     expect(letters.settle(late).result).toMatchObject({ type: 'refused', failure: { code: 'precondition-failed' } });
-    expect(letters.settle(given[0] as Taken).result).toEqual({ type: 'done' });
+    expect(letters.settle(given[0] as QueueDelivery).result).toEqual({ type: 'done' });
     expect(letters.log.state.queues.get(queue)?.size).toBe(0);
   });
 
-  it('lets a message that failed rest, longer each time, and keeps it aside in the end, with the reason', () => {
+  it('delays a failed message for longer each time, and finally sets it aside with the reason', () => {
     const letters = new Letters('a');
     letters.put('one', { retries: 2 });
-    let [taken] = letters.want('a') as [Taken];
+    let [taken] = letters.want('a') as [QueueDelivery];
     for (const delayMs of [1_000, 2_000]) {
       letters.settle(taken, failed);
-      expect(letters.log.state.queues.rests()).toMatchObject([{ delayMs }]);
+      expect(letters.log.state.queues.delays()).toMatchObject([{ delayMs }]);
       expect(letters.want('a')).toEqual([]);
-      [taken] = letters.endRests() as [Taken];
+      [taken] = letters.endDelays() as [QueueDelivery];
     }
     letters.settle(taken, failed);
     const kept = letters.log.state.queues.get(queue)?.get(taken.message);
@@ -196,15 +196,15 @@ describe('a queue', () => {
     expect(takenIn(letters.log.full({ type: 'messages-retried', queue, messages: null }))).toHaveLength(1);
   });
 
-  it('takes a message with a key once, also when it is done', () => {
+  it('deduplicates messages by key, even after the first is done', () => {
     const letters = new Letters('a');
     const counts = [letters.put('one', { key: 'k' }), letters.put('again', { key: 'k' })];
-    letters.settle(letters.want('a')[0] as Taken);
+    letters.settle(letters.want('a')[0] as QueueDelivery);
     counts.push(letters.put('later', { key: 'k' }));
     expect(counts.map(({ result }) => result)).toMatchObject([{ count: 1 }, { count: 0 }, { count: 0 }]);
   });
 
-  it('knows where the bytes of large messages lie until they are done', () => {
+  it('tracks where the bodies of large messages are stored until they are done', () => {
     const letters = new Letters('a');
     const large = { hash: contentHash('0'.repeat(64)), bytes: 5_000_000, ticket: 't', at: [machine('a')] };
     letters.put('first line', { large });
@@ -214,12 +214,12 @@ describe('a queue', () => {
     letters.log.state = restored.value;
     expect([...letters.log.state.queues.tickets()]).toEqual([large.ticket]);
     expect(letters.log.state.queues.get(queue)).toMatchObject({ largeBytes: 5_000_000, bytes: 15 });
-    letters.settle(letters.want('a')[0] as Taken);
+    letters.settle(letters.want('a')[0] as QueueDelivery);
     expect(letters.log.state.queues.tickets().size).toBe(0);
     expect(letters.put('', { large: { ...large, bytes: largeMessageBytesMax + 1 } }).result.type).toBe('refused');
   });
 
-  it('names its limits', () => {
+  it('reports its limits', () => {
     const letters = new Letters('a');
     expect(letters.put('x'.repeat(queueMessageBytesMax + 1)).result).toMatchObject({
       failure: { code: 'limit-reached' },
@@ -241,7 +241,7 @@ describe('a queue', () => {
     expect(letters.log.state.queues.list()).toEqual([]);
   });
 
-  it('loses nothing, gives each message to one program at a time, and none that is done, whatever happens', () => {
+  it('never loses a message, delivers each to one consumer at a time, and never redelivers a finished one', () => {
     const step = fc.record({
       kind: fc.nat(9),
       who: fc.constantFrom('a', 'b', 'c'),
@@ -251,11 +251,11 @@ describe('a queue', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 150, size: 'max' }), (steps) => {
         const letters = new Letters('a', 'b', 'c');
-        const held = new Map<number, Taken>();
+        const held = new Map<number, QueueDelivery>();
         const tokens = new Map<number, FencingToken>();
         const open = new Set<string>();
         const boots: Record<string, number> = { a: 1, b: 1, c: 1 };
-        const note = (applied: Applied): void => {
+        const note = (applied: ApplyResult): void => {
           for (const taken of takenIn(applied)) {
             const same = held.get(taken.message);
             if (same !== undefined) expect(same).toEqual(taken);
@@ -286,7 +286,7 @@ describe('a queue', () => {
             for (const [id, { session: had }] of held) if (had === session) held.delete(id);
             note(letters.log.open(who, 4, boots[who]));
           } else if (kind === 8) {
-            for (const { since, delayMs } of letters.log.state.queues.rests())
+            for (const { since, delayMs } of letters.log.state.queues.delays())
               note(letters.log.full({ type: 'rest-ended', queue, since, delayMs }));
           } else {
             const restored = restoreSnapshot(takeSnapshot(letters.log.state));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, slot, wallTime } from '../../../../shared/domain/ids.ts';
-import { bandMovePauseMs, ranked, RankTable, topBand } from '../../../../src-main/core/ranks/rank-table.ts';
+import { bandMoveCooldownMs, withLoggedRanks, RankTable, topBand } from '../../../../src-main/core/ranks/rank-table.ts';
 import { apply } from '../../../../src-main/core/state-machine/apply.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
@@ -8,7 +8,7 @@ import { createState } from '../../../../src-main/core/state-machine/state.ts';
 
 const [anna, boris] = [nodeId('anna'), nodeId('boris')];
 const at = wallTime(1_000_000_000);
-const dayLater = wallTime(at + bandMovePauseMs);
+const dayLater = wallTime(at + bandMoveCooldownMs);
 
 describe('the rank of a machine', () => {
   it('moves by one band, and not again within a day', () => {
@@ -17,11 +17,11 @@ describe('the rank of a machine', () => {
     expect(ranks.move([{ node: anna, band: 3 }], at)).toHaveLength(1);
     expect(ranks.move([{ node: anna, band: 4 }], wallTime(at + 1))).toEqual([]);
     expect(ranks.move([{ node: anna, band: 4 }], dayLater)).toHaveLength(1);
-    expect(ranks.move([{ node: anna, band: topBand + 1 }], wallTime(dayLater + bandMovePauseMs))).toEqual([]);
+    expect(ranks.move([{ node: anna, band: topBand + 1 }], wallTime(dayLater + bandMoveCooldownMs))).toEqual([]);
     expect(ranks.rankOf(anna)).toBe(200);
   });
 
-  it('is what the owner asks for as long as it is pinned, and the evidence goes on behind it', () => {
+  it('follows the pin of the owner while pinned, and the observed band is still tracked meanwhile', () => {
     const ranks = new RankTable();
     ranks.pin(anna, 'never');
     expect(ranks.rankOf(anna)).toBe(0);
@@ -32,14 +32,14 @@ describe('the rank of a machine', () => {
     expect(ranks.rankOf(anna)).toBe(50);
   });
 
-  it('is that of the seat where the log says nothing', () => {
+  it('falls back to the rank in the voter configuration when the log has none', () => {
     const ranks = new RankTable();
     ranks.pin(anna, 'home-base');
     const seats = [anna, boris].map((node) => ({ node, rank: 100 }));
-    expect(ranked(seats, ranks).map(({ rank }) => rank)).toEqual([200, 100]);
+    expect(withLoggedRanks(seats, ranks).map(({ rank }) => rank)).toEqual([200, 100]);
   });
 
-  it('is in the snapshot', () => {
+  it('survives a snapshot', () => {
     const state = createState();
     const commands: Command[] = [
       { type: 'rank-pinned', node: anna, pin: 'home-base', by: 'Anna' },

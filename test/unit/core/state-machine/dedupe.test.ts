@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { contentHash, lockName, slot, wallTime } from '../../../../shared/domain/ids.ts';
 import { clientsMax, outstandingRequestsMax } from '../../../../src-main/core/machine/limits.ts';
 import { apply } from '../../../../src-main/core/state-machine/apply.ts';
-import type { Applied } from '../../../../src-main/core/state-machine/applied.ts';
+import type { ApplyResult } from '../../../../src-main/core/state-machine/apply-result.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
 import { capacity, machine, run, spec } from './harness.ts';
 
 function log() {
   const state = createState();
   let next = 0;
-  const send = (client: string, sequence: number, answeredBelow: number, owner = 'client:1'): Applied => {
+  const send = (client: string, sequence: number, answeredBelow: number, owner = 'client:1'): ApplyResult => {
     next += 1;
     const command = {
       type: 'lock-requested',
@@ -35,14 +35,14 @@ function log() {
 }
 
 describe('de-duplication', () => {
-  it('answers a resent request as before, without a second effect', () => {
+  it('returns the earlier result for a resent request, without a second effect', () => {
     const { send } = log();
     const first = send('c', 1, 1);
     expect(first.result).toEqual({ type: 'lock-granted', token: 2 });
     expect(send('c', 1, 1)).toEqual({ result: first.result, events: [] });
   });
 
-  it('makes one job of a submission that stands in the log twice', () => {
+  it('creates one job from a submission that appears twice in the log', () => {
     const state = createState();
     const command = {
       type: 'job-submitted',
@@ -57,25 +57,25 @@ describe('de-duplication', () => {
     expect(state.tasks.jobs()).toHaveLength(1);
   });
 
-  it('forgets results that the client confirmed, and then says that the outcome is unknown', () => {
+  it('drops results that the client has acknowledged, and then reports the outcome as unknown', () => {
     const { send } = log();
     send('c', 1, 1);
     send('c', 2, 2);
     expect(send('c', 1, 1).result).toMatchObject({ type: 'refused', failure: { code: 'unknown-outcome' } });
   });
 
-  it('does not take requests out of order for resent ones', () => {
+  it('does not mistake out-of-order requests for resent ones', () => {
     const { send } = log();
     send('c', 3, 1, 'client:3');
     expect(send('c', 2, 1, 'client:2').result).toEqual({ type: 'lock-waiting', position: 1 });
   });
 
-  it('refuses a client it does not know that has confirmed answers before', () => {
+  it('refuses an unknown client that claims to have acknowledged earlier results', () => {
     const { send } = log();
     expect(send('gone', 7, 5).result).toMatchObject({ failure: { code: 'unknown-outcome' } });
   });
 
-  it('forgets the client unused for longest when there are too many', () => {
+  it('evicts the least recently used client when there are too many', () => {
     const { state, send } = log();
     for (let at = 1; at < clientsMax; at++) send(`c${at}`, 1, 1);
     send('opener', 2, 2);
@@ -85,7 +85,7 @@ describe('de-duplication', () => {
     expect(send('opener', 3, 3).result.type).not.toBe('refused');
   });
 
-  it('bounds the results kept for one client, and survives a wild confirmation', () => {
+  it('bounds the results stored per client, and survives an absurdly high acknowledgement', () => {
     const { send } = log();
     for (let at = 1; at <= outstandingRequestsMax; at++) send('c', at, 1);
     expect(send('c', outstandingRequestsMax + 1, 1).result).toMatchObject({ failure: { code: 'limit-reached' } });

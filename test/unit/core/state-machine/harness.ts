@@ -11,12 +11,12 @@ import {
 import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome, JobSpec } from '../../../../shared/domain/task.ts';
 import { apply } from '../../../../src-main/core/state-machine/apply.ts';
-import type { Applied } from '../../../../src-main/core/state-machine/applied.ts';
+import type { ApplyResult } from '../../../../src-main/core/state-machine/apply-result.ts';
 import type { Capacity, Command, CommandResult } from '../../../../src-main/core/state-machine/command.ts';
 import { createState, placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import type { SwarmState } from '../../../../src-main/core/state-machine/state.ts';
 import type { AttemptKey } from '../../../../src-main/core/tasks/commands.ts';
-import { place } from '../../../../src-main/core/tasks/placement.ts';
+import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
 import type { Placement } from '../../../../src-main/core/tasks/placement.ts';
 
 export const machine = (name: string): NodeId => nodeId(name);
@@ -43,19 +43,19 @@ export const spec = (change: Partial<JobSpec> = {}): JobSpec => ({
   ...change,
 });
 
-/** A log of one member: every command takes the next slot and the next sequence. */
+/** A single-member log: every command takes the next slot and the next sequence number. */
 export class Log {
   state: SwarmState;
   slot = 0;
   roundRobinNext = 0;
-  /** What entries are noted with; without it each comes a millisecond after the one before. */
+  /** The timestamp for new entries. If null, each entry is one millisecond after the previous one. */
   now: number | null = null;
 
   constructor(state: SwarmState = createState()) {
     this.state = state;
   }
 
-  full(command: Command): Applied {
+  full(command: Command): ApplyResult {
     this.slot += 1;
     const request = { client: 'c', sequence: this.slot, answeredBelow: this.slot, command };
     if (this.slot === 1) request.answeredBelow = 1;
@@ -66,7 +66,7 @@ export class Log {
     return this.full(command).result;
   }
 
-  open(name: string, slots = 4, boot = 1): Applied {
+  open(name: string, slots = 4, boot = 1): ApplyResult {
     return this.full({
       type: 'session-opened',
       session: run(name, boot),
@@ -92,19 +92,19 @@ export class Log {
   }
 
   place(limit = 256): Placement {
-    const placement = place(placementViewOf(this.state, { roundRobinFrom: this.roundRobinNext }), limit);
+    const placement = placeTasks(placementViewOf(this.state, { roundRobinFrom: this.roundRobinNext }), limit);
     this.roundRobinNext = placement.roundRobinNext;
     return placement;
   }
 
-  /** Places and logs the assignments; answers the keys of the attempts that began. */
+  /** Runs placement and logs the assignments. Returns the keys of the new attempts. */
   assignAll(): AttemptKey[] {
     const { assignments } = this.place();
     const { events } = this.full({ type: 'tasks-assigned', assignments });
     return events.flatMap((event) => (event.type === 'attempt-assigned' ? event.key : []));
   }
 
-  finish(who: string, key: AttemptKey, outcome: AttemptOutcome = { type: 'exited', exitCode: 0 }): Applied {
+  finish(who: string, key: AttemptKey, outcome: AttemptOutcome = { type: 'exited', exitCode: 0 }): ApplyResult {
     return this.full({ type: 'attempts-finished', session: run(who), results: [{ ...key, outcome, outputs: null }] });
   }
 

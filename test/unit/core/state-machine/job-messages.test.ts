@@ -6,7 +6,7 @@ import { Log, machine, run } from './harness.ts';
 const queue = queueName('letters');
 const messages = { queue, session: run('a'), claim: 'c' };
 
-describe('a job of messages', () => {
+describe('a job over queue messages', () => {
   let log: Log;
   const counts = () => log.state.queues.get(queue)?.counts;
   const claim = (most: number) => log.do({ type: 'messages-claimed', queue, session: run('a'), owner: 'c', most });
@@ -21,7 +21,7 @@ describe('a job of messages', () => {
     log.full({ type: 'messages-put', queue, by: machine('a'), messages: put });
   });
 
-  it('takes those that wait, and each is done with its task, also when the machine that submitted it is gone', () => {
+  it('claims the ready messages and completes each with its task, even when the submitter is gone', () => {
     expect(claim(10)).toMatchObject({ count: 3 });
     expect(log.submit(3, { messages }).type).toBe('job-accepted');
     log.full({ type: 'session-closed', session: run('a') });
@@ -33,7 +33,7 @@ describe('a job of messages', () => {
     expect(log.state.queues.get(queue)).toMatchObject({ size: 1, done: 2 });
   });
 
-  it('gives back what failed for good, with the reason, and what was cancelled as if it had never been tried', () => {
+  it('returns messages of failed tasks with the reason, and those of cancelled tasks as untried', () => {
     claim(3);
     log.submit(3, { messages, retries: 1 });
     cancel([2]);
@@ -55,7 +55,7 @@ describe('a job of messages', () => {
     expect(log.do({ type: 'tasks-retried', job: jobId(1), indices: null, by: 'ann' }).type).toBe('refused');
   });
 
-  it('gives all of them back when it was to follow a job that did not succeed', () => {
+  it('returns all messages when a job it depends on does not succeed', () => {
     claim(3);
     log.submit(1);
     log.submit(3, { messages, after: ['1:succeeded'] });
@@ -66,7 +66,7 @@ describe('a job of messages', () => {
     expect(counts()).toMatchObject({ taken: 0, ready: 3 });
   });
 
-  it('is refused when its messages have gone back, and leaves the queue as it is', () => {
+  it('is refused when it does not match the claimed messages, and leaves the queue unchanged', () => {
     claim(2);
     expect(log.submit(3, { messages })).toMatchObject({ failure: { code: 'precondition-failed' } });
     expect(log.submit(2, { messages, retries: -1 }).type).toBe('refused');

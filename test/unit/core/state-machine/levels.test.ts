@@ -16,7 +16,7 @@ function open(log: Log, name: string, supports: number, boot = 1) {
 const raise = (log: Log, level: number) => log.full({ type: 'level-raised', level });
 
 describe('the feature level in the log', () => {
-  it('rises once, and only where every machine with a session supports it', () => {
+  it('rises once, and only if every machine with a session supports it', () => {
     const log = new Log();
     open(log, 'a', 2);
     open(log, 'b', 1);
@@ -28,14 +28,14 @@ describe('the feature level in the log', () => {
     expect(log.state.levels.level).toBe(2);
   });
 
-  it('takes a machine that says nothing for one of before the levels', () => {
+  it('treats a machine that reports no version as one that predates feature levels', () => {
     const log = new Log();
     log.open('a');
     expect(raise(log, 2).result.type).toBe('refused');
-    expect(log.state.levels.programOf(machine('a'))).toEqual({ node: 'a', name: 'a', version: '', supports: 1 });
+    expect(log.state.levels.versionOf(machine('a'))).toEqual({ node: 'a', name: 'a', version: '', supports: 1 });
   });
 
-  it('refuses the session of an older program that was on its way when it rose', () => {
+  it('refuses a session of an older version that was in flight when the level rose', () => {
     const log = new Log();
     open(log, 'a', 2);
     raise(log, 2);
@@ -44,7 +44,7 @@ describe('the feature level in the log', () => {
     expect(open(log, 'b', 2, 2).type).toBe('done');
   });
 
-  it('stands in the snapshot, with what every machine said last, and in the digest of the state', () => {
+  it('is part of the snapshot, with the last reported version of each machine, and of the state digest', () => {
     const log = new Log();
     open(log, 'a', 2);
     const before = stateDigest(log.state, 0);
@@ -60,7 +60,7 @@ describe('the feature level in the log', () => {
     expect(stateDigest(restored.value, 0)).toBe(stateDigest(log.state, 0));
   });
 
-  it('makes a snapshot unreadable for a program that does not support it, whatever else it could read', () => {
+  it('makes a snapshot unreadable to a version that does not support the level, even if it could parse it', () => {
     const log = new Log();
     open(log, 'a', 2);
     raise(log, 2);
@@ -70,13 +70,13 @@ describe('the feature level in the log', () => {
   });
 });
 
-describe('the table of programs', () => {
-  it('forgets a machine that is away where no more can be remembered, never one that is here', () => {
+describe('the table of machine versions', () => {
+  it('evicts an offline machine when it is full, never an online one', () => {
     const table = new LevelTable();
     const program = { version: '1', supports: 2 };
-    for (let at = 0; at < membersMax; at++) table.note(nodeId(`n${at}`), '', program, () => true);
-    table.note(nodeId('new'), '', program, (node) => node !== nodeId('n7'));
-    expect(table.programOf(nodeId('n7'))).toBeNull();
+    for (let at = 0; at < membersMax; at++) table.record(nodeId(`n${at}`), '', program, () => true);
+    table.record(nodeId('new'), '', program, (node) => node !== nodeId('n7'));
+    expect(table.versionOf(nodeId('n7'))).toBeNull();
     expect(table.toSnapshot().machines).toHaveLength(membersMax);
   });
 });

@@ -3,7 +3,7 @@ import { jobId } from '../../../../shared/domain/ids.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { Log, machine, run } from './harness.ts';
 
-/** A second log that goes on from a snapshot of the first. */
+/** Returns a second log that continues from a snapshot of the first. */
 function copyOf(log: Log): Log {
   const restored = restoreSnapshot(takeSnapshot(log.state));
   if (!restored.ok) throw new Error(restored.failure.message);
@@ -12,7 +12,7 @@ function copyOf(log: Log): Log {
   return copy;
 }
 
-/** Three tasks whose attempts began in the order 2, 0, 1. */
+/** Returns a log with three tasks whose attempts started in the order 2, 0, 1. */
 function outOfOrder(): Log {
   const log = new Log();
   log.open('a');
@@ -25,7 +25,7 @@ function outOfOrder(): Log {
 }
 
 describe('a restored snapshot', () => {
-  it('lets tasks that wait again keep their order', () => {
+  it('preserves the order of requeued tasks', () => {
     const log = outOfOrder();
     for (const { key } of [...log.state.tasks.runningOn(machine('a'))].reverse()) {
       log.finish('a', key, { type: 'exited', exitCode: 1 });
@@ -47,7 +47,7 @@ describe('a restored snapshot', () => {
     expect(takeSnapshot(copy.state)).toBe(takeSnapshot(log.state));
   });
 
-  it('is refused with the version it has when a later program wrote it', () => {
+  it('is refused as an unsupported version if a newer release wrote it', () => {
     expect(restoreSnapshot('{"version":6}')).toMatchObject({ failure: { code: 'unsupported-version' } });
   });
 });

@@ -35,7 +35,7 @@ function restored(state: SwarmState): SwarmState {
   return again.value;
 }
 
-/** Past the types, as memory that fails goes past them. */
+/** Changes a field regardless of its type, to simulate memory corruption. */
 const alter = (record: object, field: string, value: unknown): void => {
   Reflect.set(record, field, value);
 };
@@ -56,18 +56,18 @@ describe('the digest of a state', () => {
     ['a change kept for watchers', (state) => alter(state.kv.history.page(3, 4)[0] ?? {}, 'type', 'x')],
     ['a job', (state) => alter(state.tasks.toSnapshot().jobs[0] ?? {}, 'extraAttempts', 3)],
     ['a task', (state) => alter(state.tasks.toSnapshot().jobs[0]?.touched.get(0) ?? {}, 'reason', 'x')],
-  ])('is another one when %s is not what it was', (_, change) => {
+  ])('changes when %s is altered', (_, change) => {
     const { state } = busy();
     const before = stateDigest(state, 0);
     change(state);
     expect(stateDigest(state, 0)).not.toBe(before);
   });
 
-  it('is a known one for a known state: who must change this value raises the version of digests, too', () => {
+  it('has a fixed value for a known state, which may change only together with digestVersion', () => {
     expect([digestVersion, stateDigest(busy().state, 0)]).toEqual([3, '1ed0d9a624da8fffa18ed1d600801434']);
   });
 
-  it('goes through a large state in turns, so that each record is looked at in one of them', () => {
+  it('covers a large state in rotating parts, so that each record is included in some of them', () => {
     const log = new Log();
     for (let at = 0; at < 2.5 * recordsPerCheckpoint; at++) put(log, `key ${at}`);
     const copy = restored(log.state);

@@ -1,22 +1,22 @@
 import { expect, it } from 'vitest';
 import {
   acceptLimitsLevel,
-  lentShareLevel,
+  sharedCapacityLevel,
   noLimits,
-  ownProgram,
+  parseLocalExecutable,
   whyLimited,
   type AcceptLimits,
 } from '../../../../shared/domain/accept-limits.ts';
-import { startsOthers } from '../../../../shared/domain/starter-programs.ts';
+import { isCommandLauncher } from '../../../../shared/domain/command-launchers.ts';
 import { contentHash } from '../../../../shared/domain/ids.ts';
-import { machineFactsFields } from '../../../../src-main/core/state-machine/inventory-records.ts';
-import { noveltyIn } from '../../../../src-main/core/state-machine/record.ts';
+import { machineAttributeFields } from '../../../../src-main/core/state-machine/inventory-schema.ts';
+import { requiredLevelIn } from '../../../../src-main/core/state-machine/schema.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
-import { explainJob } from '../../../../src-main/core/tasks/explain.ts';
+import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { capacity, Log, machine, run } from '../state-machine/harness.ts';
 
-/** What ben runs of the work of others; ada has no slots. */
+/** Returns a log in which ben runs other members' tasks within `limits`. Ada has no slots. */
 function limited(limits: AcceptLimits): Log {
   const log = new Log();
   log.open('ada', 0);
@@ -29,7 +29,7 @@ const set = (log: Log, limits: AcceptLimits) =>
 const placed = (log: Log): number[] => log.place().assignments.map(({ job }) => job);
 const asks: AcceptLimits = { ...noLimits, asks: true };
 
-it('a machine is given only the programs that its owner chose, called as the owner calls them', () => {
+it('a machine gets only the executables that its owner allowed, named exactly as the owner named them', () => {
   const log = limited({ ...noLimits, only: ['ffmpeg', 'lame'] });
   log.submit(1, { argv: ['ffmpeg', '-i', 'a.mov'] }, 'ada');
   log.submit(1, { argv: ['./ffmpeg'] }, 'ada');
@@ -42,7 +42,7 @@ it('a machine is given only the programs that its owner chose, called as the own
   );
 });
 
-it('a machine whose owner is asked first is given nothing until there is a yes, and the job says what it waits for', () => {
+it('a machine that requires consent gets nothing until its owner approves, and the job explains the wait', () => {
   const log = limited(asks);
   log.submit(2, {}, 'ada');
   expect(placed(log)).toEqual([]);
@@ -55,7 +55,7 @@ it('a machine whose owner is asked first is given nothing until there is a yes, 
   expect(placed(log)).toEqual([1, 1]);
 });
 
-it('what was said of a job counts before what holds for good, and there every no', () => {
+it('an answer about a job overrides standing answers, among which any refusal wins', () => {
   const log = limited(asks);
   log.submit(1, { argv: ['ffmpeg'] }, 'ada');
   const { manifest } = log.job(1);
@@ -72,7 +72,7 @@ it('what was said of a job counts before what holds for good, and there every no
   expect(placed(log)).toEqual([1]);
 });
 
-it('a yes after a refusal counts, and the limits outlive a snapshot', () => {
+it('an approval after a refusal takes effect, and the limits survive a snapshot', () => {
   const log = limited(noLimits);
   log.submit(1, {}, 'ada');
   const [key] = log.assignAll();
@@ -85,11 +85,11 @@ it('a yes after a refusal counts, and the limits outlive a snapshot', () => {
   expect(placed(new Log(restored.value))).toEqual([1]);
 });
 
-it('a job whose program no other machine has waits for the owner who is asked, and fails when that one lacks it, too', () => {
+it('a job whose executable no other machine has waits for consent, and fails if that machine lacks it too', () => {
   const log = limited(asks);
   log.open('carla');
   log.submit(1, { argv: ['ffmpeg'] }, 'ada');
-  log.state.levels.begin(acceptLimitsLevel);
+  log.state.levels.initialize(acceptLimitsLevel);
   const lacking = { type: 'broken', reason: '', retryable: true, exitCode: 127 } as const;
   const [first] = log.assignAll();
   if (first === undefined) throw new Error('nothing was assigned');
@@ -102,7 +102,7 @@ it('a job whose program no other machine has waits for the owner who is asked, a
   expect(log.task(1, 0).state).toBe('failed');
 });
 
-it('others get no more of a machine than its owner lends them, and its owner all of it', () => {
+it('other members get no more of a machine than its owner shares, while the owner gets all of it', () => {
   const log = limited({ ...noLimits, cores: 2, memoryBytes: 8 * 1_024 ** 3 });
   log.submit(3, {}, 'ada');
   log.submit(1, { slots: 3 }, 'ada');
@@ -118,17 +118,17 @@ it('others get no more of a machine than its owner lends them, and its owner all
   );
 });
 
-it('knows programs of a machine from files of a job, and those that start others', () => {
+it('distinguishes installed executables from job files, and recognises those that launch others', () => {
   for (const own of ['ffmpeg', 'g++', '/opt/ffmpeg 6/ffmpeg', 'C:\\Tools\\ffmpeg.exe'])
-    expect(ownProgram(own).ok).toBe(true);
+    expect(parseLocalExecutable(own).ok).toBe(true);
   for (const other of ['', '.\\ffmpeg.exe', './ffmpeg', '/usr/bin/../x', 'sh -c'])
-    expect(ownProgram(other).ok).toBe(false);
+    expect(parseLocalExecutable(other).ok).toBe(false);
   for (const starter of ['sh', 'python3.12', '/usr/bin/env', 'C:\\Windows\\cmd.exe', 'Blender'])
-    expect(startsOthers(starter)).toBe(true);
-  expect(startsOthers('ffmpeg')).toBe(false);
+    expect(isCommandLauncher(starter)).toBe(true);
+  expect(isCommandLauncher('ffmpeg')).toBe(false);
 });
 
-it('what is new in a record within another one counts, too: an older machine would not understand either', () => {
+it('a new field in a nested record also raises the required level, since an older machine could not read it', () => {
   const wake = { cards: [], slots: 1, members: [], hours: '', limits: { ...noLimits, cores: 1 } };
   const facts = {
     os: '',
@@ -141,5 +141,5 @@ it('what is new in a record within another one counts, too: an older machine wou
     tags: [],
     wake,
   };
-  expect(noveltyIn(machineFactsFields, facts)?.level).toBe(lentShareLevel);
+  expect(requiredLevelIn(machineAttributeFields, facts)?.level).toBe(sharedCapacityLevel);
 });

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
-import { splitAfter } from '../../../../shared/domain/after-jobs.ts';
+import { parseAfterOption } from '../../../../shared/domain/job-dependencies.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
-import { explainJob } from '../../../../src-main/core/tasks/explain.ts';
+import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { Log, run } from '../state-machine/harness.ts';
 
 let log: Log;
@@ -12,7 +12,7 @@ beforeEach(() => {
   log.submit(1);
 });
 
-/** Ends the only task that runs. */
+/** Assigns the only startable task and finishes it with `exitCode`. */
 function end(exitCode: number): void {
   const [key, other] = log.assignAll();
   if (key === undefined || other !== undefined) throw new Error('one task was to begin');
@@ -21,7 +21,7 @@ function end(exitCode: number): void {
 
 const sentence = (job: number): string => explainJob(placementViewOf(log.state), log.job(job)).sentence;
 
-it('a job begins once the one that it follows has succeeded, and says so', () => {
+it('a job starts once its dependency has succeeded, and explains the wait', () => {
   log.submit(1, { after: ['1:succeeded'] });
   expect(sentence(2)).toContain('It waits until job 1 has succeeded.');
   const early = { job: jobId(2), index: 0, attempt: 1, node: log.job(2).submitter, session: run('a'), reason: '' };
@@ -34,7 +34,7 @@ it('a job begins once the one that it follows has succeeded, and says so', () =>
 it.each([
   [0, 'cancelled', 'it was to follow job 1, which has succeeded'],
   [1, 'waiting', ''],
-])('a job for the failure of another, which ends with code %i, is %s', (exitCode, state, reason) => {
+])('when a job exits with code %i, a job that depends on its failure is %s', (exitCode, state, reason) => {
   log.submit(1, { after: ['1:failed'] });
   log.submit(1, { after: ['1:ended'] });
   const [key] = log.assignAll();
@@ -44,12 +44,12 @@ it.each([
   expect(log.job(3).state).toBe('waiting');
 });
 
-it('when a job fails, those that were to follow its success are cancelled, one after the other, and can be asked for again', () => {
+it('when a job fails, jobs that depend on its success are cancelled transitively, and can be retried', () => {
   log.submit(1, { after: ['2:succeeded'] });
   log.submit(3, { after: ['1:succeeded'] });
   log.submit(1, { after: ['3:succeeded'] });
   log.submit(1, { after: ['3:failed'] });
-  // Job 2 asks for itself, which never comes; it does not hold up the others.
+  // Job 2 depends on itself and so never starts. It does not block the others.
   end(1);
   expect([2, 3, 4].map((job) => log.job(job).state)).toEqual(['waiting', 'cancelled', 'cancelled']);
   expect(log.task(3, 2).reason).toBe('it was to follow job 1, which has not succeeded');
@@ -59,8 +59,8 @@ it('when a job fails, those that were to follow its success are cancelled, one a
   expect(next()).toEqual([1]);
 });
 
-it('reads the job and the end that are asked for', () => {
-  expect(splitAfter('last:ended')).toEqual({ ok: true, value: { selector: 'last', end: 'ended' } });
-  expect(splitAfter('81')).toMatchObject({ value: { selector: '81', end: 'succeeded' } });
-  for (const text of ['81:done', '81:ended:failed']) expect(splitAfter(text).ok).toBe(false);
+it('parses the job selector and the required outcome', () => {
+  expect(parseAfterOption('last:ended')).toEqual({ ok: true, value: { selector: 'last', end: 'ended' } });
+  expect(parseAfterOption('81')).toMatchObject({ value: { selector: '81', end: 'succeeded' } });
+  for (const text of ['81:done', '81:ended:failed']) expect(parseAfterOption(text).ok).toBe(false);
 });

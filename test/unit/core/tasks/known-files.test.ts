@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { jobId, wallTime } from '../../../../shared/domain/ids.ts';
 import type { JobFiles } from '../../../../shared/domain/task.ts';
-import { unfitLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { faultyWorkersLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
-import { explainJob } from '../../../../src-main/core/tasks/explain.ts';
-import { place } from '../../../../src-main/core/tasks/placement.ts';
+import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
+import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
 import { Log, machine, run } from '../state-machine/harness.ts';
 
 const gibibyte = 1_024 ** 3;
@@ -21,9 +21,9 @@ function household(): Log {
 }
 
 const viewOf = (log: Log) => placementViewOf(log.state, { at: wallTime(log.now ?? 0) });
-const placements = (log: Log) => place(viewOf(log), 256).assignments;
+const placements = (log: Log) => placeTasks(viewOf(log), 256).assignments;
 
-/** Runs a task there: its files are on their way for `wayS` seconds, then it takes `runS`. */
+/** Runs one task on machine `name`. Fetching its files takes `wayS` seconds and running it takes `runS` seconds. */
 function runOn(log: Log, name: string, change: object, wayS: number, runS: number): void {
   log.submit(1, { ...change, on: machine(name) }, 'dan');
   const [key] = log.assignAll();
@@ -34,7 +34,7 @@ function runOn(log: Log, name: string, change: object, wayS: number, runS: numbe
   log.finish(name, key);
 }
 
-it('work goes where its large files lie already, while there is room', () => {
+it('tasks go to the machine that already has their large files, while it has free slots', () => {
   const log = household();
   runOn(log, 'ben', cut, 100, 10);
   log.submit(3, { ...cut, argv: ['grade'] }, 'dan');
@@ -47,13 +47,13 @@ it('work goes where its large files lie already, while there is room', () => {
   ]);
 });
 
-it('the submitter has them from the start', () => {
+it('the submitter has the files from the start', () => {
   const log = household();
   log.submit(1, { ...cut, files: { ...reel, ownBytes: gibibyte } }, 'cleo');
   expect(placements(log)).toMatchObject([{ node: 'cleo' }]);
 });
 
-it('a task waits for a machine that has the files where it is sooner done there than they would come to another', () => {
+it('a task waits for a machine that has the files if that is faster than transferring them to another', () => {
   const log = household();
   runOn(log, 'ben', cut, 100, 10);
   log.submit(2, cut, 'dan');
@@ -65,36 +65,36 @@ it('a task waits for a machine that has the files where it is sooner done there 
   expect(placements(log).length).toBeGreaterThan(0);
 });
 
-it('small files, and their absence, change nothing', () => {
+it('small or absent input files do not affect placement', () => {
   const log = household();
   runOn(log, 'ben', { ...cut, files: undefined }, 0, 10);
   log.submit(3, { ...cut, files: { ...reel, id: 'other', sharedBytes: 1_000 } }, 'dan');
   expect(new Set(placements(log).map(({ node }) => node)).size).toBe(3);
 });
 
-it('what a machine has made for a job that is gathered need not come to it', () => {
+it('results of a gathered job need no transfer to the machine that produced them', () => {
   const log = household();
   log.submit(1, { on: machine('cleo') }, 'dan');
   const [key] = log.assignAll();
-  log.state.levels.begin(unfitLevel);
+  log.state.levels.initialize(faultyWorkersLevel);
   log.finish('cleo', key!);
-  log.state.levels.begin(1);
+  log.state.levels.initialize(1);
   log.submit(1, { ...cut, files: { ...reel, id: 'sheet', gathered: [jobId(1)] } }, 'dan');
   expect(placements(log)).toMatchObject([{ node: 'cleo' }]);
 });
 
-it('how fast files come to a machine is learned, and does not count as the time of its task', () => {
+it('the transfer rate to a machine is learned, and transfer time does not count as run time', () => {
   const log = household();
   runOn(log, 'ben', cut, 30, 10);
   const other = { ...log.job(1), spec: { ...log.job(1).spec, files: { ...reel, id: 'other' } } };
-  expect(log.state.tasks.filesOf(other)?.wayMs(machine('ben'))).toBeCloseTo(30_000);
+  expect(log.state.tasks.filesOf(other)?.transferMs(machine('ben'))).toBeCloseTo(30_000);
   expect(log.state.tasks.expected(log.job(1)).msOn(machine('ben'))).toBe(10_000);
 });
 
-it('whoever begins with a snapshot knows who has which files', () => {
+it('which machine has which files survives a snapshot', () => {
   const log = household();
   runOn(log, 'ben', cut, 100, 10);
   const restored = restoreSnapshot(takeSnapshot(log.state));
   if (!restored.ok) throw new Error(restored.failure.message);
-  expect(restored.value.tasks.filesOf(log.job(1))?.wayMs(machine('ben'))).toBe(0);
+  expect(restored.value.tasks.filesOf(log.job(1))?.transferMs(machine('ben'))).toBe(0);
 });

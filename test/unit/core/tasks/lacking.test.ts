@@ -1,16 +1,16 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { contentHash, jobId } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome, JobSpec } from '../../../../shared/domain/task.ts';
-import { lackingLevel, unfitLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { missingExecutableLevel, faultyWorkersLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
-import { explainJob } from '../../../../src-main/core/tasks/explain.ts';
+import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { Log, machine, run, spec } from '../state-machine/harness.ts';
 
 const noProgram: AttemptOutcome = { type: 'broken', reason: 'there is no program', retryable: true, exitCode: 127 };
 const argv = ['ffmpeg', '-i', '{file}'];
 
-describe('a job whose program is not on every machine', () => {
+describe('a job whose executable is missing on some machines', () => {
   let log: Log;
   beforeEach(() => {
     log = new Log();
@@ -19,10 +19,13 @@ describe('a job whose program is not on every machine', () => {
 
   function submit(taskCount: number, change: Partial<JobSpec> = {}): void {
     log.submit(taskCount, { argv, ...change });
-    log.state.levels.begin(lackingLevel);
+    log.state.levels.initialize(missingExecutableLevel);
   }
 
-  /** Places, and lets every attempt end as its machine can, until nothing more is placed. Answers where attempts began. */
+  /**
+   * Assigns and finishes attempts until none can be placed. Only the machines in `having` have the executable. Returns
+   * the machine of each attempt.
+   */
   function work(having: readonly string[]): string[] {
     const places: string[] = [];
     for (let keys = log.assignAll(); keys.length > 0; keys = log.assignAll()) {
@@ -37,7 +40,7 @@ describe('a job whose program is not on every machine', () => {
 
   const explained = (): ReturnType<typeof explainJob> => explainJob(placementViewOf(log.state), log.job(1));
 
-  it('ends whole on the one that has it, without a retry, and asks each of the others once', () => {
+  it('completes on the machine that has it, without using a retry, and tries the others only once', () => {
     submit(50, { retries: 0 });
     const places = work(['cleo']);
     expect(log.job(1)).toMatchObject({ state: 'succeeded', counts: { succeeded: 50 } });
@@ -45,7 +48,7 @@ describe('a job whose program is not on every machine', () => {
     expect(log.task(1, 0)).toMatchObject({ failures: 0, broken: 0 });
   });
 
-  it('fails with every task once it is nowhere, and is tried everywhere again when somebody asks', () => {
+  it('fails all tasks once no machine has it, and tries every machine again on a manual retry', () => {
     submit(50, { retries: 3 });
     expect(work([])).toHaveLength(6);
     expect(log.job(1)).toMatchObject({ state: 'failed', counts: { failed: 50 } });
@@ -56,9 +59,9 @@ describe('a job whose program is not on every machine', () => {
     expect(log.job(1)).toMatchObject({ state: 'succeeded' });
   });
 
-  it('fails also what failed otherwise and waits for another attempt', () => {
+  it('also fails tasks that failed for another reason and await a retry', () => {
     submit(2, { on: machine('ada'), retries: 1 });
-    log.state.levels.begin(unfitLevel);
+    log.state.levels.initialize(faultyWorkersLevel);
     const [first, second] = log.assignAll();
     if (first === undefined || second === undefined) throw new Error('ada has two slots');
     log.finish('ada', first, noProgram);
@@ -66,14 +69,14 @@ describe('a job whose program is not on every machine', () => {
     expect(log.job(1)).toMatchObject({ state: 'failed', counts: { failed: 2 } });
   });
 
-  it('begins without the machines that said before that they lack it', () => {
+  it('skips machines that reported the executable missing before submission', () => {
     const lacking = [machine('ada'), machine('ben')];
     const job = { submitter: machine('ada'), spec: spec({ argv }), taskCount: 4, manifest: contentHash('00') };
     log.do({ type: 'job-submitted', ...job, lacking });
     expect(log.place().assignments.map(({ node }) => node)).toEqual(['cleo', 'cleo']);
   });
 
-  it('fails where the machines left refuse it', () => {
+  it('fails when the remaining machines reject it', () => {
     submit(1, { among: [machine('ada'), machine('ben')] });
     for (const outcome of [noProgram, { type: 'rejected', reason: 'not now' }] as const) {
       const [key] = log.assignAll();
@@ -83,23 +86,23 @@ describe('a job whose program is not on every machine', () => {
     expect(log.task(1, 0)).toMatchObject({ state: 'failed', reason: 'ada has no ffmpeg' });
   });
 
-  it('waits for a machine that may have it and is away', () => {
+  it('waits for an offline machine that may have the executable', () => {
     submit(6);
     const keys = log.assignAll();
     log.do({ type: 'session-closed', session: run('cleo') });
     for (const key of keys) log.finish(log.task(1, key.index).attempts.at(-1)?.node ?? '', key, noProgram);
     expect(log.job(1)).toMatchObject({ state: 'waiting', counts: { waiting: 6 } });
     expect(explained().sentence).toContain('needs ffmpeg: not on ada, ben');
-    const program = { version: '', supports: lackingLevel };
+    const program = { version: '', supports: missingExecutableLevel };
     const before = log.state.sessions.get(run('ada'));
     if (before === null) throw new Error('no session');
     const { name, capacity, ttlMs } = before;
-    // What started anew may have it now.
+    // A machine that has restarted may have the executable now.
     log.do({ type: 'session-opened', session: run('ada', 2), node: machine('ada'), name, ttlMs, capacity, program });
     expect(log.place().assignments.map(({ node }) => node)).toEqual(['ada', 'ada']);
   });
 
-  it('says where its program is, also after a snapshot', () => {
+  it('explains which machines have the executable, also after a snapshot', () => {
     submit(50);
     for (const key of log.assignAll()) {
       const { node = machine('') } = log.task(1, key.index).attempts.at(-1) ?? {};
@@ -117,7 +120,7 @@ describe('a job whose program is not on every machine', () => {
     ]);
   });
 
-  it('is judged as before while a machine of an older version is in the swarm', () => {
+  it('is handled the old way while a machine with an older version is in the swarm', () => {
     log = new Log();
     log.open('ada');
     log.submit(1, { argv });

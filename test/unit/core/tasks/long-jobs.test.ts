@@ -5,13 +5,13 @@ import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-m
 import { stateDigest } from '../../../../src-main/core/state-machine/state-digest.ts';
 import type { AttemptKey } from '../../../../src-main/core/tasks/commands.ts';
 import { tasksPerBlock } from '../../../../src-main/core/tasks/job.ts';
-import { troublesMax } from '../../../../src-main/core/tasks/long-jobs.ts';
+import { longJobFailuresMax } from '../../../../src-main/core/tasks/long-jobs.ts';
 import { Log, machine, run } from '../state-machine/harness.ts';
 
 const taskCount = 100_300;
 const job = jobId(1);
 
-/** Numbers that look random, the same each time. */
+/** Returns a deterministic pseudo-random number generator. */
 function numbers(seed: number): (below: number) => number {
   let last = seed;
   return (below) => {
@@ -28,7 +28,7 @@ function copyOf(log: Log): Log {
   return copy;
 }
 
-/** The blocks of packed tasks that a snapshot has, each with how many there are. */
+/** Returns the blocks of packed tasks in a snapshot, each as block number and task count. */
 const packedIn = (text: string): readonly (readonly number[])[] =>
   ((JSON.parse(text) as { packed?: number[][][] }).packed?.[0] ?? []).map(([block = 0, count = 0]) => [block, count]);
 
@@ -46,7 +46,7 @@ describe('a job of more than 100,000 tasks', () => {
     log.submit(taskCount, { retries: 1 });
   });
 
-  it('knows of each finished task where and when it ran, and what memory it took', () => {
+  it('retains where and when each finished task ran, and its memory use', () => {
     const keys = log.assignAll();
     expect(keys).toHaveLength(tasksPerBlock);
     for (const key of keys.slice(0, -1)) end(key);
@@ -55,7 +55,7 @@ describe('a job of more than 100,000 tasks', () => {
     const last = keys.at(-1);
     if (last !== undefined) end(last);
     expect(packedIn(takeSnapshot(log.state))).toEqual([[0, tasksPerBlock]]);
-    // Only why a machine was chosen is forgotten.
+    // Packing drops only the reason why a machine was chosen.
     const known = before.map((task) => ({
       ...task,
       attempts: task.attempts.map((attempt) => ({ ...attempt, reason: '' })),
@@ -79,7 +79,7 @@ describe('a job of more than 100,000 tasks', () => {
     expect(indices(0, 2, 'waiting')).toEqual([1_021, 1_022]);
   });
 
-  it('runs a packed task again when somebody asks for it, and refuses a second result', () => {
+  it('reruns a packed task on request, and refuses a second result', () => {
     const keys = log.assignAll();
     for (const key of keys) end(key);
     const [first] = keys;
@@ -97,7 +97,7 @@ describe('a job of more than 100,000 tasks', () => {
     expect(packedIn(takeSnapshot(log.state))).toEqual([[0, tasksPerBlock - 1]]);
   });
 
-  it('goes on from a snapshot as where it was taken, whatever happens to its tasks', () => {
+  it('behaves the same after restoring a snapshot, whatever happens to its tasks', () => {
     for (const seed of [1, 2, 3]) {
       const below = numbers(seed);
       let other = copyOf(log);
@@ -131,7 +131,7 @@ describe('a job of more than 100,000 tasks', () => {
     }
   });
 
-  it('is not read from a snapshot whose packed tasks are not the ones that it can have', () => {
+  it('is not restored from a snapshot with inconsistent packed tasks', () => {
     for (const key of log.assignAll()) end(key);
     const text = takeSnapshot(log.state);
     expect(text).toContain('"packed":[[[0,256,');
@@ -146,7 +146,7 @@ describe('a job of more than 100,000 tasks', () => {
       });
   });
 
-  it('keeps nothing of what its tasks brought back', () => {
+  it('stores nothing about the outputs of its tasks', () => {
     log.submit(taskCount, { outputs: ['*.png'] });
     log.do({ type: 'tasks-cancelled', job, indices: null, by: 'Ada', reason: '' });
     const outputs = { manifest: contentHash('ab'.repeat(32)), fileCount: 1, bytes: 9 };
@@ -161,7 +161,7 @@ describe('a job of more than 100,000 tasks', () => {
     expect(snapshot).not.toContain('abab');
   });
 
-  it('is refused beyond a million tasks, and where the coordinator does not assign them', () => {
+  it('is refused beyond a million tasks, and with decentralized assignment', () => {
     const refusal = { type: 'refused', failure: { code: 'bad-input' } };
     expect(log.submit(tasksPerLongJobMax)).toMatchObject({ type: 'job-accepted' });
     expect(log.submit(tasksPerLongJobMax + 1)).toMatchObject(refusal);
@@ -169,7 +169,7 @@ describe('a job of more than 100,000 tasks', () => {
     expect(log.submit(taskCount, { assign: 'decentralized' })).toMatchObject(refusal);
   });
 
-  it('is given up when too much of it has failed to be remembered', () => {
+  it('is aborted when it has too many failures to track', () => {
     log.submit(taskCount);
     log.do({ type: 'tasks-cancelled', job, indices: null, by: 'Ada', reason: '' });
     let failed = 0;
@@ -184,7 +184,7 @@ describe('a job of more than 100,000 tasks', () => {
       }
       failed += keys.length;
     }
-    expect(failed).toBeGreaterThanOrEqual(troublesMax);
+    expect(failed).toBeGreaterThanOrEqual(longJobFailuresMax);
     expect(log.job(2)).toMatchObject({ state: 'failed', counts: { failed, cancelled: taskCount - failed } });
   });
 });

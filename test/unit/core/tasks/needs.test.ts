@@ -1,14 +1,14 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
-import { lackingLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { missingExecutableLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
-import { explainJob } from '../../../../src-main/core/tasks/explain.ts';
+import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { Log, machine, run } from '../state-machine/harness.ts';
 
 const gibibyte = 1_024 ** 3;
 let log: Log;
 
-/** Three machines with two slots: ada has a graphics card, ben much memory, cleo neither. */
+/** Three machines with two slots each: ada has a graphics card, ben has a lot of memory, and cleo has neither. */
 beforeEach(() => {
   log = new Log();
   const [plain, card] = [[], ['NVIDIA GeForce RTX 3060']];
@@ -28,7 +28,7 @@ function placesOf(taskCount: number, change: Partial<JobSpec>): readonly string[
   return log.place().assignments.map(({ node }) => node);
 }
 
-it('a task goes only where there is what it needs, and never where it must not', () => {
+it('a task is placed only on machines that meet its requirements', () => {
   expect(placesOf(3, { needs: ['gpu'] })).toEqual(['ada', 'ada']);
   expect(placesOf(3, { needs: ['ram>=32G'], policy: 'round-robin' }).filter((name) => name !== 'ada')).toEqual([
     'ben',
@@ -36,7 +36,7 @@ it('a task goes only where there is what it needs, and never where it must not',
   ]);
 });
 
-it('a job is kept off machines, also by the log itself', () => {
+it('a job is kept off excluded machines, and the log enforces that too', () => {
   log.submit(1, { notOn: [machine('ada'), machine('ben')] });
   const [assignment] = log.place().assignments;
   expect(assignment?.node).toBe('cleo');
@@ -54,22 +54,22 @@ it.each(['least-loaded', 'round-robin'] as const)(
   },
 );
 
-it('prefers machines by what they have', () => {
+it('prefers machines by their attributes', () => {
   expect([...placesOf(6, { prefer: ['tag:studio'] })].slice(0, 4).sort()).toEqual(['ada', 'ada', 'ben', 'ben']);
   expect(log.place().assignments).toHaveLength(6);
 });
 
-it('a job does not fail for want of a program while a machine has not said yet what it has', () => {
+it('a job does not fail for a missing executable while a machine has not yet reported its attributes', () => {
   log.open('new', 2);
   log.submit(1, { needs: ['gpu', 'loom'] });
-  log.state.levels.begin(lackingLevel);
+  log.state.levels.initialize(missingExecutableLevel);
   const [key] = log.assignAll();
   if (key === undefined) throw new Error('nothing began');
   log.finish('ada', key, { type: 'broken', reason: 'there is no loom', retryable: true, exitCode: 127 });
   expect(log.job(1).state).toBe('waiting');
 });
 
-it('says of each machine what it lacks', () => {
+it('explains what each machine lacks', () => {
   log.submit(1, { needs: ['gpu', 'ram>=32G'] });
   const view = placementViewOf(log.state);
   expect(explainJob(view, log.job(1)).machines.map(({ verdict }) => verdict)).toEqual([

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, lockName, nodeId, wallTime } from '../../../../shared/domain/ids.ts';
 import {
-  fleetingTasksLevel,
-  queueLevel,
+  deepPrefetchLevel,
+  taskPrefetchLevel,
   quickTasksLevel,
-  swiftTasksLevel,
+  adaptivePrefetchLevel,
 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
-import { explainJob, explainTask } from '../../../../src-main/core/tasks/explain.ts';
-import { Pace } from '../../../../src-main/core/tasks/pace.ts';
-import { place } from '../../../../src-main/core/tasks/placement.ts';
+import { explainJob, explainTask } from '../../../../src-main/core/tasks/explain-placement.ts';
+import { PrefetchDepth } from '../../../../src-main/core/tasks/prefetch-depth.ts';
+import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
 import { capacity, Log, machine, run } from '../state-machine/harness.ts';
 
 function swarm(slots: Readonly<Record<string, number>>): Log {
@@ -29,16 +29,16 @@ describe('place', () => {
     expect(nodes(log, 3).sort()).toEqual(['a', 'b', 'b']);
   });
 
-  it('prefers a machine that others keep less busy', () => {
+  it('prefers a machine with less outside load', () => {
     const log = swarm({ a: 4, b: 4 });
     log.submit(3);
     const view = placementViewOf(log.state, { loadOf: (node) => (node === nodeId('a') ? 0.9 : 0) });
-    const { assignments } = place(view, 10);
+    const { assignments } = placeTasks(view, 10);
     expect(assignments.map(({ node }) => node)).toEqual(['b', 'b', 'b']);
     expect(assignments[0]?.reason).toBe('least busy of 2 machines (0 of 4 slots used)');
   });
 
-  it('keeps to the machines that a job asks for', () => {
+  it('uses only the machines that a job names', () => {
     const log = swarm({ a: 2, b: 2, c: 2 });
     log.submit(9, { among: [nodeId('a'), nodeId('c')] });
     expect(nodes(log).sort()).toEqual(['a', 'a', 'c', 'c']);
@@ -48,14 +48,14 @@ describe('place', () => {
     expect(explainJob(viewOf(absent), absent.job(1)).sentence).toContain('none of them is here');
   });
 
-  it('goes round for round-robin jobs and goes on there in the next call', () => {
+  it('rotates for round-robin jobs, and continues the rotation in the next call', () => {
     const log = swarm({ a: 4, b: 4, c: 4 });
     log.submit(5, { policy: 'round-robin' });
     expect(nodes(log, 4)).toEqual(['a', 'b', 'c', 'a']);
     expect(nodes(log, 2)).toEqual(['b', 'c']);
   });
 
-  it('fills one machine after the other for jobs that pack, and has as many tasks on each for those that spread', () => {
+  it('fills one machine after another for pack jobs, and balances task counts for spread jobs', () => {
     const log = swarm({ a: 2, b: 8, c: 4 });
     log.submit(1, { on: machine('c') });
     log.submit(20, { policy: 'pack' });
@@ -135,12 +135,12 @@ describe('place', () => {
     expect([log.state.tasks.coresUsedFor(machine('a')), log.state.tasks.coresUsedFor(machine('b'))]).toEqual([4, 2]);
   });
 
-  it('gives machines the next tasks while only brief ones wait, once every member understands it', () => {
+  it('queues extra tasks on workers while only short tasks wait, once every member supports that', () => {
     const log = swarm({ a: 2, b: 1 });
     log.submit(20);
-    const brief = () => place(placementViewOf(log.state, { perSlot: () => 9 }), 20).assignments;
+    const brief = () => placeTasks(placementViewOf(log.state, { perSlot: () => 9 }), 20).assignments;
     expect(brief()).toHaveLength(3);
-    log.state.levels.raise(queueLevel, []);
+    log.state.levels.raise(taskPrefetchLevel, []);
     expect(
       brief()
         .map(({ node }) => node)
@@ -152,30 +152,30 @@ describe('place', () => {
     expect(explainJob(viewOf(log), log.job(1)).machines[0]?.verdict).toBe('full: 2 of 2 slots used');
   });
 
-  it('gives them more tasks of a job whose last one was over before anybody heard that it ran', () => {
+  it('queues more tasks of a job whose last task finished before it was reported as running', () => {
     const log = swarm({ a: 2 });
     log.submit(20);
     log.state.levels.raise(quickTasksLevel, []);
-    const pace = new Pace();
+    const pace = new PrefetchDepth();
     const view = () => placementViewOf(log.state, { perSlot: (job, worker) => pace.perSlot(job, worker) });
-    expect(place(view(), 20).assignments).toHaveLength(2);
+    expect(placeTasks(view(), 20).assignments).toHaveLength(2);
     for (const key of log.assignAll()) log.finish('a', key);
-    pace.noteEnded(log.job(1), log.task(1, 1));
-    expect(place(view(), 20).assignments).toHaveLength(12);
+    pace.recordEnded(log.job(1), log.task(1, 1));
+    expect(placeTasks(view(), 20).assignments).toHaveLength(12);
   });
 
   it.each([
-    ['still more where tasks take milliseconds', fleetingTasksLevel, 1_000, {}, 48],
-    ['as before of tasks that are to run once', fleetingTasksLevel, 1_000, { once: true }, 12],
-    ['as before while a machine has an earlier version', fleetingTasksLevel - 1, 1_000, {}, 12],
-  ] as const)('gives them %s', (_name, level, tasks, spec, given) => {
+    ['still more where tasks take milliseconds', deepPrefetchLevel, 1_000, {}, 48],
+    ['as before of tasks that are to run once', deepPrefetchLevel, 1_000, { once: true }, 12],
+    ['as before while a machine has an earlier version', deepPrefetchLevel - 1, 1_000, {}, 12],
+  ] as const)('gives workers %s', (_name, level, tasks, spec, given) => {
     const log = swarm({ a: 1, b: 1 });
     log.submit(tasks, spec);
     log.state.levels.raise(level, []);
-    const pace = new Pace();
+    const pace = new PrefetchDepth();
     for (const key of log.assignAll()) log.finish(log.task(1, key.index)?.attempts[0]?.node ?? '', key);
-    pace.noteEnded(log.job(1), log.task(1, 0));
-    const { assignments } = place(
+    pace.recordEnded(log.job(1), log.task(1, 0));
+    const { assignments } = placeTasks(
       placementViewOf(log.state, { perSlot: (job, worker) => pace.perSlot(job, worker) }),
       256,
     );
@@ -184,37 +184,37 @@ describe('place', () => {
   });
 
   it.each([
-    ['as many as each has lately ended', swiftTasksLevel, 60, 0, 60],
-    ['no more than the log takes', swiftTasksLevel, 500, 0, 96],
-    ['no more for ends of long ago', swiftTasksLevel, 500, 500, 24],
-    ['no more while a machine has an earlier version', swiftTasksLevel - 1, 60, 0, 24],
-  ] as const)('gives them, of tasks of milliseconds, %s', (_name, level, ends, apartMs, given) => {
+    ['as many as each has lately ended', adaptivePrefetchLevel, 60, 0, 60],
+    ['no more than the log takes', adaptivePrefetchLevel, 500, 0, 96],
+    ['no more for ends of long ago', adaptivePrefetchLevel, 500, 500, 24],
+    ['no more while a machine has an earlier version', adaptivePrefetchLevel - 1, 60, 0, 24],
+  ] as const)('for millisecond tasks, gives workers %s', (_name, level, ends, apartMs, given) => {
     const log = swarm({ a: 1, b: 1 });
     log.submit(1_000);
     log.state.levels.raise(level, []);
     for (const key of log.assignAll()) log.finish(log.task(1, key.index)?.attempts[0]?.node ?? '', key);
-    const [pace, task] = [new Pace(), log.task(1, 0)];
+    const [pace, task] = [new PrefetchDepth(), log.task(1, 0)];
     for (let end = 0; end < ends; end++) {
       const at = wallTime(end * apartMs);
-      pace.noteEnded(log.job(1), { ...task, attempts: [{ ...task.attempts[0]!, assignedAt: at, endedAt: at }] });
+      pace.recordEnded(log.job(1), { ...task, attempts: [{ ...task.attempts[0]!, assignedAt: at, endedAt: at }] });
     }
     const view = placementViewOf(log.state, { perSlot: (job, worker) => pace.perSlot(job, worker) });
-    const { assignments } = place(view, 256);
+    const { assignments } = placeTasks(view, 256);
     expect(['a', 'b'].map((name) => assignments.filter(({ node }) => node === name).length)).toEqual([given, 24]);
     expect(log.do({ type: 'tasks-assigned', assignments })).toMatchObject({ count: given + 24 });
   });
 
-  it('does not take the wait behind many short tasks for a sign that they have become longer', () => {
+  it('does not mistake queueing behind many short tasks for longer run times', () => {
     const log = swarm({ a: 1 });
     log.submit(20);
     for (const key of log.assignAll()) log.finish('a', key);
-    const [pace, task] = [new Pace(), log.task(1, 0)];
+    const [pace, task] = [new PrefetchDepth(), log.task(1, 0)];
     const perSlotAfter = (ms: number): number => {
       const attempts = (task?.attempts ?? []).map((attempt) => ({
         ...attempt,
         endedAt: wallTime(attempt.assignedAt + ms),
       }));
-      pace.noteEnded(log.job(1), task && { ...task, attempts });
+      pace.recordEnded(log.job(1), task && { ...task, attempts });
       return pace.perSlot(jobId(1), { node: nodeId('a'), slots: 1 });
     };
     expect([500, 100, 500, 900, 500].map(perSlotAfter)).toEqual([6, 24, 24, 6, 6]);
@@ -222,14 +222,14 @@ describe('place', () => {
 
   it('keeps slots free for a long job as soon as one waits', () => {
     const log = swarm({ a: 2 });
-    log.state.levels.raise(queueLevel, []);
+    log.state.levels.raise(taskPrefetchLevel, []);
     log.submit(20);
     log.submit(1);
     const view = placementViewOf(log.state, { perSlot: (job) => (job === 1 ? 2 : 1) });
-    expect(place(view, 20).assignments.map(({ job }) => job)).toEqual([1, 2]);
+    expect(placeTasks(view, 20).assignments.map(({ job }) => job)).toEqual([1, 2]);
   });
 
-  it('gives each machine its own task, and nobody else when it cannot run it', () => {
+  it('gives each machine its own task of a per-machine job, and never moves it to another', () => {
     const log = swarm({ a: 2, b: 2 });
     const among = [machine('b'), machine('a'), machine('c')];
     log.submit(3, { among, eachMachine: true, retries: 1 });
@@ -254,7 +254,7 @@ describe('place', () => {
     expect(log.submit(2, { among, eachMachine: true })).toMatchObject({ type: 'refused' });
   });
 
-  it('looks at few machines per task, however many there are', () => {
+  it('examines few machines per task, however many there are', () => {
     const log = new Log();
     for (let at = 0; at < 500; at++) log.open(`m${at}`, 20);
     log.submit(10_000);
@@ -267,14 +267,15 @@ describe('place', () => {
         return worker.slots;
       },
     }));
-    expect(place({ ...view, workers }, 10_000).assignments).toHaveLength(10_000);
-    // A scan would look 5,000,000 times. A clock would measure whatever else this machine does.
+    expect(placeTasks({ ...view, workers }, 10_000).assignments).toHaveLength(10_000);
+    // A full scan would need 5,000,000 reads. Reads are counted because timing would depend on this machine's other
+    // load.
     expect(looks).toBeLessThan(300_000);
   });
 });
 
 describe('explain', () => {
-  it('says that no machine is here, that none may run it, or that all are full', () => {
+  it('reports that no machine is online, that none may run the job, or that all are full', () => {
     const log = new Log();
     log.submit(2);
     expect(explainJob(viewOf(log), log.job(1)).sentence).toContain('no machine has an open session');

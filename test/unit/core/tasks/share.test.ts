@@ -2,13 +2,13 @@ import { expect, it } from 'vitest';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { quickTasksLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
-import { explainJob } from '../../../../src-main/core/tasks/explain.ts';
-import { place } from '../../../../src-main/core/tasks/placement.ts';
+import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
+import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
 import { Log, run } from '../state-machine/harness.ts';
 
 const gibibyte = 1_024 ** 3;
 
-/** Machines with eight slots: cores and memory in GiB by their names. */
+/** Returns a log of machines with eight slots each. `machines` maps each name to its cores and its memory in GiB. */
 function swarm(machines: Readonly<Record<string, readonly [cores: number, memory: number]>>): Log {
   const log = new Log();
   for (const [name, [cores, memory]] of Object.entries(machines)) {
@@ -33,16 +33,16 @@ it.each<Partial<JobSpec>>([
   { policy: 'round-robin' },
   { assign: 'decentralized' },
   { assign: 'balanced' },
-])('a machine gets only as many tasks as its memory has room for: %o', (change) => {
+])('a machine gets only as many tasks as fit in its memory: %o', (change) => {
   const log = swarm({ large: [8, 32], small: [8, 8] });
   log.submit(20, { ...change, memoryBytes: 4 * gibibyte });
-  const { assignments } = place(placementViewOf(log.state), 256);
+  const { assignments } = placeTasks(placementViewOf(log.state), 256);
   const places = assignments.map(({ node }) => node).sort();
-  // A tenth stays for the system: 28.8 and 7.2 GiB.
+  // A tenth is reserved for the system, which leaves 28.8 and 7.2 GiB.
   expect(places).toEqual([...Array.from({ length: 7 }, () => 'large'), 'small']);
 });
 
-it('tasks with several cores leave none of them to others', () => {
+it('multi-core tasks reserve all their cores', () => {
   const log = swarm({ a: [8, 32] });
   log.submit(4, { cores: 3 });
   expect(log.assignAll()).toHaveLength(2);
@@ -51,13 +51,13 @@ it('tasks with several cores leave none of them to others', () => {
   expect(verdictsOf(log, 2)).toEqual(['full: its tasks have 8 of 8 cores']);
 });
 
-it('a machine whose owner lets more tasks run than it has cores gets as many as before', () => {
+it('a machine with more slots than cores still gets one task per slot', () => {
   const log = swarm({ a: [2, 32] });
   log.submit(20);
   expect(log.assignAll()).toHaveLength(8);
 });
 
-it('room that a task had is free again when it ends', () => {
+it('the resources of a task are freed when it ends', () => {
   const log = swarm({ a: [8, 8] });
   log.submit(2, { memoryBytes: 6 * gibibyte });
   const [first] = log.assignAll();
@@ -67,7 +67,7 @@ it('room that a task had is free again when it ends', () => {
   expect(placesOf(log)).toEqual(['a']);
 });
 
-it('says of each machine that can never run a task what is too small', () => {
+it('explains which resource is too small on each machine that can never run a task', () => {
   const log = swarm({ a: [2, 64], b: [8, 8] });
   log.submit(1, { cores: 4, memoryBytes: 8 * gibibyte });
   expect(placesOf(log)).toEqual([]);
@@ -77,14 +77,14 @@ it('says of each machine that can never run a task what is too small', () => {
   ]);
 });
 
-it('brief tasks wait at the machine also where they say how much they take', () => {
+it('short tasks are queued on the worker even if they declare resource needs', () => {
   const log = swarm({ a: [8, 8] });
   log.submit(9, { memoryBytes: 3 * gibibyte });
-  log.state.levels.begin(quickTasksLevel);
-  expect(place(placementViewOf(log.state, { perSlot: () => 2 }), 256).assignments).toHaveLength(4);
+  log.state.levels.initialize(quickTasksLevel);
+  expect(placeTasks(placementViewOf(log.state, { perSlot: () => 2 }), 256).assignments).toHaveLength(4);
 });
 
-it('whoever takes half of the cores of all machines has had his share', () => {
+it('a submitter that uses half of all cores has had its fair share', () => {
   const log = swarm({ a: [8, 64] });
   log.submit(3, { cores: 4 }, 'ann');
   log.submit(8, {}, 'ben');

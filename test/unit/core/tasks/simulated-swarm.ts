@@ -6,8 +6,8 @@ import { seededRandom } from '../../../../src-main/core/machine/random.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import type { AttemptKey } from '../../../../src-main/core/tasks/commands.ts';
 import { MinHeap } from '../../../../src-main/core/tasks/min-heap.ts';
-import { Pace } from '../../../../src-main/core/tasks/pace.ts';
-import { place } from '../../../../src-main/core/tasks/placement.ts';
+import { PrefetchDepth } from '../../../../src-main/core/tasks/prefetch-depth.ts';
+import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
 import { Log } from '../state-machine/harness.ts';
 
 export interface SimulatedMachine {
@@ -17,8 +17,8 @@ export interface SimulatedMachine {
   readonly speed: number;
 }
 
-/** How often the coordinator looks again without cause. */
-const lookMs = 1_000;
+/** How often the coordinator reruns placement when nothing has happened. */
+const pollMs = 1_000;
 
 interface Worker extends SimulatedMachine {
   running: number;
@@ -29,7 +29,7 @@ interface Worker extends SimulatedMachine {
 export class SimulatedSwarm {
   readonly log = new Log();
   readonly #workers: ReadonlyMap<string, Worker>;
-  readonly #pace = new Pace();
+  readonly #pace = new PrefetchDepth();
   readonly #ends = new MinHeap<{ readonly at: number; readonly key: AttemptKey; readonly worker: Worker }>(
     (left, right) => left.at - right.at,
   );
@@ -41,26 +41,26 @@ export class SimulatedSwarm {
     for (const { name, slots } of machines) this.log.open(name, slots);
   }
 
-  /** How long a job takes whose tasks take `work` milliseconds each at speed 1. */
-  msFor(policy: PlacementPolicy, work: readonly number[]): number {
-    const began = this.#now;
+  /** Runs a job and returns its duration. `work` lists each task's milliseconds at speed 1. */
+  jobDurationMs(policy: PlacementPolicy, work: readonly number[]): number {
+    const startedAt = this.#now;
     const id = this.submit(policy, work.length);
     while (this.log.job(id).endedAt === null) {
       this.#place();
-      for (const worker of this.#workers.values()) this.#begin(worker, work);
+      for (const worker of this.#workers.values()) this.#startTasks(worker, work);
       const next = this.#ends.peek();
-      this.#now = Math.min(next?.at ?? Infinity, this.#now + lookMs);
+      this.#now = Math.min(next?.at ?? Infinity, this.#now + pollMs);
       this.log.now = this.#now;
-      if (next?.at === this.#now) this.#end();
+      if (next?.at === this.#now) this.#finishNextTask();
     }
-    return this.#now - began;
+    return this.#now - startedAt;
   }
 
   submit(policy: PlacementPolicy, taskCount: number): number {
-    // Jobs of before the levels need no signature.
-    this.log.state.levels.begin(lowestLevel);
+    // Jobs at the lowest feature level need no signature.
+    this.log.state.levels.initialize(lowestLevel);
     this.log.submit(taskCount, { policy });
-    this.log.state.levels.begin(supportedLevel);
+    this.log.state.levels.initialize(supportedLevel);
     return this.log.state.tasks.nextJob - 1;
   }
 
@@ -70,38 +70,38 @@ export class SimulatedSwarm {
       perSlot: (job, worker) => this.#pace.perSlot(job, worker),
       at: wallTime(this.#now),
     });
-    const { assignments, roundRobinNext } = place(view, tasksPerCommandMax);
+    const { assignments, roundRobinNext } = placeTasks(view, tasksPerCommandMax);
     this.#roundRobinFrom = roundRobinNext;
     for (const event of this.log.full({ type: 'tasks-assigned', assignments }).events)
       if (event.type === 'attempt-assigned') this.#workers.get(event.node)?.waiting.push(event.key);
   }
 
-  #begin(worker: Worker, work: readonly number[]): void {
+  #startTasks(worker: Worker, work: readonly number[]): void {
     for (const key of worker.waiting.splice(0, worker.slots - worker.running)) {
       worker.running += 1;
       this.#ends.push({ at: this.#now + (work[key.index] ?? 0) / worker.speed, key, worker });
     }
   }
 
-  #end(): void {
+  #finishNextTask(): void {
     const ended = this.#ends.pop();
     if (ended === null) return;
     const { key, worker } = ended;
     worker.running -= 1;
     this.log.finish(worker.name, key);
-    this.#pace.noteEnded(this.log.job(key.job), this.log.task(key.job, key.index));
+    this.#pace.recordEnded(this.log.job(key.job), this.log.task(key.job, key.index));
   }
 }
 
-/** No plan can be faster: every slot works until the end, and the longest task runs on the fastest. */
-export function leastMs(machines: readonly SimulatedMachine[], work: readonly number[]): number {
+/** A lower bound on any schedule: every slot is busy until the end, and the longest task runs on the fastest machine. */
+export function lowerBoundMs(machines: readonly SimulatedMachine[], work: readonly number[]): number {
   const speed = machines.reduce((sum, { slots, speed: each }) => sum + slots * each, 0);
   const fastest = Math.max(...machines.map(({ speed: each }) => each));
   return Math.max(work.reduce((sum, each) => sum + each, 0) / speed, Math.max(...work) / fastest);
 }
 
-/** Tasks of 2 to 20 seconds, drawn evenly. */
-export function unequalWork(seed: number, count: number): readonly number[] {
+/** Returns `count` task durations, uniformly distributed between 2 and 20 seconds. */
+export function randomTaskDurations(seed: number, count: number): readonly number[] {
   const random = seededRandom(seed);
   return Array.from({ length: count }, () => 2_000 + random.below(18_000));
 }

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
-import { stopAfterOf } from '../../../../shared/domain/stop-after.ts';
+import { parseStopAfter } from '../../../../shared/domain/stop-after.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
-import { jobWords } from '../../../../src-main/services/jobs/views/task-words.ts';
+import { formatJobStatus } from '../../../../src-main/services/jobs/views/format-task-status.ts';
 import { Log } from '../state-machine/harness.ts';
 
 const failed: AttemptOutcome = { type: 'exited', exitCode: 1 };
@@ -12,7 +12,7 @@ beforeEach(() => {
   log.open('a', 2);
 });
 
-/** Ends tasks one after the other until nothing more begins; answers how many ended by themselves. */
+/** Finishes tasks one by one until no more are assigned. Returns how many finished rather than being cancelled. */
 function work(outcomeOf: (index: number) => AttemptOutcome): number {
   let ended = 0;
   for (let keys = log.assignAll(); keys.length > 0; keys = log.assignAll()) {
@@ -28,14 +28,16 @@ it.each([
   ['3 failures', 3],
   ['first failure', 1],
   ['10%', 5],
-])('a job that stops after %s cancels what is left, also what runs', (stopAfter, count) => {
+])('a job that stops after %s cancels its remaining tasks, including running ones', (stopAfter, count) => {
   log.submit(50, { stopAfter });
   expect(work(() => failed)).toBe(count);
   const job = log.job(1);
   expect(job).toMatchObject({ state: 'failed', counts: { failed: count, cancelled: 50 - count } });
   expect(job.endedAt).not.toBeNull();
   expect(log.state.tasks.takenOn(job.submitter).slots).toBe(0);
-  expect(jobWords(job, '', null, '')).toBe(`stopped after ${stopAfter}: ${count} failed, ${50 - count} cancelled`);
+  expect(formatJobStatus(job, '', null, '')).toBe(
+    `stopped after ${stopAfter}: ${count} failed, ${50 - count} cancelled`,
+  );
 });
 
 it('a job that stops after its first success has succeeded, also after a snapshot', () => {
@@ -49,7 +51,7 @@ it('a job that stops after its first success has succeeded, also after a snapsho
   expect(log.job(1)).toMatchObject(expected);
 });
 
-it('a job with fewer failures goes on to its end, and without a success it has failed', () => {
+it('a job below its failure limit runs to the end, and one waiting for a success fails without one', () => {
   log.submit(20, { stopAfter: '3 failures' });
   expect(work((index) => (index < 2 ? failed : { type: 'exited', exitCode: 0 }))).toBe(20);
   log.submit(4, { stopAfter: 'first success' });
@@ -57,8 +59,8 @@ it('a job with fewer failures goes on to its end, and without a success it has f
   expect(log.job(2).state).toBe('failed');
 });
 
-it('refuses what it cannot read', () => {
+it('rejects stop conditions that it cannot parse', () => {
   for (const text of ['', '0 failures', '101%', '0%', 'soon', '3', 'first', '-1 failures'])
-    expect([text, stopAfterOf(text).ok]).toEqual([text, false]);
-  expect(stopAfterOf('2 Successes')).toEqual({ ok: true, value: { outcome: 'success', count: 2, isShare: false } });
+    expect([text, parseStopAfter(text).ok]).toEqual([text, false]);
+  expect(parseStopAfter('2 Successes')).toEqual({ ok: true, value: { outcome: 'success', count: 2, isShare: false } });
 });

@@ -3,12 +3,12 @@ import { jobId, lockName } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { jobsMax, tasksPerLongJobMax } from '../../../../src-main/core/machine/limits.ts';
 import type { AttemptKey } from '../../../../src-main/core/tasks/commands.ts';
-import { brokenAttemptsMax, lostAttemptsMax } from '../../../../src-main/core/tasks/retry.ts';
+import { brokenAttemptsMax, lostAttemptsMax } from '../../../../src-main/core/tasks/retry-policy.ts';
 import { Log, machine, run, token } from '../state-machine/harness.ts';
 
 const exit = (exitCode: number): AttemptOutcome => ({ type: 'exited', exitCode });
 
-/** A job of one task on machine `a`, its first attempt live. */
+/** Returns a one-task job whose first attempt is live on machine `a`. */
 function oneLive(change: Parameters<Log['submit']>[1] = {}): { log: Log; key: AttemptKey } {
   const log = new Log();
   log.open('a');
@@ -27,7 +27,7 @@ describe('tasks in the log', () => {
     expect(log.job(1).refusedResults).toBe(1);
   });
 
-  it('refuse a result whose token is not the live one, and stay as they were', () => {
+  it('refuse a result whose token is not the live one, and stay unchanged', () => {
     const { log, key } = oneLive();
     const { result, events } = log.finish('a', { ...key, token: token(key.token - 1) });
     expect(result).toEqual({ type: 'tasks-changed', count: 0 });
@@ -45,7 +45,7 @@ describe('tasks in the log', () => {
     expect(log.job(1)).toMatchObject({ refusedResults: 1, state: 'waiting' });
   });
 
-  it('wait again after a failure while retries are left, then stay failed', () => {
+  it('are requeued after a failure while retries are left, then stay failed', () => {
     const { log, key } = oneLive({ retries: 1 });
     log.finish('a', key, exit(3));
     expect(log.task(1, 0)).toMatchObject({ state: 'waiting', avoided: [machine('a')], failures: 1 });
@@ -87,14 +87,14 @@ describe('tasks in the log', () => {
     expect(log.task(1, 0).attempts.map((attempt) => attempt.number)).toEqual([1, 14, 15, 16, 17, 18, 19, 20]);
   });
 
-  it('fail at once, whatever their retries, where their program cannot start', () => {
+  it('fail immediately, regardless of retries, when their process cannot start', () => {
     const { log, key } = oneLive({ retries: 3 });
     log.finish('a', key, { type: 'broken', reason: 'there is no program x', retryable: false, exitCode: 127 });
     expect(log.task(1, 0)).toMatchObject({ state: 'failed', reason: 'there is no program x' });
     expect(log.assignAll()).toEqual([]);
   });
 
-  it('are not run for ever when every machine that runs them goes down, until somebody asks again', () => {
+  it('are not rerun forever when every machine that runs them goes down, but can be retried manually', () => {
     const { log } = oneLive();
     let boot = 1;
     while (log.task(1, 0).state !== 'failed' && boot < 50) {
@@ -108,7 +108,7 @@ describe('tasks in the log', () => {
     expect(log.task(1, 0)).toMatchObject({ state: 'waiting', lost: 0 });
   });
 
-  it('are not blamed for machines that stop in order', () => {
+  it('are not counted as lost when their machines shut down cleanly', () => {
     const { log } = oneLive();
     for (let boot = 1; boot < 20; boot++) {
       log.do({ type: 'session-closed', session: run('a', boot) });
@@ -137,7 +137,7 @@ describe('tasks in the log', () => {
     if (key !== undefined) expect(log.finish('a', key).events).toMatchObject([{ type: 'result-refused' }]);
   });
 
-  it('run again when a person asks, each with all its retries', () => {
+  it('run again on a manual retry, each with all its retries', () => {
     const { log, key } = oneLive();
     log.finish('a', key, exit(1));
     const retried = log.do({ type: 'tasks-retried', job: jobId(1), indices: null, by: 'ann' });
@@ -146,7 +146,7 @@ describe('tasks in the log', () => {
     expect(log.assignAll()).toMatchObject([{ attempt: 2 }]);
   });
 
-  it('are assigned only as they are: waiting, next number, alive session, free slots', () => {
+  it('are assigned only if waiting, with the next attempt number, a live session and free slots', () => {
     const log = new Log();
     log.open('a', 1);
     log.submit(3);
@@ -163,7 +163,7 @@ describe('tasks in the log', () => {
     expect(assigned).toEqual({ type: 'tasks-changed', count: 1 });
   });
 
-  it('move forward only, and note when they began to run', () => {
+  it('only move forward in state, and record when they started running', () => {
     const { log, key } = oneLive();
     const say = (state: 'fetching' | 'running'): unknown =>
       log.do({ type: 'attempts-progressed', session: run('a'), changes: [{ ...key, state }] });
@@ -174,7 +174,7 @@ describe('tasks in the log', () => {
     expect(startedAt).not.toBeNull();
   });
 
-  it('end the locks that their attempts held as owners', () => {
+  it('release the locks that their attempts held', () => {
     const { log, key } = oneLive({ lock: lockName('x') });
     const owner = `attempt:1.0#${key.attempt}`;
     expect(log.lock('x', 'a', 'attempt:1.0#9')).toMatchObject({ failure: { code: 'precondition-failed' } });
@@ -183,7 +183,7 @@ describe('tasks in the log', () => {
     expect(log.lock('x', 'a', owner)).toMatchObject({ failure: { code: 'precondition-failed' } });
   });
 
-  it('come in jobs whose size is bounded, and the oldest finished job goes when there are too many', () => {
+  it('belong to jobs of bounded size, and the oldest finished job is evicted when there are too many', () => {
     const { log, key } = oneLive();
     expect(log.submit(tasksPerLongJobMax + 1)).toMatchObject({ failure: { code: 'bad-input' } });
     expect(log.submit(1, { argv: ['x'.repeat(70_000)] })).toMatchObject({ failure: { code: 'limit-reached' } });

@@ -1,11 +1,11 @@
 import { beforeEach, expect, it } from 'vitest';
-import { valueOf } from '../../../../shared/domain/failure.ts';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
-import { byIndexLevel, unfitLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { requeueByIndexLevel, faultyWorkersLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
-import { explainJob } from '../../../../src-main/core/tasks/explain.ts';
+import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { Log } from '../state-machine/harness.ts';
 
 let log: Log;
@@ -16,10 +16,10 @@ beforeEach(() => {
 
 function submit(taskCount: number, change: Partial<JobSpec> = {}): void {
   log.submit(taskCount, change);
-  log.state.levels.begin(unfitLevel);
+  log.state.levels.initialize(faultyWorkersLevel);
 }
 
-/** Places and ends what is placed until nothing more is; a task fails where `fails` says so. */
+/** Assigns and finishes tasks until none can be placed. A task fails where `fails` returns true. */
 function work(fails: (on: string, index: number) => boolean): void {
   for (let keys = log.assignAll(); keys.length > 0; keys = log.assignAll()) {
     for (const key of keys) {
@@ -33,7 +33,7 @@ const reasonAt = (name: string): string | undefined =>
   explainJob(placementViewOf(log.state), log.job(1)).machines.find((machine) => machine.name === name)?.verdict;
 
 it.each<Partial<JobSpec>>([{}, { retries: 1 }, { policy: 'round-robin' }])(
-  'a machine that fails what others can do is left out, and what it failed is done elsewhere: %o',
+  'a machine that fails tasks that others can run is excluded, and its failed tasks rerun elsewhere: %o',
   (change) => {
     submit(60, change);
     work((on) => on === 'c');
@@ -42,21 +42,21 @@ it.each<Partial<JobSpec>>([{}, { retries: 1 }, { policy: 'round-robin' }])(
   },
 );
 
-it('tasks that fail everywhere fail once more where they came to one machine alone, which then has others again', () => {
+it('tasks that fail everywhere do not get a machine excluded for good', () => {
   submit(60);
   work((_on, index) => index % 3 === 0);
   expect(log.job(1).counts).toMatchObject({ failed: 20, succeeded: 40 });
   expect(['a', 'b', 'c'].map(reasonAt).join()).not.toContain('failed there');
 });
 
-it('machines agree on what waits anew, whether they had a snapshot or not', () => {
+it('machines agree on which tasks are requeued, whether or not they restored a snapshot', () => {
   submit(60);
-  log.state.levels.begin(byIndexLevel);
-  // The last tasks are known before the first.
+  log.state.levels.initialize(requeueByIndexLevel);
+  // The last tasks get their records before the first ones.
   const indices = Array.from({ length: 30 }, (_, at) => 59 - at);
   log.do({ type: 'tasks-cancelled', job: jobId(1), indices, by: 'a', reason: '' });
   log.do({ type: 'tasks-retried', job: jobId(1), indices, by: 'a' });
-  const restored = valueOf(restoreSnapshot(takeSnapshot(log.state)));
+  const restored = unwrapResult(restoreSnapshot(takeSnapshot(log.state)));
   const other = Object.assign(new Log(), { state: restored, slot: log.slot });
   const texts = [log, other].map((each) => {
     log = each;
@@ -66,7 +66,7 @@ it('machines agree on what waits anew, whether they had a snapshot or not', () =
   expect(texts[1]).toEqual(texts[0]);
 });
 
-it('what was counted goes along with a snapshot', () => {
+it('the per-worker result counts survive a snapshot', () => {
   submit(8);
   for (const key of log.assignAll()) log.finish(log.task(1, key.index).attempts[0]?.node ?? '', key);
   const [text = ''] = [takeSnapshot(log.state)];

@@ -1,0 +1,118 @@
+import { taskNames, type Attempt } from './attempts.ts';
+import { idleIntervals } from './idle-slots.ts';
+import { machineNames, type Interval, type Schedule } from './schedule.ts';
+
+const idleSecondsMax = 10;
+const unusedPercentMax = 5;
+
+export interface ListedJob {
+  readonly id: number;
+  readonly name: string;
+  readonly state: string;
+  readonly succeeded: number;
+}
+
+/** A file that appeared in a submitter's result folder. */
+export interface DeliveredResult {
+  readonly task: string;
+  readonly attempt: string;
+  readonly intact: boolean;
+}
+
+export interface Observations {
+  readonly schedule: Schedule;
+  readonly endedAt: number;
+  readonly attempts: readonly Attempt[];
+  readonly results: readonly DeliveredResult[];
+  /** The jobs that each machine lists at the end of the run. */
+  readonly listings: Readonly<Record<string, readonly ListedJob[]>>;
+  /** Failed `submit` commands and crashed nodes. */
+  readonly errors: readonly string[];
+}
+
+const length = ({ from, to }: Interval): number => to - from;
+const span = ({ from, to }: Interval): string => `${from.toFixed(1)}–${to.toFixed(1)} s`;
+const workOf = (attempts: readonly Attempt[]): number => attempts.reduce((sum, one) => sum + one.workedSeconds, 0);
+
+/** One sentence for each listed job that some machine lacks or shows differently. */
+export function disagreements(listings: Observations['listings']): string[] {
+  const rows = machineNames.flatMap((machine) =>
+    (listings[machine] ?? []).map((job) => ({
+      machine,
+      text: `${job.name} (ID ${job.id}) as ${job.state} with ${job.succeeded} results`,
+    })),
+  );
+  return [...Map.groupBy(rows, ({ text }) => text)]
+    .filter(([, same]) => same.length !== machineNames.length)
+    .map(([text, same]) => `listed only by ${same.map(({ machine }) => machine).join(', ')}: ${text}`);
+}
+
+/** The run passes if there are no `violations`. `unusedAttempts` is for diagnosis. */
+export function checkObservations({ schedule, endedAt, attempts, results, listings, errors }: Observations) {
+  const failed: string[] = [];
+  const lost: string[] = [];
+  const duplicated: string[] = [];
+  const used = new Set<Attempt>();
+  for (const job of schedule.jobs) {
+    const listed = (listings[job.submitter] ?? []).filter(({ name }) => name === job.name);
+    const state = listed[0]?.state ?? 'not listed';
+    const counted = listed.reduce((sum, { succeeded }) => sum + succeeded, 0);
+    const tally = `${counted} results for ${job.taskSeconds.length} tasks`;
+    if (state !== 'succeeded' || counted < job.taskSeconds.length) failed.push(`${job.name} is ${state} with ${tally}`);
+    if (listed.length > 1) duplicated.push(`${job.name} is listed ${listed.length} times`);
+    else if (counted > job.taskSeconds.length) duplicated.push(`${job.name} counts ${tally}`);
+    for (const task of taskNames(job)) {
+      const delivered = results.filter((result) => result.task === task);
+      const source = attempts.find(
+        ({ id, finished }) => finished && delivered.some(({ attempt, intact }) => intact && attempt === id),
+      );
+      if (source === undefined) lost.push(`${task} has no intact result`);
+      else used.add(source);
+      if (delivered.length > 1) duplicated.push(`${task} has ${delivered.length} results`);
+    }
+  }
+
+  const differences = disagreements(listings);
+  const idle = idleIntervals(schedule, attempts, endedAt);
+  const idleWithSuspended = idleIntervals(schedule, attempts, endedAt, { suspendedWaits: true });
+  const unused = attempts.filter((attempt) => !used.has(attempt));
+  const unusedPercent = (100 * workOf(unused)) / Math.max(1, workOf(attempts));
+  return {
+    figures: {
+      jobs: schedule.jobs.length,
+      tasks: schedule.jobs.flatMap(taskNames).length,
+      attempts: attempts.length,
+      failedJobs: failed.length,
+      lostResults: lost.length,
+      duplicatedResults: duplicated.length,
+      sameJobsEverywhere: differences.length === 0,
+      longestIdleSeconds: Math.max(0, ...idle.map(length)),
+      /**
+       * Not checked against a limit: it is the price of waiting for a sleeping machine rather than duplicating its
+       * work.
+       */
+      longestIdleCountingSuspendedSeconds: Math.max(0, ...idleWithSuspended.map(length)),
+      taskSeconds: workOf(attempts),
+      unusedPercent: Number(unusedPercent.toFixed(2)),
+    },
+    violations: [
+      ...errors,
+      ...failed,
+      ...lost,
+      ...duplicated,
+      ...differences,
+      ...idle
+        .filter((one) => length(one) > idleSecondsMax)
+        .map(
+          (one) =>
+            `${one.machine} idled ${span(one)} while ${one.tasks.join(', ')} waited (reachable: ${one.reachable.join(', ')})`,
+        ),
+      ...(unusedPercent > unusedPercentMax ? [`${unusedPercent.toFixed(1)} % of task time was not used`] : []),
+    ],
+    unusedAttempts: unused.map((one) => {
+      const winner = [...used].find(({ task }) => task === one.task);
+      const instead = winner === undefined ? 'none' : `${winner.machine} ${span(winner)}`;
+      return `${one.task} on ${one.machine} ${span(one)}, ${one.finished ? 'finished' : 'stopped'} after ${one.workedSeconds} s of work; used: ${instead}`;
+    }),
+  };
+}

@@ -1,0 +1,52 @@
+/**
+ * The external tools that the shipped recipes and the documentation's examples call. Tests that run those examples need
+ * them.
+ */
+import { spawnSync } from 'node:child_process';
+import { installPackages, mayInstallPackages } from './system-tools.ts';
+
+interface ExampleProgram {
+  /** Arguments with which the tool succeeds only if it can do what the examples need. */
+  readonly probe: readonly string[];
+  /** The Debian packages that provide the tool. */
+  readonly packages: readonly string[];
+}
+
+// Without a font ImageMagick can neither draw text nor make a montage.
+const imageMagick = { probe: ['label:a', 'null:'], packages: ['imagemagick', 'gsfonts'] };
+
+const programs = {
+  convert: imageMagick,
+  montage: imageMagick,
+  cwebp: { probe: ['-version'], packages: ['webp'] },
+  ffmpeg: { probe: ['-version'], packages: ['ffmpeg'] },
+  tesseract: { probe: ['--version'], packages: ['tesseract-ocr'] },
+  make: { probe: ['--version'], packages: ['make'] },
+  curl: { probe: ['--json', '{}', '--version'], packages: ['curl'] },
+  blender: { probe: ['--version'], packages: ['blender'] },
+} as const satisfies Record<string, ExampleProgram>;
+
+export type ProgramName = keyof typeof programs;
+export const programNames = Object.keys(programs) as readonly ProgramName[];
+
+const probeMsMax = 60_000;
+const packageManagerMsMax = 10 * 60_000;
+
+export const isUsable = (name: ProgramName): boolean =>
+  spawnSync(name, programs[name].probe, { stdio: 'ignore', timeout: probeMsMax }).status === 0;
+
+/**
+ * Installs missing tools where that is allowed, or reports which tests will be skipped. Blender is large and installed
+ * only on request.
+ */
+export function provideExamplePrograms({ blender }: { readonly blender: boolean }): void {
+  const log = (line: string): void => void process.stderr.write(`examples: ${line}\n`);
+  const missing = programNames.filter((name) => (blender || name !== 'blender') && !isUsable(name));
+  if (missing.length === 0) return;
+  const packages = [...new Set(missing.flatMap((name) => programs[name].packages))];
+  if (mayInstallPackages()) {
+    log(`installing ${packages.join(', ')} with apt-get`);
+    if (installPackages(packages, packageManagerMsMax)) return;
+  }
+  log(`tests that need ${missing.join(', ')} are skipped. Debian, Ubuntu: sudo apt-get install ${packages.join(' ')}`);
+}

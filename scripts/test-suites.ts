@@ -1,0 +1,197 @@
+/** The suites that make up the full test run. Each returns how many tests passed, failed and were skipped. */
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, rm } from 'node:fs/promises';
+import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { findChromium } from './chromium.ts';
+import { whyNoLan } from './lan/network.ts';
+import { runNode, runNodeTool } from './run-tool.ts';
+import { modelToolsMissing } from './spin.ts';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+
+export interface TestCounts {
+  readonly passed: number;
+  readonly failed: number;
+  readonly skipped: number;
+  /** One line per failure, repeated in the summary because a lot of output may follow the failure itself. */
+  readonly failures?: readonly string[];
+}
+
+/** The part of vitest's JSON report that is counted. */
+interface VitestReport {
+  readonly numPassedTests: number;
+  readonly numFailedTests: number;
+  readonly numPendingTests: number;
+  readonly numTodoTests: number;
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly status: string;
+    readonly message: string;
+    readonly assertionResults: readonly {
+      readonly status: string;
+      readonly fullName: string;
+      readonly failureMessages: readonly string[];
+    }[];
+  }[];
+}
+
+export interface VitestOptions {
+  readonly timeoutMs: number;
+  /** Extra arguments, such as a file to run alone. */
+  readonly args?: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+export function sumTestCounts(results: readonly TestCounts[]): TestCounts {
+  return results.reduce(
+    (all, one) => ({
+      passed: all.passed + one.passed,
+      failed: all.failed + one.failed,
+      skipped: all.skipped + one.skipped,
+      failures: [...(all.failures ?? []), ...(one.failures ?? [])],
+    }),
+    { passed: 0, failed: 0, skipped: 0 },
+  );
+}
+
+/** Formats the summary line that ends a run, for people and for scripts that read the end of the output. */
+export function formatTestCounts(counts: TestCounts): string {
+  const skipped = counts.skipped > 0 ? `, ${counts.skipped} skipped` : '';
+  return `${counts.passed} passed, ${counts.failed} failed${skipped}`;
+}
+
+/**
+ * Prints the failures and the summary, and sets the exit code. A run in which nothing passed proves nothing, so it
+ * fails.
+ */
+export function reportTestRun(counts: TestCounts): void {
+  const proved = counts.passed > 0 && counts.failed === 0;
+  if (counts.passed === 0 && counts.failed === 0) process.stdout.write('\nno test ran\n');
+  for (const failure of counts.failures ?? []) process.stdout.write(`\nfailed: ${failure}`);
+  process.stdout.write(`\n${formatTestCounts(counts)}\n`);
+  process.exitCode = proved ? 0 : 1;
+}
+
+/** Runs vitest over the named projects of `vitest.config.ts`. */
+export async function runVitest(projects: readonly string[], options: VitestOptions): Promise<TestCounts> {
+  const report = join(root, '.cache', `vitest-${projects.join('-')}.json`);
+  await mkdir(join(root, '.cache'), { recursive: true });
+  await rm(report, { force: true });
+  const result = await runNodeTool(
+    'vitest',
+    [
+      'run',
+      '--passWithNoTests',
+      ...projects.flatMap((project) => ['--project', project]),
+      '--reporter=default',
+      '--reporter=json',
+      `--outputFile.json=${report}`,
+      ...(options.args ?? []),
+    ],
+    { inherit: true, timeoutMs: options.timeoutMs, environment: options.environment ?? {} },
+  );
+  const counts = await readVitestReport(report);
+  // An error outside any test, or a killed run, leaves a report without failures or no report at all.
+  if (result.exitCode !== 0 && counts.failed === 0)
+    return { ...counts, failed: 1, failures: [`${projects.join(', ')}: outside of any test, see above`] };
+  return counts;
+}
+
+export async function readVitestReport(file: string): Promise<TestCounts> {
+  if (!existsSync(file)) return { passed: 0, failed: 0, skipped: 0 };
+  const report = JSON.parse(await readFile(file, 'utf8')) as VitestReport;
+  // A file that fails to load has no failed test, but still counts as a failure.
+  const broken = report.testResults.filter(
+    ({ status, assertionResults }) => status === 'failed' && !assertionResults.some((one) => one.status === 'failed'),
+  );
+  const failures = report.testResults.flatMap(({ name, assertionResults }) =>
+    assertionResults
+      .filter(({ status }) => status === 'failed')
+      .map(({ fullName, failureMessages }) => failureLine(name, fullName, failureMessages[0])),
+  );
+  return {
+    passed: report.numPassedTests,
+    failed: report.numFailedTests + broken.length,
+    skipped: report.numPendingTests + report.numTodoTests,
+    failures: [...failures, ...broken.map(({ name, message }) => failureLine(name, 'the file itself', message))],
+  };
+}
+
+const failureLine = (file: string, test: string, message = ''): string =>
+  `${relative(root, file)}: ${test}: ${message.split('\n')[0] ?? ''}`;
+
+interface ScriptRun {
+  readonly words: string;
+  readonly args: readonly string[];
+}
+
+const oneTest = (words: string, passed: boolean): TestCounts =>
+  passed ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0, failures: [words] };
+
+/** Runs a script and counts it as one test, which passes if the exit code is 0. */
+async function runScript(of: string, { words, args }: ScriptRun, timeoutMs: number): Promise<TestCounts> {
+  process.stdout.write(`\n${of}: ${words}\n`);
+  const { exitCode } = await runNode(args, { inherit: true, timeoutMs });
+  return oneTest(`${of}: ${words}`, exitCode === 0);
+}
+
+/** Runs seeds 1 to `seeds` and the regression seeds in parallel processes, because each process uses one core. */
+export async function runSimulator(seeds: number, timeoutMs: number): Promise<TestCounts> {
+  const file = join('test', 'simulator', 'simulate.ts');
+  const half = Math.ceil(seeds / 2);
+  const slices = [
+    { words: `seeds 1 to ${half}`, args: [file, '--seeds', String(half)] },
+    {
+      words: `seeds ${half + 1} to ${seeds}`,
+      args: [file, '--from', String(half + 1), '--seeds', String(seeds - half)],
+    },
+    { words: 'seeds that once found something', args: [file, '--found'] },
+  ];
+  return sumTestCounts(await Promise.all(slices.map((slice) => runScript('simulator', slice, timeoutMs))));
+}
+
+/**
+ * Runs the install test and a short version of each long-running test with real node processes, so that they still work
+ * when needed.
+ */
+export async function runLongRuns(timeoutMs: number): Promise<TestCounts> {
+  const bench = [
+    '--rows',
+    'write-1,lock-1,read-1,failover-kill',
+    '--failovers',
+    '1',
+    '--rounds',
+    '1',
+    '--slice-ms',
+    '300',
+  ];
+  const slices = [
+    { words: '4 kills', args: [join('scripts', 'test-crash.ts'), '--kills', '4', '--seed', '4'] },
+    { words: '4 struck holders of a lock', args: [join('scripts', 'test-guard.ts'), '--rounds', '4', '--seed', '4'] },
+    { words: '20 s of faults', args: [join('scripts', 'test-chaos.ts'), '--minutes', '0.33', '--seed', '5'] },
+    { words: 'installations', args: [join('scripts', 'test-install.ts')] },
+    { words: 'four rows', args: [join('scripts', 'bench.ts'), 'coordination', '--no-rivals', ...bench] },
+    ...(whyNoLan() === null
+      ? [{ words: 'a household', args: [join('scripts', 'bench.ts'), 'household', '--quick'] }]
+      : []),
+  ];
+  const results: TestCounts[] = [];
+  for (const slice of slices) results.push(await runScript('long runs', slice, timeoutMs));
+  return sumTestCounts(results);
+}
+
+/** The quick model checks count as one test. They are skipped if Spin is missing and cannot be installed. */
+export async function runModels(timeoutMs: number): Promise<TestCounts> {
+  process.stdout.write('\nmodels: the quick ones\n');
+  const minutes = String(timeoutMs / 60_000);
+  const result = await runNode([join('scripts', 'models.ts'), '--quick', '--minutes', minutes], { inherit: true });
+  if (result.exitCode === modelToolsMissing) return { passed: 0, failed: 0, skipped: 1 };
+  return oneTest('models: the quick ones', result.exitCode === 0);
+}
+
+/** Runs the end-to-end tests with three real node processes, and the UI tests if there is a Chromium. */
+export function runEndToEnd(timeoutMs: number, args: readonly string[] = []): Promise<TestCounts> {
+  const chromium = findChromium();
+  return runVitest(['e2e', 'pages'], { timeoutMs, args, environment: { SKEIN_CHROMIUM: chromium ?? '' } });
+}

@@ -1,0 +1,38 @@
+import { oc } from '@orpc/contract';
+import * as z from 'zod/mini';
+import { failureCodes } from '../domain/failure.ts';
+
+export const failureSchema = z.object({
+  code: z.enum(failureCodes),
+  message: z.string(),
+  hint: z.optional(z.string()),
+});
+
+/**
+ * Every procedure may fail with `FAILURE`, whose data is the `Failure` itself. Callers match on its code, never on its
+ * message.
+ */
+export const procedure = oc.errors({ FAILURE: { data: failureSchema } });
+
+/** The source and freshness of a response. A UI that shows the data should show this with it. */
+export const provenanceSchema = z.object({
+  /**
+   * `quorum`: read through the coordinator. `local`: this machine is the authority. `stale`: last known value, no
+   * coordinator is reachable. `gossip`: only a hint.
+   */
+  consistency: z.enum(['quorum', 'local', 'gossip', 'stale']),
+  /** Milliseconds since the source was last heard from. */
+  ageMs: z.number(),
+  /** The log slot up to which this view is built. */
+  slot: z.number(),
+});
+
+/**
+ * One frame of a live view: the whole view with a sequence number. The source coalesces changes to a sustained rate of
+ * at most ten frames a second.
+ */
+export const viewOf = <Schema extends z.ZodMiniType>(schema: Schema) =>
+  z.object({ sequence: z.number(), provenance: provenanceSchema, view: schema });
+
+export const nodeRefSchema = z.object({ id: z.string(), name: z.string() });
+export const wallTimeSchema = z.number();

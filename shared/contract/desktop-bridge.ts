@@ -1,0 +1,127 @@
+import { fail, ok, type Result } from '../domain/failure.ts';
+import { languageNames, type Reading } from '../language/languages.ts';
+
+/**
+ * The requests that the page may send to the Electron main process. Only the verbs listed here are accepted. Validation
+ * is written by hand to keep the preload script, which shares it, small.
+ */
+
+/** The only IPC channel between the preload script and the main process. */
+export const desktopChannel = 'skein-desktop';
+/** The message that carries a port to the node process, from the main process to the preload and on to the page. */
+export const portMessage = 'skein-port';
+/** The origin of the window's pages. A custom scheme ensures that no file on disk can be loaded as a page. */
+export const pageOrigin = 'app://skein';
+
+/** Maximum lengths of a notification's texts, in characters. */
+const titleCharsMax = 120;
+const bodyCharsMax = 400;
+const pathCharsMax = 8_192;
+
+export const pickKinds = ['files', 'folder'] as const;
+export type PickKind = (typeof pickKinds)[number];
+
+export type DesktopRequest =
+  | { readonly verb: 'request-port' }
+  | { readonly verb: 'pick-files'; readonly kind: PickKind }
+  | { readonly verb: 'show-file'; readonly path: string; readonly open: boolean }
+  | { readonly verb: 'notify'; readonly title: string; readonly body: string; readonly place: string }
+  | { readonly verb: 'login-item'; readonly on: boolean | null }
+  | { readonly verb: 'install-command' }
+  | { readonly verb: 'start-node' }
+  | ({ readonly verb: 'speak' } & Reading);
+
+/** The complete API that the preload script exposes to the page. */
+export interface DesktopBridge {
+  readonly platform: string;
+  /** Requests a port to the node; the port arrives as a window message named `skein-port`. */
+  requestPort(): void;
+  /** Starts the node if it was stopped or could not start. */
+  startNode(): void;
+  /** Opens a file picker. Returns absolute paths, or none if the user cancels. */
+  pickFiles(kind: PickKind): Promise<readonly string[]>;
+  /** Returns the local paths of dropped or picked files; empty for items that are not files on disk. */
+  pathsOf(files: readonly unknown[]): readonly string[];
+  /**
+   * Reveals a file in its folder, or opens it if that is safe even for an untrusted file. Returns whether the file
+   * exists.
+   */
+  showFile(path: string, open: boolean): Promise<boolean>;
+  /**
+   * Shows a system notification while the window is not focused. Clicking it opens the route `place`, such as
+   * `#/tasks/3`.
+   */
+  notify(title: string, body: string, place?: string): Promise<boolean>;
+  /**
+   * Returns whether the app starts at login, after changing the setting if `on` is given. Null where only `skein
+   * service` can do this.
+   */
+  loginItem(on?: boolean): Promise<boolean | null>;
+  /** Makes `skein` available in terminals, and shows the outcome in a dialog. */
+  installCommand(): Promise<void>;
+  /** Sets the language and locale of native menus and dialogs to those of the page. */
+  speak(reading: Reading): void;
+}
+
+/** Validates a request from the page. Anything that does not exactly match one of the verbs fails with `bad-input`. */
+export function parseDesktopRequest(input: unknown): Result<DesktopRequest> {
+  if (typeof input !== 'object' || input === null || Array.isArray(input)) return refuse('a request is an object');
+  const fields = new Map<string, unknown>(Object.entries(input));
+  const verb = fields.get('verb');
+  if (verb === 'request-port' || verb === 'install-command' || verb === 'start-node')
+    return fields.size === 1 ? ok({ verb }) : refuse(`${verb} has no fields`);
+  if (verb === 'login-item') return parseLoginItem(fields);
+  if (verb === 'pick-files') return parsePick(fields);
+  if (verb === 'show-file') return parseShow(fields);
+  if (verb === 'notify') return parseNotify(fields);
+  if (verb === 'speak') return parseSpeak(fields);
+  return refuse('the verb is not known');
+}
+
+function parsePick(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
+  const kind = pickKinds.find((known) => known === fields.get('kind'));
+  return kind !== undefined && fields.size === 2
+    ? ok({ verb: 'pick-files', kind })
+    : refuse(`pick-files takes a kind: ${pickKinds.join(' or ')}`);
+}
+
+function parseLoginItem(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
+  const on = fields.get('on');
+  return (on === null || typeof on === 'boolean') && fields.size === 2
+    ? ok({ verb: 'login-item', on })
+    : refuse('login-item takes true, false or null');
+}
+
+function parseShow(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
+  const path = fields.get('path');
+  const open = fields.get('open');
+  return typeof path === 'string' && path.length <= pathCharsMax && typeof open === 'boolean' && fields.size === 3
+    ? ok({ verb: 'show-file', path, open })
+    : refuse('show-file takes a path, and whether to open it');
+}
+
+function parseNotify(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
+  const title = fields.get('title');
+  const body = fields.get('body');
+  const place = fields.get('place');
+  if (typeof title !== 'string' || typeof body !== 'string' || typeof place !== 'string' || fields.size !== 4)
+    return refuse('notify takes a title, a body and a place');
+  if (!/^(#\/\S{0,200})?$/.test(place)) return refuse('a place is a route of the page');
+  if (title.length === 0 || title.length > titleCharsMax)
+    return refuse(`a title has 1 to ${String(titleCharsMax)} characters`);
+  if (body.length > bodyCharsMax) return refuse(`a body has at most ${String(bodyCharsMax)} characters`);
+  return ok({ verb: 'notify', title, body, place });
+}
+
+function parseSpeak(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
+  const language = languageNames.find((known) => known === fields.get('language'));
+  const locale = fields.get('locale');
+  return language !== undefined && typeof locale === 'string' && localePattern.test(locale) && fields.size === 3
+    ? ok({ verb: 'speak', language, locale })
+    : refuse(`speak takes a language, ${languageNames.join(' or ')}, and a locale`);
+}
+
+/** Matches locale tags such as “de”, “de-AT” and “zh-Hant-TW”. */
+const localePattern = /^[a-z]{2,8}(-[a-z0-9]{1,8}){0,4}$/i;
+
+const refuse = (why: string) => fail('bad-input', `the window asked for something the desktop does not offer: ${why}`);

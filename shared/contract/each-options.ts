@@ -1,0 +1,130 @@
+import { usageError } from '../domain/failure.ts';
+import type { Submission } from './tasks.ts';
+
+/** The maximum number of tasks in a job. */
+const tasksMax = 100_000;
+const linesMax = 1_000_000;
+
+/** The user's options that expand one command into many tasks. */
+export interface EachOptions {
+  readonly eachFile?: readonly string[];
+  readonly eachLine?: string;
+  readonly eachRow?: string;
+  readonly eachMessage?: string;
+  readonly eachMachine?: boolean;
+  readonly array?: string;
+  readonly encoding?: string;
+  /** False if the first row of a table is data. */
+  readonly header?: boolean;
+}
+
+export interface ListSource {
+  /** The option that named the list: `--each-line`, or `each-line` in a job file. */
+  readonly name: string;
+  readonly source: string;
+  /** The list's encoding, if it is not UTF-8 and does not declare one. */
+  readonly encoding: string | undefined;
+}
+
+/** What differs between the command line and a job file. */
+export interface EachOptionsContext {
+  /** The prefix of option names: `--` on the command line. */
+  readonly dashes: string;
+  readList(list: ListSource): Promise<string>;
+}
+
+/** Converts the options to a submission's `each`; undefined if none is set. Throws `bad-input` for invalid options. */
+export async function parseEachOptions(options: EachOptions, context: EachOptionsContext): Promise<Submission['each']> {
+  const { eachFile, eachLine, eachRow, eachMessage, eachMachine, array, encoding } = options;
+  const { dashes } = context;
+  const given = [
+    eachFile && 'each-file',
+    eachLine !== undefined && 'each-line',
+    eachRow !== undefined && 'each-row',
+    eachMessage !== undefined && 'each-message',
+    eachMachine === true && 'each-machine',
+    array !== undefined && 'array',
+  ];
+  const names = given.filter((name) => typeof name === 'string').map((name) => dashes + name);
+  if (names.length > 1) throw usageError(`${names.join(' and ')} cannot be used together`, 'Choose one of them.');
+  if (encoding !== undefined && eachLine === undefined && eachRow === undefined)
+    throw usageError(`${dashes}encoding has nothing to read`, `Use it with ${dashes}each-line or ${dashes}each-row.`);
+  if (options.header === false && eachRow === undefined)
+    throw usageError(`${dashes}no-header has no table to read`, `Use it with ${dashes}each-row.`);
+  if (eachFile) return { type: 'files', globs: [...eachFile] };
+  if (eachLine !== undefined) return { type: 'lines', lines: await readLines(eachLine, encoding, context) };
+  if (eachRow !== undefined) {
+    const name = `${dashes}each-row`;
+    const text = await context.readList({ name, source: eachRow, encoding });
+    if (text.trim() === '')
+      throw usageError(
+        `${name} ${eachRow} is empty`,
+        'Give a table with the names of its columns and at least one row.',
+      );
+    return { type: 'rows', text, ...(options.header === false ? { header: false } : {}) };
+  }
+  if (eachMessage !== undefined) return { type: 'messages', queue: eachMessage };
+  if (eachMachine === true) return { type: 'machines' };
+  return array === undefined ? undefined : parseArrayOption(array, `${dashes}array`);
+}
+
+async function readLines(source: string, encoding: string | undefined, context: EachOptionsContext): Promise<string[]> {
+  const name = `${context.dashes}each-line`;
+  const lines = splitLines(await context.readList({ name, source, encoding }));
+  if (lines.length === 0) throw usageError(`${name} ${source} has no lines`, 'Give a file with at least one line.');
+  if (lines.length > linesMax) {
+    throw usageError(
+      `${name} ${source} has ${lines.length} lines: a job may have ${linesMax} tasks`,
+      `Split it, and submit a job for each part: split -l ${linesMax} FILE`,
+    );
+  }
+  return lines;
+}
+
+/**
+ * Splits like GNU Parallel: empty lines count and spaces are kept. Accepts any line endings, and drops trailing empty
+ * lines.
+ */
+function splitLines(text: string): string[] {
+  const lines = text.split(text.includes('\n') ? /\r?\n/ : '\r');
+  while (lines.at(-1)?.trim() === '') lines.pop();
+  return lines;
+}
+
+/** Parses `1-100`, `1-100:2` or `1,3,5`. Throws `bad-input`. */
+export function parseArrayOption(text: string, name: string): NonNullable<Submission['each']> {
+  const ranges = text.split(',').map((part) => parseRange(part.trim(), text, name));
+  const [only, second] = ranges;
+  if (only !== undefined && second === undefined) return { type: 'range', ...only };
+  const count = ranges.reduce((sum, { from, to, step }) => sum + Math.floor((to - from) / step) + 1, 0);
+  if (count > tasksMax)
+    throw usageError(`${name} ${text} has ${count} numbers: a job may have ${tasksMax} tasks`, 'Split the job.');
+  const digitsOf = new Map<number, number>();
+  for (const { from, to, step, digits = 0 } of ranges)
+    for (let number = from; number <= to; number += step) digitsOf.set(number, digitsOf.get(number) ?? digits);
+  const digits = [...digitsOf.values()];
+  return { type: 'numbers', numbers: [...digitsOf.keys()], ...(digits.some((count) => count > 0) ? { digits } : {}) };
+}
+
+/** `7`, `1-100`, `1..100`, and with a step `1-100:2` or `1..100..2`. A leading zero, as in `001-100`, gives all numbers that width. */
+function parseRange(
+  part: string,
+  whole: string,
+  name: string,
+): { readonly from: number; readonly to: number; readonly step: number; readonly digits?: number } {
+  const match = /^(\d{1,15})(?:\s*(?:[-–]|\.\.)\s*(\d{1,15})(?:(?::|\.\.)(\d{1,15}))?)?$/.exec(part);
+  const [, from, to = from, step = '1'] = match ?? [];
+  if (from === undefined || Number(to) < Number(from) || Number(step) < 1) {
+    throw usageError(
+      `${name} cannot be “${whole}”`,
+      'Give numbers, such as 1,3,5, or the first and the last, such as 1-100, or 1-100:2 for every second.',
+    );
+  }
+  const padded = [from, to].find((end) => /^0\d/.test(end ?? ''));
+  return {
+    from: Number(from),
+    to: Number(to),
+    step: Number(step),
+    ...(padded === undefined ? {} : { digits: padded.length }),
+  };
+}

@@ -1,0 +1,51 @@
+import type { Failure } from '../domain/failure.ts';
+
+/** Labels for fields whose names mean nothing to users who have not seen the contract. */
+const fieldLabels: Readonly<Record<string, string>> = {
+  argv: 'command',
+  cwd: 'folder',
+  env: 'variable',
+  globs: 'patterns',
+  on: 'machine',
+  ttl: 'time to live',
+};
+
+/**
+ * Formats the path of an input field for users: “timeout” for `timeoutMs`, “line 3” for `each.lines.2`, “argument 1”
+ * for `argv.1` (`argv.0` is the program).
+ */
+export function formatFieldPath(path: readonly PropertyKey[]): string {
+  const [first, second] = path;
+  if (first === 'argv' && typeof second === 'number') return second === 0 ? 'program' : `argument ${second}`;
+  const words = path
+    .filter((part, at) => at > 0 || part !== 'each')
+    .map((part, at, parts) => {
+      if (typeof part === 'number') return String(part + 1);
+      const word = fieldLabel(String(part));
+      return typeof parts[at + 1] === 'number' ? word.replace(/s$/, '') : word;
+    });
+  return words.join(' ') || 'input';
+}
+
+/** One schema validation error. */
+export interface ValidationIssue {
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+  readonly message: string;
+}
+
+/** Extracts the validation issues from the data of an RPC error. */
+export const extractValidationIssues = (data: unknown): readonly ValidationIssue[] | undefined =>
+  (data as { readonly issues?: readonly ValidationIssue[] } | null | undefined)?.issues;
+
+/** Builds the failure for an input that violates the contract, listing the first few issues as “field: problem”. */
+export function badInputFailure(issues: readonly ValidationIssue[]): Failure {
+  const lines = issues.slice(0, 3).map(({ path = [], message }) => {
+    const names = path.map((part) => (typeof part === 'object' ? part.key : part));
+    return `${formatFieldPath(names)}: ${message}`;
+  });
+  return { code: 'bad-input', message: lines.join('; '), hint: 'Correct it and ask again.' };
+}
+
+const fieldLabel = (name: string): string =>
+  fieldLabels[name] ??
+  name.replace(/(Ms|Bytes)$/, '').replace(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);

@@ -1,0 +1,38 @@
+import { fail, ok, type Result } from './failure.ts';
+import type { WakeOnLanInfo } from './wake-on-lan.ts';
+
+/** A machine's self-detected attributes, plus the `tags` that its owner set. */
+export interface MachineAttributes {
+  /** `linux`, `darwin` or `win32`. */
+  readonly os: string;
+  /** `x64` or `arm64`. */
+  readonly arch: string;
+  /** The processor's model name; may be empty. */
+  readonly processor: string;
+  readonly cores: number;
+  readonly memoryBytes: number;
+  /** Free space on the disk where tasks run. Approximate, because small changes are not worth a log entry. */
+  readonly diskBytes: number;
+  /** One name for each graphics card. */
+  readonly graphics: readonly string[];
+  readonly tags: readonly string[];
+  /** Present if the owner lets other machines wake this one. Supported from `wakeLevel`. */
+  readonly wake?: WakeOnLanInfo | undefined;
+}
+
+export const graphicsMax = 16;
+export const tagsMax = 32;
+export const tagCharsMax = 40;
+
+const tagPattern = /^[\p{L}\p{N}][\p{L}\p{N}._-]*$/u;
+
+/** Validates a tag and normalises it for storage and comparison. Fails with `bad-input`. */
+export function parseTag(input: string): Result<string> {
+  const tag = input.trim().toLowerCase().normalize('NFC');
+  if (tag.length <= tagCharsMax && tagPattern.test(tag)) return ok(tag);
+  return fail(
+    'bad-input',
+    `“${input}” cannot be a tag.`,
+    `A tag is one word of up to ${tagCharsMax} letters, digits, “.”, “_” and “-”.`,
+  );
+}

@@ -1,0 +1,47 @@
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
+import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
+
+export const hashPattern = /^[0-9a-f]{64}$/;
+/** The unit of `blocks` in the result of `stat`. */
+export const blockBytes = 512;
+
+export interface BlobEntry {
+  readonly hash: ContentHash;
+  readonly path: string;
+  readonly bytes: number;
+  /** Disk usage in bytes: even a small file takes a whole block. */
+  readonly room: number;
+  readonly usedMs: number;
+}
+
+/** Lists all blobs in a store's folder. */
+export async function* listBlobs(dir: string): AsyncGenerator<BlobEntry> {
+  for (const folder of await readdir(dir)) {
+    if (!/^[0-9a-f]{2}$/.test(folder)) continue;
+    for (const name of await readdir(join(dir, folder))) {
+      if (!hashPattern.test(name)) continue;
+      const path = join(dir, folder, name);
+      const found = await stat(path);
+      const room = Math.max(found.size, found.blocks * blockBytes);
+      yield { hash: contentHash(name), path, bytes: found.size, room, usedMs: found.mtimeMs };
+    }
+  }
+}
+
+export type EvictionFilter = NonNullable<Parameters<ContentStore['prune']>[2]>;
+
+/** The blobs that may be evicted, in eviction order: those not marked useful first, then least recently used. */
+export async function listEvictable(
+  dir: string,
+  { needed, useful }: RetainedBlobs,
+  canEvict: EvictionFilter = () => true,
+): Promise<readonly BlobEntry[]> {
+  const entries: BlobEntry[] = [];
+  for await (const entry of listBlobs(dir))
+    if (!needed.has(entry.hash) && canEvict({ bytes: entry.bytes, unusedMs: Date.now() - entry.usedMs }))
+      entries.push(entry);
+  const use = ({ hash }: BlobEntry): number => Number(useful.has(hash));
+  return entries.sort((left, right) => use(left) - use(right) || left.usedMs - right.usedMs);
+}

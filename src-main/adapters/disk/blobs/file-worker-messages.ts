@@ -1,0 +1,164 @@
+import type {
+  FileFingerprints,
+  FolderHandoverResult,
+  FolderHandover,
+  PlacedPart,
+} from '../../../ports/content-store.ts';
+
+/** A request to a file worker thread. */
+export type FileWorkerRequest =
+  | StatFilesRequest
+  | ListFolderRequest
+  | PackRequest
+  | UnpackRequest
+  | RemoveChangedRequest
+  | ReuseFoldersRequest
+  | ReadBlobRequest
+  | DigestRequest
+  | CommitBlobRequest
+  | ExtractFilesRequest
+  | RenameFilesRequest;
+
+/** Hashes bytes in shared memory: copying them would take longer than hashing them. */
+export interface DigestRequest {
+  readonly type: 'digest';
+  readonly bytes: Uint8Array<SharedArrayBuffer>;
+}
+
+/** Runs `lstat` on each path. */
+export interface StatFilesRequest {
+  readonly type: 'look';
+  readonly paths: readonly string[];
+}
+
+/** Lists the first `most` names of a folder, usually with their stat data. */
+export interface ListFolderRequest {
+  readonly type: 'list';
+  readonly folder: string;
+  readonly most: number;
+}
+
+/** Reads a blob and marks it as recently used. */
+export interface ReadBlobRequest {
+  readonly type: 'read';
+  readonly path: string;
+  readonly bytesMax: number;
+}
+
+/** Concatenates files into one. */
+export interface PackRequest {
+  readonly type: 'pack';
+  readonly paths: readonly string[];
+  readonly into: string;
+}
+
+/** Writes files, folders and links into a folder. */
+export interface UnpackRequest {
+  readonly type: 'unpack';
+  readonly folder: string;
+  readonly entries: readonly UnpackEntry[];
+  readonly isMarked: boolean;
+}
+
+/** Deletes everything except the files that still match their change marks. */
+export interface RemoveChangedRequest {
+  readonly type: 'strip';
+  readonly folder: string;
+  readonly marks: FileFingerprints;
+}
+
+/** Reuses the folders of finished tasks for new tasks. */
+export interface ReuseFoldersRequest {
+  readonly type: 'pass-on';
+  readonly passings: readonly FolderHandover[];
+}
+
+/** Moves a file to its path in the store. */
+export interface CommitBlobRequest {
+  readonly type: 'keep';
+  readonly from: string;
+  /** Bytes to write to `from` first; null if that file already exists. */
+  readonly content: Uint8Array | null;
+  readonly to: string;
+  /** The digest file to write next to a large blob. */
+  readonly digests: { readonly path: string; readonly bytes: Uint8Array } | null;
+}
+
+/** Copies small files out of the blob at `source`, under their temporary names. */
+export interface ExtractFilesRequest {
+  readonly type: 'take-out';
+  readonly source: string;
+  readonly hash: string;
+  readonly files: readonly (PlacedPart & PendingRename)[];
+  /** Whether to flush each file and rename it to its final name straight away. */
+  readonly flush: boolean;
+}
+
+/** Renames files to their final names and syncs their folders. */
+export interface RenameFilesRequest {
+  readonly type: 'name';
+  readonly files: readonly PendingRename[];
+  readonly flush: boolean;
+}
+
+export interface PendingRename {
+  readonly to: string;
+  /** The temporary path, in the same folder as `to`. */
+  readonly temporary: string;
+}
+
+export type UnpackEntry = { readonly path: string } & (
+  | {
+      readonly type: 'file';
+      /** The file that holds the bytes; null if the target already exists and only needs its mode and modification time. */
+      readonly source: string | null;
+      readonly at: number;
+      readonly bytes: number;
+      readonly mode: number;
+      readonly modifiedMs: number | null;
+    }
+  | { readonly type: 'folder'; readonly mode: number; readonly modifiedMs: number | null }
+  | { readonly type: 'link'; readonly target: string }
+);
+
+export interface ListFolderResult {
+  readonly names: readonly string[];
+  /** Stat data as encoded by `statAsRows`; null if the caller must still stat the entries. */
+  readonly rows: Float64Array | null;
+}
+
+export interface PackResult {
+  readonly hash: string;
+  /** The size of each file. */
+  readonly bytes: readonly number[];
+}
+
+export interface FileWorkerResults {
+  /** Stat data as encoded by `statAsRows`. */
+  readonly look: Float64Array;
+  readonly list: ListFolderResult;
+  /** The blob's bytes; its size if it exceeds `bytesMax`; null if it does not exist. */
+  readonly read: Uint8Array | number | null;
+  readonly pack: PackResult;
+  readonly unpack: FileFingerprints;
+  readonly strip: FileFingerprints;
+  readonly 'pass-on': readonly FolderHandoverResult[];
+  /** The size of the file that was replaced, or 0. */
+  readonly keep: number;
+  /** False if the blob does not match its hash. */
+  readonly 'take-out': boolean;
+  readonly name: null;
+  /** A SHA-256 digest. */
+  readonly digest: Uint8Array;
+}
+
+export type FileWorkerReply =
+  | { readonly id: number; readonly ok: true; readonly value: FileWorkerResults[FileWorkerRequest['type']] }
+  | { readonly id: number; readonly ok: false; readonly error: FileWorkerError };
+
+/** A system error in a form that can be posted between threads. */
+export interface FileWorkerError {
+  readonly code: string;
+  readonly message: string;
+  readonly path: string;
+}

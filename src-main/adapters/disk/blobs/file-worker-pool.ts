@@ -1,0 +1,96 @@
+import { availableParallelism } from 'node:os';
+import { Worker } from 'node:worker_threads';
+import type { FileWorkerResults, FileWorkerRequest, FileWorkerReply } from './file-worker-messages.ts';
+
+interface PendingRequest {
+  readonly thread: Thread;
+  readonly resolve: (value: FileWorkerResults[FileWorkerRequest['type']]) => void;
+  readonly reject: (error: Error) => void;
+}
+
+interface Thread {
+  readonly worker: Worker;
+  asked: number;
+}
+
+const threadsMax = Math.min(2, availableParallelism());
+/** Starting a thread takes about 50 ms, and an idle one uses about 10 MB. */
+const idleMs = 60_000;
+
+/** The worker's script next to this file: TypeScript when running from source, JavaScript when bundled. */
+const threadScript = (): URL =>
+  new URL(import.meta.url.endsWith('.ts') ? './file-worker.ts' : './file-worker.js', import.meta.url);
+
+/** Worker threads for hashing and for operations on many small files. They start on demand and stop when idle. */
+export class FileWorkerPool {
+  readonly #pending = new Map<number, PendingRequest>();
+  #threads: Thread[] = [];
+  #lastId = 0;
+  #idleTimer: NodeJS.Timeout | null = null;
+
+  /** Rejects with an error that has `code` and `path`, like a system error. */
+  run<Type extends FileWorkerRequest['type']>(
+    order: FileWorkerRequest & { readonly type: Type },
+  ): Promise<FileWorkerResults[Type]> {
+    const id = ++this.#lastId;
+    const thread = this.#leastBusy(order.type === 'pass-on' ? 1 : threadsMax);
+    thread.asked += 1;
+    return new Promise<FileWorkerResults[FileWorkerRequest['type']]>((resolve, reject) => {
+      this.#pending.set(id, { thread, resolve, reject });
+      thread.worker.postMessage({ id, order });
+    }) as Promise<FileWorkerResults[Type]>;
+  }
+
+  /** Computes a SHA-256 digest. */
+  digest(bytes: Uint8Array<SharedArrayBuffer>): Promise<Uint8Array> {
+    return this.run({ type: 'digest', bytes });
+  }
+
+  /** Picks the thread with the fewest requests. Starts another only if all are busy and there are fewer than `poolSize`. */
+  #leastBusy(poolSize: number): Thread {
+    if (this.#idleTimer !== null) clearTimeout(this.#idleTimer);
+    this.#idleTimer = null;
+    const free = this.#threads.find((thread) => thread.asked === 0);
+    const thread =
+      free ??
+      (this.#threads.length < poolSize
+        ? this.#start()
+        : this.#threads.reduce((least, other) => (other.asked < least.asked ? other : least)));
+    if (thread.asked === 0) thread.worker.ref();
+    return thread;
+  }
+
+  #start(): Thread {
+    const thread: Thread = { worker: new Worker(threadScript()), asked: 0 };
+    thread.worker.on('message', (reply: FileWorkerReply) => this.#onReply(reply));
+    thread.worker.on('error', (error: Error) => this.#onWorkerExit(thread, error));
+    thread.worker.on('exit', () => this.#onWorkerExit(thread, new Error('a thread for files ended')));
+    this.#threads.push(thread);
+    return thread;
+  }
+
+  #onReply(reply: FileWorkerReply): void {
+    const asked = this.#pending.get(reply.id);
+    if (asked === undefined) return;
+    this.#pending.delete(reply.id);
+    asked.thread.asked -= 1;
+    if (reply.ok) asked.resolve(reply.value);
+    else
+      asked.reject(Object.assign(new Error(reply.error.message), { code: reply.error.code, path: reply.error.path }));
+    if (asked.thread.asked === 0) asked.thread.worker.unref();
+    if (this.#pending.size === 0) this.#idleTimer = setTimeout(() => this.#stopAll(), idleMs).unref();
+  }
+
+  #stopAll(): void {
+    for (const { worker } of this.#threads.splice(0)) void worker.terminate();
+  }
+
+  #onWorkerExit(thread: Thread, error: Error): void {
+    this.#threads = this.#threads.filter((other) => other !== thread);
+    for (const [id, asked] of this.#pending) {
+      if (asked.thread !== thread) continue;
+      this.#pending.delete(id);
+      asked.reject(error);
+    }
+  }
+}

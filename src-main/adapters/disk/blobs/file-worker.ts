@@ -1,0 +1,183 @@
+/**
+ * The worker thread that hashes, and reads and writes many small files. It uses synchronous calls, which take a fifth
+ * of the time of promises but would block the main thread.
+ */
+import { createHash } from 'node:crypto';
+import {
+  chmodSync,
+  closeSync,
+  fchmodSync,
+  fstatSync,
+  futimesSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { parentPort } from 'node:worker_threads';
+import type { FileFingerprints } from '../../../ports/content-store.ts';
+import { toFileTime } from './file-time.ts';
+import { list, statAsRows } from './threaded-stat.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { changeMarkOf, removeChangedFiles, hasReliableCtime, waitForNextTick } from './change-marks.ts';
+import { reuseTaskFolder } from './task-folder-reuse.ts';
+import { commitBlob, renameDurably, extractFiles } from './durable-writes.ts';
+import type {
+  PackResult,
+  ReadBlobRequest,
+  FileWorkerResults,
+  FileWorkerError,
+  FileWorkerRequest,
+  FileWorkerReply,
+  UnpackEntry,
+  UnpackRequest,
+} from './file-worker-messages.ts';
+
+type FileEntry = UnpackEntry & { readonly type: 'file' };
+
+parentPort?.on('message', ({ id, order: request }: { id: number; order: FileWorkerRequest }) => {
+  parentPort?.postMessage(handleRequest(id, request));
+});
+
+function handleRequest(id: number, request: FileWorkerRequest): FileWorkerReply {
+  try {
+    switch (request.type) {
+      case 'look':
+        return { id, ok: true, value: statAsRows(request.paths) };
+      case 'list':
+        return { id, ok: true, value: list(request) };
+      case 'read':
+        return { id, ok: true, value: read(request) };
+      case 'pack':
+        return { id, ok: true, value: pack(request.paths, request.into) };
+      case 'unpack':
+        return { id, ok: true, value: unpack(request) };
+      case 'strip':
+        return { id, ok: true, value: removeChangedFiles(request.folder, request.marks) };
+      case 'pass-on':
+        return { id, ok: true, value: request.passings.map(reuseTaskFolder) };
+      case 'keep':
+        return { id, ok: true, value: commitBlob(request) };
+      case 'take-out':
+        return { id, ok: true, value: extractFiles(request) };
+      case 'name':
+        return { id, ok: true, value: renameDurably(request) };
+      case 'digest':
+        return { id, ok: true, value: createHash('sha256').update(request.bytes).digest() };
+    }
+  } catch (error) {
+    return { id, ok: false, error: serializeError(error) };
+  }
+}
+
+function read({ path, bytesMax }: ReadBlobRequest): FileWorkerResults['read'] {
+  try {
+    const now = new Date();
+    utimesSync(path, now, now);
+  } catch {
+    return null;
+  }
+  const { size } = statSync(path);
+  return size > bytesMax ? size : readFileSync(path);
+}
+
+function pack(paths: readonly string[], into: string): PackResult {
+  const hash = createHash('sha256');
+  const file = openSync(into, 'wx', 0o600);
+  try {
+    const bytes = paths.map((path) => {
+      const content = readFileSync(toFsPath(path));
+      hash.update(content);
+      writeAll(file, content);
+      return content.length;
+    });
+    return { hash: hash.digest('hex'), bytes };
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * Symlinks are created last, so that nothing is written through one. Folders get their times and modes after their
+ * contents are written.
+ */
+function unpack({ folder, entries, isMarked }: UnpackRequest): FileFingerprints {
+  const made = new Set([folder]);
+  const sources = new Map<string, number>();
+  const marks = isMarked && hasReliableCtime(folder) ? new Map<string, bigint>() : null;
+  const resolvePath = (path: string): string => `${folder}/${path}`;
+  const makeFolder = (path: string): void => {
+    if (made.has(path)) return;
+    makeFolder(dirname(path));
+    mkdirSync(toFsPath(path), { recursive: true });
+    made.add(path);
+  };
+  try {
+    for (const entry of entries) {
+      const fullPath = resolvePath(entry.path);
+      makeFolder(entry.type === 'folder' ? fullPath : dirname(fullPath));
+      if (entry.type === 'file') writeFile(fullPath, entry, sources, marks);
+    }
+  } finally {
+    for (const source of sources.values()) closeSync(source);
+  }
+  for (const entry of entries)
+    if (entry.type === 'link') symlinkSync(toFsPath(entry.target), toFsPath(resolvePath(entry.path)));
+  const folders = entries.filter((entry) => entry.type === 'folder');
+  // Deepest first, because a read-only folder accepts no more changes.
+  folders.sort((left, right) => right.path.length - left.path.length);
+  for (const { path, mode, modifiedMs } of folders) {
+    const fullPath = toFsPath(resolvePath(path));
+    if (modifiedMs !== null) utimesSync(fullPath, toFileTime(modifiedMs), toFileTime(modifiedMs));
+    chmodSync(fullPath, mode);
+  }
+  if (marks === null || marks.size === 0) return new Map();
+  waitForNextTick();
+  return marks;
+}
+
+function writeFile(
+  fullPath: string,
+  entry: FileEntry,
+  sources: Map<string, number>,
+  marks: Map<string, bigint> | null,
+): void {
+  const file = openSync(toFsPath(fullPath), entry.source === null ? 'r+' : 'wx', entry.mode | 0o200);
+  try {
+    if (entry.source !== null && entry.bytes > 0) {
+      const source = sources.get(entry.source) ?? openSync(entry.source, 'r');
+      sources.set(entry.source, source);
+      copyRange(source, file, entry);
+    }
+    if (entry.modifiedMs !== null) futimesSync(file, toFileTime(entry.modifiedMs), toFileTime(entry.modifiedMs));
+    fchmodSync(file, entry.mode);
+    marks?.set(entry.path, changeMarkOf(fstatSync(file, { bigint: true })));
+  } finally {
+    closeSync(file);
+  }
+}
+
+const buffer = Buffer.allocUnsafeSlow(1_024 * 1_024);
+
+function copyRange(source: number, file: number, { at, bytes, path }: FileEntry): void {
+  for (let done = 0; done < bytes;) {
+    const count = readSync(source, buffer, 0, Math.min(buffer.length, bytes - done), at + done);
+    if (count === 0) throw Object.assign(new Error('its stored bytes end too early'), { code: 'EIO', path });
+    writeAll(file, buffer.subarray(0, count));
+    done += count;
+  }
+}
+
+function writeAll(file: number, bytes: Uint8Array): void {
+  for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at);
+}
+
+function serializeError(error: unknown): FileWorkerError {
+  const { code = '', message, path = '' } = error as NodeJS.ErrnoException;
+  return { code, message, path: String(path) };
+}

@@ -1,0 +1,194 @@
+import { copyFile, lstat, open, rename, type FileHandle } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { contentHash } from '../../../../shared/domain/ids.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { FileToStore, StagingOptions, StoredBlob, StoredFile } from '../../../ports/content-store.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import type { FileStatReader } from '../../../ports/file-stats.ts';
+import { hasSameStat, type FileHashCache } from './file-hash-cache.ts';
+import { digestPieces, hashOfDigests } from './piece-hashing.ts';
+import type { FileWorkerPool } from './file-worker-pool.ts';
+
+/** Files up to this size are packed into one blob with others. */
+const packedFileBytesMax = 64 * 1_024;
+/** The approximate size of a packed blob. A machine that needs one of its files downloads all of them. */
+const packBytes = 1_024 * 1_024;
+/**
+ * The system copies this much in a second or two. Larger files are copied piece by piece, which reports progress and
+ * can be cancelled.
+ */
+const systemCopyBytesMax = 2 * 1_024 ** 3;
+/** How many times to read a file that keeps changing. */
+const readsMax = 3;
+/** How many blobs are written and flushed concurrently. */
+const concurrency = 8;
+
+/** The parts of the store that staging uses. */
+export interface StagingStore {
+  readonly hands: FileWorkerPool;
+  readonly looks: FileStatReader;
+  readonly known: FileHashCache;
+  /** Returns a new path for a temporary file. */
+  temporary(): string;
+  /** Moves a temporary file into the store. The blob is on disk when the promise resolves. */
+  keep(path: string, content: StoredBlob, digests: Uint8Array | null): Promise<void>;
+}
+
+/**
+ * Reads files into the store. Cached files are recognised by their stat data, large files are hashed in pieces, and
+ * small files are packed together. A file that changes while it is read may be inconsistent, so it is read again, and
+ * reported to `options.onUnstableFile` if it keeps changing. Rejects with system errors.
+ */
+export async function stageFiles(
+  files: readonly FileToStore[],
+  store: StagingStore,
+  options: StagingOptions,
+): Promise<readonly StoredFile[]> {
+  const { stored, isKnown } = await readFiles(files, store, options);
+  // Cached files were not read, so they need no check for concurrent changes.
+  if (options.mayMove === true || !isKnown.includes(false)) return stored;
+  let changing = [...files.entries()].filter(([index]) => isKnown[index] !== true);
+  for (let tries = 1; changing.length > 0; tries++) {
+    const now = await store.looks.stat(changing.map(([, { absolute }]) => absolute));
+    changing = changing.flatMap(([index, file], nth) => {
+      const found = now[nth] ?? null;
+      return found !== null && hasSameStat(file, found) ? [] : [[index, { ...file, ...found }]];
+    });
+    const again = changing.map(([, file]) => file);
+    if (tries === readsMax) {
+      for (const { absolute } of again) options.onUnstableFile?.(absolute);
+      break;
+    }
+    const once = await readFiles(again, store, options);
+    for (const [nth, file] of once.stored.entries()) stored[changing[nth]?.[0] ?? 0] = file;
+  }
+  return stored;
+}
+
+async function readFiles(
+  files: readonly FileToStore[],
+  store: StagingStore,
+  { hold, signal, mayMove = false, progress }: StagingOptions,
+): Promise<{ readonly stored: StoredFile[]; readonly isKnown: readonly boolean[] }> {
+  const startedAt = Date.now();
+  // Files that may be moved were just created and will not be at that path again, so they bypass the cache.
+  const stored = mayMove ? files.map(() => null) : await store.known.find(files, hold);
+  const isKnown = stored.map((file) => file !== null);
+  const groups = isKnown.includes(false) ? groupIntoBlobs(files, stored) : [];
+  progress?.(stored.reduce((sum, file) => sum + (file?.bytes ?? 0), 0));
+  const stageGroup = async (group: readonly number[]): Promise<void> => {
+    signal?.throwIfAborted();
+    const members = group.map((index) => files[index]).filter((file) => file !== undefined);
+    const [first] = members;
+    if (first === undefined) return;
+    const large = members.length === 1 && first.bytes > pieceBytes;
+    const found = large
+      ? [await stageLarge(first, store, { mayMove, signal, progress })]
+      : await stagePacked(members, store);
+    for (const [nth, index] of group.entries()) stored[index] = found[nth] ?? null;
+    hold.keep(found.map((file) => file.hash));
+    if (!large) progress?.(members.reduce((sum, file) => sum + file.bytes, 0));
+  };
+  let next = 0;
+  const lane = async (): Promise<void> => {
+    for (let group = groups[next++]; group !== undefined; group = groups[next++]) await stageGroup(group);
+  };
+  await Promise.all(Array.from({ length: concurrency }, lane));
+  const whole = stored.filter((file) => file !== null);
+  if (!mayMove && groups.length > 0) await store.known.record(files, whole, startedAt);
+  return { stored: whole, isKnown };
+}
+
+/** Groups the indexes of the files not yet stored, in file order. Each group becomes one blob. */
+function groupIntoBlobs(
+  files: readonly FileToStore[],
+  stored: readonly (StoredFile | null)[],
+): readonly (readonly number[])[] {
+  const groups: number[][] = [];
+  let pack: number[] = [];
+  let bytes = 0;
+  for (const [index, file] of files.entries()) {
+    if (stored[index] !== null) continue;
+    if (file.bytes > packedFileBytesMax) {
+      groups.push([index]);
+      continue;
+    }
+    if (pack.length === 0 || bytes + file.bytes > packBytes) {
+      pack = [];
+      bytes = 0;
+      groups.push(pack);
+    }
+    pack.push(index);
+    bytes += file.bytes;
+  }
+  return groups;
+}
+
+async function stagePacked(files: readonly FileToStore[], store: StagingStore): Promise<readonly StoredFile[]> {
+  const path = store.temporary();
+  const packed = await store.hands.run({ type: 'pack', paths: files.map((file) => file.absolute), into: path });
+  const hash = contentHash(packed.hash);
+  await store.keep(path, { hash, bytes: packed.bytes.reduce((sum, bytes) => sum + bytes, 0) }, null);
+  let at = 0;
+  return packed.bytes.map((bytes) => {
+    const file = { hash, at, bytes };
+    at += bytes;
+    return file;
+  });
+}
+
+async function stageLarge(
+  { absolute: path, bytes }: FileToStore,
+  store: StagingStore,
+  { mayMove, ...options }: Pick<StagingOptions, 'mayMove' | 'signal' | 'progress'>,
+): Promise<StoredFile> {
+  const temporary = store.temporary();
+  const own = (mayMove === true && (await tryMove(path, temporary))) || (await tryCopy(path, temporary, bytes));
+  // A moved or copied file is synced while it is hashed. Sync errors are ignored here: reading reveals whether anything
+  // is wrong.
+  const from = await (own ? open(temporary, 'r+') : open(toFsPath(path), 'r'));
+  const flushed = own ? from.datasync().catch(() => undefined) : null;
+  let to: FileHandle | null = null;
+  try {
+    const { size } = await from.stat();
+    to = own ? null : await open(temporary, 'wx', 0o600);
+    const digests = await digestPieces(from, to, size, { ...options, hands: store.hands });
+    if (digests === null)
+      throw new FailureError(
+        fail('precondition-failed', `${path} got shorter while it was read.`, 'Try again.').failure,
+      );
+    const content = { hash: hashOfDigests(digests), bytes: size };
+    await store.keep(temporary, content, digests);
+    return { ...content, at: 0 };
+  } finally {
+    await flushed;
+    await from.close();
+    await to?.close();
+  }
+}
+
+/** Moves a file only if it has no other hard link, through which the stored blob could be changed. */
+async function tryMove(path: string, to: string): Promise<boolean> {
+  const found = await lstat(toFsPath(path)).catch(() => null);
+  if (found === null || !found.isFile() || found.nlink !== 1) return false;
+  return rename(toFsPath(path), to).then(
+    () => true,
+    () => false,
+  );
+}
+
+/**
+ * Makes a reflink, which costs nothing, where the file system supports it (APFS, Btrfs, XFS, ReFS). Elsewhere only
+ * files small enough to need no progress reports are copied. Resolves to false if no copy was made.
+ */
+const tryCopy = (path: string, to: string, bytes: number): Promise<boolean> =>
+  copyFile(
+    toFsPath(path),
+    to,
+    constants.COPYFILE_EXCL |
+      (bytes <= systemCopyBytesMax ? constants.COPYFILE_FICLONE : constants.COPYFILE_FICLONE_FORCE),
+  ).then(
+    () => true,
+    () => false,
+  );

@@ -1,0 +1,120 @@
+import { createHash } from 'node:crypto';
+import { constants } from 'node:fs';
+import { access, copyFile, open } from 'node:fs/promises';
+import { fail, FailureError, type Failure } from '../../../../shared/domain/failure.ts';
+import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { StoredBlob } from '../../../ports/content-store.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { diskFailure, errorCode } from '../disk-failure.ts';
+import type { FileWorkerPool } from './file-worker-pool.ts';
+import { digestPieces, hashOfDigests } from './piece-hashing.ts';
+
+/** Bytes hashed and written at a time: 128 KiB block the event loop for well under a millisecond. */
+const chunkBytes = 128 * 1_024;
+
+/**
+ * Converts an error from storing a blob into a Failure. A FailureError keeps its own failure and an error with a system
+ * code is a disk failure; any other error of a stream is blamed on the sender.
+ */
+export function blobStoreFailure(error: unknown, fromStream: boolean, what: string): Failure {
+  if (error instanceof FailureError) return error.failure;
+  if (!fromStream || errorCode(error).startsWith('E')) return diskFailure(error, 'storing', what);
+  const reason = error instanceof Error ? error.message : String(error);
+  return fail('corrupt', `${what} broke off: ${reason}`, 'fetch it from another member').failure;
+}
+
+/** Reads a file through one reused buffer: each chunk is valid only until the next is requested. */
+export async function* readFileChunks(path: string): AsyncGenerator<Uint8Array> {
+  const file = await open(path, 'r');
+  try {
+    const buffer = Buffer.allocUnsafeSlow(chunkBytes);
+    for (;;) {
+      const { bytesRead } = await file.read(buffer, 0, chunkBytes, null);
+      if (bytesRead === 0) return;
+      yield buffer.subarray(0, bytesRead);
+    }
+  } finally {
+    await file.close();
+  }
+}
+
+/** Writes a stream to a new file and returns its hash and size. Stops reading once `bytesMax` is exceeded. */
+export async function writeAndHash(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  path: string | Buffer,
+  bytesMax = Number.MAX_SAFE_INTEGER,
+): Promise<StoredBlob> {
+  const hash = createHash('sha256');
+  const file = await open(path, 'wx', 0o600);
+  let bytes = 0;
+  try {
+    for await (const chunk of chunks) {
+      for (let from = 0; from < chunk.byteLength; from += chunkBytes) {
+        const piece = chunk.subarray(from, from + chunkBytes);
+        hash.update(piece);
+        await file.writeFile(piece);
+      }
+      bytes += chunk.byteLength;
+      if (bytes > bytesMax) break;
+    }
+  } finally {
+    await file.close();
+  }
+  return { hash: contentHash(hash.digest('hex')), bytes };
+}
+
+/** Whether a file's bytes hash to the given blob hash. Rejects with system errors. */
+export async function fileMatchesHash(path: string, name: ContentHash, hands: FileWorkerPool): Promise<boolean> {
+  await using file = await open(toFsPath(path), 'r');
+  const { size } = await file.stat();
+  const digests = size > pieceBytes ? await digestPieces(file, null, size, { hands }) : null;
+  if (digests !== null && hashOfDigests(digests) === name) return true;
+  // Earlier versions hash large blobs like small ones, with a single SHA-256.
+  const hash = createHash('sha256');
+  for await (const chunk of file.createReadStream({ start: 0, autoClose: false })) hash.update(chunk as Uint8Array);
+  return hash.digest('hex') === name;
+}
+
+interface CopyOut {
+  readonly hands: FileWorkerPool;
+  readonly digestsEnding: string;
+  /** The blob was verified recently, so a piece-hashed blob is not hashed again. */
+  readonly isChecked: boolean;
+}
+
+/** Copies a large blob out of the store and syncs the copy. Returns false if the stored bytes do not match the hash. */
+export async function copyBlobOut(
+  stored: string,
+  hash: ContentHash,
+  to: string | Buffer,
+  { hands, digestsEnding, isChecked }: CopyOut,
+): Promise<boolean> {
+  const isPieced = await access(`${stored}${digestsEnding}`).then(
+    () => true,
+    () => false,
+  );
+  if (isPieced) return copyPieced(stored, to, isChecked ? null : { hash, hands });
+  const whole = await writeAndHash(readFileChunks(stored), to);
+  await syncFileData(to);
+  return whole.hash === hash;
+}
+
+export async function syncFileData(path: string | Buffer): Promise<void> {
+  await using file = await open(path, 'r+');
+  await file.datasync();
+}
+
+/** Copies with a reflink where the file system supports it, then verifies the copy unless `check` is null. */
+async function copyPieced(
+  stored: string,
+  to: string | Buffer,
+  check: { readonly hash: ContentHash; readonly hands: FileWorkerPool } | null,
+): Promise<boolean> {
+  await copyFile(stored, to, constants.COPYFILE_FICLONE);
+  await using file = await open(to, 'r+');
+  const { size } = await file.stat();
+  const hashing = check === null ? null : digestPieces(file, null, size, check);
+  const [digests] = await Promise.all([hashing, file.datasync()]);
+  return check === null || (digests !== null && hashOfDigests(digests) === check.hash);
+}

@@ -1,0 +1,47 @@
+/**
+ * The wire format of DHT records. Each is signed by its owner, because the members that store it are not trusted to
+ * vouch for it.
+ */
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import { isObject, parseJson } from '../../swarm/signed-records.ts';
+import { isNodeId, verifySignature } from '../../swarm/signature.ts';
+import type { Identity } from './identity.ts';
+import { hashTableRecordBytesMax } from './limits.ts';
+
+export const dhtRecordNamespace = 'skein';
+
+export interface SignedDhtRecord {
+  readonly owner: NodeId;
+  readonly name: string;
+  readonly sequence: number;
+  /** Null for a tombstone: the owner has removed the record. */
+  readonly value: Uint8Array | null;
+}
+
+export const dhtRecordKey = (owner: NodeId, name: string): Buffer =>
+  Buffer.from(`/${dhtRecordNamespace}/${owner}/${name}`);
+
+/** The value is base64, or null in a tombstone, which older versions therefore refuse rather than show as an empty note. */
+const signedBytes = (owner: string, name: string, sequence: number, value: string | null): Uint8Array =>
+  Buffer.from(`skein-table-1\n${JSON.stringify([owner, name, sequence, value])}`);
+
+export function signDhtRecord(identity: Identity, record: Omit<SignedDhtRecord, 'owner'>): Buffer {
+  const { name, sequence } = record;
+  const value = record.value === null ? null : Buffer.from(record.value).toString('base64');
+  const signature = Buffer.from(identity.sign(signedBytes(identity.id, name, sequence, value))).toString('base64');
+  return Buffer.from(JSON.stringify({ owner: identity.id, name, sequence, value, signature }));
+}
+
+/** Returns null unless the record is well-formed, belongs under `key` and is signed by its owner. */
+export function parseDhtRecord(key: Uint8Array, bytes: Uint8Array): SignedDhtRecord | null {
+  if (bytes.length > hashTableRecordBytesMax) return null;
+  const fields = parseJson(Buffer.from(bytes).toString('utf8'));
+  if (!isObject(fields)) return null;
+  const { owner, name, sequence, value, signature } = fields;
+  if (!isNodeId(owner) || typeof name !== 'string' || typeof signature !== 'string') return null;
+  if (typeof value !== 'string' && value !== null) return null;
+  if (typeof sequence !== 'number' || !Number.isSafeInteger(sequence) || sequence < 0) return null;
+  if (!dhtRecordKey(owner, name).equals(key)) return null;
+  if (!verifySignature(owner, signedBytes(owner, name, sequence, value), Buffer.from(signature, 'base64'))) return null;
+  return { owner, name, sequence, value: value === null ? null : Buffer.from(value, 'base64') };
+}

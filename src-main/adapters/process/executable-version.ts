@@ -1,0 +1,57 @@
+import { execFile } from 'node:child_process';
+import { tmpdir } from 'node:os';
+import { basename } from 'node:path';
+import type { ExecutableVersionProbe } from '../../ports/executable-version.ts';
+import { resolveSpawnArguments } from '../../windows/resolve-command.ts';
+
+/** The flags tried to get an executable's version. None of them can be mistaken for a file name. */
+const versionFlags = ['--version', '-version', '-V'];
+/** Tools that take a subcommand instead of a version flag. */
+const versionSubcommands: Readonly<Record<string, string>> = { go: 'version', openssl: 'version', hugo: 'version' };
+const timeoutMs = 2_000;
+const outputBytesMax = 64 * 1_024;
+/** Results are cached because forms request the version on every keystroke. */
+const cacheMs = 60_000;
+const cacheEntriesMax = 100;
+
+const cache = new Map<string, { readonly at: number; readonly version: Promise<string | null> }>();
+
+export const detectExecutableVersion: ExecutableVersionProbe = (program) => {
+  const now = performance.now();
+  const cached = cache.get(program);
+  if (cached !== undefined && now - cached.at < cacheMs) return cached.version;
+  cache.delete(program);
+  const [oldest] = cache.keys();
+  if (cache.size >= cacheEntriesMax && oldest !== undefined) cache.delete(oldest);
+  const version = queryVersion(program);
+  cache.set(program, { at: now, version });
+  return version;
+};
+
+async function queryVersion(program: string): Promise<string | null> {
+  const subcommand = versionSubcommands[basename(program).replace(/\.(exe|cmd|bat)$/i, '')];
+  for (const argument of subcommand === undefined ? versionFlags : [subcommand]) {
+    const version = parseVersionOutput(await runWithArgument(program, argument));
+    if (version !== null) return version;
+  }
+  return null;
+}
+
+/** Reads only the first non-empty line; later lines give the versions of libraries and compilers. */
+export function parseVersionOutput(output: string): string | null {
+  const line = output.split('\n').find((each) => each.trim() !== '') ?? '';
+  const found = /(\d+(?:\.\d+)+)/.exec(line) ?? /^(?:\S+ |.*\bversion "?)v?(\d+)\b/i.exec(line);
+  return found?.[1] ?? null;
+}
+
+const runWithArgument = (program: string, argument: string): Promise<string> =>
+  new Promise<string>((resolve) => {
+    // Keep Windows from searching the working folder, which other users may be able to write to.
+    const env = { ...process.env, NoDefaultCurrentDirectoryInExePath: '1' };
+    const { file, args, ...quoting } = resolveSpawnArguments([program, argument], tmpdir(), env);
+    const options = { cwd: tmpdir(), timeout: timeoutMs, maxBuffer: outputBytesMax, windowsHide: true };
+    const child = execFile(file, args, { ...options, ...quoting, env }, (_error, stdout, stderr) =>
+      resolve(stdout || stderr),
+    );
+    child.stdin?.end();
+  }).catch(() => '');

@@ -1,0 +1,63 @@
+/** Bindings for the Linux libc functions that Node does not expose. */
+import { createRequire } from 'node:module';
+
+interface Call {
+  (...values: readonly unknown[]): number;
+  /**
+   * Runs the call in Node's thread pool; the last argument is the callback. Buffers must be kept alive until it is
+   * called.
+   */
+  async(...values: readonly unknown[]): void;
+}
+
+/** The part of the koffi FFI library that is used here. */
+interface Koffi {
+  load(path: null): { func(prototype: string): Call };
+}
+
+const prototypes = {
+  posix_spawn: 'void *pid, const char *path, void *actions, void *attributes, const char **argv, const char **env',
+  posix_spawn_file_actions_init: 'void *actions',
+  posix_spawn_file_actions_addchdir_np: 'void *actions, const char *path',
+  posix_spawn_file_actions_addopen: 'void *actions, int fd, const char *path, int flags, int mode',
+  posix_spawn_file_actions_adddup2: 'void *actions, int from, int to',
+  posix_spawn_file_actions_destroy: 'void *actions',
+  posix_spawnattr_init: 'void *attributes',
+  posix_spawnattr_setflags: 'void *attributes, short flags',
+  posix_spawnattr_setsigdefault: 'void *attributes, void *signals',
+  posix_spawnattr_setsigmask: 'void *attributes, void *signals',
+  sigfillset: 'void *signals',
+  pipe2: 'void *ends, int flags',
+  close: 'int fd',
+  ioctl: 'int fd, unsigned long request, void *answer',
+  waitpid: 'int pid, void *status, int options',
+  prctl: 'int option, long a, long b, long c, long d',
+  setpriority: 'int which, unsigned int who, int priority',
+} as const;
+
+export type Libc = Readonly<Record<keyof typeof prototypes, Call>>;
+
+/** Constants from the glibc and musl headers, for the architectures that Skein supports. */
+export const O_CLOEXEC = 0o2_000_000;
+export const POSIX_SPAWN_SETSIGDEF = 0x04;
+export const POSIX_SPAWN_SETSIGMASK = 0x08;
+export const POSIX_SPAWN_SETSID = 0x80;
+export const FIONREAD = 0x54_1b;
+export const WNOHANG = 1;
+export const WNOTHREAD = 0x20_00_00_00;
+export const PR_SET_CHILD_SUBREAPER = 36;
+export const PRIO_PGRP = 1;
+/** A buffer size larger than any libc structure used here. */
+export const structureBytes = 1_024;
+
+/** Returns null on other platforms, or if the optional koffi package is not installed. */
+export function loadLibc(): Libc | null {
+  if (process.platform !== 'linux') return null;
+  try {
+    const library = (createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`) as Koffi).load(null);
+    const calls = Object.entries(prototypes).map(([name, values]) => [name, library.func(`int ${name}(${values})`)]);
+    return Object.fromEntries(calls) as Libc;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,71 @@
+import type { Readable } from 'node:stream';
+import type { DroppedOutput } from '../../ports/process-runner.ts';
+import { CappedOutputFile } from './capped-output-file.ts';
+import { OutputInterleavingLog } from './output-interleaving.ts';
+import type { StartProcessCommand } from './spawn-messages.ts';
+import type { SpawnedProcess } from './spawned-process.ts';
+
+/** Output pipes close when the process tree exits. One that stays open this much longer is destroyed. */
+const pipeCloseMs = 2_000;
+
+interface Stream {
+  readonly pipe: Readable;
+  readonly kept: CappedOutputFile;
+}
+
+/** Copies a process's stdout and stderr from their pipes to files. */
+export class OutputCapture {
+  readonly #streams: readonly Stream[];
+  readonly #interleaving: OutputInterleavingLog;
+  readonly #closed: Promise<unknown>;
+
+  constructor(
+    pipes: ReturnType<SpawnedProcess['outputs']>,
+    { stdoutPath, stderrPath, outputBytesMax, isFollowed }: StartProcessCommand,
+  ) {
+    this.#interleaving = new OutputInterleavingLog(`${stdoutPath}.order`);
+    this.#streams = (pipes ?? []).map((pipe, at) => ({
+      pipe,
+      kept: new CappedOutputFile(at === 0 ? stdoutPath : stderrPath, outputBytesMax, isFollowed),
+    }));
+    this.#closed = Promise.all(this.#streams.map((stream) => this.#capture(stream)));
+  }
+
+  /** Records that a reader of the file `path` has read everything before `offset`. */
+  acknowledge(path: string, offset: number): void {
+    this.#streams.find(({ kept }) => kept.path === path)?.kept.acknowledge(offset);
+  }
+
+  /** Call after the process tree has exited. Resolves once all output is in the files. */
+  async finish(): Promise<{ readonly dropped: DroppedOutput; readonly isSilent: boolean }> {
+    // Output blocked by a slow reader is still in the pipe.
+    let mayBringMore = this.#streams.length > 0;
+    while (mayBringMore) mayBringMore = !(await this.#closesSoon()) && this.#streams.some(({ kept }) => kept.isBlocked);
+    for (const { pipe } of this.#streams) pipe.destroy();
+    const [stdout = 0, stderr = 0] = this.#streams.map(({ kept }) => kept.close());
+    this.#interleaving.close();
+    return { dropped: { stdout, stderr }, isSilent: this.#streams.every(({ kept }) => kept.writtenBytes === 0) };
+  }
+
+  #closesSoon(): Promise<boolean> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, pipeCloseMs, false);
+      void this.#closed.then(() => {
+        clearTimeout(timer);
+        resolve(true);
+      });
+    });
+  }
+
+  #capture({ pipe, kept }: Stream): Promise<void> {
+    return new Promise((resolve) => {
+      pipe.on('data', (chunk: Buffer) => {
+        this.#interleaving.switchTo(kept);
+        if (kept.write(chunk, () => pipe.resume())) pipe.pause();
+      });
+      // A broken pipe only means that no more output comes.
+      pipe.on('error', () => resolve());
+      pipe.on('close', () => resolve());
+    });
+  }
+}

@@ -1,0 +1,206 @@
+/**
+ * Finds which of the owner's files a sandbox must expose for the tools on the owner's PATH to work. It lists known
+ * parts of installations rather than their whole folders, which also hold credentials, as ~/.cargo and ~/.local/share
+ * do.
+ */
+import { lstat, readdir, readlink, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, isAbsolute, join, relative } from 'node:path';
+import { firstLine } from '../../windows/resolve-command.ts';
+
+/** How a path is mounted: exposed read-only, or masked inside an exposed folder. */
+export type Mount = 'shown' | 'masked-file' | 'masked-folder';
+
+export interface ToolEnvironment {
+  readonly home: string;
+  /** The folders of the PATH. */
+  readonly folders: readonly string[];
+  /** Whether the sandbox already exposes this path as part of the system. */
+  readonly isOfSystem: (path: string) => boolean;
+}
+
+/**
+ * The sibling paths that belong to a PATH folder of each name. `Cellar` is Homebrew's; `shims` is used by pyenv and
+ * rbenv.
+ */
+const siblings = new Map([
+  ['bin', ['lib', 'lib64', 'libexec', 'include', 'share', 'pyvenv.cfg', 'ssl/cacert.pem', 'Cellar']],
+  ['shims', ['bin', 'libexec', 'plugins', 'versions', 'version', 'pyenv.d', 'rbenv.d']],
+]);
+/** Folders in the user's home that hold the data of many applications, and are never exposed as a whole. */
+const sharedFolders = ['.local', '.local/share', '.local/state', '.config', '.cache'];
+/** The same as Linux's MAXSYMLINKS. */
+const linksMax = 40;
+/**
+ * The executables of a larger folder, such as System32 under WSL, are not inspected, because reading each would take
+ * too long.
+ */
+const executablesMax = 2_000;
+/** Changes that do not modify the PATH folders themselves, such as chmod, are noticed after this time. */
+const freshMs = 60_000;
+
+export const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(join(folder, '/'));
+
+export class SandboxToolMounts {
+  /**
+   * Environment variables for tools that would look for their files in HOME, which is a different folder in the
+   * sandbox.
+   */
+  readonly env: Record<string, string> = {};
+  readonly #environment: ToolEnvironment;
+  readonly #mounts = new Map<string, Mount>();
+  readonly #links = new Map<string, string>();
+  readonly #modified = new Map<string, number | null>();
+  readonly #seen = new Set<string>();
+  readonly #foundAtMs = Date.now();
+
+  private constructor(environment: ToolEnvironment) {
+    this.#environment = environment;
+  }
+
+  static async find(environment: ToolEnvironment): Promise<SandboxToolMounts> {
+    const tools = new SandboxToolMounts({
+      ...environment,
+      home: await realpath(environment.home).catch(() => environment.home),
+    });
+    for (const folder of environment.folders) await tools.#addFolder(folder);
+    return tools;
+  }
+
+  /** The mounts by real path, each folder before its contents. */
+  get mounts(): readonly (readonly [path: string, mount: Mount])[] {
+    return [...this.#mounts]
+      .filter(([path, mount]) => (mount === 'shown') !== this.#isExposed(dirname(path)))
+      .toSorted(([one], [other]) => one.length - other.length);
+  }
+
+  /** The symbolic links that lead to exposed paths and are not inside any mount. */
+  get links(): readonly (readonly [path: string, target: string])[] {
+    return [...this.#links].filter(([path]) => !this.#isExposed(path));
+  }
+
+  /** Whether the sandbox exposes this real path. */
+  #isExposed(path: string): boolean {
+    if (this.#environment.isOfSystem(path)) return true;
+    const mount = this.#mounts.get(path);
+    return mount === undefined ? path !== '/' && this.#isExposed(dirname(path)) : mount === 'shown';
+  }
+
+  /** Whether tools may have been installed or removed since they were found. */
+  async isStale(): Promise<boolean> {
+    const changes = [...this.#modified].map(async ([folder, time]) => (await modifiedMs(folder)) !== time);
+    return (await Promise.all(changes)).includes(true) || Math.abs(Date.now() - this.#foundAtMs) > freshMs;
+  }
+
+  /**
+   * Adds a folder of executables. System folders matter only for their links, such as /usr/local/bin/tool into the
+   * user's home.
+   */
+  async #addFolder(path: string): Promise<void> {
+    if (this.#modified.has(path)) return;
+    this.#modified.set(path, await modifiedMs(path));
+    const folder = await this.#expose(path);
+    if (folder === null || !this.#isNew(folder)) return;
+    const isOwn = !this.#environment.isOfSystem(folder);
+    if (isOwn) await this.#addSiblings(folder);
+    const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
+    const added = entries.map(async (entry) => {
+      const file = join(folder, entry.name);
+      if (entry.isSymbolicLink()) return this.#addExecutable(file);
+      if (!isOwn) return;
+      await this.#maskIfPrivate(file);
+      if (entries.length <= executablesMax) await this.#addExecutable(file);
+    });
+    await Promise.all(added);
+  }
+
+  /** Masks dotfiles and files that are not world-readable, because people keep tokens and `.git` next to their scripts. */
+  async #maskIfPrivate(path: string): Promise<void> {
+    const found = await lstat(path).catch(() => null);
+    if (found === null || (found.isFile() && (found.mode & 0o111) !== 0) || this.#mounts.has(path)) return;
+    if (basename(path).startsWith('.') || (found.mode & 0o004) === 0)
+      this.#mounts.set(path, found.isDirectory() ? 'masked-folder' : 'masked-file');
+  }
+
+  async #addSiblings(folder: string): Promise<void> {
+    const prefix = dirname(folder);
+    if (folder === join(this.#environment.home, '.local/bin')) {
+      // Where `pip install --user` and `npm install --prefix ~/.local` put their packages.
+      if ((await this.#expose(join(prefix, 'lib'))) !== null) this.env['PYTHONUSERBASE'] = prefix;
+    } else if (!this.#isShared(prefix))
+      for (const name of siblings.get(basename(folder)) ?? []) await this.#expose(join(prefix, name));
+  }
+
+  /** Adds an executable, the installation that it belongs to, and its interpreter. */
+  async #addExecutable(path: string): Promise<void> {
+    const { isOfSystem } = this.#environment;
+    const real = await realpath(path).catch(() => null);
+    if (real === null || (isOfSystem(path) && isOfSystem(real))) return;
+    const found = await stat(real).catch(() => null);
+    if (found?.isFile() !== true || (found.mode & 0o111) === 0) return;
+    if (path !== real || !this.#isExposed(real)) await this.#expose(path);
+    if (isOfSystem(real) || !this.#isNew(real)) return;
+    const [packages] = /^.*?\/node_modules(?=\/)/.exec(real) ?? [];
+    if (packages !== undefined) await this.#expose(packages);
+    else if (basename(dirname(real)) === 'bin') await this.#addFolder(dirname(real));
+    if (basename(real) === 'rustup') await this.#addRustup();
+    const [, interpreter] = /^#!\s*(\/\S+)/.exec(firstLine(real)) ?? [];
+    if (interpreter === undefined) return;
+    // The Python of a virtual environment is a link to elsewhere, and finds its packages beside the link.
+    if (basename(dirname(interpreter)) === 'bin' && !isOfSystem(interpreter))
+      await this.#addFolder(dirname(interpreter));
+    await this.#addExecutable(interpreter);
+  }
+
+  async #addRustup(): Promise<void> {
+    const folder = process.env['RUSTUP_HOME'] ?? join(this.#environment.home, '.rustup');
+    // rustup fails unless its working folders exist.
+    for (const name of ['settings.toml', 'update-hashes', 'downloads', 'tmp']) await this.#expose(join(folder, name));
+    if ((await this.#expose(join(folder, 'toolchains'))) !== null) this.env['RUSTUP_HOME'] = folder;
+  }
+
+  /** Exposes a path and returns its real path; null if it does not exist or would expose too much. */
+  async #expose(path: string): Promise<string | null> {
+    const resolved = await resolveLinks(path);
+    if (resolved === null || this.#isShared(resolved.real)) return null;
+    this.#mounts.set(resolved.real, 'shown');
+    for (const [link, target] of resolved.links) this.#links.set(link, target);
+    return resolved.real;
+  }
+
+  #isShared(path: string): boolean {
+    const { home } = this.#environment;
+    return isWithin(home, path) || path === '/tmp' || sharedFolders.includes(relative(home, path));
+  }
+
+  #isNew(path: string): boolean {
+    const isNew = !this.#seen.has(path);
+    this.#seen.add(path);
+    return isNew;
+  }
+}
+
+const modifiedMs = async (path: string): Promise<number | null> =>
+  (await stat(path).catch(() => null))?.mtimeMs ?? null;
+
+/** As realpath(3), and also returns the links that it followed. Null if the path does not exist. */
+async function resolveLinks(path: string): Promise<{ real: string; links: [string, string][] } | null> {
+  const links: [string, string][] = [];
+  const parts = path.split('/');
+  let real = '/';
+  for (let part = parts.shift(); part !== undefined; part = parts.shift()) {
+    const next = join(real, part);
+    const found = await lstat(next).catch(() => null);
+    if (found === null || links.length > linksMax) return null;
+    if (!found.isSymbolicLink()) {
+      real = next;
+      continue;
+    }
+    const target = await readlink(next).catch(() => next);
+    // Make links relative: bubblewrap follows them while its new root is still mounted elsewhere, where absolute ones
+    // resolve wrongly.
+    links.push([next, isAbsolute(target) ? relative(real, target) || '.' : target]);
+    parts.unshift(...target.split('/'));
+    if (isAbsolute(target)) real = '/';
+  }
+  return { real, links };
+}

@@ -1,0 +1,284 @@
+import { closeSync, openSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { chooseCpuAffinity } from './cpu-affinity.ts';
+import type { ProcessTreeRef } from '../../ports/process-runner.ts';
+import { lowerPriority, lowerSession } from './low-priority.ts';
+import { preferAsOomVictim } from './oom-score.ts';
+import { memoryWatch, type WatchedMemory } from './memory-watch.ts';
+import { membersOf, ProcessTable, signal, signalTree, treeVariable } from './process-tree.ts';
+import { withoutDashedPath } from './command-escaping.ts';
+import { OutputCapture } from './output-capture.ts';
+import { createPosixSpawner } from './posix-spawn.ts';
+import { PausableTimeout } from './pausable-timeout.ts';
+import type { HelperExit, HelperReport, StartProcessCommand } from './spawn-messages.ts';
+import { spawnWithNode, type SpawnedProcess } from './spawned-process.ts';
+import { isJobRunning, killJob } from '../../windows/job-object.ts';
+import { firstLine } from '../../windows/resolve-command.ts';
+
+/** How long a process that timed out gets to clean up before it is killed. */
+const timeoutGraceMs = 2_000;
+/**
+ * The pause between scans for leftover processes. After `sweepsMax` scans they are assumed to be beyond our
+ * permissions.
+ */
+const sweepPauseMs = 20;
+const sweepsMax = 100;
+/**
+ * Reporting and monitoring a process costs as much as starting it. So after a process has exited within this time
+ * without output, that work is deferred by this time for the next ones.
+ */
+const watchDelayMs = 40;
+
+type Report = (report: HelperReport) => void;
+type Scan = ReturnType<ProcessTable['scan']>;
+
+/** One scan of the process table, shared by all callers in the same tick, because each scan takes a few milliseconds. */
+let nextScan: Promise<Scan> | null = null;
+const table = new ProcessTable();
+const liveTrees = new Set<ProcessTreeRef>();
+function scan(): Promise<Scan> {
+  nextScan ??= new Promise((resolve) => {
+    setImmediate(() => {
+      nextScan = null;
+      resolve(table.scan(liveTrees));
+    });
+  });
+  return nextScan;
+}
+
+const spawner = createPosixSpawner();
+spawner?.adoptOrphans();
+
+const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+
+let lastSilentExitMs = -Infinity;
+
+/** One process and its descendants, supervised by the spawn helper from the start to the `ended` report. */
+export class SupervisedProcess {
+  readonly tree: ProcessTreeRef;
+  /** Resolves after the process's last report. */
+  readonly finished: Promise<void>;
+  readonly #child: SpawnedProcess;
+  readonly #command: StartProcessCommand;
+  readonly #report: Report;
+  readonly #sinceMs = performance.now();
+  #output: OutputCapture | null = null;
+  #memory: WatchedMemory | null = null;
+  #killReason: HelperExit | null = null;
+  #exited = false;
+  #isSuspended = false;
+  #limit: PausableTimeout | null = null;
+  #killTimer: NodeJS.Timeout | undefined;
+
+  private constructor(child: SpawnedProcess, tree: ProcessTreeRef, command: StartProcessCommand, report: Report) {
+    this.#child = child;
+    this.tree = tree;
+    this.#command = command;
+    this.#report = report;
+    liveTrees.add(tree);
+    this.finished = this.#supervise();
+  }
+
+  get outlivesLease(): boolean {
+    return this.#command.outlivesLease === true;
+  }
+
+  /** Starts the process, and reports `started` or `refused`. */
+  static async start(command: StartProcessCommand, report: Report): Promise<SupervisedProcess | null> {
+    let input: number | null = null;
+    let releaseCpus = (): void => undefined;
+    try {
+      const binding = chooseCpuAffinity({ ...command, argv: withoutDashedPath(command.argv) });
+      releaseCpus = binding.use();
+      input = command.input.type === 'file' ? openSync(command.input.path, 'r') : null;
+      const stdin = input ?? (command.input.type === 'fed' ? 'pipe' : 'ignore');
+      const program = {
+        argv: binding.argv,
+        cwd: command.cwd,
+        env: command.env,
+        stdin,
+        processors: binding.processors,
+      } as const;
+      const child = await (spawner?.start(program) ?? spawnWithNode(program));
+      if (command.yields === true) lowerPriority(child, spawner);
+      const started = new SupervisedProcess(
+        child,
+        { pid: child.pid, mark: command.env[treeVariable] ?? '' },
+        command,
+        report,
+      );
+      void started.finished.finally(releaseCpus).finally(child.closeJob);
+      return started;
+    } catch (error) {
+      releaseCpus();
+      refuse(command, error, report);
+      return null;
+    } finally {
+      if (input !== null) closeSync(input);
+    }
+  }
+
+  /** Writes a chunk to stdin; an empty chunk closes it. If the write fails, no further input is requested. */
+  writeInput(bytes: Buffer): void {
+    const { stdin } = this.#child;
+    if (bytes.length === 0) stdin?.end();
+    else
+      stdin?.write(bytes, (error) => {
+        if (error === null || error === undefined) this.#report({ type: 'taken', id: this.#command.id });
+      });
+  }
+
+  /** Records that a reader of the output file `path` has read everything before `offset`. */
+  acknowledgeOutput(path: string, offset: number): void {
+    this.#output?.acknowledge(path, offset);
+  }
+
+  kill(graceMs: number, reason: HelperExit = { type: 'killed' }): void {
+    if (this.#exited || this.#killReason !== null) return;
+    this.#killReason = reason;
+    if (graceMs <= 0) {
+      this.#signal('SIGKILL');
+      return;
+    }
+    this.#signal('SIGTERM');
+    this.#killTimer = setTimeout(() => this.#signal('SIGKILL'), graceMs);
+  }
+
+  /** Suspends or resumes the process tree. Ignored once the tree is being killed, so that it can exit. */
+  setSuspended(isHeld: boolean): void {
+    if (this.#isSuspended === isHeld || this.#exited || this.#killReason !== null || process.platform === 'win32')
+      return;
+    this.#isSuspended = isHeld;
+    this.#limit?.setRunning(!isHeld);
+    if (isHeld) void this.#suspendAll();
+    else this.#signal('SIGCONT');
+  }
+
+  /** Sends SIGSTOP to the tree's members until a scan finds no new ones. */
+  async #suspendAll(): Promise<void> {
+    const suspended = new Set<number>();
+    signal(-this.tree.pid, 'SIGSTOP');
+    for (let sweep = 0; sweep < sweepsMax; sweep++) {
+      const members = membersOf(this.tree, await scan());
+      if (!this.#isSuspended || this.#exited || this.#killReason !== null) return;
+      const others = members.filter(({ pid }) => !suspended.has(pid));
+      if (others.length === 0) return;
+      for (const { pid } of others) {
+        signal(pid, 'SIGSTOP');
+        suspended.add(pid);
+      }
+    }
+  }
+
+  #signal(name: NodeJS.Signals): void {
+    if (!this.#exited) signalTree(this.tree, name, table.scan(liveTrees));
+  }
+
+  async #supervise(): Promise<void> {
+    // A process may exit without reading all its input.
+    this.#child.stdin?.on('error', () => undefined);
+    const mayWait = spawner !== null && this.#sinceMs - lastSilentExitMs < watchDelayMs;
+    const watchTimer = mayWait ? setTimeout(() => this.#watch(), watchDelayMs) : undefined;
+    if (!mayWait) this.#watch();
+    if (this.#command.timeoutMs !== null) {
+      this.#limit = new PausableTimeout(this.#command.timeoutMs, () =>
+        this.kill(timeoutGraceMs, { type: 'timed-out' }),
+      );
+    }
+    const own = await this.#child.exit;
+    this.#exited = true;
+    this.#limit?.setRunning(false);
+    clearTimeout(watchTimer);
+    clearTimeout(this.#killTimer);
+    this.#memory?.stop();
+    await this.#finish(this.#killReason ?? own);
+  }
+
+  /**
+   * Reports the start, and begins capturing output and watching memory. `isGone` means that the whole tree has already
+   * exited.
+   */
+  #watch(isGone = false): OutputCapture {
+    const command = this.#command;
+    this.#report({ type: 'started', id: command.id, pid: this.tree.pid });
+    this.#output = new OutputCapture(this.#child.outputs(isGone), command);
+    if (this.#child.hasExited()) return this.#output;
+    if (command.yields === true) lowerSession(this.#child);
+    preferAsOomVictim(this.#child);
+    const limits = { bytes: command.memoryBytes ?? Infinity, sharedBytes: command.part?.memoryBytes ?? Infinity };
+    this.#memory = memoryWatch.watch(this.tree, limits, (tookBytes, isShared) =>
+      this.kill(0, { type: 'over-memory', tookBytes, isShared }),
+    );
+    return this.#output;
+  }
+
+  async #finish(exit: HelperExit): Promise<void> {
+    const isGone = spawner?.mayHaveOrphans() === false;
+    const output = this.#output ?? this.#watch(isGone);
+    if (!isGone) await this.#killStragglers();
+    liveTrees.delete(this.tree);
+    const { dropped, isSilent } = await output.finish();
+    this.#child.stdin?.destroy();
+    const nowMs = performance.now();
+    lastSilentExitMs = isSilent && nowMs - this.#sinceMs < watchDelayMs ? nowMs : -Infinity;
+    const peakBytes = this.#memory?.peakBytes ?? 0;
+    this.#report({ type: 'ended', id: this.#command.id, exit, dropped, isSilent, peakBytes });
+  }
+
+  /** Kills what the exited process left running, which would otherwise use the machine without its owner's knowledge. */
+  async #killStragglers(): Promise<void> {
+    if (process.platform === 'win32') return this.#emptyJob();
+    signalTree(this.tree, 'SIGKILL', []);
+    for (let sweep = 0; sweep < sweepsMax; sweep++) {
+      const processes = await scan();
+      if (membersOf(this.tree, processes).length === 0) return;
+      signalTree(this.tree, 'SIGKILL', processes);
+      await pause(sweepPauseMs);
+    }
+  }
+
+  /** Killing is asynchronous on Windows, and files stay locked until it is done. */
+  async #emptyJob(): Promise<void> {
+    for (let sweep = 0; sweep < sweepsMax && isJobRunning(this.tree.mark); sweep++) {
+      killJob(this.tree.mark);
+      await pause(sweepPauseMs);
+    }
+  }
+}
+
+function refuse(command: StartProcessCommand, error: unknown, report: Report): void {
+  const code = error instanceof Error && 'code' in error ? error.code : '';
+  const reason = error instanceof Error ? error.message : String(error);
+  const program = command.argv[0] ?? '';
+  const folderExists = statSync(command.cwd, { throwIfNoEntry: false })?.isDirectory() ?? false;
+  if (!folderExists) {
+    report({
+      type: 'refused',
+      id: command.id,
+      code: 'internal',
+      message: `the working folder ${command.cwd} does not exist`,
+    });
+  } else if (code === 'ENOENT' && program.includes('/') && /^#!.*\r$/s.test(firstLine(resolve(command.cwd, program)))) {
+    // The script was saved on Windows, so the kernel looked for an interpreter whose name ends in a carriage return.
+    const message = `${program} has Windows line ends; save it with LF`;
+    report({ type: 'refused', id: command.id, code: 'bad-input', message });
+  } else if (code === 'ENOENT') {
+    report({
+      type: 'refused',
+      id: command.id,
+      code: 'not-found',
+      message: `there is no program ${program} on this machine`,
+    });
+  } else if (code === 'EACCES' || code === 'EPERM') {
+    report({
+      type: 'refused',
+      id: command.id,
+      code: 'not-authorised',
+      message: `${program} may not be executed here (${reason})`,
+    });
+  } else {
+    // The command is at fault, not this machine: see `resolveSpawnArguments`.
+    const failure = code === 'ENOEXEC' && process.platform === 'win32' ? 'bad-input' : 'internal';
+    report({ type: 'refused', id: command.id, code: failure, message: `cannot start ${program}: ${reason}` });
+  }
+}

@@ -1,0 +1,141 @@
+import { responseKinds, type ResponseFrame } from '../../shared/contract/rpc-frames.ts';
+import { failureSchema } from '../../shared/contract/common-schemas.ts';
+import { FailureError, type Failure } from '../../shared/domain/failure.ts';
+import type { BoundProcedure } from './procedure-table.ts';
+import { toRpcError, type DefectLog } from './rpc-errors.ts';
+
+/** The maximum number of open calls per connection. A client that needs more opens another connection. */
+export const lightweightRpcCallsMax = 1_024;
+
+/** A shared abort reason. Without one, the platform would create an error with a stack trace for every cancelled call. */
+const cancelledByCaller = new Error('the caller has ended this call');
+
+export interface LightweightRpcServerOptions {
+  readonly table: ReadonlyMap<string, BoundProcedure>;
+  readonly log: DefectLog;
+  /** Sends one message; resolves when it has left this process or the connection has closed. */
+  readonly send: (message: string) => Promise<void>;
+  /** Whether responses are parsed with their output schemas, which is costly at high call rates. */
+  readonly parsesOutputs?: boolean;
+}
+
+/**
+ * The server side of a lightweight RPC connection (see `shared/contract/rpc-frames.ts`). Responses of one event-loop
+ * turn are sent in one message. A subscription waits for each frame to be sent, so nothing accumulates here for a slow
+ * reader.
+ */
+export class LightweightRpcServer {
+  readonly #options: LightweightRpcServerOptions;
+  readonly #open = new Map<number, AbortController>();
+  #pending: ResponseFrame[] = [];
+  #sent: Promise<void> = Promise.resolve();
+
+  constructor(options: LightweightRpcServerOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Handles one message from the client. Returns false on a protocol violation, after which the connection must be
+   * closed.
+   */
+  receive(message: string): boolean {
+    const frames = parse(message);
+    if (frames === null) return false;
+    for (const frame of frames) {
+      if (!Array.isArray(frame) || !Number.isSafeInteger(frame[0])) return false;
+      const [id, procedure, input] = frame as [number, unknown, unknown];
+      if (frame.length === 1) this.#open.get(id)?.abort(cancelledByCaller);
+      else if (typeof procedure !== 'string' || this.#open.has(id)) return false;
+      else this.#startCall(id, procedure, input);
+    }
+    return true;
+  }
+
+  /** Aborts all open calls because the client has disconnected. */
+  close(): void {
+    for (const open of this.#open.values()) open.abort();
+  }
+
+  #startCall(id: number, procedure: string, input: unknown): void {
+    const callable = this.#options.table.get(procedure);
+    if (callable === undefined) return this.#respond([id, responseKinds.failure, unknownProcedure(procedure)]);
+    if (this.#open.size >= lightweightRpcCallsMax) return this.#respond([id, responseKinds.failure, tooManyCalls]);
+    const checked = callable.check(input);
+    if (!checked.ok) return this.#respond([id, responseKinds.failure, checked.failure]);
+    const open = new AbortController();
+    this.#open.set(id, open);
+    void this.#run(id, procedure, callable, checked.value, open.signal);
+  }
+
+  async #run(
+    id: number,
+    procedure: string,
+    callable: BoundProcedure,
+    input: unknown,
+    signal: AbortSignal,
+  ): Promise<void> {
+    let last: ResponseFrame;
+    const shape = (answer: unknown): unknown =>
+      this.#options.parsesOutputs === true && callable.shape !== undefined ? callable.shape(answer) : answer;
+    try {
+      const called = callable.call(input, { signal });
+      if (Symbol.asyncIterator in called) {
+        // On cancellation the source ends by itself, so the final `end` frame tells the client that its resources have
+        // been released.
+        for await (const frame of called) {
+          this.#respond([id, responseKinds.frame, shape(frame)]);
+          await this.#sent;
+        }
+        last = [id, responseKinds.end];
+      } else last = [id, responseKinds.result, shape(await called)];
+    } catch (error) {
+      last = [id, responseKinds.failure, this.#toFailure(error, procedure, signal)];
+    }
+    this.#open.delete(id);
+    this.#respond(last);
+  }
+
+  #toFailure(error: unknown, procedure: string, signal: AbortSignal): Failure {
+    if (error instanceof FailureError) return error.failure;
+    const answer = toRpcError(error, procedure, signal, this.#options.log);
+    const failure = failureSchema.safeParse('data' in answer ? answer.data : undefined);
+    if (!failure.success) return { code: 'internal', message: answer.message };
+    const { code, message, hint } = failure.data;
+    return hint === undefined ? { code, message } : { code, message, hint };
+  }
+
+  #respond(frame: ResponseFrame): void {
+    if (this.#pending.length === 0) this.#sent = this.#flushSoon();
+    this.#pending.push(frame);
+  }
+
+  /** Flushes after the microtasks already queued, so that responses to commands committed together share a message. */
+  async #flushSoon(): Promise<void> {
+    await Promise.resolve();
+    const frames = this.#pending;
+    this.#pending = [];
+    await this.#options.send(JSON.stringify(frames));
+  }
+}
+
+function parse(message: string): readonly unknown[] | null {
+  try {
+    const frames: unknown = JSON.parse(message);
+    return Array.isArray(frames) ? frames : null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
+
+const unknownProcedure = (procedure: string): Failure => ({
+  code: 'not-found',
+  message: `there is no procedure ${procedure.slice(0, 100)}`,
+  hint: 'The node and its caller may be of different releases.',
+});
+
+const tooManyCalls: Failure = {
+  code: 'limit-reached',
+  message: `this line already has ${lightweightRpcCallsMax} calls open`,
+  hint: 'End some of them first, or open another line.',
+};

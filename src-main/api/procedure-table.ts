@@ -1,0 +1,61 @@
+import type { AnyContractProcedure } from '@orpc/contract';
+import { isContractProcedure } from '@orpc/contract';
+import { createOutputParser } from '../../shared/contract/output-parser.ts';
+import { contract } from '../../shared/contract/contract.ts';
+import { badInputFailure } from '../../shared/contract/input-errors.ts';
+import type { Failure } from '../../shared/domain/failure.ts';
+import { fail, ok, type Result } from '../../shared/domain/failure.ts';
+import type { Call, SkeinServices } from './service-interfaces.ts';
+
+/** A procedure of the contract bound to its service method, with its input and output validation. */
+export interface BoundProcedure {
+  /** Returns an async iterable for a subscription, otherwise a promise. */
+  call(input: unknown, call: Call): AsyncIterable<unknown> | Promise<unknown>;
+  /** Validates the input and fills in defaults; fails with `bad-input`, naming the problem. */
+  check(input: unknown): Result<unknown>;
+  /** Parses a result, or a subscription frame, with the output schema. Throws if it does not match. */
+  shape?(answer: unknown): unknown;
+}
+
+type Method = (...args: unknown[]) => AsyncIterable<unknown> | Promise<unknown>;
+
+/** Every procedure of the contract by its dotted name. */
+export function createProcedureTable(services: SkeinServices): ReadonlyMap<string, BoundProcedure> {
+  const table = new Map<string, BoundProcedure>();
+  for (const [area, procedures] of Object.entries(contract)) {
+    const methods = (services as Readonly<Record<string, Readonly<Record<string, Method>>>>)[area];
+    for (const [name, procedure] of Object.entries(procedures as Record<string, unknown>)) {
+      const method = methods?.[name];
+      if (method !== undefined && isContractProcedure(procedure))
+        table.set(`${area}.${name}`, bindProcedure(procedure, method.bind(methods)));
+    }
+  }
+  return table;
+}
+
+function bindProcedure(procedure: AnyContractProcedure, method: Method): BoundProcedure {
+  const schema = procedure['~orpc'].inputSchema;
+  const shape = createOutputParser(procedure);
+  if (schema === undefined)
+    return {
+      shape,
+      call: (_, call) => method(call),
+      check: (input) => (input === null || input === undefined ? ok(null) : { ok: false, failure: noInput }),
+    };
+  return {
+    shape,
+    call: (input, call) => method(input, call),
+    check: (input) => {
+      const checked = schema['~standard'].validate(input);
+      if (checked instanceof Promise) return fail('internal', 'an input schema of the contract must check at once');
+      if (checked.issues === undefined) return ok(checked.value);
+      return { ok: false, failure: badInputFailure(checked.issues) };
+    },
+  };
+}
+
+const noInput: Failure = {
+  code: 'bad-input',
+  message: 'this procedure takes no input',
+  hint: 'Leave the input out.',
+};

@@ -1,0 +1,46 @@
+import { ORPCError } from '@orpc/server';
+import { extractValidationIssues, badInputFailure } from '../../shared/contract/input-errors.ts';
+import { FailureError, type Failure } from '../../shared/domain/failure.ts';
+
+/** The node's log, which receives the details of unexpected errors that callers are not shown. */
+export interface DefectLog {
+  error(message: string, fields?: Readonly<Record<string, unknown>>): void;
+}
+
+/** Wraps a failure in the one RPC error type that the contract defines. */
+export function failureToRpcError(failure: Failure): ORPCError<'FAILURE', Failure> {
+  return new ORPCError('FAILURE', { defined: true, message: failure.message, data: failure });
+}
+
+/**
+ * Converts anything that a service threw into an error that the caller may see. A `Failure` passes unchanged, as do
+ * validation errors and other errors of the RPC layer. Anything else is a bug: it is logged with its stack and returned
+ * as `internal` without details.
+ */
+export function toRpcError(error: unknown, procedure: string, signal: AbortSignal, log: DefectLog): Error {
+  if (error instanceof FailureError) return failureToRpcError(error.failure);
+  if (error instanceof ORPCError && error.code !== 'INTERNAL_SERVER_ERROR') return withInputFailure(error);
+  if (signal.aborted) {
+    return failureToRpcError({ code: 'cancelled', message: `${procedure} was given up by its caller` });
+  }
+  log.error('a call failed in a way it must not', { procedure, error: describeDefect(error) });
+  return failureToRpcError({
+    code: 'internal',
+    message: `${procedure} failed inside this node`,
+    hint: 'The log of the node has the details; please report them.',
+  });
+}
+
+/** Adds a regular `Failure` to a validation error, next to the RPC layer's list of issues. */
+function withInputFailure(error: ORPCError<string, unknown>): Error {
+  const issues = extractValidationIssues(error.data);
+  if (error.code !== 'BAD_REQUEST' || issues === undefined) return error;
+  const failure = badInputFailure(issues);
+  return new ORPCError('BAD_REQUEST', { message: failure.message, data: { issues, ...failure }, cause: error });
+}
+
+function describeDefect(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const cause = error.cause === undefined ? '' : `\ncaused by: ${describeDefect(error.cause)}`;
+  return `${error.stack ?? error.message}${cause}`;
+}

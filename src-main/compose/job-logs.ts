@@ -1,0 +1,76 @@
+import { rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Failure } from '../../shared/domain/failure.ts';
+import { nodeId, sessionId, type NodeId } from '../../shared/domain/ids.ts';
+import { openJournal } from '../adapters/disk/segment-journal.ts';
+import { hasNetwork } from '../adapters/system/has-network.ts';
+import { systemClock } from '../adapters/system/system-clock.ts';
+import type { ConsensusStack, MachineContext } from './consensus.ts';
+import { quorumOf } from '../core/paxos/voters.ts';
+import type { Assignment } from '../core/tasks/commands.ts';
+import { listStateFolder } from '../services/common/folder-entries.ts';
+import { nodeRef } from '../services/common/name-resolution.ts';
+import { JobManager, type JobManagerOptions } from '../services/jobs/job-manager.ts';
+import { addConsensusStore } from '../services/jobs/log/consensus-store.ts';
+import { JobStores } from '../services/jobs/log/job-store.ts';
+import { JoinedReplica } from '../services/jobs/log/joined-replica.ts';
+import type { JobLogFolder } from '../services/jobs/log/job-log-storage.ts';
+import type { Replica } from '../services/replica/replica.ts';
+import type { SessionManager } from '../services/replica/session-manager.ts';
+import type { SwarmHome } from '../services/common/home-paths.ts';
+
+/** A `ConsensusStack` whose replica also includes the jobs of all job logs. */
+export interface StackWithJobs extends Omit<ConsensusStack, 'replica'> {
+  readonly replica: Replica;
+}
+
+interface JobsParts extends Pick<JobManagerOptions, 'capacity' | 'loadOf' | 'sessionTtlMs'> {
+  readonly home: SwarmHome;
+  readonly keeper: SessionManager;
+}
+
+export function createJobs(
+  { disk, logger, name, cable, options }: MachineContext,
+  { self, record, network, replica: log, membership, driver }: ConsensusStack,
+  { home, keeper, ...parts }: JobsParts,
+): { readonly jobs: JobManager; readonly replica: Replica } {
+  const folderAt = (path: string): JobLogFolder => ({
+    open: () => openJournal(path, { makeRoom: () => disk.freeSpace() }),
+    setAside: async () => {
+      await rm(`${path}.damaged`, { recursive: true, force: true });
+      await rename(path, `${path}.damaged`);
+    },
+  });
+  const stores = new JobStores(logger);
+  const connected = (): readonly NodeId[] => network.transport.connected();
+  const refusal = (): Failure | null => disk.refusal();
+  const assign = (assignments: readonly Assignment[]): void => driver.input({ type: 'assign', assignments });
+  const isOnLoopback = /^(127\.|::1$|localhost$)/.test(options.listenHost ?? '');
+  const jobs = new JobManager({
+    ...{ self, stores, logger, connected, refusal, ...parts },
+    consensus: addConsensusStore({ stores, log, keeper, assign, clock: systemClock }),
+    run: sessionId(`${self}#${record.incarnation}.${record.boot}`),
+    name: () => membership.member(self)?.name ?? name,
+    folders: {
+      owners: async () =>
+        (await listStateFolder(home.jobLogs)).filter((owner) => /^\w+$/.test(owner)).map((owner) => nodeId(owner)),
+      of: (owner) => folderAt(join(home.jobLogs, owner)),
+      legacy: folderAt(home.legacyJobLog),
+      hasLegacy: async () => (await listStateFolder(home.legacyJobLog)).length > 0,
+    },
+    streams: network.streams,
+    clock: systemClock,
+    random: Math.random,
+    roleOf: (id) => membership.member(id)?.role ?? null,
+    nameOf: (id) => nodeRef(membership, id).name,
+    isRemoved: (id) => membership.formerMember(id) !== undefined,
+    isOnlyMember: () => membership.members().length === 1,
+    isOnline: () => !cable.isOut && (isOnLoopback || connected().length > 0 || hasNetwork()),
+    hasMajority: () => {
+      const { coordinator, config } = log.status();
+      const reachable = config?.voters.filter(({ node }) => node === self || connected().includes(node)) ?? [];
+      return coordinator !== null || (config !== null && reachable.length >= quorumOf(config));
+    },
+  });
+  return { jobs, replica: new JoinedReplica({ log, stores, refusal, knowsOwnJobs: () => jobs.logs.knowsOwnJobs }) };
+}

@@ -1,0 +1,102 @@
+import type { NodeId } from '../../shared/domain/ids.ts';
+import { openJournal } from '../adapters/disk/segment-journal.ts';
+import { localSockets } from '../adapters/system/local-sockets.ts';
+import { systemClock } from '../adapters/system/system-clock.ts';
+import type { MachineContext } from './consensus.ts';
+import type { StackWithJobs } from './job-logs.ts';
+import { ServiceConnector } from '../services/calls/service-connector.ts';
+import { ServiceRegistrar } from '../services/calls/service-registrar.ts';
+import { ServiceRouter } from '../services/calls/service-router.ts';
+import { nodeRef } from '../services/common/name-resolution.ts';
+import { IncomingMail } from '../services/mail/incoming-mail.ts';
+import { MailStore } from '../services/mail/mail-store.ts';
+import type { Mail } from '../services/mail/mail.ts';
+import { OutgoingMail } from '../services/mail/outgoing-mail.ts';
+import { Topics } from '../services/topics/topics.ts';
+import type { SessionManager } from '../services/replica/session-manager.ts';
+import type { HintExchange } from '../services/swarm/peer-hints.ts';
+import type { SwarmHome } from '../services/common/home-paths.ts';
+
+/** Builds the mailboxes: messages addressed to the clients of one machine. */
+export async function createMailParts(
+  { changes, disk, logger }: MachineContext,
+  { self, network, membership }: StackWithJobs,
+  home: SwarmHome,
+): Promise<Mail> {
+  const store = new MailStore({
+    open: () => openJournal(home.mail, { makeRoom: () => disk.freeSpace() }),
+    clock: systemClock,
+    logger,
+    changed: () => changes.changed(),
+    diskRefusal: () => disk.refusal(),
+  });
+  // The node works without its mail store; mail clients get the error when they ask.
+  await store.ready().catch(() => undefined);
+  const common = {
+    ...{ self, store, logger },
+    streams: network.streams,
+    clock: systemClock,
+    roleOf: (id: NodeId) => membership.member(id)?.role ?? null,
+    diskRefusal: () => disk.refusal(),
+  };
+  const incoming = new IncomingMail(common);
+  const outgoing = new OutgoingMail({
+    ...common,
+    incoming,
+    nameOf: (id) => nodeRef(membership, id).name,
+    isConnected: (id) => network.transport.connected().includes(id),
+    changed: () => changes.changed(),
+  });
+  return { store, incoming, outgoing };
+}
+
+/** Builds publish/subscribe topics. */
+export function createTopics(
+  { changes, logger, identity }: MachineContext,
+  { self, record, network, replica, membership }: StackWithJobs,
+): Topics {
+  return new Topics({
+    signer: identity,
+    swarm: membership.swarm,
+    source: `${self}#${record.incarnation}.${record.boot}`,
+    broadcast: network.broadcast,
+    streams: network.streams,
+    replica,
+    clock: systemClock,
+    logger,
+    connected: () => network.transport.connected(),
+    roleOf: (id) => membership.member(id)?.role ?? null,
+    changed: () => changes.changed(),
+  });
+}
+
+/** Builds the components for service calls and port forwarding. */
+export function createCallParts(
+  { changes }: MachineContext,
+  { self, replica, membership, network }: StackWithJobs,
+  keeper: SessionManager,
+  hints: HintExchange,
+): { readonly offers: ServiceRegistrar; readonly lines: ServiceConnector; readonly switchboard: ServiceRouter } {
+  const common = {
+    self,
+    replica,
+    keeper,
+    clock: systemClock,
+    sockets: localSockets,
+    streams: network.streams,
+    bulk: network.lines,
+  };
+  const offers = new ServiceRegistrar(common);
+  const lines = new ServiceConnector({
+    ...{ ...common, offers },
+    roleOf: (id) => membership.member(id)?.role ?? null,
+    nameOf: (id) => nodeRef(membership, id).name,
+  });
+  const switchboard = new ServiceRouter({
+    ...common,
+    lines,
+    roundTripMs: (node) => (node === self ? 0 : hints.roundTripMs(node)),
+    changed: () => changes.changed(),
+  });
+  return { offers, lines, switchboard };
+}

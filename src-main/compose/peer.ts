@@ -1,0 +1,512 @@
+import { mayProbeVersion } from '../../shared/domain/accept-limits.ts';
+import { unwrapResult } from '../../shared/domain/failure.ts';
+import type { NodeId } from '../../shared/domain/ids.ts';
+import { join } from 'node:path';
+import { graphicsCards } from '../adapters/process/graphics-cards.ts';
+import { detectExecutableVersion } from '../adapters/process/executable-version.ts';
+import { loadMeter } from '../adapters/system/load-meter.ts';
+import { createAttributeProbe } from '../adapters/system/machine-attributes.ts';
+import { createWakeOnLan } from '../adapters/system/wake-on-lan.ts';
+import { hasProgram, programPath } from '../adapters/system/executable-search.ts';
+import { systemClock } from '../adapters/system/system-clock.ts';
+import type { Capacity } from '../core/state-machine/command.ts';
+import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
+import { removeStaleWorkFolders } from '../services/files/task-folders/attempt-folder-retention.ts';
+import { fetchDeferredResults } from '../services/files/results/fetch-deferred-results.ts';
+import { JobUploads } from '../services/files/inputs/job-uploads.ts';
+import { BrowserUploads } from '../services/files/inputs/browser-uploads.ts';
+import type { SchedulingView } from '../services/jobs/assign/scheduling-view.ts';
+import type { JobStores } from '../services/jobs/log/job-store.ts';
+import { TaskExecutor, policyRejectionReason } from '../services/jobs/run/task-executor.ts';
+import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
+import { ExecutableProbe } from '../services/jobs/executable-probe.ts';
+import { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
+import { LoadQueries } from '../services/load/load-queries.ts';
+import { withLoadRecording } from '../services/load/load-recording-runner.ts';
+import { TransferInbox } from '../services/sending/transfer-inbox.ts';
+import { TransferOutbox } from '../services/sending/transfer-outbox.ts';
+import { TransferStore } from '../services/sending/transfer-store.ts';
+import type { Sending } from '../services/sending/sending.ts';
+import { nodeRef } from '../services/common/name-resolution.ts';
+import { HintExchange } from '../services/swarm/peer-hints.ts';
+import { beginBoot } from '../services/common/node-record.ts';
+import type { RunningPeer } from '../services/running-peer.ts';
+import type { OpenedPeer, PeerOpening } from '../services/peer-lifecycle.ts';
+import { Drills } from '../services/drills/drills.ts';
+import { PlanStore } from '../services/plans/plan-store.ts';
+import { PlanScheduler } from '../services/plans/plan-scheduler.ts';
+import { withoutRemovedMachines } from '../services/plans/removed-machines.ts';
+import { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
+import { ExclusiveLocks } from '../services/locks/exclusive-locks.ts';
+import { QuorumRecovery } from '../services/recovery/quorum-recovery.ts';
+import { RecoveryOrderStore } from '../services/recovery/recovery-order-store.ts';
+import { describeOrderChange } from '../services/recovery/recovery-view.ts';
+import { advertisedCapacity, advertisedWakeInfo, type CapacityContext } from '../services/swarm/advertised-capacity.ts';
+import { effectivePolicy } from '../services/swarm/owner-policy.ts';
+import { AutoWaker } from '../services/swarm/auto-waker.ts';
+import { Waker } from '../services/swarm/waker.ts';
+import { AttributePublisher } from '../services/replica/attribute-publisher.ts';
+import type { WakeOnLan } from '../ports/wake-on-lan.ts';
+import { SessionManager } from '../services/replica/session-manager.ts';
+import type { SwarmHome } from '../services/common/home-paths.ts';
+import { InputReadProgress } from '../services/jobs/submit/input-read-progress.ts';
+import { submitJob } from '../services/jobs/submit/submit-job.ts';
+import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
+import { openConsensusStack, type ConsensusStack, type MachineContext } from './consensus.ts';
+import { createJobs, type StackWithJobs } from './job-logs.ts';
+import { createCallParts, createMailParts, createTopics } from './messaging.ts';
+import { createFileParts, type FileParts } from './file-transfer.ts';
+import { createMessageParts } from './queues.ts';
+import { runsWindows } from '../services/files/manifests/windows-modes.ts';
+
+/** How long a session lives without renewals. */
+const sessionTtlMs = 20_000;
+
+/** Builds and starts the peer for one membership. On failure, everything already started is stopped. */
+export async function openPeer(machine: MachineContext, opening: PeerOpening): Promise<OpenedPeer> {
+  const opened = await openConsensusStack(machine, opening);
+  const { self, membership, network, replica: log, activity, coordination, diskTiming, journalBytes } = opened;
+  const announceCapacity = (): void => {
+    void keeper.announceCapacity();
+    jobs.logs.announce();
+  };
+  const faults = new LocalFaultBreaker(systemClock, announceCapacity);
+  const capacity = (isSubmitterAway = false): Capacity => {
+    const offered = advertisedCapacity(machine, standingOf(opened));
+    const isFull = isSubmitterAway && files.keptResults.waiting.bytes > machine.keptLimitBytes();
+    return faults.isPaused || isFull ? { ...offered, slots: 0 } : offered;
+  };
+  const keeper = createKeeper(machine, opened, opening.home, capacity);
+  keeper.onRenewed(() => machine.runner.rely(() => keeper.guardLeftMs(), keeper.graceMs));
+  const { jobs, replica } = createJobs(machine, opened, {
+    home: opening.home,
+    keeper,
+    capacity,
+    sessionTtlMs: machine.options.sessionTtlMs ?? sessionTtlMs,
+    loadOf: (node) => hints.load(node)?.load ?? null,
+  });
+  const base: StackWithJobs = { ...opened, replica };
+  activity.setJobLookup((id) => replica.state().tasks.job(id));
+  const signal = machine.options.wakeSignal ?? createWakeOnLan({ listenHost: machine.options.listenHost });
+  const wakeSignal: WakeOnLan = {
+    cards: () => signal.cards(),
+    call: async (card) => !machine.cable.isOut && signal.call(card),
+  };
+  const description = new AttributePublisher({
+    replica,
+    keeper,
+    survey: createAttributeProbe(opening.home.root, graphicsCards),
+    tags: () => machine.policy.current.tags,
+    wakeable: () => advertisedWakeInfo(machine, standingOf(opened), wakeSignal.cards()),
+    logger: machine.logger,
+  });
+  const ownLocks = new ExclusiveLocks({ replica, keeper, clock: systemClock });
+  const lostLocks = new LockDelayReleaser({ self, replica, keeper, earlierTasksEnded: machine.runner.earlierRunEnded });
+  const files = createFileParts(machine, base, opening.home, jobs);
+  await removeStaleWorkFolders(opening.home.attempts, machine.logger);
+  const executor = createExecutor(machine, base, {
+    ...files,
+    keeper,
+    lostLocks,
+    faults,
+    stores: jobs.stores,
+    view: jobs.view,
+    attemptsHome: opening.home.attempts,
+  });
+  const programs = createProgramQuestions(machine, base);
+  const reach = new ReachabilityProbe({
+    streams: network.streams,
+    connected: () => network.transport.connected(),
+    reaches: (id) => network.isPortReachable(id),
+    clock: systemClock,
+  });
+  const hints: HintExchange = createHints(machine, base, executor);
+  hints.announceUnavailability(machine.lending.rest);
+  const loads = new LoadQueries({
+    ...{ self, clock: systemClock, history: machine.load, streams: network.streams },
+    connected: () => network.transport.connected(),
+  });
+  const outages = new Drills({
+    ...{ self, clock: systemClock, cable: machine.cable, streams: network.streams },
+    connected: () => network.transport.connected(),
+    coordinator: () => replica.status().coordinator,
+    state: () => replica.state(),
+    nameOf: (id) => nodeRef(membership, id),
+    roleOf: (id) => membership.member(id)?.role ?? null,
+    changed: () => machine.changes.changed(),
+    say: (text) => activity.record('member', text),
+  });
+  const calls = createCallParts(machine, base, keeper, hints);
+  const waker = new Waker({
+    ...{ self, clock: systemClock, signal: wakeSignal, streams: network.streams, broadcast: network.broadcast },
+    connected: () => network.transport.connected(),
+    members: () => membership.members(),
+    factsOf: (node) => replica.state().inventory.attributesOf(node),
+    absenceOf: (node) => hints.absenceOf(node),
+    lastSeen: (node) => hints.lastSeen(node),
+    changed: () => machine.changes.changed(),
+  });
+  const wakeWatch = new AutoWaker({ peer: () => peer, clock: systemClock, logger: machine.logger });
+  const sending = await createSendingParts(machine, base, files, opening.home);
+  const mail = await createMailParts(machine, base, opening.home);
+  const messages = await createMessageParts(machine, base, files);
+  const topics = createTopics(machine, base);
+  const table = await OwnDhtRecords.open({
+    home: opening.home.root,
+    clock: systemClock,
+    logger: machine.logger,
+    put: (name, value, sequence) => network.dht.put(name, value, sequence),
+    mayPublish: () => (membership.member(self)?.role ?? 'observer') !== 'observer',
+  });
+  const keptPlans = await PlanStore.open(opening.home.plans, machine.logger);
+  const uploads = new BrowserUploads(join(opening.home.sending, 'uploads'), systemClock);
+  const jobUploads = new JobUploads({
+    ...{ uploads, clock: systemClock, logger: machine.logger },
+    home: join(opening.home.sending, 'for-jobs'),
+    planned: () => keptPlans.list().map(({ submission }) => submission.cwd),
+  });
+  const plans = new PlanScheduler({
+    ...{ self, replica, clock: systemClock, logger: machine.logger },
+    store: keptPlans,
+    submit: (submission, options) =>
+      submitJob(peer, withoutRemovedMachines(submission, membership), {
+        ...options,
+        readings: new InputReadProgress(systemClock),
+      }),
+    isDelivering: (id) => (files.delivery.stateOf(id)?.pending ?? 0) > 0,
+    fetchResults: (id, signal) => fetchDeferredResults(peer, id, signal),
+    changed: () => machine.changes.changed(),
+    report: (text) => activity.record('task', text),
+  });
+  const recovery = await createRecovery(machine, opened, opening.home.root);
+  const unsubscribes = [
+    log.onEvent((event) => {
+      hints.onEvent(event);
+      recovery.onEvent(event);
+      activity.onEvent(event);
+      outages.onEvent(event);
+      coordination.record(event);
+      machine.changes.changed();
+    }),
+    jobs.stores.onEvent((event, { owner }) => {
+      if (owner === null) return;
+      machine.changes.changed();
+      if (event.type !== 'applied') return;
+      // Membership and session events are reported from the consensus log, so keep only job and task events.
+      const events = event.events.filter((change) => 'key' in change || 'job' in change);
+      activity.onEvent({ ...event, events });
+      outages.onEvent({ ...event, events });
+    }),
+    membership.onChange(() => machine.changes.changed()),
+
+    membership.onChange(() => sending.inbox.failFromRemovedMembers()),
+
+    machine.disk.onState(announceCapacity),
+  ];
+  const {
+    exchange,
+    transfers,
+    progress,
+    timesLeft,
+    delivery,
+    logs,
+    inputs,
+    submissions,
+    sharedResults,
+    manifests,
+    tailSender,
+  } = files;
+
+  const stop = async (): Promise<void> => {
+    await plans.stop();
+    jobs.stop();
+    await executor.stop();
+    await Promise.all([keeper.stop(), jobs.logs.leave()]);
+    for (const end of unsubscribes) end();
+    ownLocks.stop();
+    lostLocks.stop();
+    for (const part of [
+      files.keptResults,
+      files.inputCopies,
+      jobUploads,
+      sending.outbox,
+      sending.inbox,
+      mail.outgoing,
+      mail.incoming,
+      messages,
+      topics,
+      table,
+      hints,
+      wakeWatch,
+      outages,
+      tailSender,
+      transfers,
+      progress,
+      exchange.holders,
+    ])
+      part.stop();
+    await delivery.stop();
+    await recovery.stop();
+    await jobs.logs.stop();
+    await mail.store.close();
+    await base.stop();
+  };
+  const peer: RunningPeer = {
+    self,
+    signer: machine.identity,
+    membership,
+    network: {
+      addresses: () => network.addresses(),
+      peers: () => network.peers(),
+      connect: (address) => network.connect(address),
+      ping: (id) => network.ping(id),
+      tableRecord: (owner, name) => network.dht.get(owner, name),
+      tableKey: (owner, name) => network.dht.keyOf(owner, name),
+      tableContentKey: (content) => network.dht.contentKeyOf(content),
+      tableKnown: () => network.dht.routingTablePeers(),
+      closestPeers: (key) => network.dht.closestPeers(key),
+    },
+    replica,
+    jobs,
+    faults,
+    keptResults: files.keptResults,
+    keeper,
+    description,
+    ownLocks,
+    lostLocks,
+    executor,
+    delivery,
+    logs,
+    inputs,
+    programs,
+    reach,
+    store: machine.store,
+    exchange,
+    transfers,
+    progress,
+    timesLeft,
+    submissions,
+    sharedResults,
+    manifests,
+    hints,
+    activity,
+    loads,
+    outages,
+    waker,
+    offers: calls.offers,
+    switchboard: calls.switchboard,
+    ...{ sending, uploads, jobUploads },
+    mail,
+    ...{ largeBodies: messages.largeBodies, resultMessages: messages.resultMessages },
+    topics,
+    plans,
+    table,
+    recovery,
+    announceDeparture: (departure) => base.driver.input({ type: 'departing', departure }),
+    coordination,
+    diskTiming,
+    journalBytes,
+    stop,
+  };
+  await files.keptResults.open();
+  await jobs.logs.start();
+  unwrapResult(await base.start());
+  for (const part of [
+    calls.lines,
+    hints,
+    jobs,
+    executor,
+    files.inputCopies,
+    jobUploads,
+    delivery,
+    keeper,
+    recovery,
+    sending.inbox,
+    sending.outbox,
+    mail.incoming,
+    mail.outgoing,
+    messages,
+    topics,
+    table,
+    wakeWatch,
+  ])
+    part.start();
+
+  plans.start();
+  return { peer };
+}
+
+const standingOf = ({ self, membership, replica }: ConsensusStack): CapacityContext => ({
+  role: membership.member(self)?.role,
+  level: replica.state().levels.level,
+  at: systemClock.wall(),
+});
+
+function createKeeper(
+  machine: MachineContext,
+  base: ConsensusStack,
+  home: SwarmHome,
+  capacity: () => Capacity,
+): SessionManager {
+  const { self, membership, replica, record } = base;
+  return new SessionManager({
+    self,
+    name: membership.member(self)?.name ?? machine.name,
+    ttlMs: machine.options.sessionTtlMs ?? sessionTtlMs,
+    replica,
+    clock: systemClock,
+    logger: machine.logger,
+    capacity,
+    firstRecord: record,
+    nextRecord: () => beginBoot(home.root),
+  });
+}
+
+async function createSendingParts(
+  { changes, disk, logger, store }: MachineContext,
+  { self, network, replica, membership }: StackWithJobs,
+  { exchange, submissions, copies }: FileParts,
+  home: SwarmHome,
+): Promise<Sending> {
+  const parcels = await TransferStore.open({
+    home: home.sending,
+    clock: systemClock,
+    logger,
+    changed: () => changes.changed(),
+  });
+  const common = {
+    ...{ self, parcels, store, exchange, logger },
+    streams: network.streams,
+    clock: systemClock,
+    roleOf: (id: NodeId) => membership.member(id)?.role ?? null,
+    nameOf: (id: NodeId) => nodeRef(membership, id).name,
+  };
+  const tasks = () => replica.state().tasks;
+  return {
+    parcels,
+    outbox: new TransferOutbox({
+      ...common,
+      level: () => replica.state().levels.level,
+      isConnected: (id) => network.transport.connected().includes(id),
+    }),
+    inbox: new TransferInbox({
+      ...common,
+      runsWindows: (node) => runsWindows(replica.state(), node),
+      takes: (bytes) => disk.canAccept(bytes),
+      kept: async () =>
+        classifyRetainedBlobs(await findRetentionReasons({ ...common, records: submissions, copies, tasks })),
+    }),
+  };
+}
+
+function createExecutor(
+  { policy, lending, runner, confinement, logger, store, load, stayAwake }: MachineContext,
+  { self, replica, network, membership }: StackWithJobs,
+  parts: Pick<FileParts, 'exchange' | 'manifests' | 'transfers' | 'progress' | 'courier' | 'tailSender' | 'inputs'> & {
+    readonly keeper: SessionManager;
+    readonly lostLocks: LockDelayReleaser;
+    readonly faults: LocalFaultBreaker;
+    readonly stores: JobStores;
+    readonly view: SchedulingView;
+    readonly attemptsHome: string;
+  },
+): TaskExecutor {
+  return new TaskExecutor({
+    ...parts,
+    self,
+    swarm: membership.swarm,
+    replica,
+    store,
+    runner: stayAwake.watchRunner(withLoadRecording(runner, load)),
+    confinement,
+    hasProgram,
+    programPath,
+    versionOf: confinement.guardVersionProbe(detectExecutableVersion),
+    clock: systemClock,
+    logger,
+    killGraceMs: parts.keeper.graceMs,
+    policy: () => effectivePolicy(policy.current, systemClock.wall()),
+    rest: () => lending.rest,
+    lookAtRest: () => lending.refresh(),
+    roleOf: (id) => membership.member(id)?.role ?? null,
+    connected: () => network.transport.connected(),
+  });
+}
+
+function createProgramQuestions(
+  { policy, confinement }: MachineContext,
+  { self, network, membership }: StackWithJobs,
+): ExecutableProbe {
+  return new ExecutableProbe({
+    self,
+    hasProgram,
+    versionOf: confinement.guardVersionProbe(detectExecutableVersion),
+    streams: network.streams,
+    connected: () => network.transport.connected(),
+    accepts: (id) =>
+      policyRejectionReason(
+        effectivePolicy(policy.current, systemClock.wall()),
+        { id, role: membership.member(id)?.role ?? null },
+        self,
+      ) === null,
+    mayStart: (program, submitter) => mayProbeVersion(policy.current.limits, submitter, program),
+  });
+}
+
+async function createRecovery(
+  { identity, logger, changes }: MachineContext,
+  { membership, network, driver, replica, activity }: ConsensusStack,
+  home: string,
+): Promise<QuorumRecovery> {
+  const orders = await RecoveryOrderStore.open({
+    home,
+    membership,
+    clock: systemClock,
+    logger,
+    onNews: (order, before) => {
+      activity.record('config', describeOrderChange(membership, order, before));
+      changes.changed();
+    },
+  });
+  return new QuorumRecovery({
+    signer: identity,
+    membership,
+    replica,
+    orders,
+    streams: network.streams,
+    clock: systemClock,
+    logger,
+    connected: () => network.transport.connected(),
+    advance: () => replica.advance,
+    setAside: () => replica.setAside,
+    input: (input) => driver.input(input),
+  });
+}
+
+function createHints(
+  { load: history }: MachineContext,
+  { self, network, membership, replica, diskTiming }: StackWithJobs,
+  executor: TaskExecutor,
+): HintExchange {
+  return new HintExchange({
+    self,
+    clock: systemClock,
+    broadcast: network.broadcast,
+    connected: () => network.transport.connected(),
+    isMember: (id) => membership.isMember(id),
+    running: () => executor.running,
+    ownLoad: loadMeter(),
+    committed: () => replica.status().committed,
+    sync: () => diskTiming.percentiles(),
+    ping: async (id) => {
+      const answered = await network.ping(id);
+      return answered.ok ? answered.value : null;
+    },
+
+    sessions: () => replica.state().sessions,
+    renewed: (id) => network.vouch(id),
+    looked: (load) => history.addSample(load),
+    members: () => membership.digest,
+    membersHeard: (id, members) => network.compareMembers(id, members),
+  });
+}

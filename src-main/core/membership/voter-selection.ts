@@ -1,0 +1,201 @@
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import { majority } from '../machine/quorum.ts';
+import { findAnchor } from './anchor.ts';
+import type { VoterCandidate, VoterSeat, VoterSelectionInput } from './voter-selection-input.ts';
+import { byVoterPreference, mayInheritSoleVote } from './voter-preference.ts';
+
+/** A learner must be within this many entries of the coordinator to become a voter (Autopilot's number). */
+export const voterLagMax = 250;
+
+/** Steady machines required for five voters. With fewer, two more disks in the quorum cost more than they gain. */
+const machinesForFiveVoters = 7;
+
+/** The rank of a new voter about which nothing else is known. */
+export const defaultVoterRank = 100;
+
+/**
+ * Returns the voters that the swarm should have, or null if the current ones are right or cannot be improved yet
+ * (docs/protocols/membership.md). One voter below three machines, three from three on, five with seven steady ones;
+ * never an even number, which would need one more machine online for no gain.
+ *
+ * A voter that left the swarm, lost its state directory or announced its departure is replaced at once by a settled
+ * machine. A voter that is merely silent is replaced only by a machine that has been steady for `voterStableMs`: after
+ * an equally long silence, or after `voterSilentMs` if one more silent voter would lose the quorum. Without a
+ * replacement, the voters shrink to the anchor, if there is one.
+ */
+export function chooseVoters(input: VoterSelectionInput): readonly VoterSeat[] | null {
+  const { seats, timing } = input;
+  const staying = seats.filter((seat) => keepsSeat(input, seat));
+  const pool = eligibleLearners(input, staying);
+  const anchor = findAnchor(
+    input,
+    input.candidates.filter((candidate) => isFit(input, candidate)),
+  );
+  // While the anchor is the sole voter the quorum is safe, so machines that come and go need not become voters.
+  const settleMs = isSoleVoter(anchor, seats) ? timing.voterStableMs : timing.voterSettleMs;
+  const settled = pool.filter(({ steadyMs }) => steadyMs >= settleMs);
+  const steady = settled.filter(({ steadyMs }) => steadyMs >= timing.voterStableMs);
+  const size = wantedSize(input, staying, settled, steady);
+  const chosen =
+    seats.length === 1 && staying.length === 0
+      ? replaceSoleVoter(input, pool)
+      : fillSeats(input, { size, anchor, staying, joining: (size > 3 ? steady : settled).map(seatOf) });
+  // A live machine that has not settled yet may soon fill the seat; waiting makes it one change instead of two.
+  const worthWaiting = chosen.length < seats.length && staying.length + pool.length >= seats.length;
+  if (chosen.length === 0 || worthWaiting) return null;
+  const better = sameSeats(chosen, seats) ? improveVoters(input, steady, anchor) : chosen;
+  return better !== null && hasCaughtUpMajority(input, better) ? better : null;
+}
+
+/**
+ * For when the number of voters is right and none is departing: replaces silent voters, shrinks an endangered quorum,
+ * or promotes the anchor.
+ */
+function improveVoters(
+  input: VoterSelectionInput,
+  steady: readonly VoterCandidate[],
+  anchor: VoterCandidate | null,
+): readonly VoterSeat[] | null {
+  return replaceSilentVoters(input, steady) ?? shrinkVoters(input, anchor) ?? promoteAnchor(input, steady, anchor);
+}
+
+/** Whether the machine is a member, nearly caught up with the log, and not departing. */
+const isFit = ({ isMember, departing }: VoterSelectionInput, { node, lag }: VoterCandidate): boolean =>
+  lag <= voterLagMax && isMember(node) && !departing.has(node);
+
+/** The fit machines that do not already keep a seat, best first. */
+function eligibleLearners(input: VoterSelectionInput, staying: readonly VoterSeat[]): VoterCandidate[] {
+  return input.candidates
+    .filter((candidate) => isFit(input, candidate) && !staying.some((seat) => seat.node === candidate.node))
+    .sort(byVoterPreference(input));
+}
+
+function keepsSeat(input: VoterSelectionInput, { node, incarnation, rank }: VoterSeat): boolean {
+  const { candidates, isMember, departing, seats } = input;
+  const present = candidates.find((candidate) => candidate.node === node);
+  if (!isMember(node) || (present?.incarnation ?? incarnation) !== incarnation) return false;
+  const departure = departing.get(node);
+  if (departure === undefined) return true;
+  const alone = seats.length === 1 && departure !== 'leave';
+  return alone && !candidates.some((other) => isFit(input, other) && mayInheritSoleVote(input, other, { node, rank }));
+}
+
+function wantedSize(
+  { seats, candidates, timing }: VoterSelectionInput,
+  staying: readonly VoterSeat[],
+  settled: readonly VoterCandidate[],
+  steady: readonly VoterCandidate[],
+): number {
+  const steadyMachines = candidates.filter(({ steadyMs }) => steadyMs >= timing.voterStableMs).length;
+  const five = seats.length === 5 || steadyMachines >= machinesForFiveVoters;
+  if (five && staying.length + steady.length >= 5) return 5;
+  return staying.length + settled.length >= 3 ? 3 : 1;
+}
+
+interface Sizing {
+  readonly size: number;
+  readonly anchor: VoterCandidate | null;
+  readonly staying: readonly VoterSeat[];
+  readonly joining: readonly VoterSeat[];
+}
+
+/**
+ * Picks `size` voters, staying ones before new ones. Among staying voters the anchor comes first, then live machines,
+ * because a sole remaining voter must have the log.
+ */
+function fillSeats(input: VoterSelectionInput, { size, anchor, staying, joining }: Sizing): readonly VoterSeat[] {
+  if (size === 1 && input.seats.length > 1 && anchor !== null) return [seatOf(anchor)];
+  const order = ({ node }: VoterSeat): number => {
+    const heard = findCaughtUp(input, node);
+    if (heard === undefined) return 4;
+    if (node === anchor?.node) return 0;
+    // With several voters, prefer the current coordinator to avoid a change. A sole voter should be the best-suited
+    // machine.
+    return heard.pin === 'never' ? 3 : node === input.self && size > 1 ? 1 : 2;
+  };
+  const sorted = [...staying].sort(
+    (left, right) => order(left) - order(right) || byVoterPreference(input)(left, right),
+  );
+  return [...sorted, ...joining].slice(0, size);
+}
+
+/** Returns the node's candidate record; undefined if the machine is silent or lags. */
+const findCaughtUp = ({ candidates }: VoterSelectionInput, node: NodeId): VoterCandidate | undefined =>
+  candidates.find((candidate) => candidate.node === node && candidate.lag <= voterLagMax);
+
+const isCaughtUp = (input: VoterSelectionInput, { node }: VoterSeat): boolean =>
+  findCaughtUp(input, node) !== undefined;
+
+/** A new configuration may start only if a majority of its voters already has the log. */
+const hasCaughtUpMajority = (input: VoterSelectionInput, chosen: readonly VoterSeat[]): boolean =>
+  chosen.filter((seat) => isCaughtUp(input, seat)).length >= majority(chosen.length);
+
+/** The sole voter is departing: moves the vote to another machine, or to three if three are ready. */
+function replaceSoleVoter(input: VoterSelectionInput, pool: readonly VoterCandidate[]): readonly VoterSeat[] {
+  if (pool.length >= 3) return pool.slice(0, 3).map(seatOf);
+  const heir = pool.find((candidate) => input.seats.some((owner) => mayInheritSoleVote(input, candidate, owner)));
+  return [heir ?? pool[0]].flatMap((one) => (one === undefined ? [] : [seatOf(one)]));
+}
+
+const silentFor = ({ self, seats, absentMs }: VoterSelectionInput, forMs: number): readonly VoterSeat[] =>
+  seats.filter(({ node }) => node !== self && absentMs(node) >= forMs);
+
+/** Whether one more silent voter would lose the quorum. */
+const isQuorumAtRisk = (input: VoterSelectionInput): boolean =>
+  input.seats.length - silentFor(input, input.timing.voterSilentMs).length <= majority(input.seats.length);
+
+/** Replaces voters that have been silent for too long with machines that have long been steady. */
+function replaceSilentVoters(
+  input: VoterSelectionInput,
+  steady: readonly VoterCandidate[],
+): readonly VoterSeat[] | null {
+  const { seats, timing } = input;
+  const silent = silentFor(input, isQuorumAtRisk(input) ? timing.voterSilentMs : timing.voterStableMs);
+  const spare = steady.map(seatOf);
+  const chosen = seats.map((seat) => (silent.includes(seat) ? (spare.shift() ?? seat) : seat));
+  return sameSeats(chosen, seats) ? null : chosen;
+}
+
+/**
+ * Reduces the voters while a quorum still exists and no machine can replace the silent ones. Five become the three that
+ * are live. Three become one only if that one is the anchor: two voters that must both stay awake are worse than the
+ * anchor alone, but a sole voter that is about to sleep would be worse still.
+ */
+function shrinkVoters(input: VoterSelectionInput, anchor: VoterCandidate | null): readonly VoterSeat[] | null {
+  const { seats } = input;
+  if (seats.length < 3 || !isQuorumAtRisk(input)) return null;
+  const heard = seats.filter((seat) => isCaughtUp(input, seat));
+  if (seats.length === 5) return heard.length === 3 ? heard : null;
+  const alone = heard.find(({ node }) => node === anchor?.node);
+  return alone === undefined ? null : [alone];
+}
+
+/** Makes the anchor a voter once it has long been steady, replacing the sole voter or the least preferred one. */
+function promoteAnchor(
+  input: VoterSelectionInput,
+  steady: readonly VoterCandidate[],
+  anchor: VoterCandidate | null,
+): readonly VoterSeat[] | null {
+  const { self, seats } = input;
+  const [only] = seats;
+  const unwanted = only !== undefined && seats.length === 1 && findCaughtUp(input, only.node)?.pin === 'never';
+  const better = steady.find(({ node, pin }) => (anchor === null ? unwanted && pin !== 'never' : node === anchor.node));
+  if (better === undefined) return null;
+  if (seats.length === 1) return [seatOf(better)];
+  const order = (seat: VoterSeat): number =>
+    isCaughtUp(input, seat) ? (findCaughtUp(input, seat.node)?.rank ?? 0) + 1 : 0;
+  const [least] = seats.filter(({ node }) => node !== self).sort((left, right) => order(left) - order(right));
+  return seats.map((seat) => (seat === least ? seatOf(better) : seat));
+}
+
+const isSoleVoter = (anchor: VoterCandidate | null, seats: readonly VoterSeat[]): boolean =>
+  seats.length === 1 && anchor !== null && seats[0]?.node === anchor.node;
+
+const seatOf = ({ node, incarnation, rank }: VoterCandidate): VoterSeat => ({ node, incarnation, rank });
+
+function sameSeats(left: readonly VoterSeat[], right: readonly VoterSeat[]): boolean {
+  return (
+    left.length === right.length &&
+    left.every((seat) => right.some((other) => other.node === seat.node && other.incarnation === seat.incarnation))
+  );
+}

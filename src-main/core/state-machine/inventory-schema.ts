@@ -1,0 +1,51 @@
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import {
+  graphicsMax,
+  tagCharsMax,
+  tagsMax,
+  type MachineAttributes,
+} from '../../../shared/domain/machine-attributes.ts';
+import {
+  wakeInterfacesMax,
+  wakeLevel,
+  type WakeOnLanInfo,
+  type WakeOnLanInterface,
+} from '../../../shared/domain/wake-on-lan.ts';
+import type { DescribedMachine } from '../inventory/inventory.ts';
+import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
+import { acceptLimits } from './accept-limits-schema.ts';
+import { added, count, list, record, required, shapesOf, text, type FieldsOf } from './schema.ts';
+import { branded, isText, objectOf } from './shape-guards.ts';
+
+/** The same limit as the settings form for this field. */
+const hoursCharsMax = 1_000;
+
+const card = record<WakeOnLanInterface>('WakeCard', {
+  address: required(1, text(nameCharsMax)),
+  network: required(2, text(nameCharsMax)),
+});
+
+const wakeable = record<WakeOnLanInfo>('Wakeable', {
+  cards: list(1, card, wakeInterfacesMax),
+  slots: required(2, count),
+  members: list(3, text<NodeId>(idCharsMax), membersMax),
+  limits: added(4, acceptLimits, null),
+  hours: required(5, text(hoursCharsMax)),
+});
+
+export const machineAttributeFields: FieldsOf<MachineAttributes> = {
+  os: required(1, text(nameCharsMax)),
+  arch: required(2, text(nameCharsMax)),
+  processor: required(3, text(nameCharsMax)),
+  cores: required(4, count),
+  memoryBytes: required(5, count),
+  diskBytes: required(6, count),
+  graphics: list(7, text(nameCharsMax), graphicsMax),
+  tags: list(8, text(tagCharsMax), tagsMax),
+  wake: added(9, wakeable, { level: wakeLevel, what: 'A machine that others may wake' }),
+};
+
+export const describedMachineShape = objectOf<DescribedMachine>({
+  node: branded<NodeId>(isText),
+  facts: objectOf(shapesOf(machineAttributeFields)),
+});

@@ -1,0 +1,128 @@
+import type { JobId, LockName, NodeId, QueueName, SessionId } from '../../../shared/domain/ids.ts';
+import { jobDependenciesMax } from '../../../shared/domain/job-dependencies.ts';
+import { requirementCharsMax, requirementsMax } from '../../../shared/domain/job-requirements.ts';
+import {
+  afterLevel,
+  jobControlLevel,
+  eachMachineLevel,
+  fastestLevel,
+  assigners,
+  jobPriorities,
+  needsLevel,
+  packLevel,
+  placementPolicies,
+  privateJobsLevel,
+  taskResourcesLevel,
+  stopAfterLevel,
+  type AttemptOutcome,
+  type JobFiles,
+  type JobMessages,
+  type JobSpec,
+} from '../../../shared/domain/task.ts';
+import { amongLevel, jobMessagesLevel, priorityLevel, safeDefaultsLevel } from '../levels/feature-levels.ts';
+import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
+import {
+  added,
+  boxedList,
+  count,
+  flag,
+  list,
+  nullable,
+  number,
+  record,
+  required,
+  text,
+  stringMap,
+  enumeration,
+} from './schema.ts';
+import type { FieldsOf, Schema, VariantsOf } from './schema.ts';
+
+const argumentsMax = 4_096;
+const signalCharsMax = 32;
+
+const node = text<NodeId>(idCharsMax);
+/** The same limit also applies to all strings of a job together. */
+const anyText = text(jobSpecBytesMax);
+
+const jobMessages = record<JobMessages>('JobMessages', {
+  queue: required(1, text<QueueName>(nameCharsMax)),
+  session: required(2, text<SessionId>(idCharsMax)),
+  claim: required(3, text(nameCharsMax)),
+});
+
+const jobFiles = record<JobFiles>('JobFiles', {
+  id: required(1, text(nameCharsMax)),
+  sharedBytes: required(2, count),
+  ownBytes: required(3, count),
+  gathered: added(4, boxedList('Gathered', count as Schema<JobId>, jobDependenciesMax), null),
+});
+
+export const jobSpecFields: FieldsOf<JobSpec> = {
+  name: required(1, text(nameCharsMax)),
+  argv: list(2, anyText, argumentsMax),
+  env: required(3, stringMap(jobSpecBytesMax, argumentsMax)),
+  outputs: list(4, anyText, argumentsMax),
+  lock: nullable(5, text<LockName>(nameCharsMax)),
+  retries: required(6, count),
+  timeoutMs: nullable(7, count),
+  on: nullable(8, node),
+  policy: required(
+    9,
+    enumeration(placementPolicies, {
+      fastest: { level: fastestLevel, what: 'The policy “fastest”' },
+      pack: { level: packLevel, what: 'The policy “pack”' },
+      spread: { level: packLevel, what: 'The policy “spread”' },
+    }),
+  ),
+  slots: required(10, count),
+  priority: added(11, enumeration(jobPriorities), { level: priorityLevel, what: 'A job with a priority' }),
+  among: added(12, boxedList('Nodes', node, membersMax), {
+    level: amongLevel,
+    what: 'A job for one of several machines',
+  }),
+  private: added(13, flag, { level: privateJobsLevel, what: 'A private job' }),
+  needs: added(16, boxedList('Needs', text(requirementCharsMax), requirementsMax), {
+    level: needsLevel,
+    what: 'A job that needs something of its machine',
+  }),
+  notOn: added(17, boxedList('Nodes', node, membersMax), {
+    level: needsLevel,
+    what: 'A job that is kept off a machine',
+  }),
+  prefer: added(18, boxedList('Wishes', text(idCharsMax), requirementsMax), {
+    level: needsLevel,
+    what: 'A job that prefers machines',
+  }),
+  stopAfter: added(19, text(nameCharsMax), { level: stopAfterLevel, what: 'A job that stops before its end' }),
+  after: added(20, boxedList('After', text(nameCharsMax), jobDependenciesMax), {
+    level: afterLevel,
+    what: 'A job that follows another',
+  }),
+  eachMachine: added(21, flag, { level: eachMachineLevel, what: 'A job for each machine' }),
+  atOnce: added(22, count, { level: jobControlLevel, what: 'A job with so many tasks at once' }),
+  timeoutUsual: added(24, count, { level: jobControlLevel, what: 'A time limit that follows from usual times' }),
+  cores: added(25, count, { level: taskResourcesLevel, what: 'A job that says how many cores a task uses' }),
+  memoryBytes: added(26, count, { level: taskResourcesLevel, what: 'A job that says how much memory a task takes' }),
+  files: added(27, jobFiles, { level: taskResourcesLevel, what: 'A job that says how large its files are' }),
+  createdFiles: added(28, flag, { level: safeDefaultsLevel, what: 'A job that brings back whatever it creates' }),
+  once: added(23, flag, { level: jobControlLevel, what: 'A job whose tasks never run twice' }),
+  assign: added(14, enumeration(assigners), { level: privateJobsLevel, what: 'A job with decentralized assignment' }),
+  messages: added(15, jobMessages, { level: jobMessagesLevel, what: 'A job of messages' }),
+};
+
+const reason = required(1, text(reasonCharsMax));
+
+export const outcomeVariants: VariantsOf<AttemptOutcome> = {
+  exited: [1, 'Exited', { exitCode: required(1, number), peakBytes: added(2, count, null) }],
+  signalled: [2, 'Signalled', { signal: required(1, text(signalCharsMax)), peakBytes: added(2, count, null) }],
+  'timed-out': [3, 'TimedOut', {}],
+  cancelled: [4, 'Cancelled', {}],
+  rejected: [5, 'Rejected', { reason }],
+  broken: [
+    6,
+    'Broken',
+    { reason, retryable: required(2, flag), exitCode: added(3, number, null), unstarted: added(4, flag, null) },
+  ],
+  returned: [7, 'Returned', { reason }],
+  lost: [8, 'Lost', {}],
+};

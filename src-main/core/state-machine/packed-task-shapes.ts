@@ -1,0 +1,45 @@
+import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
+import { tasksPerBlock } from '../tasks/job.ts';
+import { isLongJob } from '../tasks/long-jobs.ts';
+import { packedIndicesOf, type PackedBlock } from '../tasks/packed-tasks.ts';
+import { branded, isCount, isNumber, isText, listOf, orNull, pairOf, tupleOf } from './shape-guards.ts';
+import type { Shape } from './shape-guards.ts';
+import type { JobSnapshot, TaskSnapshot } from './snapshot-shapes.ts';
+
+const blockShape = tupleOf<PackedBlock>(
+  isCount,
+  isCount,
+  listOf(isCount),
+  listOf(pairOf(branded<NodeId>(isText), branded<SessionId>(isText))),
+  listOf(isCount),
+  isCount,
+  listOf(isNumber),
+  isNumber,
+  listOf(isNumber),
+  listOf(orNull(isNumber)),
+  listOf(isNumber),
+  listOf(orNull(isCount)),
+);
+
+/** The packed tasks of all jobs, in job order. */
+export const packedShape: Shape<readonly (readonly PackedBlock[])[]> = listOf(listOf(blockShape));
+
+/** Checks that a job's packed and unpacked tasks together make up whole blocks. Returns an error message, or null. */
+export function validatePackedTasks(
+  job: Pick<JobSnapshot, 'id' | 'taskCount'>,
+  tasks: readonly TaskSnapshot[],
+  blocks: readonly PackedBlock[],
+): string | null {
+  if (blocks.length === 0) return null;
+  const others = Map.groupBy(tasks, ({ index }) => Math.floor(index / tasksPerBlock));
+  const isRight = blocks.every((packed, at) => {
+    const [block, count] = packed;
+    const from = block * tasksPerBlock;
+    const to = Math.min(job.taskCount, from + tasksPerBlock);
+    const known = others.get(block) ?? [];
+    if (block <= (blocks[at - 1]?.[0] ?? -1) || count < 1 || count + known.length !== to - from) return false;
+    const all = new Set([...packedIndicesOf(packed), ...known.map(({ index }) => index)]);
+    return all.size === to - from && [...all].every((index) => index >= from && index < to);
+  });
+  return isLongJob(job) && isRight ? null : `the finished tasks of job ${job.id} are not the ones it has`;
+}

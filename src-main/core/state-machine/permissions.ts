@@ -1,0 +1,27 @@
+import { fail } from '../../../shared/domain/failure.ts';
+import type { Failure } from '../../../shared/domain/failure.ts';
+import { roles, type Role } from '../../../shared/domain/member.ts';
+
+/** The roles that may submit a command to the log. SECURITY.md documents the same rules. */
+export interface CommandPermission {
+  readonly roles: readonly Role[];
+  /** Completes the sentence “this machine may not”. */
+  readonly words: string;
+}
+
+/** For what every member needs: maintaining its session, reporting on its tasks and releasing what it holds. */
+export const anyRoleMay = (words: string): CommandPermission => ({ roles, words });
+export const workersMay = (words: string): CommandPermission => ({ roles: ['submitter', 'worker', 'admin'], words });
+export const adminsMay = (words: string): CommandPermission => ({ roles: ['admin'], words });
+/** For commands that the coordinator proposes itself and no member may request. */
+export const onlyCoordinatorMay = (words: string): CommandPermission => ({ roles: [], words });
+
+/** Returns a failure if this role lacks the permission, otherwise null. */
+export function checkPermission(role: Role, right: CommandPermission): Failure | null {
+  if (right.roles.includes(role)) return null;
+  return fail(
+    'not-authorised',
+    `This machine was admitted as ${/^[aeiou]/.test(role) ? 'an' : 'a'} ${role} and may not ${right.words}.`,
+    right.roles.length === 0 ? undefined : 'Ask an admin for another role.',
+  ).failure;
+}

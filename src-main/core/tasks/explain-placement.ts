@@ -1,0 +1,182 @@
+import { awaitingConsentReason } from '../../../shared/domain/accept-limits.ts';
+import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
+import { finalTaskStates, type TaskState } from '../../../shared/domain/task.ts';
+import { describeUnmetDependencies } from './job-dependencies.ts';
+import type { Job, Task } from './job.ts';
+import { isJobAllowedOn, narrowJobToTask, attemptKeyOf, liveAttemptOf, liveCount, whyHeldBack } from './job.ts';
+import { describeExecutableAvailability } from './missing-executable.ts';
+import { hashDistance, hashOfNode, hashOfTask } from './hash-distance.ts';
+import type { PlacementView } from './placement.ts';
+import { forecastCompletion, describeSlotUsage, schedulableJobs, whyIneligible } from './placement.ts';
+import { noMachines, type CompletionForecast } from './completion-estimator.ts';
+import { allocatableTo, createAllocations, type WorkerAllocation } from './worker-choosers.ts';
+import { resourcesPerTask, describeShortage } from './task-resources.ts';
+
+export interface MachineVerdict {
+  readonly node: NodeId;
+  readonly name: string;
+  /** Whether the machine could start a task of the job right now, or is running the task being explained. */
+  readonly eligible: boolean;
+  readonly verdict: string;
+  /** When a task would finish on this machine, including its wait; null if unknown or not relevant. */
+  readonly doneInMs: number | null;
+  /** With decentralized assignment, the machine's hash distance from the task, 0 to 1; otherwise null. */
+  readonly distance: number | null;
+  /** The machine is free but is skipped, because others would finish sooner. */
+  readonly isPassedOver: boolean;
+}
+
+export interface PlacementExplanation {
+  /** Why the job or task is in its current state. */
+  readonly sentence: string;
+  /** Every machine with an open session, sorted by distance and then by name. */
+  readonly machines: readonly MachineVerdict[];
+}
+
+/** Explains a job's current state, using the same reasons that placement decides by. */
+export function explainJob(view: PlacementView, job: Job): PlacementExplanation {
+  const machines = verdicts(view, job, null);
+  return { machines, sentence: jobSentence(view, job, machines) };
+}
+
+/** Explains a task's current state. `nameOf` names a worker that has just become unreachable, and so is not in the view. */
+export function explainTask(
+  view: PlacementView,
+  whole: Job,
+  task: Task,
+  nameOf = (node: NodeId): string => node,
+): PlacementExplanation {
+  const job = narrowJobToTask(whole, task.index);
+  const machines = verdicts(view, job, task);
+  const live = liveAttemptOf(task);
+  if (live !== null) {
+    const name = view.workers.find((worker) => worker.node === live.node)?.name ?? nameOf(live.node);
+    return {
+      machines,
+      sentence: `Attempt ${live.number} is ${task.state} on ${name}: ${live.reason}.${describeLosses(task)}`,
+    };
+  }
+  if (finalTaskStates.has(task.state)) {
+    return { machines, sentence: `It ${describeEnd(task.state)}${task.reason === '' ? '' : `: ${task.reason}`}.` };
+  }
+  const before = task.reason === '' ? '' : ` Before that: ${task.reason}.`;
+  return { machines, sentence: `${waitingSentence(view, job, machines)}${before}` };
+}
+
+const describeLosses = ({ lost }: Task): string => (lost === 0 ? '' : ` Attempts lost with their machines: ${lost}.`);
+
+const describeEnd = (state: TaskState): string =>
+  state === 'cancelled' ? 'was cancelled' : state === 'timed-out' ? 'ran out of time' : `has ${state}`;
+
+function jobSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
+  const { waiting } = job.counts;
+  const live = liveCount(job.counts);
+  if (waiting === 0 && live === 0) return `It ${describeEnd(job.state)}.`;
+  const running = live === 0 ? '' : `${live} of ${job.taskCount} tasks are on machines. `;
+  if (waiting === 0) return running.trimEnd();
+  return `${running}${waiting} waiting. ${waitingSentence(view, job, machines)}`;
+}
+
+function waitingSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
+  const program = describeExecutableAvailability(job, view.workers);
+  return `${program === '' ? '' : `It ${program}. `}${unschedulableSentence(view, job, machines)}`;
+}
+
+function unschedulableSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
+  const { lock, among } = job.spec;
+  const awaited = describeUnmetDependencies(view.tasks, job.spec);
+  if (awaited !== null) return `It waits ${awaited}.`;
+  const held = whyHeldBack(job);
+  if (held !== null) return `It ${held}.`;
+  if (machines.length === 0) return 'It waits because no machine has an open session.';
+  if (!machines.some((machine) => isJobAllowedOn(job.spec, machine.node))) {
+    return among === undefined
+      ? 'It waits for the one machine it asks for, which is not here.'
+      : `It waits for one of the ${among.length} machines it asks for: none of them is here.`;
+  }
+  if (!view.workers.some((worker) => whyIneligible(job, worker) === null)) {
+    const asking = machines.filter(({ verdict }) => verdict === awaitingConsentReason).map(({ name }) => name);
+    if (asking.length > 0) return `It waits until the owner of ${asking.join(' or ')} says yes.`;
+    return `It waits because none of ${machines.length} machines may run it.`;
+  }
+  if (lock !== null && !view.isLockFree(lock)) return `It waits because lock ${lock} is held.`;
+  if (lock !== null && view.tasks.attemptsUnder(lock) > 0) {
+    return `It waits because another task that needs lock ${lock} was placed first.`;
+  }
+  if (!machines.some((machine) => machine.eligible)) {
+    const soonest = soonestMachine(machines);
+    return soonest === null
+      ? `It waits for ${job.spec.memoryBytes === undefined && job.spec.cores === undefined ? 'a free slot' : 'a machine with room for it'}.`
+      : `It waits for ${soonest}, which is done with it before the machines that are free.`;
+  }
+  return 'It waits for its turn: a machine is free, and takes it next.';
+}
+
+/**
+ * Returns the name of the busy machine that the job's next task waits for although others are free; null if there is
+ * none.
+ */
+export const findAwaitedFasterWorker = (view: PlacementView, job: Job): string | null =>
+  soonestMachine(verdicts(view, job, null));
+
+function soonestMachine(machines: readonly MachineVerdict[]): string | null {
+  if (!machines.some(({ isPassedOver }) => isPassedOver)) return null;
+  const inMs = ({ doneInMs }: MachineVerdict): number => doneInMs ?? Infinity;
+  return machines.reduce((soonest, other) => (inMs(other) < inMs(soonest) ? other : soonest)).name;
+}
+
+interface Situation {
+  readonly view: PlacementView;
+  readonly job: Job;
+  /** The task being explained; null for the job's waiting tasks in general. */
+  readonly task: Task | null;
+  readonly avoided: ReadonlySet<NodeId>;
+  readonly reckoned: CompletionForecast | null;
+}
+
+function verdicts(view: PlacementView, job: Job, task: Task | null): readonly MachineVerdict[] {
+  const { tasks, workers, loadOf } = view;
+  const workerLoads = createAllocations(workers, (node) => tasks.takenOn(node), loadOf);
+  const eligibleWorkers = workerLoads.filter(({ worker }) => whyIneligible(job, worker) === null);
+  const avoided = new Set(task?.avoided);
+  const failedOnAll = eligibleWorkers.every(({ worker }) => avoided.has(worker.node));
+  const isOver = task === null ? job.counts.waiting === 0 : finalTaskStates.has(task.state);
+  const forecast = isOver ? null : forecastCompletion(view, job, eligibleWorkers, schedulableJobs(view));
+  const situation = { view, job, task, reckoned: forecast, avoided: failedOnAll ? noMachines : avoided };
+  const found = workerLoads.map((workerLoad) => verdictOf(situation, workerLoad));
+  return found.sort(
+    (left, right) => (left.distance ?? 0) - (right.distance ?? 0) || compareText(left.name, right.name),
+  );
+}
+
+function verdictOf(
+  { view, job, task, avoided, reckoned: forecast }: Situation,
+  workerLoad: WorkerAllocation,
+): MachineVerdict {
+  const { node, name } = workerLoad.worker;
+  const usage = describeSlotUsage(workerLoad.worker, workerLoad.used);
+  const live = task === null ? null : liveAttemptOf(task);
+  const of = (verdict: string, also: Partial<MachineVerdict> = {}): MachineVerdict => ({
+    ...{ node, name, verdict, eligible: false, isPassedOver: false },
+    doneInMs: forecast?.reckoning.doneInMs(workerLoad) ?? null,
+    distance:
+      task !== null && job.spec.assign === 'decentralized'
+        ? hashDistance(hashOfTask(job.spec.name, task), hashOfNode(node))
+        : null,
+    ...also,
+  });
+  if (task !== null && live?.node === node) {
+    const doneInMs = forecast?.reckoning.leftMs({ key: attemptKeyOf(task, live), node }) ?? null;
+    return of(`has it: ${usage}`, { eligible: true, doneInMs });
+  }
+  const unschedulableReason = whyIneligible(job, workerLoad.worker);
+  if (unschedulableReason !== null) return of(unschedulableReason, { doneInMs: null });
+  const files = view.tasks.filesOf(job)?.describe(node) ?? '';
+  const full = describeShortage(allocatableTo(workerLoad, job.submitter), workerLoad.used, resourcesPerTask(job.spec));
+  if (full !== null) return of(`full: ${full}${files}`);
+  if (avoided.has(node)) return of(`failed there before: another machine comes first (${usage})`);
+  if (live === null && avoided.size === 0 && forecast?.tooSlow.has(node) === true)
+    return of(`free, but others are done sooner: ${usage}${files}`, { isPassedOver: true });
+  const load = view.loadOf(node);
+  return of(`free: ${usage}${files}${load === null ? '' : `, load ${Math.round(load * 100)} %`}`, { eligible: true });
+}

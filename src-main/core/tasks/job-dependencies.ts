@@ -1,0 +1,40 @@
+import {
+  decodeJobDependency,
+  describeJobDependency,
+  type JobDependency,
+} from '../../../shared/domain/job-dependencies.ts';
+import type { JobId } from '../../../shared/domain/ids.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+import type { Job } from './job.ts';
+
+interface Jobs {
+  job(id: JobId): Job | null;
+}
+
+export const jobDependenciesOf = ({ after = [] }: JobSpec): readonly JobDependency[] =>
+  after.flatMap((text) => decodeJobDependency(text) ?? []);
+
+/** A removed job counts as satisfied; otherwise its dependents would have been cancelled when it ended. */
+function isSatisfied(jobs: Jobs, { job: id, end }: JobDependency): boolean {
+  const job = jobs.job(id);
+  if (job === null) return true;
+  return job.endedAt !== null && (end === 'ended' || (end === 'succeeded') === (job.state === 'succeeded'));
+}
+
+/** Describes the dependencies that a job still waits for; null if its tasks may start. */
+export function describeUnmetDependencies(jobs: Jobs, spec: JobSpec): string | null {
+  const missing = jobDependenciesOf(spec).filter((each) => !isSatisfied(jobs, each));
+  return missing.length === 0 ? null : `until ${missing.map(describeJobDependency).join(' and ')}`;
+}
+
+/** Returns a dependency that ended in a way other than required; null while the job may still start. */
+export function findFailedDependency(jobs: Jobs, spec: JobSpec): Job | null {
+  for (const each of jobDependenciesOf(spec)) {
+    const job = jobs.job(each.job);
+    if (job !== null && job.endedAt !== null && !isSatisfied(jobs, each)) return job;
+  }
+  return null;
+}
+
+export const describeFailedDependency = ({ id, state }: Job): string =>
+  `it was to follow job ${id}, which has ${state === 'succeeded' ? 'succeeded' : 'not succeeded'}`;

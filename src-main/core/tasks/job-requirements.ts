@@ -1,0 +1,89 @@
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
+import {
+  describeUnmetRequirements,
+  parseRequirement,
+  executableRequirements,
+} from '../../../shared/domain/job-requirements.ts';
+import { formatIecSize, toSizeOption } from '../../../shared/domain/byte-sizes.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+import type { Task } from './job.ts';
+import { executableNameOf } from './job.ts';
+import type { WorkerChooser, WorkerAllocation, Worker } from './worker-choosers.ts';
+import { memoryForTasks } from './task-resources.ts';
+
+/**
+ * Returns the job's requirements that a machine does not meet, as clauses about the machine. Executables are not
+ * checked here; workers report those when assigned a task.
+ */
+export function unmetJobRequirements(
+  spec: JobSpec,
+  attributes: MachineAttributes | null | undefined,
+): readonly string[] {
+  const { needs = [], cores = 0, memoryBytes = 0 } = spec;
+  const isPlain = cores === 0 && memoryBytes === 0;
+  if (isPlain && (needs.length === 0 || needs.length === executableRequirements(needs).length)) return [];
+  if (attributes === null || attributes === undefined) return ['has not said yet what it has'];
+  const unmet = [...describeUnmetRequirements(needs, attributes)];
+  if (attributes.cores < cores) unmet.push(`has ${attributes.cores} of the ${cores} cores that a task takes`);
+  const memory = memoryForTasks(attributes);
+  if (memory < memoryBytes)
+    unmet.push(`has ${formatIecSize(memory)} memory for tasks, not the ${toSizeOption(memoryBytes)} that one takes`);
+  return unmet;
+}
+
+/** Returns the spec without the requirements that `unmetJobRequirements` checks. */
+export const withoutRequirements = (spec: JobSpec): JobSpec => ({
+  ...spec,
+  needs: undefined,
+  cores: undefined,
+  memoryBytes: undefined,
+});
+
+/** The executables that a job needs, formatted for messages: the declared ones and the one that it runs. */
+export function requiredExecutables(spec: JobSpec): readonly string[] {
+  const declared = executableRequirements(spec.needs ?? []);
+  const own = executableNameOf(spec);
+  const needs = declared.map(
+    ({ program, wanted }) => `${program}${wanted === null ? '' : wanted.sign + wanted.version}`,
+  );
+  return declared.some(({ program }) => program === own) ? needs : [own, ...needs];
+}
+
+/** Describes a machine that lacks at least one of the job's executables. */
+export function describeMissingExecutables(spec: JobSpec): string {
+  const programs = requiredExecutables(spec);
+  return programs.length === 1 ? `has no ${programs.join('')}` : `lacks one of ${programs.join(', ')}`;
+}
+
+/** Whether the worker matches one of the job's `prefer` entries. */
+export const isPreferredWorker = (
+  { prefer }: JobSpec,
+  { node, facts: attributes }: Pick<Worker, 'node' | 'facts'>,
+): boolean => prefer?.some((preference) => preference === node || matchesPreference(preference, attributes)) === true;
+
+function matchesPreference(preference: string, attributes: Worker['facts']): boolean {
+  const need = parseRequirement(preference);
+  // Machines do not publish their executables, so those cannot be matched. A machine id also parses as an executable.
+  if (!need.ok || need.value.type === 'program' || attributes === null || attributes === undefined) return false;
+  return describeUnmetRequirements([preference], attributes).length === 0;
+}
+
+/** Chooses among the job's preferred machines while they have capacity, then among the others. */
+export class PreferredFirstChooser implements WorkerChooser {
+  readonly #preferred: WorkerChooser;
+  readonly #others: WorkerChooser;
+
+  constructor(preferred: WorkerChooser, others: WorkerChooser) {
+    this.#preferred = preferred;
+    this.#others = others;
+  }
+
+  choose(avoided: ReadonlySet<NodeId>, roundRobinFrom: number, task: Task): WorkerAllocation | null {
+    return this.#preferred.choose(avoided, roundRobinFrom, task) ?? this.#others.choose(avoided, roundRobinFrom, task);
+  }
+
+  isExhausted(): boolean {
+    return this.#preferred.isExhausted() && this.#others.isExhausted();
+  }
+}

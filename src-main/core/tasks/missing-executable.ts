@@ -1,0 +1,61 @@
+import { awaitingConsentReason } from '../../../shared/domain/accept-limits.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Job } from './job.ts';
+import {
+  unmetJobRequirements,
+  describeMissingExecutables,
+  requiredExecutables,
+  withoutRequirements,
+} from './job-requirements.ts';
+import { whyIneligible } from './placement.ts';
+import type { Worker } from './placement.ts';
+
+/** Machines listed by name in a message; the rest are only counted. */
+const namedMax = 5;
+
+type JobConstraints = Pick<Job, 'spec' | 'submitter' | 'rejectedBy' | 'lacking' | 'where'>;
+
+/**
+ * Returns why a job's waiting tasks can never run: no machine has its executable. Null while any machine, even an
+ * offline one, may have it.
+ */
+export function whyNoWorkerHasExecutable(
+  job: JobConstraints,
+  online: readonly Worker[],
+  alsoAwaited: readonly NodeId[] = [],
+): string | null {
+  const without = online.filter(({ node }) => job.lacking.has(node));
+  if (without.length === 0 || online.some((worker) => mayYetRun(job, worker))) return null;
+  const present = new Set(online.map(({ node }) => node));
+  const isAwaited = (node: NodeId): boolean =>
+    !present.has(node) && !job.lacking.has(node) && !job.rejectedBy.has(node);
+  if ([...job.where, ...alsoAwaited, ...(job.spec.among ?? [])].some(isAwaited)) return null;
+  return without.length === 1
+    ? `${formatNames(without)} ${describeMissingExecutables(job.spec)}`
+    : `none of ${formatNames(without)} has ${requiredExecutables(job.spec).join(' and ')}`;
+}
+
+/**
+ * Whether the worker might still run the job. A machine that has not published its attributes may meet all
+ * requirements, and an owner who is being asked may approve.
+ */
+function mayYetRun(job: JobConstraints, worker: Worker): boolean {
+  const isUnknown = worker.facts === null && unmetJobRequirements(job.spec, null).length > 0;
+  const why = whyIneligible(isUnknown ? { ...job, spec: withoutRequirements(job.spec) } : job, worker);
+  return why === null || why === awaitingConsentReason;
+}
+
+/** Describes which machines have the job's executable, once one turned out to lack it; otherwise empty. */
+export function describeExecutableAvailability(job: JobConstraints, online: readonly Worker[]): string {
+  const without = online.filter(({ node }) => job.lacking.has(node));
+  if (without.length === 0) return '';
+  const eligible = online.filter((worker) => whyIneligible(job, worker) === null);
+  const isKnown = eligible.length > 0 && eligible.every(({ node }) => job.where.has(node));
+  return `needs ${requiredExecutables(job.spec).join(' and ')}: ${isKnown ? `only on ${formatNames(eligible)}` : `not on ${formatNames(without)}`}`;
+}
+
+function formatNames(workers: readonly Worker[]): string {
+  const names = workers.map(({ name }) => name).sort();
+  const more = names.length - namedMax;
+  return `${names.slice(0, namedMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}

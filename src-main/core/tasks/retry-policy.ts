@@ -1,0 +1,151 @@
+import type { AttemptOutcome, TaskState } from '../../../shared/domain/task.ts';
+import { assertNever } from '../../../shared/assert.ts';
+
+/** A task fails permanently after this many attempts that could not start or deliver their results. */
+export const brokenAttemptsMax = 20;
+
+/**
+ * After this many crashes a task is suspected of bringing its machines down. It is then restarted with growing delays; below
+ * feature level 33 it fails.
+ */
+export const lostAttemptsMax = 5;
+
+/** Most machines recorded per task as ones that it failed on. */
+export const avoidedMachinesMax = 16;
+
+/** The consequences of an attempt's outcome. */
+export interface AttemptVerdict {
+  /** The final state of the attempt. */
+  readonly attempt: TaskState;
+  /** The next state of the task. */
+  readonly task: TaskState;
+  /** The task's new reason, for display. */
+  readonly reason: string;
+  readonly usesRetry: boolean;
+  readonly isBroken: boolean;
+  /** Whether the next attempt should prefer another machine. */
+  readonly avoidMachine: boolean;
+  /** Why the job is excluded from this machine; null if it is not. */
+  readonly excludeMachine: 'refuses' | 'lacks-program' | null;
+}
+
+/** A task's history before this attempt, and its retry settings. */
+export interface RetryContext {
+  readonly failures: number;
+  readonly broken: number;
+  readonly retries: number;
+  /** Whether the feature level allows trying other machines when one lacks the executable. */
+  readonly looksElsewhere: boolean;
+  /** Whether the task may run only on this machine. */
+  readonly isBound: boolean;
+  /** Whether the task must not run twice. */
+  readonly isOnce: boolean;
+}
+
+const noPenalty = { usesRetry: false, isBroken: false, avoidMachine: false, excludeMachine: null };
+
+export function judgeAttempt(outcome: AttemptOutcome, context: RetryContext): AttemptVerdict {
+  const verdict = judgeUnconstrained(outcome, context);
+  const mayHaveStarted = outcome.type === 'broken' && outcome.unstarted !== true;
+  if (context.isOnce && verdict.isBroken && mayHaveStarted)
+    return { ...verdict, task: 'failed', reason: mayHaveRun(reasonIn(outcome)) };
+  if (!context.isBound || verdict.excludeMachine === null) return verdict;
+  return { ...verdict, task: 'failed', reason: reasonIn(outcome) || verdict.reason, excludeMachine: null };
+}
+
+const reasonIn = (outcome: AttemptOutcome): string => (outcome.type === 'broken' ? outcome.reason : '');
+
+const mayHaveRun = (why: string): string => `${why}; it may have run, and is to run once: run it again if it has not`;
+
+function judgeUnconstrained(outcome: AttemptOutcome, context: RetryContext): AttemptVerdict {
+  switch (outcome.type) {
+    case 'exited':
+      return outcome.exitCode === 0
+        ? { ...noPenalty, attempt: 'succeeded', task: 'succeeded', reason: '' }
+        : failed('failed', `exit code ${outcome.exitCode}`, context);
+    case 'signalled':
+      return failed('failed', `ended by signal ${outcome.signal}`, context);
+    case 'timed-out':
+      return failed('timed-out', 'ran longer than its time limit', context);
+    case 'cancelled':
+      return { ...noPenalty, attempt: 'cancelled', task: 'cancelled', reason: 'stopped on the machine that ran it' };
+    case 'rejected':
+      return {
+        ...noPenalty,
+        attempt: 'rejected',
+        task: 'waiting',
+        reason: `refused by a machine's owner: ${outcome.reason}`,
+        excludeMachine: 'refuses',
+      };
+    case 'returned':
+      return { ...noPenalty, attempt: 'rejected', task: 'waiting', reason: outcome.reason };
+    case 'lost':
+      return { ...noPenalty, attempt: 'lost', ...judgeLoss(context.isOnce) };
+    case 'broken':
+      if (context.looksElsewhere && isExecutableMissing(outcome))
+        return { ...noPenalty, attempt: 'failed', task: 'waiting', reason: '', excludeMachine: 'lacks-program' };
+      return broken(outcome.reason, outcome.retryable, context);
+    default:
+      return assertNever(outcome);
+  }
+}
+
+/**
+ * A retryable failure with a shell's exit code means that the missing executable is one installed on the machine, not
+ * one shipped with the job.
+ */
+const isExecutableMissing = ({ retryable, exitCode }: Extract<AttemptOutcome, { type: 'broken' }>): boolean =>
+  retryable && exitCode !== undefined;
+
+function failed(state: 'failed' | 'timed-out', what: string, { failures, retries }: RetryContext): AttemptVerdict {
+  const again = failures < retries;
+  const used = Math.min(failures, retries);
+  const left = retries - used - 1;
+  const reason = again
+    ? `${what}; waits for another attempt, ${left} of ${retries} retries left after it`
+    : retries === 0
+      ? what
+      : `${what}; all ${retries} retries are used up`;
+  return { ...noPenalty, attempt: state, task: again ? 'waiting' : state, reason, usesRetry: true, avoidMachine: true };
+}
+
+function broken(reason: string, retryable: boolean, context: RetryContext): AttemptVerdict {
+  const count = context.broken + 1;
+  const again = retryable && count < brokenAttemptsMax;
+  const message = !retryable
+    ? reason
+    : again
+      ? `${reason}; goes elsewhere first`
+      : `${reason}; gave up after ${count} attempts that could not start or deliver`;
+  return {
+    ...noPenalty,
+    attempt: 'failed',
+    task: again ? 'waiting' : 'failed',
+    reason: message,
+    isBroken: true,
+    avoidMachine: true,
+  };
+}
+
+/** The next state of a task whose attempt is known to have been lost with its machine. */
+export const judgeLoss = (isOnce: boolean): Pick<AttemptVerdict, 'task' | 'reason'> =>
+  isOnce
+    ? { task: 'failed', reason: mayHaveRun('its machine was lost') }
+    : { task: 'waiting', reason: 'an attempt was lost with its machine' };
+
+/** Like `judgeLoss`, below feature level 33. `lost` counts the task's lost attempts, including this one. */
+export function judgeLegacyLoss(
+  attempt: number,
+  lost: number,
+  isOnce: boolean,
+): Pick<AttemptVerdict, 'task' | 'reason'> {
+  if (isOnce) return judgeLoss(isOnce);
+  if (lost < lostAttemptsMax) {
+    const count = lost <= 1 ? '' : ` (${lost} of at most ${lostAttemptsMax})`;
+    return { task: 'waiting', reason: `attempt ${attempt} was lost with its machine${count}; waits for another` };
+  }
+  return {
+    task: 'failed',
+    reason: `${lost} attempts were lost with their machines: it may be what brings them down, so it is not run again by itself`,
+  };
+}

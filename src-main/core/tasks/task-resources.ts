@@ -1,0 +1,90 @@
+import type { AcceptLimits } from '../../../shared/domain/accept-limits.ts';
+import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+
+/** Resources that tasks use on a machine, or that a machine has for tasks. */
+export interface TaskResources {
+  readonly slots: number;
+  readonly cores: number;
+  readonly memoryBytes: number;
+}
+
+export const noResources: TaskResources = { slots: 0, cores: 0, memoryBytes: 0 };
+
+/** The resources of one task. If the job does not specify cores, each slot counts as one core. */
+export const resourcesPerTask = ({ slots, cores = slots, memoryBytes = 0 }: JobSpec): TaskResources => ({
+  slots,
+  cores,
+  memoryBytes,
+});
+
+/** A task's resources and its submitter, which matters because owners may use all of their own machines. */
+export interface ResourceRequest extends TaskResources {
+  readonly submitter: NodeId;
+}
+
+export const resourceRequestOf = ({
+  spec,
+  submitter,
+}: {
+  readonly spec: JobSpec;
+  readonly submitter: NodeId;
+}): ResourceRequest => ({
+  ...resourcesPerTask(spec),
+  submitter,
+});
+
+/** The fraction of memory available to tasks; the rest is left to the system. */
+const taskMemoryFraction = 0.9;
+
+export const memoryForTasks = ({ memoryBytes }: MachineAttributes): number =>
+  Math.floor(taskMemoryFraction * memoryBytes);
+
+/** Owners may allow more tasks than there are cores. Without published attributes, cores and memory are unlimited. */
+export const machineCapacity = (slots: number, attributes: MachineAttributes | null | undefined): TaskResources => ({
+  slots,
+  cores: attributes ? Math.max(slots, attributes.cores) : Infinity,
+  memoryBytes: attributes ? memoryForTasks(attributes) : Infinity,
+});
+
+/** The part of a machine's capacity that its owner shares with other members. */
+export const sharedCapacity = (
+  { slots, cores, memoryBytes }: TaskResources,
+  { cores: coresMax = Infinity, memoryBytes: memoryMax = Infinity }: Partial<AcceptLimits> = {},
+): TaskResources => ({ slots, cores: Math.min(cores, coresMax), memoryBytes: Math.min(memoryBytes, memoryMax) });
+
+export const addResources = (resources: TaskResources, other: TaskResources): TaskResources => ({
+  slots: resources.slots + other.slots,
+  cores: resources.cores + other.cores,
+  memoryBytes: resources.memoryBytes + other.memoryBytes,
+});
+
+export const subtractResources = (resources: TaskResources, other: TaskResources): TaskResources => ({
+  slots: resources.slots - other.slots,
+  cores: resources.cores - other.cores,
+  memoryBytes: resources.memoryBytes - other.memoryBytes,
+});
+
+export const scaleResources = (resources: TaskResources, factor: number): TaskResources => ({
+  slots: resources.slots * factor,
+  cores: resources.cores * factor,
+  memoryBytes: resources.memoryBytes * factor,
+});
+
+/** Describes the resource that is too scarce for `wanted` in addition to `used`; null if it fits. */
+export function describeShortage(capacity: TaskResources, used: TaskResources, wanted: TaskResources): string | null {
+  if (used.slots + wanted.slots > capacity.slots)
+    return `${Math.min(used.slots, capacity.slots)} of ${capacity.slots} slots used`;
+  if (used.cores + wanted.cores > capacity.cores) return `its tasks have ${used.cores} of ${capacity.cores} cores`;
+  if (used.memoryBytes + wanted.memoryBytes > capacity.memoryBytes)
+    return `its tasks may take ${formatIecSize(used.memoryBytes)} of ${formatIecSize(capacity.memoryBytes)} memory`;
+  return null;
+}
+
+/** Whether `wanted` fits into `capacity` in addition to `used`. */
+export const fitsCapacity = (capacity: TaskResources, used: TaskResources, wanted: TaskResources): boolean =>
+  used.slots + wanted.slots <= capacity.slots &&
+  used.cores + wanted.cores <= capacity.cores &&
+  used.memoryBytes + wanted.memoryBytes <= capacity.memoryBytes;

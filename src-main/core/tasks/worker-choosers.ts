@@ -1,0 +1,283 @@
+import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
+import { compareText } from '../../../shared/domain/ids.ts';
+import type { AcceptLimits } from '../../../shared/domain/accept-limits.ts';
+import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
+import type { AcceptPolicy } from '../../../shared/domain/member.ts';
+import type { Task } from './job.ts';
+import { MinHeap } from './min-heap.ts';
+import { hashDistance, hashOfNode, hashOfTask } from './hash-distance.ts';
+import {
+  fitsCapacity,
+  sharedCapacity,
+  machineCapacity,
+  scaleResources,
+  type TaskResources,
+  type ResourceRequest,
+} from './task-resources.ts';
+
+/** A machine with an open session, and its capacity. */
+export interface Worker {
+  readonly session: SessionId;
+  readonly node: NodeId;
+  readonly name: string;
+  readonly slots: number;
+  /** A hint: the owner's policy decides at the start. */
+  readonly accepts: AcceptPolicy;
+  /** Limits on the work that the machine accepts; absent if there are none. */
+  readonly limits?: AcceptLimits | undefined;
+  /** The machine's published attributes; null until it has published them. */
+  readonly facts?: MachineAttributes | null;
+}
+
+/** Prefetch depths: the tasks that a worker may hold per slot. One runs, and the others fetch their files and run next. */
+export const shortTasksPerSlot = 2;
+export const quickTasksPerSlot = 6;
+export const tinyTasksPerSlot = 24;
+export const adaptiveTasksPerSlotMax = 96;
+
+/** A worker's capacity and usage during one placement pass. */
+export interface WorkerAllocation {
+  readonly worker: Worker;
+  /** The assignable capacity: the machine's resources multiplied by the prefetch depth. */
+  readonly offer: TaskResources;
+  /** The part of `offer` available to other members' tasks. */
+  readonly lent: TaskResources;
+  /** The worker's position in the round robin, which is ordered by node id. */
+  readonly order: number;
+  used: TaskResources;
+  /** Estimated load from processes other than Skein's tasks. */
+  readonly foreignLoad: number;
+}
+
+/**
+ * Picks a worker for each task of one job according to a placement policy. Choosers drop a full worker when they
+ * encounter it.
+ */
+export interface WorkerChooser {
+  /** Returns a worker with capacity that is not avoided, or null. Workers only fill up during a chooser's lifetime. */
+  choose(avoided: ReadonlySet<NodeId>, roundRobinFrom: number, task: Task): WorkerAllocation | null;
+  /** Whether no worker has capacity, avoided or not. */
+  isExhausted(): boolean;
+}
+
+export function createAllocations(
+  workers: readonly Worker[],
+  takenOn: (node: NodeId) => TaskResources,
+  loadOf: (node: NodeId) => number | null,
+  perSlot: (worker: Worker) => number = () => 1,
+): readonly WorkerAllocation[] {
+  return [...workers]
+    .sort((left, right) => compareText(left.node, right.node))
+    .map((worker, order) => {
+      const used = takenOn(worker.node);
+      const ours = worker.slots === 0 ? 1 : used.slots / worker.slots;
+      const foreignLoad = Math.max(0, (loadOf(worker.node) ?? 0) - ours);
+      const offer = scaleResources(machineCapacity(worker.slots, worker.facts), perSlot(worker));
+      return { worker, order, offer, lent: sharedCapacity(offer, worker.limits), used, foreignLoad };
+    });
+}
+
+export const freeSlots = ({ offer, used }: WorkerAllocation): number => Math.max(0, offer.slots - used.slots);
+
+/** The capacity that a worker makes available to this submitter. */
+export function capacityFor({ node, slots, facts, limits }: Worker, submitter: NodeId): TaskResources {
+  const offer = machineCapacity(slots, facts);
+  return node === submitter ? offer : sharedCapacity(offer, limits);
+}
+
+export const allocatableTo = ({ worker, offer, lent }: WorkerAllocation, submitter: NodeId): TaskResources =>
+  worker.node === submitter ? offer : lent;
+
+const fits = (seat: WorkerAllocation, request: ResourceRequest): boolean =>
+  fitsCapacity(allocatableTo(seat, request.submitter), seat.used, request);
+
+const usedFraction = ({ worker, used }: WorkerAllocation): number => used.slots / worker.slots;
+
+/** The fraction of a machine used by its tasks and by other load. */
+const busyness = (seat: WorkerAllocation): number => usedFraction(seat) + seat.foreignLoad;
+
+/** Cores share cooling and memory, so a task runs a little slower beside others, and has to wait if no slot is left. */
+const contentionFactor = 0.25;
+
+/** How long a task of `runMs` takes under this worker's current load. */
+export function runMsUnderLoad(seat: WorkerAllocation, runMs: number): number {
+  const busy = busyness(seat);
+  return runMs * (1 + contentionFactor * busy + Math.max(0, busy - 1));
+}
+
+interface Ranked {
+  readonly seat: WorkerAllocation;
+  readonly cost: number;
+}
+
+/**
+ * Chooses the worker with the lowest cost, by default the least busy. Workers only get busier, so costs must never
+ * decrease: a stale heap entry is then too near the top and is corrected when it surfaces, and no other entry needs
+ * updating.
+ */
+export class CheapestFirstChooser implements WorkerChooser {
+  readonly #request: ResourceRequest;
+  readonly #costOf: (seat: WorkerAllocation) => number;
+  readonly #ranked = new MinHeap<Ranked>((left, right) => left.cost - right.cost || left.seat.order - right.seat.order);
+
+  constructor(allocations: readonly WorkerAllocation[], request: ResourceRequest, costOf = busyness) {
+    this.#request = request;
+    this.#costOf = costOf;
+    for (const seat of allocations) this.#ranked.push({ seat, cost: costOf(seat) });
+  }
+
+  choose(avoided: ReadonlySet<NodeId>): WorkerAllocation | null {
+    const passedOver: Ranked[] = [];
+    let chosen: WorkerAllocation | null = null;
+    while (chosen === null && this.#refreshTop()) {
+      const first = this.#ranked.peek();
+      if (first === null) break;
+      if (!avoided.has(first.seat.worker.node)) chosen = first.seat;
+      else {
+        passedOver.push(first);
+        this.#ranked.pop();
+      }
+    }
+    for (const ranked of passedOver) this.#ranked.push(ranked);
+    return chosen;
+  }
+
+  isExhausted(): boolean {
+    return !this.#refreshTop();
+  }
+
+  /** Makes the top entry one that is up to date and has capacity. Returns false if there is none. */
+  #refreshTop(): boolean {
+    for (let first = this.#ranked.peek(); first !== null; first = this.#ranked.peek()) {
+      const hasRoom = fits(first.seat, this.#request);
+      const now = this.#costOf(first.seat);
+      if (hasRoom && now === first.cost) return true;
+      this.#ranked.pop();
+      if (hasRoom) this.#ranked.push({ seat: first.seat, cost: now });
+    }
+    return false;
+  }
+}
+
+/** Chooses the fullest worker until it has no capacity, which leaves the others idle. */
+export class FullestFirstChooser implements WorkerChooser {
+  readonly #request: ResourceRequest;
+  #allocations: readonly WorkerAllocation[];
+
+  constructor(allocations: readonly WorkerAllocation[], request: ResourceRequest) {
+    this.#request = request;
+    // A chosen worker only gets fuller, so it stays in front and one sort is enough.
+    this.#allocations = allocations.toSorted(
+      (left, right) => usedFraction(right) - usedFraction(left) || left.order - right.order,
+    );
+  }
+
+  choose(avoided: ReadonlySet<NodeId>): WorkerAllocation | null {
+    if (this.isExhausted()) return null;
+    return this.#allocations.find((seat) => !avoided.has(seat.worker.node) && fits(seat, this.#request)) ?? null;
+  }
+
+  isExhausted(): boolean {
+    const [first] = this.#allocations;
+    if (first !== undefined && !fits(first, this.#request))
+      this.#allocations = this.#allocations.filter((seat) => fits(seat, this.#request));
+    return this.#allocations.length === 0;
+  }
+}
+
+/** Chooses the next worker after the last one used, in node id order. */
+export class RoundRobinChooser implements WorkerChooser {
+  readonly #request: ResourceRequest;
+  readonly #allocations: WorkerAllocation[];
+
+  constructor(allocations: readonly WorkerAllocation[], request: ResourceRequest) {
+    this.#request = request;
+    this.#allocations = [...allocations];
+  }
+
+  choose(avoided: ReadonlySet<NodeId>, roundRobinFrom: number): WorkerAllocation | null {
+    let at = this.#firstFrom(roundRobinFrom);
+    for (let left = this.#allocations.length; left > 0; left--) {
+      if (at >= this.#allocations.length) at = 0;
+      const seat = this.#allocations[at];
+      if (seat === undefined) return null;
+      if (!fits(seat, this.#request)) this.#allocations.splice(at, 1);
+      else if (avoided.has(seat.worker.node)) at += 1;
+      else return seat;
+    }
+    return null;
+  }
+
+  isExhausted(): boolean {
+    for (let last = this.#allocations.at(-1); last !== undefined; last = this.#allocations.at(-1)) {
+      if (fits(last, this.#request)) return false;
+      this.#allocations.pop();
+    }
+    return true;
+  }
+
+  #firstFrom(order: number): number {
+    let [low, high] = [0, this.#allocations.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#allocations[middle]?.order ?? order) < order) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
+
+/** For `eachMachine` jobs, in which every task has its own machine. */
+export class FixedMachineChooser implements WorkerChooser {
+  readonly #request: ResourceRequest;
+  readonly #machines: readonly NodeId[];
+  readonly #allocations: ReadonlyMap<NodeId, WorkerAllocation>;
+
+  constructor(allocations: readonly WorkerAllocation[], request: ResourceRequest, machines: readonly NodeId[]) {
+    this.#request = request;
+    this.#machines = machines;
+    this.#allocations = new Map(allocations.map((seat) => [seat.worker.node, seat]));
+  }
+
+  choose(_avoided: ReadonlySet<NodeId>, _roundRobinFrom: number, { index }: Task): WorkerAllocation | null {
+    const node = this.#machines[index];
+    const seat = node === undefined ? undefined : this.#allocations.get(node);
+    return seat !== undefined && fits(seat, this.#request) ? seat : null;
+  }
+
+  isExhausted(): boolean {
+    return ![...this.#allocations.values()].some((seat) => fits(seat, this.#request));
+  }
+}
+
+/** Chooses the worker with capacity that is nearest to each task by hash distance. */
+export class NearestFirstChooser implements WorkerChooser {
+  readonly #request: ResourceRequest;
+  readonly #jobName: string;
+  #allocations: readonly { readonly seat: WorkerAllocation; readonly place: number }[];
+
+  constructor(allocations: readonly WorkerAllocation[], request: ResourceRequest, jobName: string) {
+    this.#request = request;
+    this.#jobName = jobName;
+    this.#allocations = allocations.map((seat) => ({ seat, place: hashOfNode(seat.worker.node) }));
+  }
+
+  choose(avoided: ReadonlySet<NodeId>, _roundRobinFrom: number, task: Task): WorkerAllocation | null {
+    if (this.isExhausted()) return null;
+    const place = hashOfTask(this.#jobName, task);
+    let nearest: WorkerAllocation | null = null;
+    let least = Number.POSITIVE_INFINITY;
+    for (const other of this.#allocations) {
+      const distance = hashDistance(place, other.place);
+      if (distance >= least || avoided.has(other.seat.worker.node)) continue;
+      [nearest, least] = [other.seat, distance];
+    }
+    return nearest;
+  }
+
+  isExhausted(): boolean {
+    if (this.#allocations.some(({ seat }) => !fits(seat, this.#request)))
+      this.#allocations = this.#allocations.filter(({ seat }) => fits(seat, this.#request));
+    return this.#allocations.length === 0;
+  }
+}

@@ -1,0 +1,188 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { homedir, userInfo } from 'node:os';
+import { dirname, join } from 'node:path';
+import { FailureError } from '../../../shared/domain/failure.ts';
+import { homeFiles } from '../home-folder.ts';
+import { nodeEntryPoint } from './node-process.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const toolTimeoutMs = 60_000;
+/** The longest command line that Windows starts; see "Run and RunOnce Registry Keys" in its documentation. */
+const runKeyCharsMax = 260;
+
+/** The operating system's mechanism for starting a home's node process at login. */
+export interface Autostart {
+  isOn(): boolean;
+  turnOn(): Promise<void>;
+  turnOff(): Promise<void>;
+  /** Starts the enabled service now. */
+  start(): void;
+  /** A message saying when the system will stop the node; empty if it will not. */
+  describeLimitation(): string;
+}
+
+export function createAutostart(home: string, env: Environment): Autostart {
+  if (process.platform === 'linux') return systemd(home, env);
+  if (process.platform === 'darwin') return launchd(home, env);
+  if (process.platform === 'win32') return runKey(home, env);
+  throw new FailureError({
+    code: 'not-found',
+    message: `Skein does not know how ${process.platform} starts programs at login`,
+    hint: 'Have it run this at login: skein daemon start',
+  });
+}
+
+function systemd(home: string, env: Environment): Autostart {
+  const unit = 'skein.service';
+  const file = join(env['XDG_CONFIG_HOME'] ?? join(homedir(), '.config'), 'systemd', 'user', unit);
+  // After su or sudo, XDG_RUNTIME_DIR is not set, and systemctl needs it to reach the user's service manager.
+  const runTool = toolRunner('systemctl', { XDG_RUNTIME_DIR: `/run/user/${process.getuid?.() ?? 0}`, ...env });
+  return {
+    isOn: () => runTool('--user', 'is-enabled', unit) === null,
+    async turnOn() {
+      await write(file, systemdUnit(nodeArgv(home), env['PATH']));
+      throwIfFailed(runTool('--user', 'daemon-reload') ?? runTool('--user', 'enable', unit));
+    },
+    async turnOff() {
+      throwIfFailed(runTool('--user', 'disable', unit));
+      await rm(file, { force: true });
+    },
+    start: () => throwIfFailed(runTool('--user', 'restart', unit)),
+    describeLimitation: () =>
+      existsSync(join('/var/lib/systemd/linger', userInfo().username))
+        ? ''
+        : 'It stops when you log out. To keep it running, as on a server: loginctl enable-linger',
+  };
+}
+
+/** See systemd.service(5) and, for quoting, systemd.syntax(7). */
+export function systemdUnit(argv: readonly string[], path?: string): string {
+  const quote = (arg: string): string => JSON.stringify(arg).replaceAll('%', '%%');
+  return `[Unit]
+Description=Skein: shares work with the other machines
+
+[Service]
+ExecStart=:${argv.map(quote).join(' ')}
+${path === undefined ? '' : `Environment=${quote(`PATH=${path}`)}`}
+# It tells an address that signs a browser in. What it logs goes to standard error.
+StandardOutput=null
+# After a crash: one that could not start, as on a home in use, would not a moment later.
+Restart=on-failure
+RestartPreventExitStatus=1 2
+RestartSec=10
+# It ends its tasks by itself; what they left running on purpose stays.
+KillMode=process
+# Keep the node running when the kernel kills a task that ran out of memory.
+OOMPolicy=continue
+
+[Install]
+WantedBy=default.target
+`;
+}
+
+function launchd(home: string, env: Environment): Autostart {
+  const label = 'net.skein.node';
+  const domain = `gui/${process.getuid?.() ?? 0}`;
+  const file = join(homedir(), 'Library', 'LaunchAgents', `${label}.plist`);
+  const runTool = toolRunner('launchctl', env);
+  return {
+    isOn: () => existsSync(file),
+    turnOn: () => write(file, launchAgent(label, nodeArgv(home), env['PATH'] ?? '', join(home, homeFiles.log))),
+    turnOff: () => rm(file, { force: true }),
+    start() {
+      // launchd rereads a changed plist only when it is reloaded. The first time there is nothing to unload, so the
+      // error is ignored.
+      runTool('bootout', `${domain}/${label}`);
+      throwIfFailed(runTool('enable', `${domain}/${label}`) ?? runTool('bootstrap', domain, file));
+    },
+    describeLimitation: () => 'It stops when you log out.',
+  };
+}
+
+/**
+ * launchd restarts after every failure or only after fatal signals; it has nothing like systemd's RestartPreventExitStatus. This
+ * preload turns the exit codes of a failed start into 0. A shell wrapper would become the process that macOS asks permissions for.
+ */
+const noRetryAfterFailedStart =
+  "--import=data:text/javascript,import { isMainThread } from 'node:worker_threads';" +
+  "if (isMainThread) process.on('exit', (code) => { if (code === 1 || code === 2) process.exitCode = 0; });";
+
+/** `appId` in electron-builder.yml. */
+const desktopAppId = 'net.skein.desktop';
+
+/** See launchd.plist(5). Without a ProcessType the system throttles the node and its tasks. */
+export function launchAgent(label: string, argv: readonly string[], path: string, log: string): string {
+  const [node = '', ...args] = argv;
+  const string = (text: string): string => `<string>${text.replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</string>`;
+  // Attributes the node's local network access to the app that it came with (Apple's TN3179).
+  const association = node.includes('.app/Contents/Resources/')
+    ? `\n  <key>AssociatedBundleIdentifiers</key><array>${string(desktopAppId)}</array>`
+    : '';
+  return `<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
+<plist version="1.0">
+<dict>
+  <key>Label</key>${string(label)}${association}
+  <key>ProgramArguments</key><array>${[node, noRetryAfterFailedStart, ...args].map(string).join('')}</array>
+  <key>EnvironmentVariables</key><dict><key>PATH</key>${string(path)}</dict>
+  <key>StandardErrorPath</key>${string(log)}
+  <key>ProcessType</key><string>Interactive</string>
+  <key>RunAtLoad</key><true/>
+  <key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>
+  <key>ThrottleInterval</key><integer>60</integer>
+</dict>
+</plist>
+`;
+}
+
+/** Windows has no supervisor for per-user processes, so a Run registry key invokes `skein daemon start`. */
+function runKey(home: string, env: Environment): Autostart {
+  const argv = [process.execPath, process.argv[1] ?? '', '--home', home, 'daemon', 'start'];
+  const line = argv.map((arg) => (/[\s&]/.test(arg) ? `"${arg}"` : arg)).join(' ');
+  const value = ['HKCU\\Software\\Microsoft\\Windows\\CurrentVersion\\Run', '/v', 'Skein'];
+  const runTool = toolRunner('reg', env);
+  return {
+    isOn: () => runTool('query', ...value) === null,
+    async turnOn() {
+      if (line.length > runKeyCharsMax) throwIfFailed(`Windows starts no command line as long as this one: ${line}`);
+      throwIfFailed(runTool('add', ...value, '/t', 'REG_SZ', '/d', line, '/f'));
+    },
+    async turnOff() {
+      throwIfFailed(runTool('delete', ...value, '/f'));
+    },
+    start: () => throwIfFailed(toolRunner(process.execPath, env)(...argv.slice(1))),
+    describeLimitation: () => 'It stops when you log out.',
+  };
+}
+
+const nodeArgv = (home: string): readonly string[] => [process.execPath, nodeEntryPoint(), '--home', home];
+
+async function write(file: string, text: string): Promise<void> {
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, text);
+}
+
+/** Creates a function that runs a system tool to completion and returns null on success, otherwise the error message. */
+const toolRunner =
+  (program: string, env: Environment) =>
+  (...args: readonly string[]): string | null => {
+    const { status, error, stderr } = spawnSync(program, args, {
+      encoding: 'utf8',
+      env,
+      timeout: toolTimeoutMs,
+      windowsHide: true,
+    });
+    return status === 0 ? null : `${program} ${args.join(' ')}: ${error?.message ?? stderr.trim()}`;
+  };
+
+function throwIfFailed(error: string | null): void {
+  if (error === null) return;
+  throw new FailureError({
+    code: 'internal',
+    message: `the system did not take it: ${error}`,
+    hint: 'Without its help, have this run at login: skein daemon start',
+  });
+}

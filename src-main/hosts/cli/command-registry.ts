@@ -1,0 +1,98 @@
+import type { Command } from 'commander';
+import type { ActionFactory } from './command-action.ts';
+
+type AddCommands = (program: Command, run: ActionFactory) => void;
+
+interface CommandGroup {
+  readonly names: readonly string[];
+  load(): Promise<AddCommands>;
+}
+
+/** All commands, in the order in which the help lists them. */
+const groups: readonly CommandGroup[] = [
+  { names: ['run'], load: async () => (await import('./commands/run-command.ts')).addRunCommand },
+  {
+    names: ['submit', 'ps', 'ls', 'show', 'cancel', 'retry', 'again', 'explain', 'wait', 'logs'],
+    load: async () => (await import('./commands/task-commands.ts')).addTaskCommands,
+  },
+  { names: ['fetch'], load: async () => (await import('./commands/fetch-command.ts')).addFetchCommand },
+  {
+    names: ['plans', 'plan'],
+    load: async () => (await import('./commands/plan-commands.ts')).addPlanCommands,
+  },
+  {
+    names: ['hold', 'release', 'priority'],
+    load: async () => (await import('./commands/job-control-commands.ts')).addJobControlCommands,
+  },
+  {
+    names: ['save', 'saved', 'unsave'],
+    load: async () => (await import('./commands/saved-job-commands.ts')).addSavedJobCommands,
+  },
+  { names: ['progress'], load: async () => (await import('./commands/progress-command.ts')).addProgressCommand },
+  {
+    names: ['send', 'inbox'],
+    load: async () => (await import('./commands/transfer-commands.ts')).addTransferCommands,
+  },
+  { names: ['status'], load: async () => (await import('./commands/status-command.ts')).addStatusCommand },
+  {
+    names: ['init', 'join', 'leave'],
+    load: async () => (await import('./commands/swarm-commands.ts')).addSwarmCommands,
+  },
+  {
+    names: ['invite', 'invitations', 'uninvite', 'requests', 'approve', 'deny'],
+    load: async () => (await import('./commands/invitation-commands.ts')).addInvitationCommands,
+  },
+  { names: ['nearby'], load: async () => (await import('./commands/nearby-command.ts')).addNearbyCommand },
+  { names: ['doctor'], load: async () => (await import('./commands/doctor-command.ts')).addDoctorCommand },
+  { names: ['recover'], load: async () => (await import('./commands/recover-command.ts')).addRecoverCommand },
+  {
+    names: ['peer', 'accept', 'refuse', 'tag', 'wake', 'pause', 'resume'],
+    load: async () => (await import('./commands/peer-commands.ts')).addPeerCommands,
+  },
+  { names: ['stay-awake'], load: async () => (await import('./commands/stay-awake-command.ts')).addStayAwakeCommand },
+  { names: ['sandbox'], load: async () => (await import('./commands/sandbox-command.ts')).addSandboxCommand },
+  { names: ['keep'], load: async () => (await import('./commands/keep-command.ts')).addKeepCommand },
+  { names: ['lock', 'barrier'], load: async () => (await import('./commands/lock-commands.ts')).addLockCommands },
+  {
+    names: ['services', 'serve', 'call', 'forward'],
+    load: async () => (await import('./commands/service-commands.ts')).addServiceCommands,
+  },
+  {
+    names: ['queue'],
+    load: async () => (await import('./commands/queue-commands.ts')).addQueueCommands,
+  },
+  {
+    names: ['topic'],
+    load: async () => (await import('./commands/topic-commands.ts')).addTopicCommands,
+  },
+  { names: ['mail'], load: async () => (await import('./commands/mail-commands.ts')).addMailCommands },
+  { names: ['dht'], load: async () => (await import('./commands/dht-commands.ts')).addDhtCommands },
+  { names: ['kv'], load: async () => (await import('./commands/kv-commands.ts')).addKvCommands },
+  { names: ['consensus'], load: async () => (await import('./commands/consensus-commands.ts')).addConsensusCommands },
+  { names: ['open'], load: async () => (await import('./commands/open-command.ts')).addOpenCommand },
+  { names: ['service'], load: async () => (await import('./commands/autostart-command.ts')).addAutostartCommand },
+  { names: ['daemon'], load: async () => (await import('./commands/daemon-commands.ts')).addDaemonCommands },
+  {
+    names: ['help', 'version', 'completion'],
+    load: async () => (await import('./commands/help-commands.ts')).addHelpCommands,
+  },
+];
+
+/** Whether a command may block on the consensus log. Commands that wait for a job explain the wait themselves. */
+export const mayNeedMajority = (argv: readonly string[]): boolean =>
+  /^(lock|barrier|kv|queue|consensus|save|saved|unsave|plan|cancel|retry|hold|release|priority|peer pin|topic pub\w*)\b/.test(
+    argv.join(' '),
+  );
+
+/** Commands that describe all other commands and so need them loaded. */
+const needAll = ['help', 'completion'];
+
+/**
+ * Registers only the group that contains the named command, or all groups if there is none. Loading every group would
+ * dominate the run time of a short command.
+ */
+export async function addCommands(program: Command, run: ActionFactory, name: string | undefined): Promise<void> {
+  const group = groups.find(({ names }) => name !== undefined && names.includes(name) && !needAll.includes(name));
+  const adds = await Promise.all((group === undefined ? groups : [group]).map(({ load }) => load()));
+  for (const add of adds) add(program, run);
+}

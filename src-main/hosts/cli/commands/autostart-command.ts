@@ -1,0 +1,60 @@
+import type { Command } from 'commander';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import type { CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { controlRequest } from '../control-request.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { createAutostart } from '../autostart.ts';
+import { makeHome } from '../../make-home.ts';
+import { waitUntilReady, waitUntilStopped } from '../node-process.ts';
+
+/** Adds `skein service`, which controls whether Skein starts when the user logs in. */
+export function addAutostartCommand(program: Command, run: ActionFactory): void {
+  const service = program.command('service').description('have Skein start when you log in');
+  service
+    .command('on')
+    .description('start it at each login, and now; after an update, the new program takes over from the old one')
+    .option('--next-login', 'begin with the next login, and leave what runs now as it is')
+    .action(run((context, flags: { nextLogin?: boolean }) => on(context, flags.nextLogin === true)));
+  service.command('off').description('do not start it at login; it runs on until then').action(run(off));
+  service.command('status').description('on or off').action(run(status));
+}
+
+async function on(context: CliContext, atNextLogin: boolean): Promise<number> {
+  const { home } = context;
+  const service = createAutostart(home, context.world.env);
+  await makeHome(home);
+  await service.turnOn();
+  if (atNextLogin) return report(context, true, `Skein starts when you log in. ${service.describeLimitation()}`.trim());
+  const running = await controlRequest(home, 'GET', '/control/status').catch(() => null);
+  if (running !== null) {
+    await controlRequest(home, 'POST', '/control/stop');
+    await waitUntilStopped(home, Number(running['pid']));
+  }
+  service.start();
+  const problem = await waitUntilReady(home);
+  if (problem !== null)
+    throw new FailureError({
+      code: 'internal',
+      message: `Skein will start at login, but does not run now: ${problem}`,
+      hint: 'To see why, say: skein daemon run',
+    });
+  return report(context, true, `Skein runs, and starts when you log in. ${service.describeLimitation()}`.trim());
+}
+
+async function off(context: CliContext): Promise<number> {
+  const service = createAutostart(context.home, context.world.env);
+  if (service.isOn()) await service.turnOff();
+  return report(context, false, 'Skein does not start when you log in. To stop it now, too: skein daemon stop');
+}
+
+async function status(context: CliContext): Promise<number> {
+  const isOn = createAutostart(context.home, context.world.env).isOn();
+  if (!context.outJson('Service', { on: isOn })) context.out(isOn ? 'on' : 'off');
+  return exitCodes.done;
+}
+
+function report(context: CliContext, isOn: boolean, message: string): number {
+  if (!context.outJson('Service', { on: isOn })) context.note(message);
+  return exitCodes.done;
+}

@@ -1,0 +1,79 @@
+import type { Command } from 'commander';
+import { drillMsMax, drillMsMin, type DrillReport } from '../../../../shared/contract/outage-drills.ts';
+import { parseDuration } from '../../../../shared/domain/duration.ts';
+import { usage, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { promptUser, isYes, requireTerminal } from '../prompt.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { resolveMachineId } from '../resolve-machine.ts';
+import { untilInterrupted } from '../until-interrupted.ts';
+import { formatTimeSpan } from '../format.ts';
+
+interface UnplugFlags {
+  readonly for: string;
+  readonly yes?: boolean;
+}
+
+/** Adds `skein peer unplug` and `plug`: fault-injection drills that simulate the loss of a machine. */
+export function addDrillCommands(peer: Command, run: ActionFactory): void {
+  peer
+    .command('unplug')
+    .argument('<machine>', 'name or id')
+    .description('try out what happens when a machine is lost: as if its network cable was out, for a while')
+    .option(
+      '--for <time>',
+      `${formatTimeSpan(drillMsMin)} to ${formatTimeSpan(drillMsMax)}; then it comes back by itself`,
+      '1m',
+    )
+    .option('-y, --yes', 'do not ask, also where nothing new can be decided meanwhile')
+    .action(run((context, flags: UnplugFlags, machine: string) => unplug(context, flags, machine)));
+  peer.command('plug').description('plug this machine in again, before its time is over').action(run(plug));
+}
+
+async function unplug(context: CliContext, flags: UnplugFlags, machine: string): Promise<number> {
+  const forMs = parseDuration(flags.for, '--for');
+  if (forMs < drillMsMin || forMs > drillMsMax)
+    throw usage(
+      `a plug can be out for ${formatTimeSpan(drillMsMin)} to ${formatTimeSpan(drillMsMax)}`,
+      'Try --for 1m.',
+    );
+  const { client } = await context.node();
+  const id = await resolveMachineId(client, machine);
+  const { stops, effects } = await client.outages.preview({ machine: id });
+  for (const effect of effects) context.note(effect);
+  if (stops !== null) {
+    context.note(context.paint('warn', stops));
+    if (flags.yes !== true) {
+      requireTerminal(context, 'Give --yes in a script.');
+      if (!isYes(await promptUser(context, `Pull the plug of ${machine} all the same? [y/N] `)))
+        return exitCodes.interrupted;
+    }
+  }
+  const drill = await client.outages.begin({ machine: id, forMs });
+  context.note(`The plug of ${machine} is out for ${formatTimeSpan(forMs)}. Ctrl+C stops watching, and nothing else.`);
+  let stepsPrinted = 0;
+  let last: DrillReport | undefined;
+  await untilInterrupted(context, async (signal) => {
+    for await (const { view } of await client.outages.watch(undefined, { signal })) {
+      last = view.outages.find((outage) => outage.id === drill.id);
+      for (const step of last?.steps.slice(stepsPrinted) ?? [])
+        if (context.format !== 'json') context.out(formatStep(step));
+      stepsPrinted = last?.steps.length ?? 0;
+      if (last?.state === 'over') return;
+    }
+  });
+  if (last?.state !== 'over') return exitCodes.interrupted;
+  if (!context.outJson('Outage', last)) context.out(last.result?.text ?? '');
+  return last.result?.good === false ? exitCodes.taskFailed : exitCodes.done;
+}
+
+const formatStep = ({ afterMs, text }: DrillReport['steps'][number]): string =>
+  `${(afterMs / 1_000).toFixed(1).padStart(6)} s  ${text}`;
+
+async function plug(context: CliContext): Promise<number> {
+  const { client } = await context.node();
+  const { wasOut } = await client.outages.end();
+  if (!context.outJson('Plug', { wasOut }))
+    context.note(wasOut ? 'This machine is plugged in again.' : 'The plug of this machine is in.');
+  return exitCodes.done;
+}

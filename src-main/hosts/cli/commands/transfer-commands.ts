@@ -1,0 +1,248 @@
+import type { Command } from 'commander';
+import type { SkeinClient } from '../../../../shared/contract/client.ts';
+import type { UserTransfer } from '../../../../shared/contract/sending.ts';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import {
+  isTransferFinished,
+  describeTransferContent,
+  needsUserAttention,
+  type UserTransferState,
+} from '../../../../shared/domain/user-transfer.ts';
+import { usage, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { ProgressLine, formatTransferProgress } from '../progress-line.ts';
+import { withInputToSend } from '../standard-input.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { formatTimeAgo, formatBinarySize } from '../format.ts';
+
+interface SendFlags {
+  readonly text?: string;
+  readonly name?: string;
+  readonly wait?: boolean;
+}
+
+const sendHelp = `
+The person there is asked, and finds the files in the folder for downloads. A text is shown to them, to be copied.
+
+Examples
+  skein send laptop photo.jpg notes/
+  skein send laptop --text 'the code is 4711'
+  pg_dump shop | skein send laptop - --name shop.sql
+`;
+
+const inboxHelp = `
+Without a number, accept and decline mean the one thing that waits.
+`;
+
+/** Adds `skein send` and `skein inbox`, which transfer files and text to the users of other machines. */
+export function addTransferCommands(program: Command, run: ActionFactory): void {
+  program
+    .command('send')
+    .argument('<machine>', 'name or id')
+    .argument('[file...]', 'files and folders; - for standard input')
+    .option('--text <text>', 'a text instead of files')
+    .option('--name <name>', 'what a single file is called there')
+    .option('--wait', 'also while that machine is away')
+    .description('send files or a text to the person at another machine')
+    .addHelpText('after', sendHelp)
+    .action(run((context, flags: SendFlags, to: string, files: string[]) => send(context, flags, to, files)));
+  const inbox = program
+    .command('inbox')
+    .description('what other machines send to you')
+    .addHelpText('after', inboxHelp)
+    .action(run((context) => list(context)));
+  inbox
+    .command('accept')
+    .argument('[number]', 'from skein inbox')
+    .option('--always', 'and whatever its sender sends from now on')
+    .description('take it: prints where the files lie, or the text')
+    .action(run((context, flags: { always?: boolean }, id?: string) => accept(context, flags.always === true, id)));
+  inbox
+    .command('decline')
+    .argument('[number]', 'from skein inbox')
+    .description('turn it down')
+    .action(run((context, _flags, id?: string) => decline(context, id)));
+  for (const verb of ['always', 'ask'] as const)
+    inbox
+      .command(verb)
+      .argument('<machine>', 'name or id')
+      .description(verb === 'always' ? 'take its files without a question' : 'ask again before its files are taken')
+      .action(run((context, _flags, machine: string) => trust(context, machine, verb === 'always')));
+}
+
+async function send(context: CliContext, flags: SendFlags, to: string, files: readonly string[]): Promise<number> {
+  const { text, name } = flags;
+  const wait = flags.wait === true;
+  if (text !== undefined && files.length > 0)
+    throw usage('--text and files do not go together', 'Send one after the other.');
+  if (text === undefined && files.length === 0)
+    throw usage('there is nothing to send', 'Say: skein send MACHINE FILE, or --text TEXT, or - for standard input');
+  const { client } = await context.node();
+  const go = async (content: Parameters<SkeinClient['sending']['send']>[0]['content']): Promise<number> => {
+    const { id } = await client.sending.send({ to, content, wait });
+    return follow(context, id);
+  };
+  if (text !== undefined) return go({ type: 'text', text });
+  if (files.length === 1 && files[0] === '-') return withInputToSend(context, name, go);
+  return go({ type: 'files', cwd: context.world.cwd, paths: [...files], ...(name === undefined ? {} : { name }) });
+}
+
+/** Shows a transfer's progress until it finishes. Ctrl+C cancels the transfer. */
+async function follow(context: CliContext, id: number): Promise<number> {
+  const { client } = await context.node();
+  const unhook = context.world.onInterrupt(() => void client.sending.cancel({ id }).catch(() => undefined));
+  try {
+    const transfer = await waitForState(context, id, isTransferFinished);
+    const what = describeTransferContent(transfer);
+    if (!context.outJson('Sent', transfer) && transfer.state === 'done')
+      context.note(transfer.text === null ? `${transfer.machine.name} has ${what}.` : `It is there.`);
+    if (transfer.state === 'declined') context.note(`${transfer.machine.name} declined ${what}.`);
+    if (transfer.state === 'cancelled') context.note('Taken back.');
+    if (transfer.note !== '') context.note(transfer.note);
+    return exitCodeByState[transfer.state] ?? exitCodes.error;
+  } finally {
+    unhook();
+  }
+}
+
+const exitCodeByState: Readonly<Partial<Record<UserTransferState, number>>> = {
+  done: exitCodes.done,
+  declined: exitCodes.refused,
+  cancelled: exitCodes.interrupted,
+};
+
+/**
+ * Waits until the transfer reaches a state accepted by `isEnd`, showing progress. Without a terminal, each state is
+ * printed on its own line.
+ */
+async function waitForState(
+  context: CliContext,
+  id: number,
+  isEnd: (state: UserTransferState) => boolean,
+): Promise<UserTransfer> {
+  const { client } = await context.node();
+  const stop = new AbortController();
+  const line = new ProgressLine(context);
+  let last: UserTransferState | null = null;
+  try {
+    for await (const { view } of await client.sending.watch(undefined, { signal: stop.signal })) {
+      const transfer = view.parcels.find((one) => one.id === id);
+      if (transfer === undefined) break;
+      if (isEnd(transfer.state)) return transfer;
+      if (line.isVisible) line.show(formatSendStatus(transfer));
+      else if (transfer.state !== last)
+        context.note(
+          transfer.state === 'coming' ? `On its way: ${formatBinarySize(transfer.bytes)}.` : formatSendStatus(transfer),
+        );
+      last = transfer.state;
+    }
+  } finally {
+    line.show('');
+    stop.abort();
+  }
+  throw new FailureError({
+    code: 'not-running',
+    message: 'the node stopped while it was waited for',
+    hint: 'It goes on when the node is started again: skein daemon start',
+  });
+}
+
+function formatSendStatus(transfer: UserTransfer): string {
+  const { machine, state, bytes, arrived, bytesPerSecond, note } = transfer;
+  switch (state) {
+    case 'reading':
+      return `Reading ${formatBinarySize(bytes)}…`;
+    case 'away':
+      return `${machine.name} is away. It goes on when that machine is back; Ctrl+C takes it back.`;
+    case 'asked':
+      if (transfer.text !== null) return `Sending it to ${machine.name}…`;
+      return `${machine.name} is asked whether to take ${describeTransferContent(transfer)}, ${formatBinarySize(bytes)}. ${note}`.trim();
+    default:
+      return formatTransferProgress({ bytes: arrived, total: bytes, bytesPerSecond });
+  }
+}
+
+async function list(context: CliContext): Promise<number> {
+  const { client } = await context.node();
+  const frame = await client.sending.list();
+  const incoming = frame.view.parcels.filter((transfer) => transfer.incoming);
+  const now = context.world.wall();
+  context.list('Inbox', frame, incoming, {
+    headers: ['NUMBER', 'FROM', 'WHAT', 'SIZE', 'WHEN', 'STATE'],
+    rows: incoming.map((transfer) => [
+      String(transfer.id),
+      transfer.machine.name,
+      transfer.text ?? describeTransferContent(transfer),
+      formatBinarySize(transfer.bytes),
+      formatTimeAgo(transfer.at, now),
+      formatInboxState(transfer),
+    ]),
+    names: incoming.map(({ id }) => String(id)),
+    empty: 'Nobody has sent anything.',
+  });
+  if (incoming.some(({ state }) => state === 'asked')) context.note('Take it: skein inbox accept NUMBER');
+  const always = frame.view.always.map(({ name }) => name).join(', ');
+  if (always !== '' && context.format === 'table') context.note(`Taken without a question: files of ${always}.`);
+  return exitCodes.done;
+}
+
+function formatInboxState(transfer: UserTransfer): string {
+  const { state, paths, note, text, seen } = transfer;
+  if (state === 'asked') return note === '' ? 'waits for you' : `waits for you: ${note}`;
+  if (state === 'coming') return `coming: ${formatSendStatus(transfer)}`;
+  if (state === 'done') return text === null ? formatPaths(paths) : seen ? 'read' : 'new';
+  return state === 'cancelled' ? 'taken back' : state;
+}
+
+/** The first path and the number of further ones. */
+const formatPaths = ([first = 'here', ...others]: readonly string[]): string =>
+  others.length === 0 ? first : `${first} and ${others.length} more`;
+
+async function accept(context: CliContext, always: boolean, number: string | undefined): Promise<number> {
+  const { client } = await context.node();
+  const { id, text, machine, state } = await selectTransfer(context, number);
+  // A finished transfer is not accepted again; its result is only printed.
+  if (!isTransferFinished(state)) await client.sending.accept({ id, always });
+  else if (always) await client.sending.trust({ machine: machine.id, always });
+  // A transfer returns to `asked` if a local problem blocked it; its `note` gives the reason.
+  const transfer = await waitForState(context, id, (now) => isTransferFinished(now) || now === 'asked');
+  if (isTransferFinished(transfer.state)) await client.sending.see({ id });
+  if (!context.outJson('Received', transfer))
+    for (const line of text === null ? transfer.paths : [text]) context.outRaw(line);
+  if (transfer.note !== '') context.note(transfer.note);
+  if (transfer.state === 'cancelled') context.note(`${machine.name} has taken it back.`);
+  return transfer.state === 'done' ? exitCodes.done : exitCodes.error;
+}
+
+async function decline(context: CliContext, number: string | undefined): Promise<number> {
+  const { client } = await context.node();
+  const { id, text } = await selectTransfer(context, number);
+  await (text === null ? client.sending.decline({ id }) : client.sending.see({ id }));
+  if (!context.outJson('Declined', { id })) context.note(text === null ? 'Declined.' : 'Noted as read.');
+  return exitCodes.done;
+}
+
+/** Finds the transfer with the given inbox number or, without a number, the only pending one. */
+async function selectTransfer(context: CliContext, input: string | undefined): Promise<UserTransfer> {
+  const number = parseIntegerOption('the number', input, 1, Number.MAX_SAFE_INTEGER);
+  const { client } = await context.node();
+  const incoming = (await client.sending.list()).view.parcels.filter((transfer) => transfer.incoming);
+  const found = incoming.filter((transfer) =>
+    number === undefined ? needsUserAttention(transfer) : transfer.id === number,
+  );
+  const [only, second] = found;
+  if (second !== undefined) throw usage(`${found.length} things wait`, 'Say which: skein inbox has their numbers.');
+  if (only !== undefined) return only;
+  const message = number === undefined ? 'nothing waits' : `there is nothing with the number ${number}`;
+  throw new FailureError({ code: 'not-found', message, hint: 'See what there is: skein inbox' });
+}
+
+async function trust(context: CliContext, machine: string, always: boolean): Promise<number> {
+  const { client } = await context.node();
+  const trusted = await client.sending.trust({ machine, always });
+  if (context.outJson('Trusted', trusted)) return exitCodes.done;
+  const names = trusted.always.map(({ name }) => name).join(', ');
+  context.note(names === '' ? 'You are asked about everything.' : `Taken without a question: files of ${names}.`);
+  return exitCodes.done;
+}

@@ -1,0 +1,23 @@
+import { createInterface } from 'node:readline/promises';
+import { usage, type CliContext } from './cli-context.ts';
+import { sanitizeForTerminal } from './sanitize-output.ts';
+
+/** Whether the session is interactive, so that the user can be prompted. */
+export const canPrompt = ({ world }: CliContext): boolean => world.stdin.isTTY === true && world.stderr.isTTY === true;
+
+/** Prompts on standard error, so that standard output contains only data. */
+export async function promptUser({ world }: CliContext, question: string): Promise<string> {
+  const terminal = createInterface({ input: world.stdin, output: process.stderr });
+  try {
+    return (await terminal.question(sanitizeForTerminal(question))).trim();
+  } finally {
+    terminal.close();
+  }
+}
+
+/** Throws a usage failure if the session is not interactive; `scriptHint` names the flags to use in a script. */
+export function requireTerminal(context: CliContext, scriptHint: string): void {
+  if (!canPrompt(context)) throw usage('this must be confirmed and there is nobody to ask', scriptHint);
+}
+
+export const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer);

@@ -1,0 +1,199 @@
+import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
+import { assert } from '../../../shared/assert.ts';
+import type { Failure } from '../../../shared/domain/failure.ts';
+import { responseKinds, type ResponseFrame, type CallFrame } from '../../../shared/contract/rpc-frames.ts';
+
+/** An open channel for text messages, independent of the underlying transport. */
+export interface RpcTransport {
+  send(message: string): void;
+  onMessage(handler: (message: string) => void): void;
+  onClose(handler: () => void): void;
+}
+
+export interface RpcLinkOptions {
+  /**
+   * If true (the default), ending a subscription waits for the node's final frame, which blocks forever if the node
+   * hangs.
+   */
+  readonly isPatient?: boolean;
+  /** A subscription with more unread frames than this ends with `limit-reached`. */
+  readonly framesMax?: number;
+  /** Called with true when the first call starts and with false when the last one finishes. */
+  readonly onBusy?: (isBusy: boolean) => void;
+}
+
+interface PendingCall {
+  answer(kind: ResponseFrame[1], value: unknown): void;
+  broken(error: Error): void;
+}
+
+/**
+ * The client side of the lightweight RPC protocol, for `createSkeinClient`. Calls made in the same tick are batched
+ * into one message. Failures are thrown as on any other link. When the transport closes, pending calls fail with a
+ * plain error because their outcome is unknown.
+ */
+export class RpcLink implements ClientLink<ClientContext> {
+  readonly #transport: RpcTransport;
+  readonly #options: RpcLinkOptions;
+  readonly #pending = new Map<number, PendingCall>();
+  #lastId = 0;
+  #outbox: CallFrame[] = [];
+  #closed = false;
+
+  constructor(transport: RpcTransport, options: RpcLinkOptions = {}) {
+    this.#transport = transport;
+    this.#options = options;
+    transport.onMessage((message) => this.#onMessage(message));
+    transport.onClose(() => {
+      this.#closed = true;
+      for (const call of this.#pending.values()) call.broken(new Error('the line to the node closed'));
+      this.#pending.clear();
+    });
+  }
+
+  call(path: readonly string[], input: unknown, { signal }: { readonly signal?: AbortSignal | undefined }) {
+    if (this.#closed) return Promise.reject(new Error('the line to the node is closed'));
+    if (signal?.aborted === true) return Promise.reject(abortError(signal));
+    const { isPatient = true, framesMax = Infinity, onBusy } = this.#options;
+    const id = ++this.#lastId;
+    return new Promise<unknown>((resolve, reject) => {
+      let frames: FrameQueue | null = null;
+      const end = (error: Error | null): void => {
+        if (!this.#pending.has(id)) return;
+        this.#push([id]);
+        if (isPatient) return;
+        settled();
+        frames?.end(error);
+      };
+      const cancel = (): void => {
+        const error = abortError(signal);
+        end(error);
+        if (frames === null) reject(error);
+      };
+      const settled = (): void => {
+        this.#pending.delete(id);
+        if (this.#pending.size === 0) onBusy?.(false);
+        signal?.removeEventListener('abort', cancel);
+      };
+      const beginFrames = (): FrameQueue => {
+        frames ??= new FrameQueue(() => end(null));
+        resolve(frames);
+        return frames;
+      };
+      signal?.addEventListener('abort', cancel, { once: true });
+      if (this.#pending.size === 0) onBusy?.(true);
+      this.#pending.set(id, {
+        answer: (kind, value) => {
+          if (kind === responseKinds.frame) {
+            const waiting = beginFrames().push(value);
+            if (waiting <= framesMax) return;
+            this.#push([id]);
+            settled();
+            frames?.end(toRpcError(tooSlow));
+            return;
+          }
+          settled();
+          if (kind === responseKinds.result) resolve(value);
+          else if (kind === responseKinds.end) beginFrames().end(null);
+          else if (frames === null) reject(toRpcError(value as Failure));
+          else frames.end(toRpcError(value as Failure));
+        },
+        broken: (error) => {
+          settled();
+          if (frames === null) reject(error);
+          else frames.end(error);
+        },
+      });
+      this.#push(input === undefined ? [id, path.join('.')] : [id, path.join('.'), input]);
+    });
+  }
+
+  #push(frame: CallFrame): void {
+    if (this.#closed) return;
+    if (this.#outbox.length === 0) queueMicrotask(() => this.#flush());
+    this.#outbox.push(frame);
+  }
+
+  #flush(): void {
+    const frames = this.#outbox;
+    this.#outbox = [];
+    if (!this.#closed) this.#transport.send(JSON.stringify(frames));
+  }
+
+  #onMessage(message: string): void {
+    const answers = JSON.parse(message) as readonly ResponseFrame[];
+    for (const [id, kind, value] of answers) this.#pending.get(id)?.answer(kind, value);
+  }
+}
+
+const tooSlow: Failure = {
+  code: 'limit-reached',
+  message: 'the frames of this subscription came faster than they were read',
+  hint: 'Subscribe again, and read on while you work.',
+};
+
+const toRpcError = (failure: Failure): Error =>
+  new ORPCError('FAILURE', { defined: true, message: failure.message, data: failure });
+
+const abortError = (signal: AbortSignal | undefined): Error =>
+  signal?.reason instanceof Error ? signal.reason : new Error('the call was given up');
+
+/** Buffers a subscription's frames for its reader. Ending it early cancels the call and waits for the final frame. */
+class FrameQueue implements AsyncGenerator<unknown, undefined, undefined> {
+  readonly #cancel: () => void;
+  readonly #waiting: unknown[] = [];
+  #ended: { readonly error: Error | null } | null = null;
+  #wake: (() => void) | null = null;
+
+  constructor(cancel: () => void) {
+    this.#cancel = cancel;
+  }
+
+  /** Returns the number of unread frames. */
+  push(frame: unknown): number {
+    assert(this.#ended === null, 'a frame after the end of its subscription');
+    const waiting = this.#waiting.push(frame);
+    this.#wake?.();
+    return waiting;
+  }
+
+  end(error: Error | null): void {
+    this.#ended ??= { error };
+    this.#wake?.();
+  }
+
+  async next(): Promise<IteratorResult<unknown, undefined>> {
+    while (this.#waiting.length === 0 && this.#ended === null) await this.#waitForChange();
+    if (this.#waiting.length > 0) return { done: false, value: this.#waiting.shift() };
+    if (this.#ended !== null && this.#ended.error !== null) {
+      const { error } = this.#ended;
+      this.#ended = { error: null };
+      throw error;
+    }
+    return { done: true, value: undefined };
+  }
+
+  async return(): Promise<IteratorResult<unknown, undefined>> {
+    this.#cancel();
+    while (this.#ended === null) await this.#waitForChange();
+    this.#waiting.length = 0;
+    return { done: true, value: undefined };
+  }
+
+  async throw(error: unknown): Promise<IteratorResult<unknown, undefined>> {
+    await this.return();
+    throw error;
+  }
+
+  #waitForChange(): Promise<void> {
+    return new Promise((resolve) => (this.#wake = resolve));
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.return();
+  }
+}

@@ -1,0 +1,144 @@
+import { Command, CommanderError, Option } from 'commander';
+import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { homeFolder } from '../home-folder.ts';
+import {
+  createContext,
+  outputFormats,
+  usage,
+  type CliContext,
+  type OutputFormat,
+  type CliEnvironment,
+} from './cli-context.ts';
+import type { ActionFactory } from './command-action.ts';
+import { addCommands, mayNeedMajority } from './command-registry.ts';
+import { exitCodeOf, exitCodes } from './exit-codes.ts';
+import { printFailure } from './failure-output.ts';
+import { suggestCommand } from './command-suggestions.ts';
+import { choosePaint } from './terminal-colours.ts';
+import { warnIfNoMajority } from './wait-notice.ts';
+
+interface GlobalFlags {
+  readonly home?: string;
+  readonly json?: boolean;
+  readonly format?: string;
+  readonly headers?: boolean;
+}
+
+/** Runs one CLI invocation and returns its exit code. Never throws. */
+export async function runCli(world: CliEnvironment): Promise<number> {
+  const { before, command } = splitAtDashes(world.argv);
+  let exitCode: number = exitCodes.done;
+  let context: CliContext | null = null;
+  const program = createProgram(world);
+  const run: ActionFactory =
+    (action) =>
+    async (...args) => {
+      const owner = args.at(-1) as Command;
+      context = createContext(world, { ...contextOptions(world, program.opts<GlobalFlags>()), command });
+      type Action = (context: CliContext, flags: object, ...rest: unknown[]) => Promise<number>;
+      const unwatch = mayNeedMajority(program.args) ? warnIfNoMajority(context) : undefined;
+      exitCode = await (action as unknown as Action)(context, owner.opts(), ...args.slice(0, -2)).finally(unwatch);
+    };
+  try {
+    const { operands } = program.parseOptions([...before]);
+    await addCommands(program, run, operands[0]);
+    inheritSettings(program);
+    const takesCommand = commandNamed(program, operands).usage().includes('-- COMMAND');
+    await program.parseAsync([...(takesCommand ? before : world.argv)], { from: 'user' });
+    return exitCode;
+  } catch (error) {
+    if (error instanceof CommanderError && error.exitCode === 0) return exitCodes.done;
+    // A command group invoked without a subcommand has already printed its help.
+    if (error instanceof CommanderError && error.code === 'commander.help') return exitCodes.usage;
+    const failure = failureFrom(error, context);
+    printFailure(world, failure, wantsJson(before));
+    return exitCodeOf(failure);
+  } finally {
+    (context as CliContext | null)?.close();
+  }
+}
+
+/** Finds the innermost subcommand that the operands name. */
+function commandNamed(parent: Command, [name, ...rest]: readonly string[]): Command {
+  const child = parent.commands.find((command) => [command.name(), ...command.aliases()].includes(name ?? ''));
+  return child === undefined ? parent : commandNamed(child, rest);
+}
+
+/**
+ * Splits at the first `--`. The rest is left unparsed: it is the command to run if the usage shows one, and plain
+ * arguments otherwise.
+ */
+function splitAtDashes(argv: readonly string[]): { before: readonly string[]; command: readonly string[] | null } {
+  const at = argv.indexOf('--');
+  return at < 0 ? { before: argv, command: null } : { before: argv.slice(0, at), command: argv.slice(at + 1) };
+}
+
+function createProgram(world: CliEnvironment): Command {
+  const program = new Command('skein');
+  program
+    .description('Share work across the machines you already own.')
+    .usage('COMMAND [options]')
+    .option('--home <dir>', 'the node’s folder (or SKEIN_HOME)')
+    .option('--json', 'print JSON: one document, or one a line')
+    .addOption(new Option('-o, --format <format>', 'how to print').choices([...outputFormats]))
+    .option('--no-headers', 'tables without their first line')
+    .helpCommand(false)
+    .showHelpAfterError(false)
+    .exitOverride()
+    .configureOutput({
+      writeOut: (text) => void world.stdout.write(text),
+      writeErr: (text) => void world.stderr.write(text),
+      // Suppress commander's own error output; `printFailure` prints all errors, as text or JSON.
+      outputError: () => undefined,
+      getOutHelpWidth: () => world.stdout.columns ?? 80,
+      getOutHasColors: () => false,
+      getErrHasColors: () => false,
+    });
+  program.argument('[command]').allowExcessArguments();
+  program.action((word: string | undefined) => {
+    if (word !== undefined) throw usage(`there is no command “${word}”`, suggestCommand(program, word));
+    program.outputHelp();
+  });
+  return program;
+}
+
+/** Copies the parent's commander settings to all subcommands, which do not inherit them automatically. */
+function inheritSettings(parent: Command): void {
+  for (const child of parent.commands) {
+    child.copyInheritedSettings(parent).helpCommand(false).allowExcessArguments(false);
+    inheritSettings(child);
+  }
+}
+
+function contextOptions(world: CliEnvironment, flags: GlobalFlags) {
+  const requested = outputFormats.find((known) => known === flags.format);
+  const format: OutputFormat = flags.json === true ? 'json' : (requested ?? 'table');
+  return {
+    home: homeFolder(flags.home, world.env),
+    format,
+    headers: flags.headers !== false,
+    paint: choosePaint(world.env, world.stdout.isTTY === true && format === 'table'),
+  };
+}
+
+function failureFrom(error: unknown, context: CliContext | null): Failure {
+  if (error instanceof FailureError) return error.failure;
+  if (error instanceof CommanderError) {
+    const [what = '', ...rest] = error.message.replace(/^error: /, '').split('\n');
+    const hint = rest.join(' ').replace(/^\(|\)$/g, '');
+    return { code: 'bad-input', message: what, hint: hint === '' ? 'See: skein help' : hint };
+  }
+  if (context !== null) return context.failureOf(error);
+  return { code: 'internal', message: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+}
+
+/** Scans the raw arguments, so that a flag parsing error is also reported in the requested format. */
+function wantsJson(argv: readonly string[]): boolean {
+  return argv.some(
+    (word, at) =>
+      word === '--json' ||
+      word === '-ojson' ||
+      word === '--format=json' ||
+      (word === 'json' && (argv[at - 1] === '-o' || argv[at - 1] === '--format')),
+  );
+}

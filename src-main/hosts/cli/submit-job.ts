@@ -1,0 +1,55 @@
+import type { SkeinClient } from '../../../shared/contract/client.ts';
+import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { CliContext } from './cli-context.ts';
+import { ProgressLine, formatTransferProgress } from './progress-line.ts';
+import { WaitNotice, warnIfNoMajority } from './wait-notice.ts';
+
+/** How often to poll the node's progress in reading the input files. */
+const progressPollMs = 500;
+
+export type Submitted = Awaited<ReturnType<SkeinClient['tasks']['submit']>>;
+
+/** Submits a job and meanwhile shows how much of its input has been read. */
+export async function submitWithProgress(context: CliContext, submission: Submission): Promise<Submitted> {
+  const { client } = await context.node();
+  const { submit, submitPrivate } = client.tasks;
+  const send = submission.private === true ? submitPrivate : submit;
+  const line = new ProgressLine(context);
+  const notice = new WaitNotice((text) => line.note(text));
+  const { lock, atOnce, each } = submission;
+  const unwatch = (lock ?? atOnce) !== undefined || each?.type === 'messages' ? warnIfNoMajority(context) : null;
+  let isOver = false;
+  const ticket = crypto.randomUUID();
+  const pollProgress = async (): Promise<void> => {
+    const read = await client.tasks.reading({ ticket }).catch(() => ({ transfer: null }));
+    const message =
+      read.transfer === null || isOver ? '' : `Reading the input: ${formatTransferProgress(read.transfer)}`;
+    if (line.isVisible) line.show(message);
+    else notice.update(message);
+  };
+  const timer = setInterval(() => void pollProgress(), progressPollMs);
+  try {
+    return await send({ ...submission, ticket });
+  } finally {
+    isOver = true;
+    clearInterval(timer);
+    unwatch?.();
+    notice.update('');
+    line.show('');
+  }
+}
+
+/** How long `submit` waits for the replication status of its inputs. Small inputs are fully copied by then. */
+const handoverMs = 1_000;
+
+/** Reports whether a newly submitted job still needs this machine to stay online. */
+export async function reportHandover(context: CliContext, job: number): Promise<void> {
+  const { client } = await context.node();
+  for (const until = performance.now() + handoverMs; ; await new Promise((resolve) => setTimeout(resolve, 25))) {
+    const { handover, reason, hint } = (await client.tasks.show({ selector: String(job), limit: 1 })).view.job;
+    if (hint !== undefined) return context.note(`It waits: ${reason}. ${hint}`);
+    if (handover === undefined) return;
+    if (handover.state !== 'copying' || handover.bytesLeft !== undefined || performance.now() > until)
+      return context.note(handover.words);
+  }
+}

@@ -1,0 +1,92 @@
+import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
+import { planRunLabels, describePlanTrigger } from '../../../shared/domain/plan.ts';
+import { usage, type CliContext } from './cli-context.ts';
+import { exitCodes } from './exit-codes.ts';
+import type { RequestedJobs } from './requested-jobs.ts';
+import { outcomeExitCode } from './job-outcome.ts';
+import { ProgressLine } from './progress-line.ts';
+import { withInputFile } from './standard-input.ts';
+import { passesInput, type SubmissionFlags } from './submission-flags.ts';
+import { WaitNotice } from './wait-notice.ts';
+import { reportJobOutcome, waitForJob } from './wait-for-job.ts';
+
+/** Asks the node to submit a workflow's steps in dependency order, and prints their plan ids. */
+export async function submitWorkflow(
+  context: CliContext,
+  { name, first, others }: RequestedJobs,
+  flags: SubmissionFlags & { readonly wait?: boolean },
+): Promise<number> {
+  if (passesInput(flags))
+    await withInputFile(context, async (stdin) => {
+      if (stdin !== undefined)
+        throw usage('a job that follows others gets nothing of this standard input', 'Send a file along: --input FILE');
+    });
+  const { client } = await context.node();
+  const steps = [first, ...others].map(({ after, ...step }) => ({ ...step, after: [...after] }));
+  const { plans, warnings, going } = await client.plans.follow({ name, steps, overlap: flags.overlap === true });
+  for (const warning of warnings) context.note(context.paint('warn', warning));
+  if (going) context.note('These are going already, and none begins twice. To begin them once more: --overlap');
+  if (flags.wait === true) return waitForSteps(context, plans, warnings);
+  if (context.outJson('Plans', { plans, warnings, going })) return exitCodes.done;
+  context.out(plans.map(({ id }) => id).join(' '));
+  for (const plan of plans) context.note(`${nameOf(plan)}: ${describePlanTrigger(plan.when)}`);
+  context.note('Each begins when its turn comes, while Skein runs on this machine. Next: skein plans');
+  return exitCodes.done;
+}
+
+/**
+ * Waits until every step has finished or can no longer run. Returns the exit code of the first step that did not
+ * succeed.
+ */
+async function waitForSteps(
+  context: CliContext,
+  plans: readonly Plan[],
+  printedWarnings: readonly string[],
+): Promise<number> {
+  const codes: number[] = [];
+  const jobs: unknown[] = [];
+  for (const plan of plans) {
+    const run = await waitForStepRun(context, plan);
+    for (const warning of run.warnings ?? [])
+      if (!printedWarnings.some((text) => text.endsWith(warning)))
+        context.note(context.paint('warn', `${nameOf(plan)}: ${warning}`));
+    if (run.job === null) {
+      context.note(`${nameOf(plan)}: ${planRunLabels[run.state]}. ${run.reason}`);
+      codes.push(run.state === 'succeeded' ? exitCodes.done : exitCodes.taskCancelled);
+      continue;
+    }
+    const detail = await waitForJob(context, String(run.job), null);
+    reportJobOutcome(context, detail);
+    jobs.push(detail.job);
+    codes.push(outcomeExitCode(detail, false));
+  }
+  if (!context.outJson('Jobs', { jobs })) context.out(plans.map(({ id }) => id).join(' '));
+  return codes.find((code) => code !== exitCodes.done) ?? exitCodes.done;
+}
+
+/** Waits until a step has a job, or is known to get none, and returns its run. */
+async function waitForStepRun(context: CliContext, { id }: Plan): Promise<PlanRun> {
+  const stop = new AbortController();
+  const line = new ProgressLine(context);
+  const notice = new WaitNotice((text) => line.note(text));
+  const { client } = await context.node();
+  try {
+    for await (const { view } of await client.plans.watch(undefined, { signal: stop.signal })) {
+      const plan = view.plans.find((each) => each.id === id);
+      const run = plan?.runs[0];
+      if (plan === undefined) return { dueAt: 0, state: 'cancelled', job: null, reason: 'It was removed.' };
+      if (run !== undefined && run.state !== 'submitting') return run;
+      const reason = [plan.step?.waits, run?.reason].find(Boolean) ?? 'Its files are being collected.';
+      const message = `${nameOf(plan)}: ${reason}`;
+      if (line.isVisible) line.show(message);
+      else notice.update(message);
+    }
+  } finally {
+    notice.update('');
+    line.show('');
+    stop.abort();
+  }
+  throw usage('the node stopped while it was waited for', 'Start it again, and see: skein plans');
+}
+
+const nameOf = ({ name, command }: Plan): string => (name === '' ? command : name);

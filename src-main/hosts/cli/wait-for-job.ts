@@ -1,0 +1,101 @@
+import type { Job, JobDetail } from '../../../shared/contract/tasks.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
+import type { CliContext } from './cli-context.ts';
+import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
+import { ProgressLine, formatTransferProgress } from './progress-line.ts';
+import { formatJobWait, WaitNotice } from './wait-notice.ts';
+import { formatBinarySize, formatCountOf, formatLocalTime, formatTimeSpan } from './format.ts';
+
+/**
+ * Waits until a job or task has finished and its outputs are delivered. The returned detail includes only one task.
+ * Throws `timed-out` after `timeoutMs`.
+ */
+export async function waitForJob(
+  context: CliContext,
+  selector: string,
+  timeoutMs: number | null,
+  isDone = (detail: JobDetail): boolean => isOver(detail, selectsOneTask(selector)) && !isDelivering(detail),
+): Promise<JobDetail> {
+  const stop = new AbortController();
+  const cancelTimeout = timeoutMs === null ? null : setLongTimeout(() => stop.abort(), timeoutMs);
+  const { client } = await context.node();
+  const line = new ProgressLine(context);
+  const notice = new WaitNotice((text) => line.note(text));
+  const handover = new WaitNotice((text) => line.note(text));
+  let latest: JobDetail | null = null;
+  try {
+    for await (const frame of await client.tasks.watchOne({ selector, limit: 1 }, { signal: stop.signal })) {
+      latest = frame.view;
+      line.show(formatProgress(latest));
+      const { job } = latest;
+      const isStalled = job.counts.active === 0 || job.hint !== undefined || Boolean(job.delivery?.error);
+      notice.update(isStalled || !(line.isVisible || notice.wasShown) ? formatJobWait(job) : '');
+      handover.update(job.handover?.words ?? '');
+      if (isDone(latest)) return latest;
+    }
+  } catch (error) {
+    if (!stop.signal.aborted) throw error;
+  } finally {
+    cancelTimeout?.();
+    line.show('');
+    notice.update('');
+    handover.update('');
+    stop.abort();
+  }
+  if (timeoutMs !== null && stop.signal.aborted) {
+    throw new FailureError({
+      code: 'timed-out',
+      message: `job ${selector} was not over after ${formatTimeSpan(timeoutMs)}`,
+      hint: `It goes on. See it with: skein show ${selector}; wait again with: skein wait ${selector}`,
+    });
+  }
+  throw new FailureError({
+    code: 'not-running',
+    message: 'the node stopped while it was waited for',
+    hint: 'Start it again: skein daemon start',
+  });
+}
+
+function formatProgress({ job }: JobDetail): string {
+  const { counts, transfer } = job;
+  const finished = counts.succeeded + counts.failed + counts.cancelled;
+  const failed = counts.failed === 0 ? '' : `, ${counts.failed} failed`;
+  const files = transfer === undefined ? '' : `; files: ${formatTransferProgress(transfer)}`;
+  return `${finished} of ${job.taskCount} done, ${counts.active} under way${failed}${files}`;
+}
+
+/** Prints a job's final summary: outcome, duration, location of its files and the next step. */
+export function reportJobOutcome(context: CliContext, { job }: JobDetail): void {
+  const took = job.endedAt === null ? '' : ` in ${formatTimeSpan(job.endedAt - job.submittedAt)}`;
+  const where = job.where.length === 0 ? '' : ` on ${job.where.map((node) => node.name).join(', ')}`;
+  const { counts, delivery } = job;
+  const failed = counts.failed > 0 ? `, ${counts.failed} failed` : '';
+  const cancelled = counts.cancelled > 0 ? `, ${counts.cancelled} cancelled` : '';
+  context.note(
+    `Job ${job.id}: ${counts.succeeded} of ${formatCountOf(job.taskCount, 'task')} succeeded${failed}${cancelled}${took}${where}.`,
+  );
+  if ((delivery?.delivered ?? 0) === 0 && counts.succeeded > 0)
+    context.note(`What ${job.taskCount === 1 ? 'it' : 'they'} wrote: skein logs ${job.id}`);
+  reportResultFiles(context, job);
+  if (counts.failed > 0 && job.state !== 'succeeded')
+    context.note(`See why: skein show ${job.id}; run them again: skein retry ${job.id}`);
+}
+
+/** Reports where a job's result files are and which are missing. */
+export function reportResultFiles(context: CliContext, job: Job): void {
+  const { delivery } = job;
+  if (delivery === null) return;
+  if (delivery.delivered > 0) context.note(`Outputs are in ${delivery.folder}.`);
+  for (const remark of resultRemarks(job)) context.note(remark);
+  if (delivery.error !== '') context.note(`Outputs are not all there: ${delivery.error}`);
+}
+
+/** Remarks about results that were renamed or are still on other machines. */
+export function resultRemarks({ id, delivery }: Job): readonly string[] {
+  const { remarks = [], deferred } = delivery ?? {};
+  if (deferred === undefined) return remarks;
+  const machines = deferred.on.map(({ name }) => name).join(', ');
+  const retained = `Large results (${formatCountOf(deferred.files, 'file')}, ${formatBinarySize(deferred.bytes)}) stay on ${machines} until ${formatLocalTime(deferred.expiresAt)}.`;
+  return [...remarks, `${retained} Get them: skein fetch ${id}`];
+}

@@ -1,0 +1,56 @@
+import { chmodSync, lstatSync, renameSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
+import { setTimeout } from 'node:timers/promises';
+
+/**
+ * About five seconds in total: a virus scanner reads a file as soon as it is written, and can take that long for a
+ * large one.
+ */
+const retryDelaysMs = [10, 20, 50, 100, 200, 400, 800, 1_600, 1_600];
+
+/**
+ * Like `fs.rename`, but retries on Windows, which refuses to rename a file while another process has it open, as virus
+ * scanners and search indexers briefly do.
+ */
+export async function renameWithRetry(
+  from: string | Buffer,
+  to: string | Buffer,
+  { platform = process.platform, move = rename } = {},
+): Promise<void> {
+  for (const pauseMs of platform === 'win32' ? retryDelaysMs : []) {
+    try {
+      return await move(from, to);
+    } catch (error) {
+      prepareRetry(error, to);
+      await setTimeout(pauseMs);
+    }
+  }
+  return move(from, to);
+}
+
+/** The synchronous `renameWithRetry`, for worker threads, which may block. */
+export function renameWithRetrySync(from: string | Buffer, to: string | Buffer): void {
+  for (const pauseMs of process.platform === 'win32' ? retryDelaysMs : []) {
+    try {
+      return renameSync(from, to);
+    } catch (error) {
+      prepareRetry(error, to);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
+    }
+  }
+  renameSync(from, to);
+}
+
+/**
+ * Rethrows errors that a retry cannot fix, and makes the target writable: unlike POSIX systems, Windows refuses to
+ * replace a read-only file.
+ */
+function prepareRetry(error: unknown, to: string | Buffer): void {
+  if (!['EACCES', 'EBUSY', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  try {
+    const target = lstatSync(to);
+    if (target.isFile() && (target.mode & 0o200) === 0) chmodSync(to, target.mode | 0o200);
+  } catch {
+    // The next try reports what is wrong.
+  }
+}

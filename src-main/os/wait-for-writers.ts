@@ -1,0 +1,106 @@
+/** Notices that another program is still writing a file which Skein is about to read. */
+import { fstatSync, statSync } from 'node:fs';
+import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { readableName } from '../../shared/domain/file-name-encoding.ts';
+
+/** A file counts as finished when it has not changed for this long. Only one that was just written delays anything. */
+const quietMs = 250;
+/** How many periods of `quietMs` a writer gets to finish. */
+const roundsMax = 6;
+/** Older files are not searched for among the open files of other processes. */
+const recentMs = 60_000;
+
+interface FileState {
+  readonly bytes: number;
+  readonly modifiedMs: number;
+}
+
+/** The real path of a file, and its state a moment ago. */
+interface SeenFile extends FileState {
+  readonly absolute: string;
+}
+
+export const stillBeingWrittenWarning = (name: string): string =>
+  `${readableName(name)} is still being written: what was read may be incomplete.`;
+
+/** Also true for a time slightly ahead, as the clock of a file server may be. */
+const isWithin = ({ modifiedMs }: FileState, ms: number): boolean => Math.abs(Date.now() - modifiedMs) < ms;
+
+export const isRecentlyModified = (file: FileState): boolean => isWithin(file, recentMs);
+
+const isSame = (one: FileState | null, other: FileState | null): boolean =>
+  one?.bytes === other?.bytes && one?.modifiedMs === other?.modifiedMs;
+
+/**
+ * Waits briefly for files that were just written to stop changing. Returns the paths of those that go on changing, or that a
+ * process still has open for writing. `statesOf` returns null for a file that is gone.
+ */
+export async function waitForWriters(
+  files: readonly SeenFile[],
+  statesOf: (paths: readonly string[]) => Promise<readonly (FileState | null)[]>,
+): Promise<ReadonlySet<string>> {
+  let changing = files.filter((file) => isWithin(file, quietMs));
+  for (let round = 0; round < roundsMax && changing.length > 0; round++) {
+    const newest = changing.reduce((most, { modifiedMs }) => Math.max(most, modifiedMs), 0);
+    await sleep(round === 0 ? Math.max(0, Math.min(quietMs, newest + quietMs - Date.now())) : quietMs);
+    const states = await statesOf(changing.map(({ absolute }) => absolute));
+    changing = changing.flatMap((file, at) => {
+      const now = states[at] ?? null;
+      return now === null || isSame(file, now) ? [] : [{ ...file, ...now }];
+    });
+  }
+  // An empty file that is open is usually where the shell redirects Skein's own output.
+  const open = await openForWriting(files.filter((file) => file.bytes > 0 && isRecentlyModified(file)));
+  return new Set([...changing.map(({ absolute }) => absolute), ...open]);
+}
+
+/** Runs `read` once the file (a path or a descriptor) has settled. Calls `unfinished` if it has not, or changed during `read`. */
+export async function readWhenSettled<Value>(
+  source: string | number,
+  read: () => Promise<Value>,
+  unfinished: () => void,
+): Promise<Value> {
+  const path = typeof source === 'number' ? `/proc/self/fd/${source}` : source;
+  const absolute = await realpath(path).catch(() => path);
+  const first = statFile(source);
+  if (first === null) return read();
+  const written = await waitForWriters([{ ...first, absolute }], () => Promise.resolve([statFile(source)]));
+  if (written.size > 0) unfinished();
+  const before = statFile(source);
+  const value = await read();
+  if (written.size === 0 && !isSame(before, statFile(source) ?? before)) unfinished();
+  return value;
+}
+
+/** Returns null for anything but a regular file: a pipe signals its own end, and a missing file is reported by the read. */
+function statFile(source: string | number): FileState | null {
+  try {
+    const stats = typeof source === 'number' ? fstatSync(source) : statSync(source);
+    return stats.isFile() ? { bytes: stats.size, modifiedMs: stats.mtimeMs } : null;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Finds writers that pause, such as a slow download. Only Linux exposes open files cheaply, and only for the user's own
+ * processes.
+ */
+async function openForWriting(files: readonly SeenFile[]): Promise<readonly string[]> {
+  if (files.length === 0 || process.platform !== 'linux') return [];
+  const wanted = new Map(files.map(({ absolute }) => [readableName(absolute), absolute]));
+  const found: string[] = [];
+  const check = async (descriptor: string): Promise<void> => {
+    const path = wanted.get(await readlink(descriptor));
+    // The permissions of the link show the mode in which the file was opened. Editors and databases that merely keep a file open
+    // can also read it, so only write-only counts.
+    if (path !== undefined && ((await lstat(descriptor)).mode & 0o600) === 0o200) found.push(path);
+  };
+  const processes = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
+  for (const pid of processes) {
+    const descriptors = await readdir(`/proc/${pid}/fd`).catch(() => []);
+    await Promise.allSettled(descriptors.map((fd) => check(`/proc/${pid}/fd/${fd}`)));
+  }
+  return found;
+}

@@ -1,0 +1,7 @@
+/** Controls whether the operating system starts Skein when the user logs in. */
+export interface AutostartSetting {
+  /** Returns null if autostart is not available. */
+  isOn(): Promise<boolean | null>;
+  /** Throws a FailureError with the system's message. */
+  setEnabled(on: boolean): Promise<void>;
+}

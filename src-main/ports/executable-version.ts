@@ -1,0 +1,5 @@
+/**
+ * Runs a local executable to get its version, such as `6.1.1`, with no input and no other arguments. Returns null if it
+ * reports none in time.
+ */
+export type ExecutableVersionProbe = (program: string) => Promise<string | null>;

@@ -1,0 +1,33 @@
+/** The stat fields used to detect changes. If all are equal, the file is assumed unchanged. */
+export interface FileStamp {
+  readonly device: number;
+  readonly inode: number;
+  readonly bytes: number;
+  readonly modifiedMs: number;
+  /** The ctime: when the content or metadata last changed. Programs cannot set it. */
+  readonly changedMs: number;
+}
+
+export interface FileStat extends FileStamp {
+  readonly type: 'file' | 'folder' | 'link' | 'other';
+  /** Permission bits. */
+  readonly mode: number;
+}
+
+/** A folder's entries, sorted by name. */
+export interface FolderListing {
+  readonly names: readonly string[];
+  /** The stat of each name; null for an entry that disappeared while the folder was read. */
+  readonly founds: readonly (FileStat | null)[];
+}
+
+/** Stats local files in batches. Paths and names are encoded as in `shared/domain/file-name-encoding.ts`. */
+export interface FileStatReader {
+  /**
+   * Returns the stats in input order; null for a missing path. Symbolic links are not followed. Rejects with the
+   * system's error.
+   */
+  stat(paths: readonly string[]): Promise<readonly (FileStat | null)[]>;
+  /** Lists the first `limit` entries of a folder. */
+  list(folder: string, limit: number): Promise<FolderListing>;
+}

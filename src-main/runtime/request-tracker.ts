@@ -1,0 +1,172 @@
+import { fail, ok, type Failure, type Result } from '../../shared/domain/failure.ts';
+import { outstandingRequestsMax } from '../core/machine/limits.ts';
+import type { NodeEvent } from '../core/node/messages.ts';
+import type { Command, CommandResult, Request } from '../core/state-machine/command.ts';
+import type { Clock } from '../ports/clock.ts';
+import { normaliseRequest } from '../wire/command-codecs.ts';
+
+export interface RequestTrackerOptions {
+  /** Identifies this run of the process; unique across runs. */
+  readonly client: string;
+  readonly clock: Clock;
+  /** Passes a request to the node, which re-proposes it under the same id until it is applied. */
+  readonly submit: (request: Request) => void;
+  /** Whether a coordinator is known; selects the failure for a timeout. */
+  readonly hasCoordinator: () => boolean;
+}
+
+export interface ProposeOptions {
+  /** Default 30 s. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
+type ResultCallback = (result: Result<CommandResult>) => void;
+
+export const proposeTimeoutMs = 30_000;
+
+/**
+ * The client side of at-most-once requests (RIFL, SOSP 2015, section 4): numbers requests and matches applied results
+ * with their callers. Giving up waiting does not withdraw a request: it may still take effect, and its number counts as
+ * unanswered until it does.
+ */
+export class RequestTracker {
+  readonly #options: RequestTrackerOptions;
+  /**
+   * Callbacks by sequence number, in request order. Null if the caller stopped waiting but the request is still in
+   * flight.
+   */
+  readonly #pending = new Map<number, ResultCallback | null>();
+  #sequence = 0;
+  #ended: Failure | null = null;
+
+  constructor(options: RequestTrackerOptions) {
+    this.#options = options;
+  }
+
+  get pendingCount(): number {
+    return this.#pending.size;
+  }
+
+  /**
+   * Resolves with the result of applying the command; a refusal is a failure. `unknown-outcome` and `no-coordinator`
+   * mean that it was not seen applied in time but still may be. `limit-reached` and `bad-input` mean that it was never
+   * sent.
+   */
+  propose(
+    command: Command,
+    { timeoutMs = proposeTimeoutMs, signal }: ProposeOptions = {},
+  ): Promise<Result<CommandResult>> {
+    return new Promise((resolve) => {
+      if (signal?.aborted === true) {
+        resolve(fail('cancelled', 'The request was given up before it was sent.'));
+        return;
+      }
+      let stopWaiting: ((failure: Failure) => void) | null = null;
+      const abort = (): void => stopWaiting?.(cancelled);
+      signal?.addEventListener('abort', abort, { once: true });
+      stopWaiting = this.submit(command, timeoutMs, (result) => {
+        signal?.removeEventListener('abort', abort);
+        resolve(result);
+      });
+    });
+  }
+
+  /**
+   * Like `propose`, with a callback that is called synchronously only if the request cannot be sent. Returns a function
+   * that stops waiting.
+   */
+  submit(command: Command, timeoutMs: number, answer: ResultCallback): (failure: Failure) => void {
+    const request = this.#createRequest(command);
+    if (!request.ok) {
+      answer(request);
+      return () => undefined;
+    }
+    const { sequence } = request.value;
+    const settle = (result: Result<CommandResult>): void => {
+      cancelTimer();
+      answer(result);
+    };
+    const cancelTimer = this.#options.clock.setTimer(timeoutMs, () =>
+      this.#stopWaiting(sequence, this.#timedOut(command, timeoutMs)),
+    );
+    this.#pending.set(sequence, settle);
+    this.#options.submit(request.value);
+    return (failure) => this.#stopWaiting(sequence, failure);
+  }
+
+  /** Must be called with every event of the node. */
+  onEvent(event: NodeEvent): void {
+    const answers = event.type === 'applied' || event.type === 'request-answered';
+    if (answers && event.request?.client === this.#options.client) {
+      const { result } = event;
+      this.#settle(
+        event.request.sequence,
+        result.type === 'refused' ? { ok: false, failure: result.failure } : ok(result),
+      );
+    } else if (event.type === 'request-refused') {
+      this.#settle(event.sequence, { ok: false, failure: event.failure });
+    }
+  }
+
+  /** Fails all pending requests with `unknown-outcome` because the node has halted. */
+  end(failure: Failure): void {
+    this.#ended = failure;
+    for (const [sequence] of [...this.#pending]) this.#settle(sequence, { ok: false, failure: unknownAfter(failure) });
+  }
+
+  #createRequest(command: Command): Result<Request> {
+    if (this.#ended !== null) return { ok: false, failure: this.#ended };
+    if (this.#pending.size >= outstandingRequestsMax) return { ok: false, failure: tooMany };
+    const sequence = this.#sequence + 1;
+    const [lowest = sequence] = this.#pending.keys();
+    const request = normaliseRequest({ client: this.#options.client, sequence, answeredBelow: lowest, command });
+    if (request.ok) this.#sequence = sequence;
+    return request;
+  }
+
+  #settle(sequence: number, result: Result<CommandResult>): void {
+    const answer = this.#pending.get(sequence);
+    this.#pending.delete(sequence);
+    answer?.(result);
+  }
+
+  /**
+   * The sequence number stays pending: reporting it as answered would let the swarm forget a request that may still
+   * arrive.
+   */
+  #stopWaiting(sequence: number, failure: Failure): void {
+    const answer = this.#pending.get(sequence);
+    if (answer === null || answer === undefined) return;
+    this.#pending.set(sequence, null);
+    // `settle` also cancels the timer, which has fired or is no longer needed.
+    answer({ ok: false, failure });
+  }
+
+  #timedOut(command: Command, timeoutMs: number): Failure {
+    const seconds = Math.ceil(timeoutMs / 1_000);
+    if (this.#options.hasCoordinator()) {
+      const message = `No answer to ${command.type} within ${seconds} s: it may have taken effect or may still do so.`;
+      return { code: 'unknown-outcome', message, hint: 'Look at the current state before you ask again.' };
+    }
+    const message = `No coordinator was found within ${seconds} s for ${command.type}. It takes effect when there is one, if this machine still runs then.`;
+    return { code: 'no-coordinator', message, hint: 'Wait until a majority of the voters is reachable.' };
+  }
+}
+
+const cancelled: Failure = {
+  code: 'cancelled',
+  message: 'Waiting for the answer was given up; the request may still take effect.',
+};
+
+const tooMany: Failure = {
+  code: 'limit-reached',
+  message: `This machine has ${outstandingRequestsMax} requests unanswered.`,
+  hint: 'Wait until some are answered, then try again.',
+};
+
+const unknownAfter = (failure: Failure): Failure => ({
+  code: 'unknown-outcome',
+  message: `The node stopped before the answer came: ${failure.message}`,
+  hint: 'Look at the current state after a restart before you ask again.',
+});

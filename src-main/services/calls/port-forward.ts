@@ -1,0 +1,65 @@
+import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import type { ListeningPort, LocalSocket, LocalSockets } from '../../ports/local-sockets.ts';
+import type { ServiceRouter, ServiceQuery } from './service-router.ts';
+import { pipeBothWays } from './tunnel.ts';
+
+/** An event on a forwarded port. */
+export type PortForwardEvent =
+  | { readonly type: 'listening'; readonly port: number }
+  | { readonly type: 'connected'; readonly machine: string; readonly reason: string }
+  | { readonly type: 'failed'; readonly failure: Failure };
+
+const queuedEventsMax = 100;
+
+/** Forwards connections on a local port to an instance of a service, until `signal` aborts. */
+export async function* forwardPort(
+  {
+    sockets,
+    connect,
+    nameOf,
+  }: {
+    readonly sockets: LocalSockets;
+    readonly connect: ServiceRouter['connect'];
+    readonly nameOf: (node: ServiceQuery['on'] & string) => string;
+  },
+  wanted: ServiceQuery & { readonly port: number },
+  signal: AbortSignal,
+): AsyncGenerator<PortForwardEvent> {
+  const events: PortForwardEvent[] = [];
+  let wake = (): void => undefined;
+  const emit = (event: PortForwardEvent): void => {
+    // A slow reader loses the oldest events.
+    if (events.push(event) > queuedEventsMax) events.shift();
+    wake();
+  };
+  const open = new Set<LocalSocket>();
+  const handleConnection = async (socket: LocalSocket): Promise<void> => {
+    open.add(socket);
+    try {
+      const { place, line } = await connect(wanted);
+      emit({ type: 'connected', machine: nameOf(place.instance.node), reason: place.reason });
+      await pipeBothWays(socket, line);
+      place.end(true);
+    } catch (error) {
+      socket.abort('nobody answers');
+      if (!(error instanceof FailureError)) throw error;
+      emit({ type: 'failed', failure: error.failure });
+    } finally {
+      open.delete(socket);
+    }
+  };
+  const listening: ListeningPort = await sockets.listen(wanted.port, (socket) => void handleConnection(socket));
+  const stop = (): void => wake();
+  signal.addEventListener('abort', stop, { once: true });
+  try {
+    yield { type: 'listening', port: listening.port };
+    while (!signal.aborted) {
+      for (let next = events.shift(); next !== undefined; next = events.shift()) yield next;
+      if (!signal.aborted) await new Promise<void>((resolve) => (wake = resolve));
+    }
+  } finally {
+    signal.removeEventListener('abort', stop);
+    listening.close();
+    for (const socket of open) socket.abort('the port is closed');
+  }
+}

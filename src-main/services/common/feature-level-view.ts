@@ -1,0 +1,20 @@
+import type { LevelView } from '../../core/node/level-gate.ts';
+import { taskRulesOf, type SwarmStateView } from '../../core/state-machine/state.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+
+export interface LevelViewDependencies {
+  readonly membership: MembershipSet;
+  readonly replica: { state(): SwarmStateView };
+}
+
+/** The state and member set from which the swarm's feature level is determined. */
+export const levelViewOf = ({ replica, membership }: LevelViewDependencies): LevelView => ({
+  state: replica.state(),
+  members: new Set(membership.members().map(({ id }) => id)),
+});
+
+/** A message for users about what still works without a majority. */
+export const noMajorityMessage = (state: SwarmStateView): string =>
+  taskRulesOf(state).isResilient
+    ? 'Jobs go on with the machines that are here; locks, queues and values wait.'
+    : 'New tasks, locks, queues and values wait.';

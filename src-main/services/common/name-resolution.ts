@@ -1,0 +1,72 @@
+import { FailureError, fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { jobId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
+import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+import type { Job } from '../../core/tasks/job.ts';
+import type { SwarmStateView } from '../../core/state-machine/state.ts';
+import { memberRemoved } from './member-removal.ts';
+
+export interface NodeRef {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** A machine's id and display name: the name in its grant, or the end of its id. */
+export function nodeRef(membership: MembershipSet, node: NodeId): NodeRef {
+  return { id: node, name: (membership.member(node) ?? membership.formerMember(node))?.name ?? `…${node.slice(-6)}` };
+}
+
+/** Resolves an id or name to a member. Fails if there is no match or more than one. */
+export function resolveMember(membership: MembershipSet, text: string): Result<NodeId> {
+  const members = membership.members();
+  const [found, second] = matchMachines(members, text);
+  if (found === undefined) {
+    const [former] = matchMachines(membership.formerMembers(), text);
+    return fail(
+      'not-found',
+      former === undefined ? `No member is called ${text}.` : memberRemoved(former.name).message,
+      `Members are: ${members
+        .map((member) => member.name)
+        .join(', ')
+        .slice(0, 300)}.`,
+    );
+  }
+  if (second !== undefined)
+    return fail('bad-input', `Several members are called ${text}.`, 'Use the id of the one you mean.');
+  return ok(found.id);
+}
+
+export interface JobSelection {
+  readonly job: JobId;
+  /** The task index; null selects the whole job. */
+  readonly index: number | null;
+}
+
+/** This machine's newest job or, if it has none, the newest of any machine. */
+function lastJob(state: SwarmStateView, self: NodeId): Job | null {
+  const jobs = state.tasks.jobs();
+  return jobs.find((job) => job.submitter === self) ?? jobs[0] ?? null;
+}
+
+/** Parses `81`, `81.3` or `last` (the newest job of `self`, else of anyone). Throws `bad-input` or `not-found`. */
+export function parseJobSelector(state: SwarmStateView, self: NodeId, selector: string): JobSelection {
+  const match = /^(last|\d{1,15})(?:\.(\d{1,9}))?$/.exec(selector);
+  if (match === null)
+    throw new FailureError(
+      fail('bad-input', `“${selector}” names no job.`, 'Use a number as 81, a task as 81.3, or last.').failure,
+    );
+  const job = match[1] === 'last' ? lastJob(state, self) : state.tasks.job(jobId(Number(match[1])));
+  if (job === null)
+    throw new FailureError(
+      match[1] === 'last'
+        ? fail('not-found', 'There is no job yet.', 'Submit one with “skein submit”.').failure
+        : fail('not-found', `There is no job ${match[1] ?? ''}.`, 'List the jobs with “skein ps”.').failure,
+    );
+  const index = match[2] === undefined ? null : Number(match[2]);
+  if (index !== null && index >= job.taskCount) {
+    throw new FailureError(
+      fail('not-found', `Job ${job.id} has no task ${index}: it has ${job.taskCount}, counted from 0.`).failure,
+    );
+  }
+  return { job: job.id, index };
+}

@@ -1,0 +1,22 @@
+import type { ContentHash } from '../../../shared/domain/ids.ts';
+import type { ContentStore } from '../../ports/content-store.ts';
+
+const hourMs = 3_600_000;
+
+/** Stored data that has been unused for this long is deleted automatically. */
+export const unusedMsMax = 24 * hourMs;
+/**
+ * Small blobs are retained longer: they cost little, and they identify which files in users' folders are unmodified
+ * results.
+ */
+export const smallUnusedMsMax = 7 * unusedMsMax;
+export const smallBytesMax = 1_024 * 1_024;
+/** How long a failed job's files are retained after it ends, so that it can be retried. */
+export const failedMsMax = 7 * unusedMsMax;
+
+/** How long files uploaded from a browser are retained after a job last used them, so that it can be rerun. */
+export const uploadedMsMax = 7 * unusedMsMax;
+
+/** Makes blobs expire in an hour unless they are used again. For results that have already been delivered. */
+export const expireSoon = (store: ContentStore, hashes: Iterable<ContentHash>): Promise<void> =>
+  store.age(hashes, unusedMsMax - hourMs);

@@ -1,0 +1,179 @@
+import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
+import type { Divergence } from '../../core/node/checkpoints.ts';
+import type { NodeEvent } from '../../core/node/messages.ts';
+import { formatBallot, type Ballot } from '../../core/paxos/ballot.ts';
+import type { CommandResult, Request } from '../../core/state-machine/command.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { divergenceReason, divergenceText } from './divergence-format.ts';
+
+const eventsMax = 100;
+/** How many applied entries are retained for display. Kept small because each holds a whole command of up to 64 KiB. */
+export const recentEntriesMax = 200;
+
+export interface CoordinationEvent {
+  readonly id: number;
+  readonly at: number;
+  readonly kind: 'coordinator' | 'silence' | 'voters' | 'snapshot' | 'divergence' | 'halted';
+  readonly node: NodeId | null;
+  readonly ballot: string;
+  readonly text: string;
+  readonly reason: string;
+  /** How long there was no coordinator before this event, in milliseconds. */
+  readonly silentMs: number | null;
+}
+
+/** A log entry with the result of applying it on this machine. */
+export interface AppliedEntry {
+  readonly slot: Slot;
+  readonly at: number;
+  readonly request: Request | null;
+  readonly result: CommandResult;
+}
+
+/**
+ * The coordination history since this node started: coordinator changes and their reasons, voter changes, and the most
+ * recent log entries. In memory, bounded, and for display only; the log is authoritative.
+ */
+export class CoordinationHistory {
+  readonly #clock: Clock;
+  readonly #name: (node: NodeId) => string;
+  #events: CoordinationEvent[] = [];
+  readonly #entries: AppliedEntry[] = [];
+  /** The latest divergence of each machine. */
+  readonly #divergences = new Map<NodeId, Divergence>();
+  #next = 0;
+  #nextId = 1;
+  #silentSince: number | null;
+  #coordinator: NodeId | null = null;
+  #ballot: Ballot | null = null;
+  #snapshot: { readonly slot: number; readonly at: number | null } | null;
+
+  /** `snapshotSlot` is the slot of the snapshot that this node started from; null if it has the whole log. */
+  constructor(clock: Clock, name: (node: NodeId) => string, snapshotSlot: number | null) {
+    this.#clock = clock;
+    this.#name = name;
+    this.#silentSince = clock.now();
+    // A founder's first snapshot is the empty initial state and covers no entries.
+    this.#snapshot = snapshotSlot === null || snapshotSlot === 0 ? null : { slot: snapshotSlot, at: null };
+  }
+
+  /** The recorded events, newest first. */
+  events(): readonly CoordinationEvent[] {
+    return this.#events;
+  }
+
+  /** The most recently applied entries, newest first. */
+  entries(limit: number): readonly AppliedEntry[] {
+    const count = Math.min(limit, this.#entries.length);
+    return Array.from({ length: count }, (_, back) => {
+      const at = (this.#next - 1 - back + this.#entries.length) % this.#entries.length;
+      return this.#entries[at];
+    }).filter((entry): entry is AppliedEntry => entry !== undefined);
+  }
+
+  /** The latest divergence of each machine whose log or state differed from the others'. */
+  divergences(): readonly Divergence[] {
+    return [...this.#divergences.values()];
+  }
+
+  /** The latest local snapshot; `at` is null if it predates this run. */
+  get snapshot(): { readonly slot: number; readonly at: number | null } | null {
+    return this.#snapshot;
+  }
+
+  /** The ballot of the most recent coordinator; null before the first one. */
+  get lastBallot(): Ballot | null {
+    return this.#ballot;
+  }
+
+  recordHalt(reason: string): void {
+    this.#addEvent('halted', { text: 'This machine stopped taking part', reason });
+  }
+
+  record(event: NodeEvent): void {
+    switch (event.type) {
+      case 'applied':
+        this.#entries[this.#next] = {
+          slot: event.slot,
+          at: this.#clock.wall(),
+          request: event.request,
+          result: event.result,
+        };
+        this.#next = (this.#next + 1) % recentEntriesMax;
+        return;
+      case 'coordinator-changed':
+        this.#coordinatorChanged(event.coordinator, event.ballot, event.reason);
+        return;
+      case 'config-changed': {
+        const { voters, id, firstSlot } = event.config;
+        const names = voters.map((voter) => this.#name(voter.node)).join(', ');
+        this.#addEvent('voters', {
+          text: `Voters: ${names}`,
+          reason: `configuration ${id}, from slot ${firstSlot} on`,
+        });
+        return;
+      }
+      case 'snapshot-taken':
+        this.#snapshot = { slot: event.snapshot.slot, at: this.#clock.wall() };
+        this.#addEvent('snapshot', { text: `Snapshot up to slot ${event.snapshot.slot}`, reason: 'taken here' });
+        return;
+      case 'state-replaced':
+        this.#snapshot = { slot: event.slot, at: this.#clock.wall() };
+        this.#addEvent('snapshot', {
+          text: `Snapshot up to slot ${event.slot}`,
+          reason: 'taken over from another machine',
+        });
+        return;
+      case 'diverged':
+        this.#divergences.set(event.divergence.node, event.divergence);
+        this.#addEvent('divergence', {
+          node: event.divergence.node,
+          text: divergenceText(event.divergence, this.#name),
+          reason: divergenceReason(event.divergence),
+        });
+        return;
+      case 'outdated':
+      case 'hours-counted':
+      case 'role-changed':
+      case 'request-answered':
+      case 'request-refused':
+      case 'read-ready':
+      case 'read-failed':
+        return;
+    }
+  }
+
+  #coordinatorChanged(node: NodeId | null, ballot: Ballot | null, reason: string): void {
+    const now = this.#clock.now();
+    if (node === null) {
+      const before = this.#coordinator;
+      this.#silentSince ??= now;
+      this.#coordinator = null;
+      const text = before === null ? 'Nobody coordinates' : `${this.#name(before)} is no longer heard as coordinator`;
+      this.#addEvent('silence', { node: before, text, reason });
+      return;
+    }
+    const silentMs = this.#silentSince === null ? null : now - this.#silentSince;
+    this.#silentSince = null;
+    this.#coordinator = node;
+    this.#ballot = ballot ?? this.#ballot;
+    this.#addEvent('coordinator', {
+      node,
+      ballot: ballot === null ? '' : formatBallot(ballot),
+      text: `${this.#name(node)} coordinates`,
+      reason,
+      silentMs,
+    });
+  }
+
+  #addEvent(
+    kind: CoordinationEvent['kind'],
+    fields: Pick<CoordinationEvent, 'text' | 'reason'> &
+      Partial<Pick<CoordinationEvent, 'node' | 'ballot' | 'silentMs'>>,
+  ): void {
+    this.#events = [
+      { id: this.#nextId++, at: this.#clock.wall(), kind, node: null, ballot: '', silentMs: null, ...fields },
+      ...this.#events.slice(0, eventsMax - 1),
+    ];
+  }
+}

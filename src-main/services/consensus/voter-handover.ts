@@ -1,0 +1,57 @@
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Departure } from '../../core/membership/voter-selection-input.ts';
+import { findVoter } from '../../core/paxos/voters.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { Replica } from '../replica/replica.ts';
+
+/** How often to check whether the handover has completed. */
+const pollMs = 50;
+
+/** The parts of the running peer that a handover uses. */
+interface DepartingPeer {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly network: Pick<PeerNetwork, 'peers'>;
+  announceDeparture(departure: Departure | null): void;
+}
+
+/**
+ * Announces this voter's departure and waits up to `withinMs` until the next configuration, without it, has a
+ * coordinator. After that nobody needs this machine for the stop-sign. Returns whether the handover completed.
+ *
+ * Does not wait if no peer is connected, or if this machine remains the sole voter: it is then the coordinator, so it
+ * knows at once whether another machine takes over the vote.
+ */
+export async function handOverVote(
+  peer: DepartingPeer,
+  { departure, withinMs, clock }: { readonly departure: Departure; readonly withinMs: number; readonly clock: Clock },
+): Promise<boolean> {
+  if (!isVoter(peer) || !isConnected(peer)) return true;
+  peer.announceDeparture(departure);
+  if (departure !== 'leave' && keepsSingleVote(peer)) return true;
+  const deadline = clock.now() + withinMs;
+  while (!hasCoordinatorWithout(peer, peer.self)) {
+    if (clock.now() >= deadline || !isConnected(peer)) return false;
+    await new Promise<void>((resolve) => clock.setTimer(pollMs, resolve));
+  }
+  return true;
+}
+
+function isVoter({ self, replica }: DepartingPeer): boolean {
+  const { config } = replica.status();
+  return config !== null && findVoter(config, self) !== undefined;
+}
+
+function keepsSingleVote({ replica }: DepartingPeer): boolean {
+  const { config, changingVoters } = replica.status();
+  return config?.voters.length === 1 && !changingVoters;
+}
+
+const isConnected = (peer: DepartingPeer): boolean => peer.network.peers().some((link) => link.connected);
+
+function hasCoordinatorWithout({ replica }: DepartingPeer, node: NodeId): boolean {
+  const { config, coordinator, ballot } = replica.status();
+  if (config === null || findVoter(config, node) !== undefined) return false;
+  return coordinator !== null && ballot?.config === config.id;
+}

@@ -1,0 +1,173 @@
+import { join } from 'node:path';
+import { dhtValueBytesMax } from '../../../shared/contract/dht.ts';
+import { FailureError, fail, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
+import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
+import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
+import { parseJson } from '../common/node-record.ts';
+import { isRecord } from '../common/stream-messages.ts';
+
+/** The most records that one machine may store in the DHT. */
+export const ownDhtRecordsMax = 16;
+/** The DHT expires records that are not renewed. */
+const renewEveryMs = 3_600_000;
+const firstRenewalMs = 10_000;
+/** Retry delay for a record that no other machine has stored. */
+const retryAfterMs = 60_000;
+/** A removal is republished for as long as a machine that missed it may retain the record. */
+const removalRetentionMs = 48 * 3_600_000;
+const removalsMax = 64;
+/** JSON escapes take up to six bytes for each byte of a value. */
+const fileBytesMax = 1_024 * 1_024;
+
+export interface OwnDhtRecord {
+  readonly value: string;
+  /** When the record was put; a later record replaces it on every machine that sees both. */
+  readonly at: WallTime;
+}
+
+export interface OwnDhtRecordsOptions {
+  readonly home: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** A null value removes the record. */
+  readonly put: (name: string, value: Uint8Array | null, sequence: number) => Promise<Result<null>>;
+  /** Whether this machine's role lets it publish. */
+  readonly mayPublish: () => boolean;
+}
+
+/** This machine's records in the DHT, renewed until they are removed. */
+export class OwnDhtRecords {
+  readonly #options: OwnDhtRecordsOptions;
+  readonly #path: string;
+  readonly #records = new Map<string, OwnDhtRecord>();
+  /** When each name was removed, oldest first. */
+  readonly #removals = new Map<string, WallTime>();
+  #cancel: (() => void) | null = null;
+  #isStopped = false;
+
+  private constructor(options: OwnDhtRecordsOptions, path: string) {
+    this.#options = options;
+    this.#path = path;
+  }
+
+  static async open(options: OwnDhtRecordsOptions): Promise<OwnDhtRecords> {
+    const own = new OwnDhtRecords(options, join(options.home, 'table.json'));
+    const found = await readSmallFile(own.#path, fileBytesMax);
+    const stored = found.ok && found.value !== null ? parseJson(found.value.toString('utf8')) : null;
+    for (const [name, entry] of Object.entries(isRecord(stored) ? stored : {})) {
+      const { value, at } = isRecord(entry) ? entry : {};
+      if (typeof at !== 'number') continue;
+      if (value === null) own.#removals.set(name, wallTime(at));
+      else if (typeof value === 'string' && own.#records.size < ownDhtRecordsMax)
+        own.#records.set(name, { value, at: wallTime(at) });
+    }
+    return own;
+  }
+
+  get list(): ReadonlyMap<string, OwnDhtRecord> {
+    return this.#records;
+  }
+
+  start(): void {
+    this.#renewAfter(firstRenewalMs);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancel?.();
+  }
+
+  async put(name: string, value: string): Promise<OwnDhtRecord> {
+    if (!this.#options.mayPublish())
+      throw new FailureError(
+        fail(
+          'not-authorised',
+          'Observers may read the notes of others, and publish none.',
+          'Ask an admin for another role.',
+        ).failure,
+      );
+    if (!this.#records.has(name) && this.#records.size >= ownDhtRecordsMax)
+      throw new FailureError(
+        fail(
+          'limit-reached',
+          `This machine has ${ownDhtRecordsMax} records in the table.`,
+          'Remove one: skein dht rm NAME',
+        ).failure,
+      );
+    const bytes = Buffer.byteLength(value);
+    if (bytes > dhtValueBytesMax)
+      throw new FailureError(
+        fail('limit-reached', `The note has ${bytes} bytes in UTF-8; the limit is ${dhtValueBytesMax}.`).failure,
+      );
+    const record = { value, at: this.#nextSequence(name) };
+    this.#removals.delete(name);
+    this.#records.set(name, record);
+    await this.#save();
+    let published = await this.#publish(name, record);
+    // A machine that missed a removal still counts that record against this machine's quota.
+    if (!published.ok && (await this.#publishRemovals())) published = await this.#publish(name, record);
+    if (published.ok) return record;
+    this.#renewAfter(retryAfterMs);
+    throw new FailureError({ ...published.failure, hint: 'This machine keeps the note and tries again every minute.' });
+  }
+
+  /** `published` is false if no other machine has stored the removal yet. */
+  async remove(name: string): Promise<{ readonly removed: boolean; readonly published?: boolean }> {
+    if (!this.#records.has(name)) return { removed: false };
+    const at = this.#nextSequence(name);
+    this.#records.delete(name);
+    this.#removals.set(name, at);
+    for (const old of [...this.#removals.keys()].slice(0, -removalsMax)) this.#removals.delete(old);
+    await this.#save();
+    return { removed: true, published: (await this.#options.put(name, null, at)).ok };
+  }
+
+  #nextSequence(name: string): WallTime {
+    const last = this.#records.get(name)?.at ?? this.#removals.get(name) ?? 0;
+    return wallTime(Math.max(this.#options.clock.wall(), last + 1));
+  }
+
+  #publish(name: string, { value, at }: OwnDhtRecord): Promise<Result<null>> {
+    return this.#options.put(name, Buffer.from(value, 'utf8'), at);
+  }
+
+  /**
+   * Republishes removals, newest first, stopping at the first that is not stored because older versions refuse them
+   * all. Returns whether any was stored.
+   */
+  async #publishRemovals(): Promise<boolean> {
+    let isAnyStored = false;
+    for (const [name, at] of [...this.#removals].reverse()) {
+      if (this.#options.clock.wall() - at > removalRetentionMs) this.#removals.delete(name);
+      else if (this.#removals.get(name) !== at) continue;
+      else if ((await this.#options.put(name, null, at)).ok) isAnyStored = true;
+      else break;
+    }
+    return isAnyStored;
+  }
+
+  #renewAfter(ms: number): void {
+    this.#cancel?.();
+    if (!this.#isStopped) this.#cancel = this.#options.clock.setTimer(ms, () => void this.#renew());
+  }
+
+  async #renew(): Promise<void> {
+    this.#renewAfter(renewEveryMs);
+    await this.#publishRemovals();
+    for (const [name, record] of this.#records) {
+      const done = await this.#publish(name, record);
+      if (done.ok) continue;
+      this.#options.logger.debug('a record was not renewed', { name, reason: done.failure.message });
+      if (done.failure.code !== 'limit-reached') this.#renewAfter(retryAfterMs);
+    }
+  }
+
+  /** Older versions skip the entries whose value is null. */
+  async #save(): Promise<void> {
+    const removals = [...this.#removals].map(([name, at]) => [name, { value: null, at }] as const);
+    const entries = Object.fromEntries<object>([...this.#records, ...removals]);
+    unwrapResult(await writeFileAtomically(this.#path, `${JSON.stringify(entries)}\n`));
+  }
+}

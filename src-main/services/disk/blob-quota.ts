@@ -1,0 +1,140 @@
+import type { DiskUsage, DiskUsageDetail } from '../../../shared/contract/disk.ts';
+import type { Result } from '../../../shared/domain/failure.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { ContentStore } from '../../ports/content-store.ts';
+import type { Logger } from '../../ports/logger.ts';
+import type { DiskSpace } from '../../ports/space-reserve.ts';
+import { classifyRetainedBlobs, retainAllWantedBlobs, type RetentionReasons } from './retained-blobs.ts';
+import { formatRetentionReasons } from './format-retention-reasons.ts';
+
+const pollMs = 60_000;
+/**
+ * Default quota: blobs take at most this many bytes, and at most `shareOfFreeSpace` of the space that would be free
+ * without them.
+ */
+const keepBytesMax = 20 * 1_024 ** 3;
+const shareOfFreeSpace = 1 / 4;
+/** Fraction of the quota that is freed beyond the excess, so that not every incoming file triggers an eviction. */
+const slack = 1 / 20;
+
+export interface BlobQuotaOptions {
+  readonly folder: string;
+  /** The quota set by the owner; null selects the default. */
+  readonly keepBytes: () => number | null;
+  readonly store: ContentStore;
+  readonly reasons: () => Promise<RetentionReasons>;
+  readonly space: () => Promise<Result<DiskSpace>>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Keeps the blob store within its quota. Checks every minute and before new blobs are stored. */
+export class BlobQuota {
+  readonly #options: BlobQuotaOptions;
+  /** The space that would be free without any blobs, as last measured. */
+  #availableBytes = Number.POSITIVE_INFINITY;
+  #freeing: Promise<void> | null = null;
+  /** Until this time incoming blobs trigger no eviction, because the last one could not free enough. */
+  #backoffUntil = Number.NEGATIVE_INFINITY;
+  /** Sentences for the user that explain why the store is over its quota. */
+  #overQuotaReasons: readonly string[] = [];
+  #cancel: (() => void) | null = null;
+  #stopped = false;
+
+  constructor(options: BlobQuotaOptions) {
+    this.#options = options;
+  }
+
+  get limitBytes(): number {
+    return this.#options.keepBytes() ?? Math.floor(Math.min(keepBytesMax, shareOfFreeSpace * this.#availableBytes));
+  }
+
+  /** Usage and quota, for this machine's status. */
+  get summary(): DiskUsage {
+    const { folder, store } = this.#options;
+    return { folder, bytes: store.bytes, limitBytes: this.limitBytes, stays: [...this.#overQuotaReasons] };
+  }
+
+  start(): void {
+    void this.#poll();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#cancel?.();
+  }
+
+  /** Call before storing `bytes`; evicts blobs if they would exceed the quota. */
+  async ensureSpaceFor(bytes: number): Promise<void> {
+    if (this.#excessBytes(bytes) > 0 && this.#options.clock.now() >= this.#backoffUntil) await this.enforce(bytes);
+  }
+
+  /** Evicts dispensable blobs until the store plus `incomingBytes` fits the quota. */
+  enforce(incomingBytes = 0): Promise<void> {
+    this.#freeing ??= this.#free(incomingBytes)
+      .catch((error: unknown) => this.#options.logger.warn('contents could not be removed', { reason: String(error) }))
+      .finally(() => (this.#freeing = null));
+    return this.#freeing;
+  }
+
+  /** Enforces the quota, then returns `summary` with a breakdown of the usage. */
+  async detail(): Promise<DiskUsageDetail> {
+    await this.enforce();
+    return { ...this.summary, ...(await this.#measureUsage()) };
+  }
+
+  /** Deletes every blob that is no longer wanted. Returns the disk space freed, in bytes. */
+  freeAll(): Promise<number> {
+    const { store, reasons } = this.#options;
+    return store.prune(Number.MAX_SAFE_INTEGER, async () => retainAllWantedBlobs(await reasons()));
+  }
+
+  async #free(incomingBytes: number): Promise<void> {
+    const { store, reasons, clock } = this.#options;
+    const excess = this.#excessBytes(incomingBytes);
+    if (excess <= 0) {
+      this.#overQuotaReasons = [];
+      return;
+    }
+    await store.prune(excess + slack * this.limitBytes, async () => classifyRetainedBlobs(await reasons()));
+    const isStillOver = this.#excessBytes(incomingBytes) > 0;
+    if (isStillOver) this.#backoffUntil = clock.now() + pollMs;
+    this.#overQuotaReasons = isStillOver ? (await this.#measureUsage()).stays : [];
+  }
+
+  /** Adds up the stored bytes by the reason they are retained, if any. */
+  async #measureUsage(): Promise<Pick<DiskUsageDetail, 'freeableBytes' | 'stays'>> {
+    const { store, reasons } = this.#options;
+    const { unfinished, results, messages, again, lists } = await reasons();
+    const bytes = { unfinished: 0, results: 0, messages: 0, inUse: 0, again: 0, lists: 0, freeable: 0 };
+    for await (const content of store.contents()) {
+      const { hash, held } = content;
+      if (unfinished.contents.has(hash)) bytes.unfinished += content.bytes;
+      else if (results.contents.has(hash)) bytes.results += content.bytes;
+      else if (messages.has(hash)) bytes.messages += content.bytes;
+      else if (held) bytes.inUse += content.bytes;
+      else if (again.contents.has(hash)) bytes.again += content.bytes;
+      else bytes[lists.has(hash) ? 'lists' : 'freeable'] += content.bytes;
+    }
+    const stays = formatRetentionReasons({
+      unfinished: { bytes: bytes.unfinished, jobs: unfinished.jobs },
+      results: { bytes: bytes.results, jobs: results.jobs },
+      messagesBytes: bytes.messages,
+      again: { bytes: bytes.again, jobs: again.jobs },
+      inUseBytes: bytes.inUse,
+    });
+    return { freeableBytes: bytes.freeable, stays };
+  }
+
+  #excessBytes(incomingBytes: number): number {
+    return this.#options.store.bytes + incomingBytes - this.limitBytes;
+  }
+
+  async #poll(): Promise<void> {
+    const { store, space, clock } = this.#options;
+    const found = await space();
+    if (found.ok) this.#availableBytes = found.value.freeBytes + store.bytes;
+    await this.enforce();
+    if (!this.#stopped) this.#cancel = clock.setTimer(pollMs, () => void this.#poll());
+  }
+}

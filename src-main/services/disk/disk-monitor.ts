@@ -1,0 +1,302 @@
+import type { Failure, Result } from '../../../shared/domain/failure.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
+import type { SpaceReserve } from '../../ports/space-reserve.ts';
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { formatLocalTimeOfDay } from '../../os/local-time-zone.ts';
+
+/** Interval for polling free space while it is short (`pollMs`) and while the disk is healthy (`idlePollMs`). */
+const pollMs = 1_000;
+const idlePollMs = 30_000;
+/** With this much free beyond what is needed, a measurement is reused for `ampleCacheMs`: no disk fills that fast. */
+const ampleBytes = 4 * 1_024 ** 3;
+const ampleCacheMs = 200;
+/** Delay before the space reserve is first built, so that a short-lived process never builds one. */
+const firstReserveDelayMs = 10_000;
+/** Backoff between attempts to restart after a disk failure; doubles up to `retryMsMax`. */
+const retryMs = 250;
+const retryMsMax = 300_000;
+/** The free space that a machine without a reserve needs to continue. */
+const neededBytesMin = 1_024 * 1_024;
+
+/**
+ * - `ready`: the disk is healthy.
+ * - `low`: the disk filled up and the reserve was released; only essential writes are made.
+ * - `full`: even essential writes failed; nothing is written.
+ * - `failed`: the disk or the journal on it is unreliable.
+ */
+export type DiskState = 'ready' | 'low' | 'full' | 'failed';
+
+export interface DiskMonitorOptions {
+  readonly reserve: SpaceReserve;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Called when the result of `notice` may have changed. */
+  readonly changed: () => void;
+  /** Deletes dispensable data until `bytes` have been freed. Returns the bytes freed. */
+  readonly clean: (bytes: number) => Promise<number>;
+  /** Like `clean`, but makes space for new blobs and therefore evicts only old blobs. */
+  readonly evictBlobs: (bytes: number) => Promise<number>;
+  /**
+   * Restarts the halted engine from disk: as a new voter with no state if a `suspect` reason is given, otherwise as
+   * after a crash.
+   */
+  readonly restart: (suspect: Failure | null) => Promise<Result<null>>;
+}
+
+/**
+ * Handles a full or failed disk. The journal and the driver first stop acknowledging; this class then restarts the
+ * engine as soon as that is safe, and reports the disk's state throughout.
+ */
+export class DiskMonitor {
+  readonly #options: DiskMonitorOptions;
+  readonly #listeners = new Set<(state: DiskState) => void>();
+  #state: DiskState = 'ready';
+  #failure: Failure | null = null;
+  #suspect: Failure | null = null;
+  #suspectAt: number | null = null;
+  #staleCopyReason: Failure | null = null;
+  #haltedAt: number | null = null;
+  #freeBytes = 0;
+  #measuredAt = Number.NEGATIVE_INFINITY;
+  #retryMs = retryMs;
+  #cleanFailedAt = Number.NEGATIVE_INFINITY;
+  #cancel: (() => void) | null = null;
+  #stopped = false;
+  /** Counts halts, so that a halt during a restart is not mistaken for the earlier one. */
+  #haltCount = 0;
+
+  constructor(options: DiskMonitorOptions) {
+    this.#options = options;
+  }
+
+  get state(): DiskState {
+    return this.#state;
+  }
+
+  /** Whether the engine is halted and only shows its last known state. */
+  get halts(): boolean {
+    return this.#state === 'full' || this.#state === 'failed';
+  }
+
+  /** A few sentences for the user on what is wrong and what to do; empty when the disk is healthy. */
+  notice(votes: boolean): string {
+    const { folder } = this.#options.reserve;
+    const space = `${formatIecSize(this.#freeBytes)} free, ${formatIecSize(this.#neededBytes)} needed`;
+    const since = this.#haltedAt === null ? '' : ` of ${formatLocalTimeOfDay(this.#haltedAt)}`;
+    switch (this.#state) {
+      case 'low':
+        return `The disk of ${folder} is full: ${space}. This machine takes no new work and does not coordinate; cancelling, releasing and cleaning up still go. Free some space there: it goes on by itself.`;
+      case 'full':
+        return `The disk of ${folder} is full: ${space}. This machine shows what it knew${since} and takes no part. Free some space there: it goes on by itself.`;
+      case 'failed':
+        return `${this.#failure?.code === 'corrupt' ? 'The record of this machine cannot be relied on' : 'The disk failed'}: ${sentence(this.#failure?.message ?? folder)} This machine shows what it knew${since} and acknowledges nothing. It tries to come back by itself; check the disk.`;
+      case 'ready':
+        if (votes) return '';
+        if (this.#staleCopyReason !== null)
+          return `This machine has no vote until the others give it one, because ${sentence(this.#staleCopyReason.message)} If nobody coordinates, an admin can go on with what is there: skein recover.`;
+        if (this.#suspectAt === null) return '';
+        return `This machine came back at ${formatLocalTimeOfDay(this.#suspectAt)} without its record of the log, because ${sentence(this.#suspect?.message ?? 'it could not be trusted')} It learns everything from the others and votes again once they choose it. Check the disk; what was put aside lies in ${folder}/suspect.`;
+    }
+  }
+
+  /** The failure with which to refuse requests that do not help free space; null while the disk is healthy. */
+  refusal(): Failure | null {
+    if (this.#state === 'ready') return null;
+    const code = this.#state === 'failed' ? 'disk-failed' : 'disk-full';
+    return { code, message: this.notice(false), hint: 'Free some space or mend the disk; nothing was begun.' };
+  }
+
+  onState(listener: (state: DiskState) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  start(): void {
+    this.#schedulePoll(this.#options.reserve.held ? idlePollMs : firstReserveDelayMs);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#cancel?.();
+  }
+
+  /**
+   * Called when a write found the disk full. Releases the reserve, which is quick, or else deletes dispensable data.
+   * Returns whether the write may be retried.
+   */
+  async freeSpace(): Promise<boolean> {
+    const released = await this.#options.reserve.release();
+    await this.#measure();
+    if (this.#state === 'ready') {
+      this.#setState('low');
+      this.#schedulePoll(pollMs);
+    }
+    if (released) this.#options.logger.warn('the disk is full; the space set aside was given up', this.#spaceFields());
+    return released || this.#clean(pollMs);
+  }
+
+  /**
+   * Called before `bytes` of blobs are written. Evicts old blobs if the write would leave less free space than this
+   * machine needs.
+   */
+  async ensureSpaceFor(bytes: number): Promise<void> {
+    if (this.#hasAmpleSpaceFor(bytes)) return;
+    await this.#measure();
+    const missing = this.#neededBytes + bytes - this.#freeBytes;
+    if (missing > 0) await this.#runCleanup(() => this.#options.evictBlobs(missing));
+  }
+
+  /**
+   * Whether another machine may push `bytes` here. After old blobs are evicted, the write must leave the space this
+   * machine needs, or half of the free space if there is little.
+   */
+  async canAccept(bytes: number): Promise<boolean> {
+    if (this.#hasAmpleSpaceFor(bytes)) return true;
+    await this.ensureSpaceFor(bytes);
+    const found = await this.#options.reserve.space();
+    if (!found.ok) return true;
+    const { freeBytes } = found.value;
+    return bytes <= Math.max(freeBytes - this.#neededBytes, freeBytes / 2);
+  }
+
+  /**
+   * Called when a journal failure has halted the engine. `onlyCopy` means that no other machine has the log, so
+   * restarting as a new voter would lose it; such a machine continues from what is on its disk, or not at all.
+   */
+  halted(failure: Failure, onlyCopy: boolean): void {
+    if (failure.code !== 'disk-full' && failure.code !== 'disk-failed' && failure.code !== 'corrupt') return;
+    this.#haltCount += 1;
+    this.#haltedAt = this.#options.clock.wall();
+    this.#failure = failure;
+    this.#suspect = failure.code === 'disk-full' || onlyCopy ? null : failure;
+    this.#retryMs = retryMs;
+    this.#setState(failure.code === 'disk-full' ? 'full' : 'failed');
+    this.#schedulePoll(retryMs);
+  }
+
+  /** Records that the machine restarted as a new voter, from an outdated copy of its log. */
+  restartedAsCopy(reason: Failure): void {
+    this.#staleCopyReason = reason;
+    this.#options.logger.warn('the journal is of an earlier time; this machine votes no more under its old name', {
+      ...reason,
+    });
+    this.#options.changed();
+  }
+
+  /** Records that the machine restarted as a new voter, without its previous log. */
+  restartedAsSuspect(reason: Failure): void {
+    this.#suspect = reason;
+    this.#suspectAt = this.#options.clock.wall();
+    this.#options.logger.error('the journal could not be trusted; this machine learns the log anew', { ...reason });
+    this.#options.changed();
+  }
+
+  get #neededBytes(): number {
+    return Math.max(2 * this.#options.reserve.bytes, neededBytesMin);
+  }
+
+  get #hasEnoughSpace(): boolean {
+    return this.#freeBytes >= this.#neededBytes;
+  }
+
+  /** Returns whether space was freed. After finding nothing to delete, does not try again for `backoffMs`. */
+  async #clean(backoffMs: number): Promise<boolean> {
+    const { clock, clean } = this.#options;
+    if (clock.now() < this.#cleanFailedAt + backoffMs) return false;
+    const freed = await this.#runCleanup(() => clean(this.#neededBytes - this.#freeBytes));
+    if (!freed) this.#cleanFailedAt = clock.now();
+    return freed;
+  }
+
+  async #runCleanup(free: () => Promise<number>): Promise<boolean> {
+    try {
+      const bytes = await free();
+      await this.#measure();
+      return bytes > 0;
+    } catch (error) {
+      this.#options.logger.warn('no room could be made on the disk', { reason: String(error) });
+      return false;
+    }
+  }
+
+  #schedulePoll(afterMs: number): void {
+    this.#cancel?.();
+    if (this.#stopped) return;
+    this.#cancel = this.#options.clock.setTimer(afterMs, () => {
+      void this.#poll().then((nextMs) => this.#schedulePoll(nextMs));
+    });
+  }
+
+  /** Returns the delay until the next poll, in milliseconds. */
+  async #poll(): Promise<number> {
+    const before = this.#freeBytes;
+    await this.#measure();
+    if (!this.#hasEnoughSpace) await this.#clean(idlePollMs);
+    if (before !== this.#freeBytes && this.#state !== 'ready') this.#options.changed();
+    const hasEnoughSpace = this.#hasEnoughSpace;
+    switch (this.#state) {
+      case 'ready':
+        if (hasEnoughSpace && !this.#options.reserve.held) await this.#buildReserve();
+        return idlePollMs;
+      case 'low':
+        if (hasEnoughSpace && (await this.#buildReserve())) this.#setState('ready');
+        return pollMs;
+      case 'full':
+        if (hasEnoughSpace || (await this.#options.reserve.release())) await this.#restart('low');
+        return pollMs;
+      case 'failed':
+        if (await this.#restart('ready')) return pollMs;
+        this.#retryMs = Math.min(2 * this.#retryMs, retryMsMax);
+        return this.#retryMs;
+    }
+  }
+
+  async #restart(then: DiskState): Promise<boolean> {
+    const suspect = this.#suspect;
+    const halts = this.#haltCount;
+    const restarted = await this.#options.restart(suspect);
+    if (this.#stopped) return true;
+    if (!restarted.ok) {
+      this.#failure = restarted.failure;
+      this.#options.logger.warn('the engine could not be started again', { ...restarted.failure });
+      this.#options.changed();
+      return false;
+    }
+    if (halts !== this.#haltCount) return false;
+    this.#haltedAt = null;
+    this.#setState(then);
+    return true;
+  }
+
+  async #buildReserve(): Promise<boolean> {
+    const built = await this.#options.reserve.build();
+    if (!built.ok) this.#options.logger.warn('no space could be set aside', { ...built.failure });
+    return built.ok;
+  }
+
+  async #measure(): Promise<void> {
+    this.#measuredAt = this.#options.clock.now();
+    const found = await this.#options.reserve.space();
+    if (found.ok) this.#freeBytes = found.value.freeBytes;
+  }
+
+  #hasAmpleSpaceFor(bytes: number): boolean {
+    const isKnown = this.#options.clock.now() < this.#measuredAt + ampleCacheMs;
+    return isKnown && this.#freeBytes > this.#neededBytes + bytes + ampleBytes;
+  }
+
+  #setState(state: DiskState): void {
+    if (this.#state === state) return;
+    this.#state = state;
+    this.#options.logger.warn('the disk is now', { state, ...this.#spaceFields() });
+    for (const listener of this.#listeners) listener(state);
+    this.#options.changed();
+  }
+
+  #spaceFields(): Record<string, string | number> {
+    return { folder: this.#options.reserve.folder, freeBytes: this.#freeBytes, neededBytes: this.#neededBytes };
+  }
+}
+
+const sentence = (text: string): string => `${text.replace(/\.$/, '')}.`;

@@ -1,0 +1,176 @@
+import { isDeferred, returnsFiles } from '../../../shared/domain/created-files.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
+import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
+import type { StagedEntry } from '../../../shared/domain/task.ts';
+import type { SwarmStateView } from '../../core/state-machine/state.ts';
+import { decidingNumber, isOpen, type Job } from '../../core/tasks/job.ts';
+import { isLongJob } from '../../core/tasks/long-jobs.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
+import { mayHaveResults } from '../files/results/result-delivery.ts';
+import type { PromisedCopies } from '../files/transfer/promised-copies.ts';
+import { failedMsMax } from '../common/retention-periods.ts';
+import { readManifest, readOutputList } from '../files/manifests/manifest-codec.ts';
+import { parseAttemptName } from '../files/results/attempt-names.ts';
+import type {
+  RecordedAttempt,
+  ResultList,
+  SubmissionHistory,
+  SubmissionRecords,
+} from '../files/results/submission-records.ts';
+
+/** Blobs retained for the same reason, and the number of jobs they belong to. */
+export interface RetainedBlobGroup {
+  jobs: number;
+  readonly contents: Set<ContentHash>;
+}
+
+/**
+ * The blobs that the store must retain for this machine's own jobs, by reason. Based on the submission records on disk,
+ * because the local log may lag behind what this machine has promised: a job that is not in the log yet retains
+ * everything. Any other blob in the store either came from a machine that still has it, or was sent to one that
+ * acknowledged it.
+ */
+export interface RetentionReasons {
+  /** Input files of unfinished jobs. Losing one would lose work, as with `results`. */
+  readonly unfinished: RetainedBlobGroup;
+  /** Results not yet written to their results folder. */
+  readonly results: RetainedBlobGroup;
+  /** Queue message bodies, of which these may be the only copies. */
+  readonly messages: ReadonlySet<ContentHash>;
+  /** Input files of recently failed jobs, retained so that the jobs can be rerun. */
+  readonly again: RetainedBlobGroup;
+  /** Manifests and result lists: shown to users, and used to recognise results already in their folders. */
+  readonly lists: ReadonlySet<ContentHash>;
+}
+
+export const classifyRetainedBlobs = ({
+  unfinished,
+  results,
+  messages,
+  again,
+  lists,
+}: RetentionReasons): RetainedBlobs => ({
+  needed: new Set([...unfinished.contents, ...results.contents, ...messages]),
+  useful: new Set([...again.contents, ...lists]),
+});
+
+/** The retention policy when space is not short: every blob that may still be wanted counts as needed. */
+export function retainAllWantedBlobs(reasons: RetentionReasons): RetainedBlobs {
+  const { needed, useful } = classifyRetainedBlobs(reasons);
+  return { needed: new Set([...needed, ...useful]), useful: new Set() };
+}
+
+interface RetentionSources {
+  readonly self: NodeId;
+  readonly store: ContentStore;
+  readonly records: SubmissionRecords;
+  readonly copies: Pick<PromisedCopies, 'all'>;
+  /** Returns the current task state. */
+  readonly tasks: () => SwarmStateView['tasks'] | null;
+  readonly clock: Clock;
+}
+
+/**
+ * Throws on disk errors, because a partial set of records proves nothing. The results of the attempt `except` are not
+ * counted as a reason.
+ */
+export async function findRetentionReasons(
+  parts: RetentionSources,
+  except: RecordedAttempt | null = null,
+): Promise<RetentionReasons> {
+  const { self, store, records, copies, tasks, clock } = parts;
+  const [unfinished, results, again] = [newGroup(), newGroup(), newGroup()];
+  const lists = new Set<ContentHash>();
+  const jobs = new Map<ContentHash, Job>();
+  for (const job of tasks()?.jobs() ?? []) if (job.submitter === self) jobs.set(job.manifest, job);
+  for (const manifest of new Set([...(await records.all()), ...jobs.keys()])) {
+    const record = await records.read(manifest);
+    const job = jobs.get(manifest) ?? null;
+    const ended = job === null ? record?.ended === true : job.endedAt !== null && !awaitsResults(tasks(), job, record);
+    lists.add(manifest);
+    if (record?.sharedIn !== undefined) lists.add(record.sharedIn);
+    if (!ended) addToGroup(unfinished, [manifest, ...(await inputsOf(store, manifest))]);
+    else if (job === null || mayRunAgain(job, clock.wall())) addToGroup(again, await inputsOf(store, manifest));
+    // Without a record the outputs' destination is lost, so they stay in the store for as long as the job is known.
+    const waiting: ResultList[] = record === null && job !== null ? [...outputListsOf(tasks(), job)] : [];
+    if (record !== null && record.listsResults !== true)
+      for await (const { list } of records.lists(manifest)) if (typeof list === 'string') lists.add(list);
+    for (const name of record?.received.names() ?? []) {
+      if (record?.delivered.has(name) === true || (manifest === except?.manifest && name === except.name)) continue;
+      const list = isDiscarded(tasks(), job, name) ? null : await records.listOf(manifest, name);
+      if (list !== null) waiting.push(list);
+    }
+    const outputs: ContentHash[] = [];
+    for (const list of waiting)
+      outputs.push(...(typeof list === 'string' ? [list] : []), ...(await outputsOf(store, list)));
+    addToGroup(results, outputs);
+    // Recorded for a start on a full disk, when the log is not available. Failing to write it is harmless.
+    if (record !== null && ended !== record.ended) await records.recordEnded(manifest, ended).catch(() => undefined);
+  }
+  const messages = new Set((await copies.all()).map(({ hash }) => hash));
+  return { unfinished, results, messages, again, lists };
+}
+
+/**
+ * Whether some results are still on other machines. They may get lost there, and their tasks would then need their
+ * inputs again.
+ */
+function awaitsResults(tasks: SwarmStateView['tasks'] | null, job: Job, record: SubmissionHistory | null): boolean {
+  if (record === null || !returnsFiles(job.spec)) return false;
+  const arrived = Math.max(record.received.size, record.delivered.size);
+  if (arrived >= job.counts.succeeded) return false;
+  if (job.spec.createdFiles !== true || isLongJob(job)) return true;
+  // With `createdFiles`, only some of the job's tasks may have produced files.
+  const expected = resultCounts.get(job) ?? outputListsOf(tasks, job).length;
+  resultCounts.set(job, expected);
+  return arrived < expected;
+}
+
+const resultCounts = new WeakMap<Job, number>();
+
+const newGroup = (): RetainedBlobGroup => ({ jobs: 0, contents: new Set() });
+
+function addToGroup(group: RetainedBlobGroup, contents: readonly ContentHash[]): void {
+  if (contents.length > 0) group.jobs += 1;
+  for (const hash of contents) group.contents.add(hash);
+}
+
+const mayRunAgain = ({ counts, taskCount, endedAt }: Job, now: number): boolean =>
+  counts.succeeded < taskCount && endedAt !== null && now - endedAt < failedMsMax;
+
+async function inputsOf(store: ContentStore, manifest: ContentHash): Promise<readonly ContentHash[]> {
+  const found = await readManifest(store, manifest).catch(nullUnlessDiskFailed);
+  if (found === null) return [];
+  const { shared, sharedIn, items } = found;
+  const files = [...shared, ...items.flatMap((item) => item.inputs)].flatMap(hashesOf);
+  return sharedIn === undefined ? files : [sharedIn, ...files];
+}
+
+const outputsOf = async (store: ContentStore, list: ResultList): Promise<readonly ContentHash[]> =>
+  ((await readOutputList(store, list).catch(nullUnlessDiskFailed)) ?? []).flatMap(hashesOf);
+
+const hashesOf = (entry: StagedEntry): readonly ContentHash[] => (entry.type === 'file' ? [entry.hash] : []);
+
+const outputListsOf = (tasks: SwarmStateView['tasks'] | null, job: Job): readonly ContentHash[] =>
+  (!returnsFiles(job.spec) || isLongJob(job)
+    ? []
+    : (tasks?.tasksPage(job.id, 0, job.taskCount, 'succeeded').tasks ?? [])
+  ).flatMap(({ outputs }) => (outputs === null || isDeferred(job.spec, outputs) ? [] : outputs.manifest));
+
+/** A missing or damaged list references no usable blobs, so only a disk failure is rethrown. */
+function nullUnlessDiskFailed(error: unknown): null {
+  if (error instanceof FailureError && error.failure.code !== 'disk-failed') return null;
+  throw error;
+}
+
+/** Whether the log has decided that this attempt's outputs will never be requested. */
+function isDiscarded(tasks: SwarmStateView['tasks'] | null, job: Job | null, name: string): boolean {
+  const { index, number } = parseAttemptName(name);
+  const task = job === null ? null : (tasks?.task(job.id, index) ?? null);
+  if (task === null) return false;
+  // An attempt that this machine has not yet learned of has a higher number than all known attempts.
+  if (number > task.attemptCount || task.attempts.some((attempt) => attempt.number === number && isOpen(attempt)))
+    return false;
+  return number !== decidingNumber(task) || !mayHaveResults(task);
+}

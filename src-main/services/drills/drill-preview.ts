@@ -1,0 +1,63 @@
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import { quorumOf, findVoter } from '../../core/paxos/voters.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+import { noMajorityMessage } from '../common/feature-level-view.ts';
+import { nodeRef } from '../common/name-resolution.ts';
+import type { PeerNetwork } from '../common/peer-network.ts';
+import type { Replica } from '../replica/replica.ts';
+
+const locksNamedMax = 3;
+
+export interface OutageEffectsDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly network: Pick<PeerNetwork, 'peers'>;
+  readonly replica: Replica;
+}
+
+/** Describes for the user what would stop, and what would change, while `node` is disconnected. */
+export function previewDrillEffects(
+  peer: OutageEffectsDependencies,
+  node: NodeId,
+): { readonly stops: string | null; readonly effects: readonly string[] } {
+  const state = peer.replica.state();
+  const session = state.sessions.ofNode(node);
+  const tasks = state.tasks.runningOn(node).length;
+  const locks = state.locks.list().filter(({ holders }) => holders.some((holder) => holder.node === node));
+  const named = locks.slice(0, locksNamedMax).map((lock) => `“${lock.name}”`);
+  const ttlMs = session?.ttlMs ?? 0;
+  const delayMs = Math.max(0, ...locks.flatMap(({ holders }) => holders.map((holder) => holder.delayMs)));
+  const stops = describeQuorumLoss(peer, node);
+  // Without a majority, the node's locks cannot pass to others.
+  const ifQuorum = (sentence: string): readonly string[] => (stops === null ? [sentence] : []);
+  const effects = [
+    stops === null && peer.replica.status().coordinator === node
+      ? [`${nodeRef(peer.membership, node).name} coordinates: another machine takes over within seconds.`]
+      : [],
+    tasks === 0
+      ? []
+      : [
+          `Tasks that run there now: ${tasks}.`,
+          `They keep running, and others start them too after ${seconds(1.5 * ttlMs)} s at the earliest.`,
+        ],
+    locks.length === 0
+      ? []
+      : [
+          `Locks that it holds: ${named.join(', ')}.`,
+          ...ifQuorum(`Others may have them after about ${seconds(ttlMs + delayMs)} s.`),
+        ],
+  ];
+  return { stops, effects: effects.flatMap((sentences) => (sentences.length === 0 ? [] : sentences.join(' '))) };
+}
+
+const seconds = (ms: number): number => Math.round(ms / 1_000);
+
+function describeQuorumLoss({ self, network, replica }: OutageEffectsDependencies, node: NodeId): string | null {
+  const { config } = replica.status();
+  if (config === null || findVoter(config, node) === undefined) return null;
+  const online = new Set([self, ...network.peers().flatMap(({ id, connected }) => (connected ? [id] : []))]);
+  const remaining = config.voters.filter((voter) => voter.node !== node && online.has(voter.node)).length;
+  const needed = quorumOf(config);
+  if (remaining >= needed) return null;
+  return `Nothing new can be decided until it is back: ${remaining} of ${config.voters.length} voters would be left, and ${needed} must agree. ${noMajorityMessage(replica.state())}`;
+}

@@ -1,0 +1,68 @@
+import type { DrillReport } from '../../../shared/contract/outage-drills.ts';
+import type { JobId } from '../../../shared/domain/ids.ts';
+import type { SwarmStateView } from '../../core/state-machine/state.ts';
+import type { Job, Task } from '../../core/tasks/job.ts';
+
+type Jobs = Pick<SwarmStateView['tasks'], 'job' | 'tasksPage'>;
+
+const tasksPerPage = 1_000;
+const sentencesMax = 3;
+
+/** Formats a task as users type it: `81.3`, or just `81` for a single-task job. */
+export const formatTaskRef = (job: Pick<Job, 'id' | 'taskCount'>, index: number): string =>
+  job.taskCount === 1 ? String(job.id) : `${job.id}.${index}`;
+
+const jobsOf = (tasks: Jobs, ids: Iterable<JobId>): readonly Job[] =>
+  [...ids].map((id) => tasks.job(id)).filter((job) => job !== null);
+
+const sum = (jobs: readonly Job[], count: (job: Job) => number): number =>
+  jobs.reduce((all, job) => all + count(job), 0);
+
+/** Summarises in one sentence how far these jobs have got. */
+export function summarizeDrillProgress(tasks: Jobs, ids: Iterable<JobId>): NonNullable<DrillReport['result']> {
+  const jobs = jobsOf(tasks, ids);
+  const all = sum(jobs, ({ taskCount }) => taskCount);
+  return { good: true, text: `${sum(jobs, ({ counts }) => counts.succeeded)} of ${all} tasks are done so far.` };
+}
+
+/** Checks in the log, task by task, that these jobs lost no task and completed none twice. */
+export function computeDrillVerdict(tasks: Jobs, ids: Iterable<JobId>): NonNullable<DrillReport['result']> {
+  const jobs = jobsOf(tasks, ids);
+  if (jobs.length === 0)
+    return { good: true, text: 'No job ran meanwhile, so none could be lost. Start one, and pull the plug again.' };
+  const problems = jobs.flatMap((job) => findProblems(tasks, job));
+  if (problems.length > 0) return { good: false, text: problems.slice(0, sentencesMax).join(' ') };
+  const all = sum(jobs, ({ taskCount }) => taskCount);
+  const done = sum(jobs, ({ counts }) => counts.succeeded);
+  if (done < all) return { good: true, text: `${done} of ${all} tasks are done, each once. None is missing.` };
+  return {
+    good: true,
+    text:
+      all === 1
+        ? 'The task is done, once: nothing was lost.'
+        : `All ${all} tasks are done, each once: nothing was lost.`,
+  };
+}
+
+/** Returns a sentence for each problem; none for an intact job. */
+function findProblems(tasks: Jobs, job: Job): readonly string[] {
+  let listed = 0;
+  const twice: Task[] = [];
+  const failed: Task[] = [];
+  for (let from = 0; from < job.taskCount; from += tasksPerPage)
+    for (const task of tasks.tasksPage(job.id, from, tasksPerPage).tasks) {
+      listed += 1;
+      if (task.attempts.filter(({ state }) => state === 'succeeded').length > 1) twice.push(task);
+      if (task.state === 'failed' || task.state === 'timed-out' || task.state === 'lost') failed.push(task);
+    }
+  const [first] = failed;
+  return [
+    ...(listed === job.taskCount ? [] : [`Job ${job.id} has ${listed} of its ${job.taskCount} tasks.`]),
+    ...twice.map(({ index }) => `Task ${formatTaskRef(job, index)} counts as done more than once.`),
+    ...(first === undefined
+      ? []
+      : [
+          `${failed.length} of ${job.taskCount} tasks of job ${job.id} failed, such as ${formatTaskRef(job, first.index)}: ${first.reason || first.state}.`,
+        ]),
+  ];
+}

@@ -1,0 +1,54 @@
+import { unwrapResult } from '../../../shared/domain/failure.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
+import type { ChangeNotifier } from '../common/live-view.ts';
+import { resolveMember } from '../common/name-resolution.ts';
+import type { PeerHints } from '../common/peer-hints.ts';
+import { provenanceOf } from '../common/provenance.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { previewDrillEffects, type OutageEffectsDependencies } from './drill-preview.ts';
+import type { Drills } from './drills.ts';
+
+type Frame = ReturnType<SkeinServices['outages']['watch']> extends AsyncIterable<infer One> ? One : never;
+
+export interface OutagesDependencies extends OutageEffectsDependencies {
+  readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
+  readonly outages: Drills;
+}
+
+export function createDrillsService(
+  holder: PeerHolder<OutagesDependencies>,
+  changes: ChangeNotifier,
+): SkeinServices['outages'] {
+  const currentFrame = (): Frame => ({
+    sequence: changes.sequence,
+    provenance: provenanceOf(holder.current),
+    view: holder.current?.outages.view() ?? { outages: [], own: null },
+  });
+  return {
+    watch: (call) => skipUnchanged(changes.watch(currentFrame, call.signal)),
+    preview: async ({ machine }) => {
+      const peer = requirePeer(holder);
+      const { stops, effects } = previewDrillEffects(peer, unwrapResult(resolveMember(peer.membership, machine)));
+      return { stops, effects: [...effects] };
+    },
+    begin: async ({ machine, forMs }) => {
+      const { membership, outages } = requirePeer(holder);
+      return { id: await outages.begin(unwrapResult(resolveMember(membership, machine)), forMs) };
+    },
+    end: async () => ({ wasOut: requirePeer(holder).outages.end() }),
+  };
+}
+
+/**
+ * Drops frames in which no drill changed. Every window subscribes and drills are rare, so other changes in the swarm
+ * should cause no frame.
+ */
+async function* skipUnchanged(frames: AsyncIterable<Frame>): AsyncGenerator<Frame> {
+  let before = '';
+  for await (const frame of frames) {
+    const { outages, own } = frame.view;
+    const now = JSON.stringify([outages, own?.by]);
+    if (now !== before) yield frame;
+    before = now;
+  }
+}

@@ -1,0 +1,137 @@
+import { readFileSync, statSync, type Stats } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import ignore, { type Ignore } from 'ignore';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { readFailure } from '../../common/file-failure.ts';
+
+/** The sources of ignore rules, highest precedence first. */
+const sources = ['exclude', '.skeinignore', '.git', '.gitignore'] as const;
+export type RuleSource = (typeof sources)[number];
+
+/** The patterns of one ignore file. */
+interface Layer {
+  readonly source: RuleSource;
+  readonly matcher: Ignore;
+  /** The current folder relative to that of the ignore file: empty, or ending in `/`. */
+  readonly prefix: string;
+}
+
+/** Whether `.gitignore` files are read: never, only inside a repository, or everywhere. */
+type GitMode = 'off' | 'in-repository' | 'on';
+
+/**
+ * The ignore rules for the entries of one folder, with git's precedence: a deeper file overrides those above it.
+ * Ignore files are read synchronously because `fs.glob` decides in a synchronous callback which folders to skip.
+ */
+export class IgnoreRules {
+  /** Highest precedence first. */
+  readonly #layers: readonly Layer[];
+  readonly #git: GitMode;
+
+  private constructor(layers: readonly Layer[], git: GitMode) {
+    this.#layers = layers.toSorted((one, other) => sources.indexOf(one.source) - sources.indexOf(other.source));
+    this.#git = git;
+  }
+
+  /** The rules in `folder`, to which the `exclude` patterns are relative. Throws a FailureError for an unreadable ignore file. */
+  static at(folder: string, exclude: readonly string[], gitignore: boolean): IgnoreRules {
+    const above = IgnoreRules.#above(folder, gitignore ? 'in-repository' : 'off');
+    const rules = new IgnoreRules(above.#layers, gitignore ? 'on' : 'off').#withFilesOf(folder);
+    const own = [...layerOf('exclude', exclude), ...layerOf('.git', gitignore ? ['.git'] : [])];
+    return new IgnoreRules([...own, ...rules.#layers], rules.#git);
+  }
+
+  static #above(folder: string, git: GitMode): IgnoreRules {
+    const parent = dirname(folder);
+    if (parent === folder) return new IgnoreRules([], git);
+    return IgnoreRules.#above(parent, git).#withFilesOf(parent).#below(basename(folder));
+  }
+
+  /** Returns the rule source that excludes this entry of the folder; null if it is included. */
+  excludedBy(name: string, isFolder: boolean): RuleSource | null {
+    for (const { source, matcher, prefix } of this.#layers) {
+      const { ignored, unignored } = matcher.test(prefix + name + (isFolder ? '/' : ''));
+      if (ignored) return source;
+      if (unignored) return null;
+    }
+    return null;
+  }
+
+  /**
+   * Returns the rules for the subfolder `name`, located at `folder`. Passing its `listing` avoids probing for ignore
+   * files.
+   */
+  enter(name: string, folder: string, listing?: readonly string[]): IgnoreRules {
+    return this.#below(name).#withFilesOf(folder, listing);
+  }
+
+  #below(name: string): IgnoreRules {
+    const layers = this.#layers.map(({ source, matcher, prefix: above }) => {
+      const prefix = `${above}${name}/`;
+      // The library ignores everything in an ignored folder, but this one was re-included by a stronger rule or by its name.
+      const reinclude = `!/${'*/'.repeat(prefix.split('/').length - 1)}`;
+      return { source, prefix, matcher: matcher.ignores(prefix) ? newMatcher().add(matcher).add(reinclude) : matcher };
+    });
+    return new IgnoreRules(layers, this.#git);
+  }
+
+  #withFilesOf(folder: string, listing?: readonly string[]): IgnoreRules {
+    const mayHave = (name: string): boolean => listing?.includes(name) ?? true;
+    const read = (name: RuleSource): readonly Layer[] =>
+      layerOf(name, mayHave(name) ? readLines(join(folder, name)) : []);
+    const isRepository = this.#git !== 'off' && mayHave('.git') && statOrNull(join(folder, '.git')) !== null;
+    const git = isRepository ? 'on' : this.#git;
+    return new IgnoreRules(
+      [
+        ...read('.skeinignore'),
+        ...(git === 'on' ? read('.gitignore') : []),
+        ...(isRepository ? layerOf('.gitignore', readLines(join(gitFolderOf(folder), 'info', 'exclude'))) : []),
+        // The rules of an outer repository do not reach into a nested one.
+        ...this.#layers.filter(({ source }) => !isRepository || source !== '.gitignore'),
+      ],
+      git,
+    );
+  }
+}
+
+/** Git ignores case by default where the file system does. */
+const newMatcher = (): Ignore =>
+  ignore({ ignorecase: ['win32', 'darwin'].includes(process.platform), allowRelativePaths: true });
+
+const layerOf = (source: RuleSource, patterns: readonly string[]): readonly Layer[] =>
+  patterns.length === 0 ? [] : [{ source, matcher: newMatcher().add(patterns), prefix: '' }];
+
+/** In a linked work tree or a submodule, `.git` is a file that points to the real folder. */
+function gitFolderOf(workTree: string): string {
+  const dotGit = join(workTree, '.git');
+  const pointer = /^gitdir: (.+)/.exec(readLines(dotGit)[0] ?? '')?.[1];
+  if (pointer === undefined) return dotGit;
+  const own = resolve(workTree, pointer);
+  return resolve(own, readLines(join(own, 'commondir'))[0] ?? '.');
+}
+
+function statOrNull(path: string): Stats | null {
+  try {
+    return statSync(toFsPath(path), { throwIfNoEntry: false }) ?? null;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Returns no lines if the file does not exist. An unreadable file is an error, because continuing would send the files
+ * it excludes.
+ */
+function readLines(path: string): readonly string[] {
+  if (statOrNull(path)?.isFile() !== true) return [];
+  try {
+    const bytes = readFileSync(toFsPath(path));
+    // `>` in Windows PowerShell writes UTF-16. The decoder drops the byte order mark.
+    const encoding = bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8';
+    return new TextDecoder(encoding).decode(bytes).split(/\r?\n/);
+  } catch (error) {
+    throw new FailureError(readFailure(readableName(path), error), { cause: error });
+  }
+}

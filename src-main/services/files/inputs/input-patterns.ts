@@ -1,0 +1,105 @@
+import { dirname, resolve, sep } from 'node:path';
+import { Exclusions, type ExclusionOptions } from './exclusions.ts';
+import type { IgnoreRules } from './ignore-rules.ts';
+import { globMatches, pathWithin, resolveLossyPath } from './path-matching.ts';
+
+/** A glob with this prefix is case-insensitive. */
+const ignoreCase = '(?i)';
+const wildcard = /[*?[{(]/;
+
+/**
+ * Expands the patterns of `--input` or `--each-file` without what is excluded.
+ *
+ * A path that is named literally overrides ignore files, as in ripgrep. Among several patterns it does not override `--exclude`,
+ * as in tar: the shell may have expanded a glob.
+ */
+export class InputPatterns {
+  /** Absolute paths that patterns name literally. */
+  readonly literal = new Set<string>();
+  /** Absolute paths that a pattern matched but that are left out. Excluded folders are not searched for more. */
+  readonly excluded = new Set<string>();
+  readonly #excludedByPattern = new Map<string, string>();
+  readonly #skippedByPattern = new Map<string, string>();
+  readonly #byBase = new Map<string, Exclusions>();
+  readonly #byMatch = new Map<string, Exclusions>();
+  readonly #cwd: string;
+  readonly #options: ExclusionOptions;
+
+  constructor(cwd: string, options: ExclusionOptions) {
+    this.#cwd = cwd;
+    this.#options = options;
+  }
+
+  /** Absolute paths, in no particular order. */
+  async matchesOf(pattern: string, matchesMax: number, isOnlyPattern: boolean): Promise<readonly string[]> {
+    const literal = await resolveLossyPath(resolve(this.#cwd, pattern));
+    const { glob, start } = parseGlob(pattern);
+    const exclusions = this.#exclusionsFor(literal[0] ?? resolve(this.#cwd, start));
+    const keep = (path: string): boolean => {
+      const source = exclusions.excludedAs(path);
+      const isKept = source === null || (literal.length > 0 && (isOnlyPattern || source !== 'exclude'));
+      if (isKept) this.#byMatch.set(path, exclusions);
+      else {
+        this.excluded.add(path);
+        this.#excludedByPattern.set(pattern, path);
+      }
+      return isKept;
+    };
+    const skipsFolder = (path: string): boolean => {
+      const isSkipped = exclusions.excludedBy(path, true) !== null;
+      if (isSkipped) this.#skippedByPattern.set(pattern, path);
+      return isSkipped;
+    };
+    if (literal.length === 0) return globMatches(glob, this.#cwd, matchesMax, { keep, skipsFolder });
+    const kept = literal.filter(keep);
+    for (const path of kept) this.literal.add(path);
+    return kept;
+  }
+
+  /** Whether the pattern matched something that is left out. */
+  hasExcluded(pattern: string): boolean {
+    return this.#excludedByPattern.has(pattern);
+  }
+
+  /** One of the paths that were left out while this pattern was expanded. */
+  exampleExcludedFrom(pattern: string): string | undefined {
+    return this.#excludedByPattern.get(pattern) ?? this.#skippedByPattern.get(pattern);
+  }
+
+  /** The rules for the entries of a folder that a pattern matched. */
+  rulesIn(folder: string): IgnoreRules | null {
+    return this.#byMatch.get(folder)?.rulesIn(folder) ?? null;
+  }
+
+  /** Outside the current folder, `--exclude` is relative to the parent of what is named: that is how it arrives in a task. */
+  #exclusionsFor(start: string): Exclusions {
+    const base = start === this.#cwd || pathWithin(this.#cwd, start) !== null ? this.#cwd : dirname(start);
+    const exclusions = this.#byBase.get(base) ?? new Exclusions(base, this.#options);
+    this.#byBase.set(base, exclusions);
+    return exclusions;
+  }
+}
+
+/** The glob for `fs.glob`, which has no option to ignore case, and the folder in which its wildcards begin. */
+function parseGlob(pattern: string): { readonly glob: string; readonly start: string } {
+  const isFolded = pattern.startsWith(ignoreCase);
+  const text = isFolded ? pattern.slice(ignoreCase.length) : pattern;
+  const literalPart = text.split(wildcard, 1)[0] ?? '';
+  const start = literalPart.slice(0, literalPart.replaceAll(sep, '/').lastIndexOf('/') + 1);
+  return { start, glob: isFolded ? start + inEitherCase(text.slice(start.length)) : text };
+}
+
+/** `*.jpg` becomes `*.[jJ][pP][gG]`. Sequences such as `{a..f}` and named classes stay as they are. */
+const inEitherCase = (glob: string): string =>
+  glob.replace(
+    /\{[^{},]*\.\.[^{},]*\}|\[\[:\w+:\]\]|\[([!^]?)([^\]]+)\]|\p{L}/gu,
+    (part, not: string, set?: string) => {
+      if (set !== undefined) return `[${not}${(set.match(/\p{L}-\p{L}|\p{L}/gu) ?? []).map(bothCases).join('')}${set}]`;
+      return [...part].length === 1 && bothCases(part) !== part ? `[${bothCases(part)}]` : part;
+    },
+  );
+
+function bothCases(text: string): string {
+  const [lower, upper] = [text.toLowerCase(), text.toUpperCase()];
+  return lower === upper || lower.length !== upper.length ? text : lower + upper;
+}

@@ -1,0 +1,104 @@
+import { glob, lstat, open, readdir } from 'node:fs/promises';
+import { isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { hasRawBytes, nameFromBytes } from '../../../../shared/domain/file-name-encoding.ts';
+import { compareText } from '../../../../shared/domain/ids.ts';
+import { lossyName, toFsPath } from '../../../os/fs-path.ts';
+import { succeeds } from '../../common/succeeds.ts';
+
+/** U+FFFD, which a decoder substitutes for bytes that are not valid UTF-8. */
+const replacementChar = '\uFFFD';
+
+/** Returns `path` relative to `cwd`, with `/` separators; null if it is `cwd` itself or outside it. */
+export function pathWithin(cwd: string, path: string): string | null {
+  const inside = relative(cwd, resolve(cwd, path));
+  if (inside === '' || isAbsolute(inside) || inside === '..' || inside.startsWith(`..${sep}`)) return null;
+  return inside.split(sep).join('/');
+}
+
+/**
+ * Returns the absolute paths that a pattern matches, sorted. An existing name wins over glob syntax: `photo[1].jpg` is
+ * first tried as a file.
+ */
+export async function expandPathPattern(pattern: string, cwd: string, matchesMax: number): Promise<readonly string[]> {
+  const itself = await resolveLossyPath(resolve(cwd, pattern));
+  return itself.length > 0 ? itself : (await globMatches(pattern, cwd, matchesMax)).sort(compareText);
+}
+
+/** Filters absolute paths while a glob is expanded. */
+interface GlobFilter {
+  readonly keep: (path: string) => boolean;
+  readonly skipsFolder: (path: string) => boolean;
+}
+
+/** Returns the absolute paths that a glob matches, unsorted. Stops once there are more than `matchesMax`. */
+export async function globMatches(
+  pattern: string,
+  cwd: string,
+  matchesMax: number,
+  filter?: GlobFilter,
+): Promise<string[]> {
+  const found = new Set<string>();
+  await using folder = hasRawBytes(cwd) ? await open(toFsPath(cwd)) : null;
+  // `glob` needs a `cwd` that is valid UTF-8; on Linux, an open folder has such a path under /proc.
+  const from = folder === null ? cwd : `/proc/self/fd/${folder.fd}`;
+  // Node also passes the bare names of entries at any depth, so only a path with a separator can be judged.
+  const exclude = (path: string): boolean => path.includes(sep) && filter?.skipsFolder(resolve(cwd, path)) === true;
+  for await (const match of glob(lossyName(pattern), { cwd: from, exclude })) {
+    const path = resolve(cwd, match);
+    for (const resolved of match.includes(replacementChar) ? await resolveLossyPath(path) : [path])
+      if (filter?.keep(resolved) ?? true) found.add(resolved);
+    if (found.size > matchesMax) break;
+  }
+  return [...found];
+}
+
+/**
+ * Returns the existing paths that `path` may stand for. Shells and `glob` replace the invalid bytes of non-UTF-8 names,
+ * so every name that decodes to the same text matches.
+ */
+export async function resolveLossyPath(path: string): Promise<readonly string[]> {
+  if (await exists(path)) return [path];
+  if (!path.includes(replacementChar)) return [];
+  let found = [resolve('/')];
+  for (const part of path.split(sep).filter((name) => name !== '')) {
+    const next = await Promise.all(found.map((folder) => namesLike(folder, part)));
+    found = next.flat();
+  }
+  const existing = await Promise.all(found.map(exists));
+  return found.filter((_, at) => existing[at] === true);
+}
+
+const exists = (path: string): Promise<boolean> => succeeds(lstat(toFsPath(path)));
+
+async function namesLike(folder: string, part: string): Promise<readonly string[]> {
+  if (!part.includes(replacementChar)) return [join(folder, part)];
+  const names = await readdir(toFsPath(folder), { encoding: 'buffer' }).catch(() => []);
+  return names
+    .map(nameFromBytes)
+    .filter((name) => lossyName(name) === part)
+    .map((name) => join(folder, name));
+}
+
+/**
+ * Assigns paths in the task's folder to files from outside the submission's folder: each gets its own name, plus as
+ * many parent folders as are needed to distinguish it from the others and from `taken`.
+ */
+export function nameOutsidePaths(paths: readonly string[], taken: ReadonlySet<string>): ReadonlyMap<string, string> {
+  const named = new Map<string, string>();
+  let open = paths.map((path) => ({
+    path,
+    parts: path.split(sep).filter((part) => part !== '' && !part.endsWith(':')),
+  }));
+  for (let depth = 1; open.length > 0; depth++) {
+    const wanted = Map.groupBy(open, ({ parts }) => parts.slice(-depth).join('/'));
+    open = [];
+    for (const [name, rivals] of wanted) {
+      const free = rivals.length === 1 && !taken.has(name.split('/')[0] ?? name);
+      for (const rival of rivals) {
+        if (free || rival.parts.length <= depth) named.set(rival.path, name);
+        else open.push(rival);
+      }
+    }
+  }
+  return named;
+}

@@ -1,0 +1,52 @@
+import { lstat, open } from 'node:fs/promises';
+import type { StagedFile } from '../../../../shared/domain/task.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+
+const chunkBytes = 256 * 1_024;
+
+interface FileOffset {
+  readonly path: string;
+  readonly at: number;
+}
+
+/**
+ * Whether a file on disk has the same bytes as a staged file. Timestamps prove nothing, because many programs set them.
+ * Also false if the path is not a file, or for a small file whose blob is no longer in the store.
+ */
+export async function isSameFile(path: string, staged: StagedFile, store: ContentStore): Promise<boolean> {
+  const found = await lstat(toFsPath(path)).catch(() => null);
+  if (found === null || !found.isFile() || found.size !== staged.bytes) return false;
+  const stored = await store.pathOf(staged.hash);
+  if (stored === null) return staged.at === 0 && store.isOriginal(path, staged.hash);
+  return sameBytes({ path, at: 0 }, { path: stored, at: staged.at }, staged.bytes);
+}
+
+/**
+ * Whether two staged files have the same bytes. Hashes alone cannot tell, because small files may be packed into
+ * different blobs.
+ */
+export async function isSameContent(one: StagedFile, other: StagedFile, store: ContentStore): Promise<boolean> {
+  if (one.bytes !== other.bytes) return false;
+  if (one.hash === other.hash && one.at === other.at) return true;
+  const [left, right] = [await store.pathOf(one.hash), await store.pathOf(other.hash)];
+  if (left === null || right === null) return false;
+  return sameBytes({ path: left, at: one.at }, { path: right, at: other.at }, one.bytes);
+}
+
+async function sameBytes(left: FileOffset, right: FileOffset, bytes: number): Promise<boolean> {
+  await using one = await open(toFsPath(left.path));
+  await using other = await open(toFsPath(right.path));
+  const [here, there] = [Buffer.allocUnsafe(chunkBytes), Buffer.allocUnsafe(chunkBytes)];
+  for (let done = 0; done < bytes;) {
+    const length = Math.min(chunkBytes, bytes - done);
+    const [{ bytesRead }, found] = await Promise.all([
+      one.read(here, 0, length, left.at + done),
+      other.read(there, 0, length, right.at + done),
+    ]);
+    if (bytesRead === 0 || bytesRead !== found.bytesRead) return false;
+    if (!here.subarray(0, bytesRead).equals(there.subarray(0, bytesRead))) return false;
+    done += bytesRead;
+  }
+  return true;
+}

@@ -1,0 +1,94 @@
+import type { JobManifest, CompactElementList, TaskItem, FullElementList } from '../../../../shared/domain/task.ts';
+import { tasksPerLongJobMax } from '../../../core/machine/limits.ts';
+import { paddedIndex } from '../../common/placeholders.ts';
+import { isRecord } from '../../common/stream-messages.ts';
+
+/**
+ * Separates the lines of a packed list. Unlike a newline, DEL needs no escaping in JSON, and hardly any text contains
+ * it.
+ */
+const lineSeparator = '\u007f';
+/** The offset index has one entry for this many lines. */
+const linesPerOffset = 64;
+/** The maximum width of a zero-padded number. */
+const digitsMax = 15;
+
+/** Caches each list's sparse index of line offsets, built when the first line is requested. */
+const offsetIndexes = new WeakMap<FullElementList, Uint32Array>();
+
+/** Returns the manifest item of a job's task; undefined if `index` is out of range. */
+export function taskItemAt({ items, long }: Pick<JobManifest, 'items' | 'long'>, index: number): TaskItem | undefined {
+  if (long === undefined) return items[index];
+  if (index < 0 || index >= long.count) return undefined;
+  if (long.type === 'some') return taskItemAt({ items, long: long.of }, long.places[index] ?? -1);
+  if (long.type === 'range') {
+    const number = long.from + index * long.step;
+    return { index: number, ...paddedIndex(number, long.digits), inputs: [] };
+  }
+  const line = lineAt(long, index);
+  return line === undefined ? undefined : { index, line, inputs: [] };
+}
+
+/** Packs lines into one string; null if a line contains `lineSeparator`. */
+export function packLines(lines: readonly string[]): FullElementList | null {
+  const text = lines.join(lineSeparator);
+  return buildOffsetIndex(text, lines.length) === null ? null : { type: 'lines', text, count: lines.length };
+}
+
+/** Returns the elements of `list` at the indexes in `places`. */
+export function selectFromLongList(list: CompactElementList, places: readonly number[]): CompactElementList {
+  const count = places.length;
+  if (list.type !== 'some') return { type: 'some', of: list, places, count };
+  return { type: 'some', of: list.of, places: places.map((place) => list.places[place] ?? -1), count };
+}
+
+export function hasDuplicateLines(list: FullElementList): boolean {
+  return list.type === 'lines' && new Set(list.text.split(lineSeparator)).size < list.count;
+}
+
+/** Validates a long list written by another machine; null if it is invalid. */
+export function parseLongList(value: unknown): CompactElementList | null {
+  if (!isRecord(value) || value['type'] !== 'some') return parseWholeList(value);
+  const { places } = value;
+  const of = parseWholeList(value['of']);
+  if (of === null || !Array.isArray(places) || places.length !== value['count']) return null;
+  const isValidIndex = (place: unknown): boolean => isInteger(place) && place >= 0 && place < of.count;
+  return places.every(isValidIndex) ? { type: 'some', of, places: places as number[], count: places.length } : null;
+}
+
+function parseWholeList(value: unknown): FullElementList | null {
+  if (!isRecord(value)) return null;
+  const { type, text, from, step, count, digits } = value;
+  if (!isInteger(count) || count < 1 || count > tasksPerLongJobMax) return null;
+  const padding = isInteger(digits) && digits <= digitsMax ? { digits } : {};
+  if (type === 'range') return isInteger(from) && isInteger(step) ? { type, from, step, count, ...padding } : null;
+  return type === 'lines' && typeof text === 'string' ? { type, text, count } : null;
+}
+
+const isInteger = (value: unknown): value is number => Number.isSafeInteger(value);
+
+function lineAt(list: FullElementList & { readonly type: 'lines' }, index: number): string | undefined {
+  const { text, count } = list;
+  const offsets = offsetIndexes.get(list) ?? buildOffsetIndex(text, count) ?? new Uint32Array();
+  offsetIndexes.set(list, offsets);
+  let from = offsets[Math.floor(index / linesPerOffset)];
+  if (from === undefined) return undefined;
+  for (let left = index % linesPerOffset; left > 0; left--) from = endOf(text, from) + 1;
+  return text.slice(from, endOf(text, from));
+}
+
+/** Returns null if the text does not have `count` lines. */
+function buildOffsetIndex(text: string, count: number): Uint32Array | null {
+  const offsets = new Uint32Array(Math.ceil(count / linesPerOffset));
+  let line = 0;
+  for (let from = 0; from <= text.length; from = endOf(text, from) + 1) {
+    if (line % linesPerOffset === 0) offsets[line / linesPerOffset] = from;
+    line += 1;
+  }
+  return line === count ? offsets : null;
+}
+
+function endOf(text: string, from: number): number {
+  const end = text.indexOf(lineSeparator, from);
+  return end < 0 ? text.length : end;
+}

@@ -1,0 +1,124 @@
+import { fail, FailureError, fallbackOnFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
+import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import type { JobManifest } from '../../../../shared/domain/task.ts';
+import { sharedListsLevel } from '../../../core/levels/feature-levels.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
+import type { BlobExchange, BlobFetchOptions } from '../transfer/blob-exchange.ts';
+import { encodeManifest, readManifest } from './manifest-codec.ts';
+import { listBytesMax, SharedInputLists } from './shared-input-lists.ts';
+import { filesOf } from './staged-entries.ts';
+
+const cachedManifestsMax = 8;
+
+interface WriteOptions {
+  readonly hold: BlobPin;
+  /** The swarm's feature level. */
+  readonly level: number;
+  /** The submitter of a private job; otherwise null. */
+  readonly owner: NodeId | null;
+}
+
+/**
+ * Reads and writes job manifests in the blob store. Manifests may be large, so only the most recently used are cached
+ * in memory.
+ */
+export class ManifestStore {
+  readonly #store: ContentStore;
+  readonly #lists: SharedInputLists;
+  readonly #cache = new Map<ContentHash, Promise<JobManifest | null>>();
+  readonly #fetching = new Map<ContentHash, Promise<JobManifest>>();
+
+  constructor(store: ContentStore) {
+    this.#store = store;
+    this.#lists = new SharedInputLists(store);
+  }
+
+  /** Stores the manifest and holds it. Throws a FailureError. */
+  async write(manifest: JobManifest, { hold, level, owner }: WriteOptions): Promise<ContentHash> {
+    // A private job keeps a single list, because the start of that list says who may read its files.
+    const hasSeparateList = owner === null && level >= sharedListsLevel;
+    const written = hasSeparateList ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold)) } : manifest;
+    const bytes = encodeManifest(written, owner);
+    // A private manifest must fit in one piece: a machine with only some pieces could not tell whose it is.
+    const bytesMax = owner === null ? listBytesMax : pieceBytes;
+    if (bytes.length > bytesMax) {
+      const message = `The list of tasks takes ${bytes.length} bytes, more than ${bytesMax}.`;
+      throw new FailureError(fail('limit-reached', message, 'Split the job.').failure);
+    }
+    const { hash } = unwrapResult(await this.#store.putBytes(bytes, hold));
+    this.#remember(hash, Promise.resolve(written));
+    return hash;
+  }
+
+  /** Returns null if the manifest is not in the store or is invalid. Rejects on disk errors. */
+  async read(hash: ContentHash): Promise<JobManifest | null> {
+    const reading = this.#cache.get(hash) ?? this.#read(hash).catch(fallbackOnFailure(null));
+    this.#remember(hash, reading);
+    const manifest = await reading.catch((error: unknown) => {
+      this.#cache.delete(hash);
+      throw error;
+    });
+    // Do not cache a miss: the manifest may still arrive.
+    if (manifest === null) this.#cache.delete(hash);
+    return manifest;
+  }
+
+  /**
+   * Returns the manifest, fetching it if it is not stored here. Concurrent callers share one fetch. Throws a
+   * FailureError.
+   */
+  async fetch(hash: ContentHash, exchange: BlobExchange, options: BlobFetchOptions): Promise<JobManifest> {
+    const pending = (): Promise<JobManifest | null> | undefined => this.#fetching.get(hash) ?? this.#cache.get(hash);
+    // An earlier caller may have been cancelled; then exactly one of those waiting takes over.
+    for (let earlier = pending(); earlier !== undefined; earlier = pending()) {
+      const manifest = await earlier.catch(() => null);
+      if (manifest !== null) return manifest;
+    }
+    const fetching = this.#fetch(hash, exchange, options);
+    this.#fetching.set(hash, fetching);
+    try {
+      this.#remember(hash, Promise.resolve(await fetching));
+      return await fetching;
+    } finally {
+      if (this.#fetching.get(hash) === fetching) this.#fetching.delete(hash);
+    }
+  }
+
+  /** Whether the manifest and all the job's input files are still in the store. */
+  async hasFilesOf(hash: ContentHash): Promise<boolean> {
+    if (!(await this.#store.has(hash))) return false;
+    const { shared, sharedIn, items } = await this.#read(hash);
+    const files = filesOf([...shared, ...items.flatMap((item) => item.inputs)]);
+    const contents = [...(sharedIn === undefined ? [] : [sharedIn]), ...files.map((file) => file.hash)];
+    return (await this.#store.missing(contents)).size === 0;
+  }
+
+  async #fetch(hash: ContentHash, exchange: BlobExchange, options: BlobFetchOptions): Promise<JobManifest> {
+    const hold = this.#store.hold();
+    const get = async (list: ContentHash): Promise<void> => {
+      hold.keep([list]);
+      unwrapResult(await exchange.fetch([list], { ...options, isLittle: true }));
+    };
+    try {
+      await get(hash);
+      return await readManifest(this.#store, hash, async (list) => {
+        await get(list);
+        return this.#lists.read(list);
+      });
+    } finally {
+      hold.release();
+    }
+  }
+
+  #read(hash: ContentHash): Promise<JobManifest> {
+    return readManifest(this.#store, hash, (list) => this.#lists.read(list));
+  }
+
+  #remember(hash: ContentHash, reading: Promise<JobManifest | null>): void {
+    this.#cache.delete(hash);
+    this.#cache.set(hash, reading);
+    const oldest = this.#cache.keys().next().value;
+    if (this.#cache.size > cachedManifestsMax && oldest !== undefined) this.#cache.delete(oldest);
+  }
+}

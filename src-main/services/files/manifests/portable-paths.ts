@@ -1,0 +1,42 @@
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { StagedEntry } from '../../../../shared/domain/task.ts';
+
+/** Names that Windows reserves for devices, with any extension and any spaces before it. */
+const windowsDeviceNames = /^(con|prn|aux|nul|conin\$|conout\$|com[0-9¹²³]|lpt[0-9¹²³]) *(\.|$)/i;
+
+/** Returns why this platform cannot store these entries in one folder, naming the first offending path; null if it can. */
+export function findUnsupportedPath(
+  entries: readonly Pick<StagedEntry, 'path'>[],
+  platform: NodeJS.Platform = process.platform,
+): string | null {
+  if (platform !== 'win32' && platform !== 'darwin') return null;
+  const known = new Map<string, string>();
+  for (const { path } of entries) {
+    const name = readableName(path);
+    if (sanitizePath(path, platform) !== path) return `this system allows no file called ${name}`;
+    const folded = foldPath(path, platform);
+    const twin = known.get(folded);
+    if (twin !== undefined && twin !== path) return `${readableName(twin)} and ${name} are one name on this system`;
+    known.set(folded, path);
+  }
+  return null;
+}
+
+/** Folds case and Unicode form so that paths which this platform treats as the same compare equal. */
+export const foldPath = (path: string, platform: NodeJS.Platform): string =>
+  platform === 'win32' || platform === 'darwin' ? path.normalize('NFC').toLowerCase() : path;
+
+/** Returns the path unchanged if this platform allows it, otherwise the closest allowed path. */
+export function sanitizePath(path: string, platform: NodeJS.Platform): string {
+  if (platform !== 'win32' && platform !== 'darwin') return path;
+  // Windows and macOS both require names to be valid Unicode.
+  const readable = path.replace(/\p{Surrogate}/gu, '_');
+  return platform === 'darwin' ? readable : readable.split('/').map(sanitizeWindowsName).join('/');
+}
+
+/** Windows strips trailing dots and spaces from names, and gives many characters a special meaning. */
+function sanitizeWindowsName(name: string): string {
+  if (name === '.' || name === '..') return name;
+  const sanitized = name.replace(/[<>:"|?*\\\p{Cc}]/gu, '_').replace(/[. ]+$/, (end) => '_'.repeat(end.length));
+  return windowsDeviceNames.test(sanitized) ? `_${sanitized}` : sanitized;
+}

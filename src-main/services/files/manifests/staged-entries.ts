@@ -1,0 +1,117 @@
+import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import type { StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
+import type { StoredBlob, StoredFile } from '../../../ports/content-store.ts';
+import { isRecord } from '../../common/stream-messages.ts';
+
+const plainMode = 0o644;
+const executableMode = 0o755;
+const pathCharsMax = 4_096;
+
+/**
+ * Converts entries to their JSON form. Nodes below feature level 4 read `path`, `hash`, `bytes` and `executable` of
+ * each, and reject a list that contains a symlink or a folder.
+ */
+export function serializeEntries(entries: readonly StagedEntry[]): readonly object[] {
+  return entries.map((entry) => {
+    if (entry.type !== 'file') return entry;
+    const { path, hash, at, bytes, mode, modifiedMs } = entry;
+    // Give all objects the same fields, which makes `JSON.stringify` faster.
+    return { path, hash, bytes, mode, modifiedMs, executable: isExecutable(entry), at: at === 0 ? undefined : at };
+  });
+}
+
+/**
+ * Validates a list of entries from another machine; no path may lead outside the target folder. Returns null if the
+ * list is invalid.
+ */
+export function parseStagedEntries(value: unknown, entriesMax: number): readonly StagedEntry[] | null {
+  if (!Array.isArray(value) || value.length > entriesMax) return null;
+  const entries: StagedEntry[] = [];
+  for (const each of value as readonly unknown[]) {
+    const entry = isRecord(each) ? parseEntry(each) : null;
+    if (entry === null) return null;
+    entries.push(entry);
+  }
+  return entries;
+}
+
+/** Compares field by field for speed: lists have many thousands of entries. */
+export const isSameList = (one: readonly StagedEntry[], other: readonly StagedEntry[]): boolean =>
+  one === other || (one.length === other.length && one.every((entry, at) => isSame(entry, other[at])));
+
+function isSame(one: StagedEntry, other: StagedEntry | undefined): boolean {
+  if (other === undefined || one.path !== other.path) return false;
+  if (one.type === 'link') return other.type === 'link' && one.target === other.target;
+  if (other.type === 'link' || one.mode !== other.mode || one.modifiedMs !== other.modifiedMs) return false;
+  if (one.type === 'folder') return other.type === 'folder';
+  return other.type === 'file' && one.hash === other.hash && one.at === other.at && one.bytes === other.bytes;
+}
+
+/** Builds the entry for a local file whose bytes have been added to the store. */
+export const stagedFile = (
+  { path, mode, modifiedMs }: Pick<StagedFile, 'path' | 'mode' | 'modifiedMs'>,
+  { hash, bytes, at = 0 }: StoredBlob & Partial<StoredFile>,
+): StagedFile => ({ type: 'file', path, hash, at, bytes, mode, modifiedMs });
+
+export const filesOf = (entries: readonly StagedEntry[]): readonly StagedFile[] =>
+  entries.filter((entry) => entry.type === 'file');
+
+export const totalFileBytes = (entries: readonly StagedEntry[]): number =>
+  filesOf(entries).reduce((sum, file) => sum + file.bytes, 0);
+
+export const isExecutable = ({ mode }: Pick<StagedFile, 'mode'>): boolean => (mode & 0o111) !== 0;
+
+/**
+ * Whether a path is relative, `/`-separated and cannot leave its folder. Code that writes to such paths must still
+ * check with `portable-paths.ts` that this platform interprets them the same way.
+ */
+export function isSafeRelativePath(path: string): boolean {
+  if (path.length === 0 || path.length > pathCharsMax || path.includes('\0')) return false;
+  return path.split('/').every((part) => part !== '' && part !== '.' && part !== '..');
+}
+
+function parseEntry(entry: Readonly<Record<string, unknown>>): StagedEntry | null {
+  const { type = 'file', path, mode, modifiedMs, target } = entry;
+  if (typeof path !== 'string' || !isSafeRelativePath(path)) return null;
+  if (type === 'link') {
+    const whole =
+      typeof target === 'string' && target !== '' && target.length <= pathCharsMax && !target.includes('\0');
+    return whole ? { type, path, target } : null;
+  }
+  if (mode !== undefined && !(isCount(mode) && mode <= 0o777)) return null;
+  const at = typeof modifiedMs === 'number' && Number.isFinite(modifiedMs) ? modifiedMs : null;
+  if (type === 'folder') return { type, path, mode: mode ?? executableMode, modifiedMs: at };
+  return type === 'file' ? parseFile(path, entry, at) : null;
+}
+
+function parseFile(
+  path: string,
+  { hash, at = 0, bytes, mode, executable }: Readonly<Record<string, unknown>>,
+  modifiedMs: number | null,
+): StagedFile | null {
+  if (!isHash(hash)) return null;
+  if (!isCount(bytes) || !isCount(at)) return null;
+  return {
+    type: 'file',
+    path,
+    hash,
+    at,
+    bytes,
+    mode: typeof mode === 'number' ? mode : executable === true ? executableMode : plainMode,
+    modifiedMs,
+  };
+}
+
+export const isHash = (value: unknown): value is ContentHash =>
+  typeof value === 'string' && /^[0-9a-f]{64}$/.test(value);
+
+const isCount = (value: unknown): value is number =>
+  typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
+
+/** The size of a task's results, as the log records it. */
+export const summarizeEntries = (
+  entries: readonly StagedEntry[],
+): { readonly fileCount: number; readonly bytes: number } => ({
+  fileCount: entries.length,
+  bytes: totalFileBytes(entries),
+});

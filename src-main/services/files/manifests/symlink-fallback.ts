@@ -1,0 +1,96 @@
+/** Copies in place of symbolic links, for machines and file systems that cannot have links. */
+import { randomUUID } from 'node:crypto';
+import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
+import { join, posix } from 'node:path';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { StagedEntry, StagedLink } from '../../../../shared/domain/task.ts';
+import { tasksPerJobMax } from '../../../core/machine/limits.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import type { SelectedEntry, SelectedFile } from '../inputs/folder-walk.ts';
+
+/** Limits folder copies: nested symlinks to folders multiply, and each takes a pass over the list. */
+const folderCopiesMax = 1_000;
+/** The longest chain of symlinks that Linux follows. */
+const chainMax = 40;
+const remarksMax = 20;
+
+/**
+ * Converts a selection for nodes below feature level 4, which support only regular files. Entries beyond `entriesMax`
+ * are dropped.
+ */
+export function toPlainFiles(entries: readonly SelectedEntry[], entriesMax: number): readonly SelectedFile[] {
+  const withoutFolders = entries.filter((entry) => entry.type !== 'folder');
+  return copyLinkTargets(withoutFolders, entriesMax).filter((entry) => entry.type === 'file');
+}
+
+/**
+ * Replaces each symlink with a copy of its target among the entries. Symlinks to anything else, or to one of their own
+ * ancestors, are dropped.
+ */
+export function copyLinkTargets<Entry extends StagedEntry | SelectedEntry>(
+  entries: readonly Entry[],
+  entriesMax: number,
+): readonly Entry[] {
+  const known = new Map(entries.map((entry) => [entry.path, entry]));
+  const taken = new Map<string, Entry>();
+  let folderCopies = 0;
+  const take = (entry: Entry, path: string, through: readonly string[]): void => {
+    if (taken.size >= entriesMax) return;
+    if (entry.type === 'link') follow(entry, path, through);
+    else taken.set(path, { ...entry, path });
+  };
+  const follow = (link: StagedLink, path: string, through: readonly string[]): void => {
+    const target = posix.join(posix.dirname(link.path), link.target).replace(/\/$/, '');
+    const links = [...through, link.path];
+    if (link.target.startsWith('/') || links.length > chainMax) return;
+    if (links.some((from) => from === target || isIn(from, target))) return;
+    const found = known.get(target);
+    if (found !== undefined) take(found, path, links);
+    if ((found !== undefined && found.type !== 'folder') || ++folderCopies > folderCopiesMax) return;
+    for (const entry of entries)
+      if (isIn(entry.path, target)) take(entry, path + entry.path.slice(target.length), links);
+  };
+  for (const entry of entries) take(entry, entry.path, []);
+  return [...taken.values()];
+}
+
+const isIn = (path: string, folder: string): boolean => folder === '.' || path.startsWith(`${folder}/`);
+
+/** Returns the entries to write below `folder`: unchanged, unless they include symlinks and none can be created there. */
+export async function withLinkFallback(
+  entries: readonly StagedEntry[],
+  folder: string,
+): Promise<{ readonly entries: readonly StagedEntry[]; readonly remarks: readonly string[] }> {
+  const links = entries.filter((entry) => entry.type === 'link');
+  if (links.length === 0 || (await canCreateLinks(folder))) return { entries, remarks: [] };
+  // Links last, so that the limit never drops anything but copies.
+  const ordered = [...entries.filter((entry) => entry.type !== 'link'), ...links];
+  const copied = copyLinkTargets(ordered, entries.length + tasksPerJobMax);
+  const remarks = links
+    .slice(0, remarksMax)
+    .map(({ path }) =>
+      copied.some((entry) => entry.path === path || isIn(entry.path, path))
+        ? `${readableName(path)} is a copy, because links cannot be created here.`
+        : `${readableName(path)} was left out, because links cannot be created here.`,
+    );
+  return { entries: copied, remarks };
+}
+
+/**
+ * Windows allows symlinks only in Developer Mode or for administrators, and FAT never does. Other errors are left to
+ * the code that writes the files.
+ */
+async function canCreateLinks(folder: string): Promise<boolean> {
+  const probe = toFsPath(join(folder, `.skein-${randomUUID()}`));
+  try {
+    await mkdir(toFsPath(folder), { recursive: true });
+    await symlink('target', probe, 'file');
+    // Wine reports success and creates nothing.
+    await lstat(probe);
+    await rm(probe, { force: true });
+    return true;
+  } catch (error) {
+    const { code = '' } = error as NodeJS.ErrnoException;
+    return !['EPERM', 'ENOTSUP', 'ENOSYS', 'ENOENT', 'EISDIR', 'EINVAL'].includes(code);
+  }
+}

@@ -1,0 +1,149 @@
+import { mkdir, open, type FileHandle } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+interface Batch {
+  readonly notes: Buffer[];
+  bytes: number;
+  mustStay: boolean;
+  /** Resolves with the batch's offset in the file once it is written. */
+  readonly written: Promise<number>;
+}
+
+/** How long the file stays open after a write: opening and closing it costs more than an append. */
+const keepOpenMs = 200;
+
+interface OpenHandle {
+  readonly file: FileHandle;
+  readonly closing: NodeJS.Timeout;
+  bytes: number;
+}
+
+/**
+ * An append-only file with one record per line. Records appended during a write are written and synced as one batch
+ * (group commit).
+ */
+export class AppendOnlyFile {
+  readonly #path: string;
+  #opened: OpenHandle | null = null;
+  #next: Batch | null = null;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Returns the record's offset once it is written, and synced to disk if `mustStay`. Throws on file system errors. */
+  async append(record: string, mustStay: boolean): Promise<number> {
+    const batch = (this.#next ??= this.#startBatch());
+    // Start with a newline, in case a crash cut the previous record short.
+    const at = batch.bytes + 1;
+    const line = Buffer.from(`\n${record}\n`);
+    batch.notes.push(line);
+    batch.bytes += line.length;
+    batch.mustStay ||= mustStay;
+    return (await batch.written) + at;
+  }
+
+  /** Returns the line that starts at offset `at`. Throws on file system errors. */
+  async lineAt(at: number): Promise<string> {
+    // The shared handle may be closed during the read; the file is then opened again.
+    const line = this.#opened === null ? null : await readLineAt(this.#opened.file, at).catch(() => null);
+    if (line !== null) return line;
+    await using file = await open(this.#path);
+    return await readLineAt(file, at);
+  }
+
+  /** Closes the file once pending records are written. A later append reopens it. */
+  close(): Promise<unknown> {
+    return (this.#last = this.#last.then(() => this.#close()));
+  }
+
+  #startBatch(): Batch {
+    const written = this.#last.then(() => {
+      this.#next = null;
+      return this.#write(batch);
+    });
+    const batch: Batch = { notes: [], bytes: 0, mustStay: false, written };
+    this.#last = written.catch(() => undefined);
+    return batch;
+  }
+
+  async #write({ notes, mustStay }: Batch): Promise<number> {
+    const opened = (this.#opened ??= await this.#open());
+    const { file, bytes: at, closing } = opened;
+    const text = Buffer.concat(notes);
+    try {
+      await file.appendFile(text);
+      if (mustStay) await file.datasync();
+    } catch (error) {
+      // After a failed write the file's length is unknown, so reopen it next time.
+      await this.#close();
+      throw error;
+    }
+    opened.bytes += text.length;
+    closing.refresh();
+    return at;
+  }
+
+  async #open(): Promise<OpenHandle> {
+    const file = (await open(this.#path, 'a+').catch(nullIfAbsent)) ?? (await this.#create());
+    const { size } = await file
+      .stat()
+      .catch((error: unknown) => file.close().then(() => Promise.reject(error as Error)));
+    return { file, bytes: size, closing: setTimeout(() => void this.close(), keepOpenMs).unref() };
+  }
+
+  async #close(): Promise<void> {
+    const opened = this.#opened;
+    this.#opened = null;
+    clearTimeout(opened?.closing);
+    // Errors on close do not matter: durable records were already synced.
+    await opened?.file.close().catch(() => undefined);
+  }
+
+  async #create(): Promise<FileHandle> {
+    await mkdir(dirname(this.#path), { recursive: true });
+    return open(this.#path, 'a+');
+  }
+}
+
+const readChunkBytes = 1_024 * 1_024;
+const newline = 10;
+
+/**
+ * Streams the lines of a file that need not fit in memory, each with its offset. Yields nothing if the file is missing.
+ * Throws on file system errors.
+ */
+export async function* streamFileLines(
+  path: string,
+): AsyncGenerator<{ readonly at: number; readonly line: Buffer }, undefined> {
+  const file = await open(path).catch(nullIfAbsent);
+  if (file === null) return;
+  await using _ = file;
+  let partial: Buffer = Buffer.alloc(0);
+  let at = 0;
+  for await (const piece of file.createReadStream({ highWaterMark: readChunkBytes, autoClose: false })) {
+    const text = Buffer.concat([partial, piece as Buffer]);
+    let from = 0;
+    for (let end = text.indexOf(newline, partial.length); end >= 0; end = text.indexOf(newline, from)) {
+      yield { at: at + from, line: text.subarray(from, end) };
+      from = end + 1;
+    }
+    at += from;
+    partial = text.subarray(from);
+  }
+  if (partial.length > 0) yield { at, line: partial };
+}
+
+async function readLineAt(file: FileHandle, at: number): Promise<string> {
+  for (let bytes = 4_096; ; bytes *= 16) {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(bytes), 0, bytes, at);
+    const end = buffer.indexOf(newline);
+    if (end >= 0 || bytesRead < bytes) return buffer.toString('utf8', 0, end >= 0 ? end : bytesRead);
+  }
+}
+
+function nullIfAbsent(error: NodeJS.ErrnoException): null {
+  if (error.code === 'ENOENT') return null;
+  throw error;
+}

@@ -1,0 +1,44 @@
+import { deferredDays } from '../../../../shared/domain/created-files.ts';
+import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import type { JobId } from '../../../../shared/domain/ids.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
+import { nodeRef } from '../../common/name-resolution.ts';
+import type { ResultDelivery } from './result-delivery.ts';
+import type { RetainedResults } from './retained-results.ts';
+
+export interface FetchResultsDependencies {
+  readonly membership: MembershipSet;
+  readonly keptResults: RetainedResults;
+  readonly delivery: ResultDelivery;
+}
+
+/**
+ * Asks the workers that hold a job's deferred results to send them. Resolves with the number of tasks once they have
+ * agreed; the files then arrive like any other results. Throws if a worker is unreachable or has dropped the results,
+ * after asking all the others.
+ */
+export async function fetchDeferredResults(
+  { delivery, keptResults, membership }: FetchResultsDependencies,
+  job: JobId,
+  signal: AbortSignal,
+): Promise<number> {
+  const workers = delivery.stateOf(job)?.deferred?.workers ?? [];
+  const answers = await Promise.all(
+    workers.map(async (worker) => {
+      const hasThem = await keptResults.request(worker, job, signal).catch(() => null);
+      return { worker, hasThem, tasks: hasThem === true ? delivery.expect(job, worker) : 0 };
+    }),
+  );
+  const missing = answers.find(({ hasThem }) => hasThem !== true);
+  if (missing === undefined) return answers.reduce((sum, { tasks }) => sum + tasks, 0);
+  const { name } = nodeRef(membership, missing.worker);
+  const { failure } =
+    missing.hasThem === null && membership.isMember(missing.worker)
+      ? fail('peer-unreachable', `Results are on ${name}, which is unreachable.`, `Turn on ${name} and try again.`)
+      : fail(
+          'not-found',
+          `${name} no longer has the results; they are kept for ${deferredDays} days.`,
+          `Make them again: skein again ${job}`,
+        );
+  throw new FailureError(failure);
+}

@@ -1,0 +1,526 @@
+import { deferredMs, isDeferred, returnsFiles } from '../../../../shared/domain/created-files.ts';
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import type { Attempt, JobSpec } from '../../../../shared/domain/task.ts';
+import { tasksPerJobMax } from '../../../core/machine/limits.ts';
+import type { NodeEvent } from '../../../core/node/messages.ts';
+import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import { decidingNumber, type Job, type Task } from '../../../core/tasks/job.ts';
+import { isLongJob } from '../../../core/tasks/long-jobs.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import { pause } from '../../common/backoff.ts';
+import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+import { EarliestTimer } from '../../common/earliest-timer.ts';
+import { expireSoon } from '../../common/retention-periods.ts';
+import type { Replica } from '../../replica/replica.ts';
+import { parseAttemptName, AttemptNumberMap, decidingAttemptName } from './attempt-names.ts';
+import { retainedResultMsMax } from './retained-results.ts';
+import { readOutputList } from '../manifests/manifest-codec.ts';
+import type { ManifestStore } from '../manifests/manifest-store.ts';
+import { ResultPlacer, type ResultsJob } from './result-placer.ts';
+import { formatPlacementError } from './results-folder-errors.ts';
+import { filesOf } from '../manifests/staged-entries.ts';
+import {
+  remarksMax,
+  type RecordedAttempt,
+  type ResultList,
+  type SubmissionHistory,
+  type SubmissionRecords,
+} from './submission-records.ts';
+import { runsWindows } from '../manifests/windows-modes.ts';
+
+const concurrentPlacementsMax = 4;
+/**
+ * The most attempts of one job whose results are being placed or awaiting a retry, for example while their folder is
+ * not writable. Each takes a kilobyte of memory, so further ones are only counted.
+ */
+const defaultInFlightMax = 100_000;
+const firstRetryMs = 1_000;
+const longestRetryMs = 60_000;
+/** Interval between checks whether results held by other machines can still arrive. */
+const sweepMs = 15_000;
+/** How long shutdown waits for results that are being written. Interrupted ones are placed again after the next start. */
+const shutdownGraceMs = 3_000;
+
+export interface ResultDeliveryOptions {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly store: ContentStore;
+  readonly records: SubmissionRecords;
+  readonly manifests: ManifestStore;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Returns the blobs that the store must retain, not counting this attempt's results. */
+  readonly keptBesides: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
+  readonly inHandMax?: number;
+  readonly isRemoved?: (node: NodeId) => boolean;
+  /** Called when the result of `stateOf` may have changed. */
+  readonly changed: () => void;
+  /** Called when a job is removed from the log, so that its retained output text can be deleted. */
+  readonly forgotten: (job: JobId) => Promise<void>;
+}
+
+export interface ResultDeliveryState {
+  readonly delivered: number;
+  readonly pending: number;
+  readonly folder: string;
+  readonly error: string;
+  /** Sentences for the user about where results were placed. */
+  readonly remarks: string[];
+  /** Large results that wait on their workers until they are fetched. */
+  readonly deferred?: {
+    readonly tasks: number;
+    readonly files: number;
+    readonly bytes: number;
+    readonly workers: readonly NodeId[];
+    readonly expiresAt: number;
+  };
+}
+
+interface DeferredResult {
+  readonly worker: NodeId;
+  readonly files: number;
+  readonly bytes: number;
+  readonly expiresAt: number;
+}
+
+interface JobDelivery {
+  readonly id: JobId;
+  readonly taskCount: number;
+  readonly manifest: ContentHash;
+  readonly spec: JobSpec;
+  record: SubmissionHistory | null;
+  /** Attempts whose results have not been written to their folder yet. */
+  readonly pending: AttemptNumberMap;
+  /** The pending attempts that ended while this machine was offline and whose results have not arrived yet. */
+  readonly elsewhere: AttemptNumberMap;
+  /** Deferred results by attempt name. They become pending only when fetched. */
+  readonly deferred: Map<string, DeferredResult>;
+  readonly inHand: Set<string>;
+  /** Whether attempts were skipped because too many were in flight (`inHand`). */
+  hasMore: boolean;
+  error: string;
+  waits: string;
+}
+
+interface EndedAttempt {
+  readonly index: number;
+  /** See `attemptName`. */
+  readonly name: string;
+  readonly failed: boolean;
+  /** Hash of the attempt's result list, if the log has one. */
+  readonly list: ContentHash | null;
+}
+
+/** The final states in which a task may have results. */
+const deliveredStates = ['succeeded', 'failed', 'timed-out'] as const;
+export const mayHaveResults = ({ state }: Task): boolean => deliveredStates.some((each) => each === state);
+
+const summarizeDeferred = (results: readonly DeferredResult[]): NonNullable<ResultDeliveryState['deferred']> => ({
+  tasks: results.length,
+  files: results.reduce((sum, { files }) => sum + files, 0),
+  bytes: results.reduce((sum, { bytes }) => sum + bytes, 0),
+  workers: [...new Set(results.map(({ worker }) => worker))],
+  expiresAt: results.reduce((first, { expiresAt }) => Math.min(first, expiresAt), Infinity),
+});
+
+const hasRecord = (delivery: JobDelivery): delivery is JobDelivery & ResultsJob => delivery.record !== null;
+
+/**
+ * Writes the outputs of this machine's own jobs to their results folder, exactly as stored, once the task's end is in
+ * the log. After a restart it places everything that is not recorded as placed. A failed task's outputs go to a folder
+ * marked as failed.
+ */
+export class ResultDelivery {
+  readonly #options: ResultDeliveryOptions;
+  readonly #jobs = new Map<JobId, Promise<JobDelivery>>();
+  readonly #states = new Map<JobId, JobDelivery>();
+  readonly #gate = new ConcurrencyLimiter(concurrentPlacementsMax);
+  readonly #placer: ResultPlacer;
+  readonly #inFlightMax: number;
+  readonly #stopping = new AbortController();
+  readonly #running = new Set<Promise<void>>();
+  /** Jobs that a snapshot left as they were need not be scanned again. */
+  readonly #scanned = new WeakSet<Job>();
+  readonly #sweep: EarliestTimer;
+  #unsubscribe: (() => void) | null = null;
+
+  constructor(options: ResultDeliveryOptions) {
+    this.#options = options;
+    this.#sweep = new EarliestTimer(options.clock, () => this.#rerunLost());
+    this.#inFlightMax = options.inHandMax ?? defaultInFlightMax;
+    this.#placer = new ResultPlacer(options.store, options.records, options.manifests);
+  }
+
+  start(): void {
+    this.#unsubscribe = this.#options.replica.onJobEvent((event) => this.#onEvent(event));
+    this.#scan();
+  }
+
+  /** Starts no further placements, and waits up to `shutdownGraceMs` for the running ones to finish and be recorded. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    this.#sweep.stop();
+    this.#unsubscribe?.();
+    const gracePeriod = new AbortController();
+    const { clock, logger } = this.#options;
+    void Promise.all(this.#running).then(() => gracePeriod.abort());
+    if (await pause(clock, shutdownGraceMs, gracePeriod.signal))
+      logger.warn('stopped while results were being placed', { waitedMs: shutdownGraceMs });
+  }
+
+  /** Returns null for other machines' jobs, and for jobs that return no files or have created none so far. */
+  stateOf(job: JobId): ResultDeliveryState | null {
+    const state = this.#states.get(job);
+    if (state === undefined) return null;
+    const { spec, record, pending, deferred } = state;
+    const delivered = record?.delivered.size ?? 0;
+    const error = state.error === '' ? state.waits : state.error;
+    if (spec.createdFiles === true && delivered + pending.size + deferred.size === 0 && error === '') return null;
+    return {
+      delivered,
+      pending: pending.size,
+      folder: record?.folder ?? '',
+      error,
+      remarks: (record?.remarks ?? []).slice(0, remarksMax),
+      ...(deferred.size === 0 ? {} : { deferred: summarizeDeferred([...deferred.values()]) }),
+    };
+  }
+
+  /** Called when a worker has agreed to send its deferred results of a job. Returns the number of tasks they belong to. */
+  expect(job: JobId, worker: NodeId): number {
+    const delivery = this.#states.get(job);
+    if (delivery === undefined) return 0;
+    const names = [...delivery.deferred].flatMap(([name, result]) => (result.worker === worker ? name : []));
+    for (const name of names) {
+      delivery.deferred.delete(name);
+      this.#markAwaited(delivery, name);
+    }
+    this.#options.changed();
+    return names.length;
+  }
+
+  /** Whether an attempt's results are still to be written to their folder. */
+  isPending(job: JobId, name: string): boolean {
+    return this.#states.get(job)?.pending.has(name) === true;
+  }
+
+  /**
+   * Returns the subfolder of the job's results folder that holds an attempt's results; null if they are directly in the
+   * job's folder.
+   */
+  ownFolder(...wanted: Parameters<ResultPlacer['ownFolder']>): Promise<string | null> {
+    return this.#placer.ownFolder(...wanted);
+  }
+
+  /** Sets the reason why a job's results cannot be accepted yet; an empty string clears it. */
+  waits(job: JobId, reason: string): void {
+    const state = this.#states.get(job);
+    if (state === undefined || state.waits === reason) return;
+    state.waits = reason;
+    this.#options.changed();
+  }
+
+  /** Called when an attempt's results have arrived, possibly long after it ended. */
+  received({ job, index }: AttemptKey): void {
+    const task = this.#options.replica.state().tasks.task(job, index);
+    if (task !== null) this.#startDelivery(task);
+  }
+
+  /** Finished tasks whose results are still on other machines. */
+  *awaited(job: JobId): Generator<Task, undefined> {
+    for (const name of this.#states.get(job)?.elsewhere.names() ?? []) {
+      const task = this.#taskEndedBy(job, name);
+      if (task !== null) yield task;
+    }
+  }
+
+  /**
+   * Reruns tasks whose results can no longer arrive, because their worker was removed or its retention period has
+   * passed.
+   */
+  #rerunLost(): void {
+    const { replica, clock, isRemoved, changed } = this.#options;
+    const isLost = ({ node, endedAt }: Attempt): boolean =>
+      isRemoved?.(node) === true || clock.wall() - (endedAt ?? 0) > retainedResultMsMax;
+    for (const delivery of this.#states.values()) {
+      if (delivery.elsewhere.size === 0) continue;
+      this.#sweep.within(sweepMs);
+      const { id: job } = delivery;
+      const indices = [...this.awaited(job)].flatMap(({ index, attempts }) =>
+        attempts.slice(-1).some(isLost) ? index : [],
+      );
+      if (indices.length === 0) continue;
+      const { once, messages } = replica.state().tasks.job(job)?.spec ?? {};
+      if (once === true || messages !== undefined)
+        delivery.error = 'Some results were lost with the machine that made them.';
+      else void replica.propose({ type: 'tasks-retried', job, indices: indices.slice(0, tasksPerJobMax), by: 'Skein' });
+      changed();
+    }
+  }
+
+  /** Stops expecting the results of tasks that were reopened. */
+  #dropOutdated(job: JobId): void {
+    const delivery = this.#states.get(job);
+    for (const name of [...(delivery?.elsewhere.names() ?? []), ...(delivery?.deferred.keys() ?? [])]) {
+      if (this.#taskEndedBy(job, name) !== null) continue;
+      delivery?.deferred.delete(name);
+      delivery?.elsewhere.delete(name);
+      delivery?.pending.delete(name);
+    }
+  }
+
+  #onEvent(event: NodeEvent): void {
+    if (event.type === 'state-replaced') this.#scan();
+    if (event.type !== 'applied') return;
+    const { replica, self } = this.#options;
+    if (event.request?.command.type === 'tasks-retried') this.#dropOutdated(event.request.command.job);
+    for (const change of event.events) {
+      if (change.type === 'attempt-ended' && change.submitter === self) {
+        this.waits(change.key.job, '');
+        const task = replica.state().tasks.task(change.key.job, change.key.index);
+        if (task !== null) this.#startDelivery(task);
+      }
+      if (change.type === 'job-submitted' && change.submitter === self) void this.#openJob(change.job);
+      if (change.type === 'job-removed') {
+        this.#forget(change.job).catch((error: unknown) =>
+          this.#options.logger.warn('a removed job left files behind', { job: change.job, reason: String(error) }),
+        );
+      }
+    }
+  }
+
+  /** Picks up tasks that ended while this machine was offline, or before it stopped. */
+  #scan(): void {
+    const { replica, self } = this.#options;
+    for (const job of replica.state().tasks.jobs()) {
+      if (job.submitter !== self || !returnsFiles(job.spec) || this.#scanned.has(job)) continue;
+      this.#scanned.add(job);
+      this.#dropOutdated(job.id);
+      const opening = this.#openJob(job.id);
+      if (isLongJob(job)) void opening?.then((delivery) => this.#resume(delivery, job));
+      else
+        for (const state of deliveredStates)
+          for (const task of replica.state().tasks.tasksPage(job.id, 0, job.taskCount, state).tasks)
+            this.#startDelivery(task);
+    }
+  }
+
+  /**
+   * Resumes delivery for a long job. Its tasks are unpacked, block by block, only if the record may lack some of their
+   * results.
+   */
+  #resume(delivery: JobDelivery, { id, counts, extraAttempts }: Job): void {
+    const { received, delivered } = delivery.record ?? {};
+    if (received === undefined) return;
+    if (received.size < counts.succeeded + counts.failed + counts['timed-out'] + extraAttempts)
+      for (const portion of this.#options.replica.state().tasks.begunTasks(id))
+        for (const task of portion.tasks())
+          if (task.state === 'succeeded' && !received.has(decidingAttemptName(task)))
+            this.#markAwaited(delivery, decidingAttemptName(task));
+    if (received.size === delivered?.size) return;
+    for (const name of received.names())
+      if (delivered?.has(name) === false && this.#taskEndedBy(delivery.id, name) !== null) delivery.pending.set(name);
+    this.#drainBacklog(delivery);
+  }
+
+  /** Starts the attempts that were skipped because too many were in flight. */
+  #drainBacklog(delivery: JobDelivery): void {
+    let capacity = this.#inFlightMax - delivery.inHand.size;
+    delivery.hasMore = false;
+    for (const name of delivery.pending.names()) {
+      if (delivery.inHand.has(name) || delivery.elsewhere.has(name)) continue;
+      if (capacity-- <= 0) {
+        delivery.hasMore = true;
+        return;
+      }
+      const task = this.#taskEndedBy(delivery.id, name);
+      if (task === null) delivery.pending.delete(name);
+      else this.#startDelivery(task);
+    }
+  }
+
+  /** Returns the task if the named attempt is its deciding attempt, has ended and may have results. */
+  #taskEndedBy(job: JobId, name: string): Task | null {
+    const { index, number } = parseAttemptName(name);
+    const task = this.#options.replica.state().tasks.task(job, index);
+    return task !== null && decidingNumber(task) === number && mayHaveResults(task) ? task : null;
+  }
+
+  #startDelivery(task: Task): void {
+    if (!mayHaveResults(task)) return;
+    const delivering = this.#deliver(task.job, decidingAttemptName(task), task).catch((error: unknown) => {
+      this.#options.logger.error('a delivery failed in a way that was not foreseen', {
+        job: task.job,
+        index: task.index,
+        reason: String(error),
+      });
+    });
+    this.#running.add(delivering);
+    void delivering.then(() => this.#running.delete(delivering));
+  }
+
+  async #deliver(jobId: JobId, name: string, task: Task): Promise<void> {
+    const { replica, records } = this.#options;
+    const job = replica.state().tasks.job(jobId);
+    const opening = this.#openJob(jobId);
+    if (job === null || opening === null) return;
+    // Mark it pending before the first `await`, so that anyone waiting for the job also waits for its results.
+    const list = task.outputs?.manifest ?? null;
+    const isExpected = list !== null || (isLongJob(job) && task.state === 'succeeded');
+    if (!isExpected && task.state === 'succeeded' && job.spec.createdFiles === true) return;
+    if (isExpected || records.isWaiting(job.manifest, name)) this.#states.get(jobId)?.pending.set(name);
+    const delivery = await opening;
+    const { pending, inHand, record } = delivery;
+    const isReceived = (): boolean => record?.received.has(name) === true;
+    const isHere = isReceived() || (isExpected && record === null) || (await this.#isInStore(list)) || isReceived();
+    const isAwaited = delivery.elsewhere.has(name);
+    delivery.elsewhere.delete(name);
+    delivery.deferred.delete(name);
+    if ((!isExpected && !isHere) || record?.delivered.has(name) === true) return pending.delete(name);
+    if (!isHere && !isAwaited && isDeferred(job.spec, task.outputs)) return this.#defer(delivery, name, task);
+    if (!isHere) return this.#markAwaited(delivery, name);
+    pending.set(name);
+    if (inHand.has(name)) return;
+    if (inHand.size >= this.#inFlightMax) {
+      delivery.hasMore = true;
+      return;
+    }
+    inHand.add(name);
+    await this.#placeWithRetry(delivery, { index: task.index, name, failed: task.state !== 'succeeded', list });
+    inHand.delete(name);
+    if (delivery.hasMore && inHand.size < this.#inFlightMax / 2 && this.#isWanted(delivery))
+      this.#drainBacklog(delivery);
+  }
+
+  /** Retries until the results are in their folder or are no longer wanted. */
+  async #placeWithRetry(delivery: JobDelivery, task: EndedAttempt): Promise<void> {
+    const { records, store, changed, clock, logger } = this.#options;
+    const { id, manifest } = delivery;
+    let waitMs = firstRetryMs;
+    while (this.#isWanted(delivery)) {
+      try {
+        const list = (await records.listOf(manifest, task.name)) ?? task.list;
+        const contents = await this.#gate.run(async () =>
+          this.#stopping.signal.aborted ? null : this.#place(delivery, { ...task, list }),
+        );
+        if (contents === null) return;
+        await records.recordDelivered(manifest, task.name);
+        store.placed(contents);
+        await expireSoon(store, contents);
+        delivery.pending.delete(task.name);
+        delivery.error = '';
+        changed();
+        return;
+      } catch (error) {
+        delivery.error = error instanceof FailureError ? error.failure.message : formatPlacementError(error);
+        logger.warn('outputs could not be placed', { job: id, index: task.index, reason: delivery.error });
+        changed();
+      }
+      await pause(clock, waitMs, this.#stopping.signal);
+      waitMs = Math.min(2 * waitMs, longestRetryMs);
+    }
+  }
+
+  #isWanted({ id }: JobDelivery): boolean {
+    return !this.#stopping.signal.aborted && this.#states.has(id);
+  }
+
+  #markAwaited({ pending, elsewhere }: JobDelivery, name: string): void {
+    pending.set(name);
+    elsewhere.set(name);
+    this.#sweep.within(sweepMs);
+  }
+
+  #defer({ pending, deferred }: JobDelivery, name: string, { attempts, outputs }: Task): void {
+    const attempt = attempts.at(-1);
+    pending.delete(name);
+    if (attempt !== undefined)
+      deferred.set(name, {
+        worker: attempt.node,
+        files: outputs?.fileCount ?? 0,
+        bytes: outputs?.bytes ?? 0,
+        expiresAt: (attempt.endedAt ?? 0) + deferredMs,
+      });
+    this.#options.changed();
+  }
+
+  /** Results may be in the store without a record, because early versions wrote none. */
+  async #isInStore(list: ContentHash | null): Promise<boolean> {
+    const { store } = this.#options;
+    if (list === null || !(await store.has(list))) return false;
+    return (await store.missing(filesOf(await readOutputList(store, list)).map(({ hash }) => hash))).size === 0;
+  }
+
+  async #place(
+    delivery: JobDelivery,
+    { list, ...task }: Pick<EndedAttempt, 'index' | 'name' | 'failed'> & { readonly list: ResultList | null },
+  ): Promise<readonly ContentHash[]> {
+    const { record, manifest } = delivery;
+    if (record === null || list === null)
+      throw new FailureError(
+        fail('not-found', 'The record of where the outputs go is lost; they stay in the content store.').failure,
+      );
+    const { contents, remarks } = await this.#placer.place(
+      { ...delivery, record },
+      {
+        ...task,
+        list,
+        isFromWindows: this.#ranOnWindows(delivery.id, task),
+        kept: () => this.#options.keptBesides({ manifest, name: task.name }),
+      },
+      [...this.#states.values()].filter(hasRecord),
+    );
+    await this.#options.records.recordRemarks(manifest, remarks);
+    return contents;
+  }
+
+  #ranOnWindows(job: JobId, { index, name }: Pick<EndedAttempt, 'index' | 'name'>): boolean {
+    const state = this.#options.replica.state();
+    const attempt = state.tasks
+      .task(job, index)
+      ?.attempts.find(({ number }) => number === parseAttemptName(name).number);
+    return attempt !== undefined && runsWindows(state, attempt.node);
+  }
+
+  #openJob(jobId: JobId): Promise<JobDelivery> | null {
+    const known = this.#jobs.get(jobId);
+    const job = this.#options.replica.state().tasks.job(jobId);
+    if (known !== undefined) return known;
+    if (job === null || !returnsFiles(job.spec)) return null;
+    const delivery: JobDelivery = {
+      id: jobId,
+      taskCount: job.taskCount,
+      manifest: job.manifest,
+      spec: job.spec,
+      record: null,
+      pending: new AttemptNumberMap(),
+      elsewhere: new AttemptNumberMap(),
+      deferred: new Map(),
+      inHand: new Set(),
+      hasMore: false,
+      error: '',
+      waits: '',
+    };
+    this.#states.set(jobId, delivery);
+    const { records } = this.#options;
+    const opening = (async () => {
+      const known = await records.read(job.manifest).catch(() => null);
+      delivery.record = known;
+      this.#options.changed();
+      return delivery;
+    })();
+    this.#jobs.set(jobId, opening);
+    return opening;
+  }
+
+  async #forget(job: JobId): Promise<void> {
+    const state = this.#states.get(job);
+    this.#jobs.delete(job);
+    this.#states.delete(job);
+    await this.#options.forgotten(job);
+    if (state !== undefined) await this.#options.records.forget(state.manifest);
+  }
+}

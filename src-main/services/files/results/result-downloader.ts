@@ -1,0 +1,319 @@
+import { outputPatterns } from '../../../../shared/domain/created-files.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { toFailure, fallbackOnFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
+import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import type { StagedEntry, StagedFile, TaskItem } from '../../../../shared/domain/task.ts';
+import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import type { ByteStream, ByteStreams } from '../../../ports/streams.ts';
+import { isDiskFailure } from '../../common/file-failure.ts';
+import { outputFilesMax } from '../task-folders/attempt-folder.ts';
+import { partitionRequestedOutputs } from './requested-outputs.ts';
+import { mayHaveResults } from './result-delivery.ts';
+import { DiskReservations } from '../transfer/disk-reservations.ts';
+import type { TailStore } from './tail-store.ts';
+import type { ManifestStore } from '../manifests/manifest-store.ts';
+import type { RateLimit } from '../transfer/rate-limit.ts';
+import { totalFileBytes, parseStagedEntries, filesOf } from '../manifests/staged-entries.ts';
+import {
+  parseAttemptKey,
+  parseRemarks,
+  collectMessageBytesMax,
+  collectService,
+  concurrentResultUploadsMax,
+  inlineResultBytesMax,
+  resultListHash,
+  singleBlobOf,
+  recordReceivedResults,
+} from './result-uploader.ts';
+import { KeyedLimiter } from '../../common/concurrency.ts';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { findAttemptByKey, isOpen, type Job } from '../../../core/tasks/job.ts';
+import { withTransferKeepAlive } from '../../common/transfer-keepalive.ts';
+import type { TransferProgressTracker } from '../transfer/transfer-progress.ts';
+import type { BlobExchange } from '../transfer/blob-exchange.ts';
+import { supportsTrees } from '../inputs/store-entries.ts';
+import type { Replica } from '../../replica/replica.ts';
+import { isRecord, malformed, StreamReader, writeMessage } from '../../common/stream-messages.ts';
+import { attemptName, storedAttemptNumber } from './attempt-names.ts';
+import { taskItemAt } from '../manifests/long-list.ts';
+import type { SubmissionRecords } from './submission-records.ts';
+import { parseTail, tailMessageBytesMax, tailService } from './tail-messages.ts';
+
+/** How many unrequested files a remark lists by name. */
+const unrequestedNamesMax = 3;
+const unrequestedNameCharsMax = 100;
+
+/**
+ * How many result offers from one machine are handled concurrently; further ones wait. Twice the number that a worker
+ * sends at once, because some may have been aborted on the worker's side only.
+ */
+export const concurrentResultOffersMax = 2 * concurrentResultUploadsMax;
+
+/** How long a result offer waits for the local log to catch up with its attempt. */
+const catchUpMs = 1_000;
+/** How long a result offer waits for the job's manifest to be fetched. */
+const manifestTimeoutMs = 20_000;
+
+export interface ResultDownloaderOptions {
+  readonly self: NodeId;
+  readonly tails: TailStore;
+  readonly replica: Replica;
+  readonly store: ContentStore;
+  readonly exchange: BlobExchange;
+  readonly transfers: TransferProgressTracker;
+  readonly records: SubmissionRecords;
+  readonly manifests: ManifestStore;
+  readonly streams: ByteStreams;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** The download rate limit for files. */
+  readonly limit?: Pick<RateLimit, 'pass'>;
+  /** Whether the disk has space for `bytes` from other machines. */
+  readonly takes: (bytes: number) => Promise<boolean>;
+  /** Called with the reason why a job's results cannot be accepted yet, and with an empty string once they can. */
+  readonly waits: (job: JobId, reason: string) => void;
+  /** Called once an attempt's results are stored on this machine. */
+  readonly received?: (key: AttemptKey) => void;
+}
+
+type Verdict =
+  /**
+   * `list` is the result list hash with which the task ended while this machine was offline; null if the task has not
+   * ended.
+   */
+  | ({ readonly type: 'ours'; readonly list: ContentHash | null } & Pick<Job, 'manifest' | 'spec'>)
+  | { readonly type: 'again' }
+  | { readonly type: 'refused'; readonly reason: string };
+
+/**
+ * Receives the results of attempts of this machine's own jobs. An open attempt's results must come from its worker. If
+ * the attempt ended while this machine was offline, any machine that has the results recorded in the log may deliver
+ * them.
+ */
+export class ResultDownloader {
+  readonly #options: ResultDownloaderOptions;
+  /** Limits concurrent offers, because an output list may be long and stays in memory until its files have arrived. */
+  readonly #offers = new KeyedLimiter(concurrentResultOffersMax);
+  readonly #reservations: DiskReservations;
+
+  constructor(options: ResultDownloaderOptions) {
+    this.#options = options;
+    this.#reservations = new DiskReservations(options);
+    options.streams.handle(collectService, (stream) =>
+      this.#abortOnError(stream, () => this.#offers.run(stream.peer, () => this.#receiveResults(stream))),
+    );
+    options.streams.handle(tailService, (stream) => this.#abortOnError(stream, () => this.#receiveTails(stream)));
+  }
+
+  async #abortOnError(stream: ByteStream, work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      this.#options.logger.debug('a delivery failed', { peer: stream.peer, reason: String(error) });
+      stream.abort('the delivery failed');
+    }
+  }
+
+  async #receiveResults(stream: ByteStream): Promise<void> {
+    const reader = new StreamReader(stream);
+    const offer = await reader.message(collectMessageBytesMax);
+    const key = isRecord(offer) ? parseAttemptKey(offer['key']) : null;
+    const offered = isRecord(offer) ? parseStagedEntries(offer['files'], outputFilesMax) : null;
+    if (!isRecord(offer) || key === null || offered === null) throw malformed('an offer that is none');
+    await this.#waitForLog(key);
+    const validated = this.#verifyListHash(this.#validate(key, stream.peer, true), offered);
+    const verdict = await this.#withItem(validated, key, stream.peer);
+    if (verdict.type !== 'ours') {
+      await writeMessage(stream, verdict.type === 'again' ? { again: true } : { refused: verdict.reason });
+      await stream.closeWrite();
+      return;
+    }
+    const { manifest, spec, item, list } = verdict;
+    const name = attemptName(key.index, storedAttemptNumber(this.#options.replica.state().tasks, key));
+    if (list !== null && (await this.#options.records.read(manifest))?.received.has(name) === true) {
+      await writeMessage(stream, { wanted: [] });
+      await writeMessage(stream, { manifest: list, fileCount: offered.length, bytes: totalFileBytes(offered) });
+      return stream.closeWrite();
+    }
+    const { asked: files, strange } = partitionRequestedOutputs(offered, outputPatterns(spec), item);
+    const remarks = [...formatUnrequestedOutputs(key, strange), ...parseRemarks(offer['remarks'])];
+    const hold = this.#options.store.hold();
+    try {
+      hold.keep(filesOf(files).map((file) => file.hash));
+      const taken = await this.#reservations.use(filesOf(files), async (arrived) => {
+        this.#options.waits(key.job, '');
+        if (await this.#storeInlineBlob(offer['enclosed'], files)) await writeMessage(stream, { wanted: [] });
+        else if (supportsTrees(this.#options.replica.state().levels.level))
+          await this.#fetch(stream, key, files, arrived);
+        else await this.#receiveLegacy(stream, reader, files);
+        return recordReceivedResults(
+          this.#options,
+          { manifest, key, spec, submitter: this.#options.self },
+          { entries: files, remarks },
+          hold,
+        );
+      });
+      if (taken === null) this.#options.waits(key.job, formatDiskSpaceNeeded(key, files));
+      else this.#options.received?.(key);
+      await writeMessage(stream, taken ?? { again: true });
+      await stream.closeWrite();
+    } catch (error) {
+      const failure = toFailure(error);
+      if (isDiskFailure(failure)) this.#options.waits(key.job, failure.message);
+      throw error;
+    } finally {
+      hold.release();
+    }
+  }
+
+  /**
+   * Several machines may hold the results of a task that ended while this machine was offline. Accepts them only if
+   * they match the hash that the worker recorded in the log.
+   */
+  #verifyListHash(verdict: Verdict, offered: readonly StagedEntry[]): Verdict {
+    if (verdict.type !== 'ours' || verdict.list === null) return verdict;
+    const list = resultListHash(offered, verdict.spec.private === true ? this.#options.self : null);
+    return list === verdict.list ? verdict : { type: 'refused', reason: 'the task has brought something else' };
+  }
+
+  /**
+   * Adds the task's manifest item, which determines the outputs it may return. If the manifest is lost here, fetches it
+   * from the worker.
+   */
+  async #withItem(
+    verdict: Verdict,
+    { index }: AttemptKey,
+    worker: NodeId,
+  ): Promise<(Verdict & { readonly type: 'ours'; readonly item: TaskItem }) | Exclude<Verdict, { type: 'ours' }>> {
+    if (verdict.type !== 'ours') return verdict;
+    const { manifests, exchange } = this.#options;
+    const { manifest } = verdict;
+    const fetching = () => ({ sources: () => [worker], signal: AbortSignal.timeout(manifestTimeoutMs) });
+    const list =
+      (await manifests.read(manifest)) ??
+      (await manifests.fetch(manifest, exchange, fetching()).catch(fallbackOnFailure(null)));
+    const item = list === null ? undefined : taskItemAt(list, index);
+    return item === undefined
+      ? { type: 'refused', reason: 'the list of its tasks is lost there' }
+      : { ...verdict, item };
+  }
+
+  /**
+   * Stores the blob sent inline with the offer. Returns false if there is none or it is not the blob holding `files`;
+   * they must then be fetched.
+   */
+  async #storeInlineBlob(enclosed: unknown, files: readonly StagedEntry[]): Promise<boolean> {
+    const hash = singleBlobOf(files);
+    if (hash === null || typeof enclosed !== 'string') return false;
+    const { store, limit } = this.#options;
+    const bytes = Buffer.from(enclosed, 'base64');
+    if (bytes.length > inlineResultBytesMax) return false;
+    await limit?.pass(enclosed.length);
+    return (await store.putBytes(bytes, undefined, hash)).ok;
+  }
+
+  /** Fetches the blobs from the offering machine through the blob exchange, and sends it keep-alives meanwhile. */
+  async #fetch(
+    stream: ByteStream,
+    key: AttemptKey,
+    files: readonly StagedEntry[],
+    onProgress: (bytes: number) => void,
+  ): Promise<void> {
+    const { exchange, clock, transfers } = this.#options;
+    await writeMessage(stream, { wanted: [] });
+    const hashes = filesOf(files).map((file) => file.hash);
+    const transfer = transfers.track(key, totalFileBytes(files));
+    const arrived = (bytes: number): void => {
+      transfer.arrived(bytes);
+      onProgress(bytes);
+    };
+    const lengths = new Map(filesOf(files).map((file) => [file.hash, file.bytes]));
+    const sources = (): readonly NodeId[] => [stream.peer];
+    const fetched = await withTransferKeepAlive(stream, clock, (signal) =>
+      exchange.fetch(hashes, { sources, signal, arrived, lengths, givesUp: isDiskFailure }),
+    ).finally(() => transfer.end());
+    unwrapResult(fetched);
+  }
+
+  /** Below feature level 4, the bytes arrive on the offer's own stream. */
+  async #receiveLegacy(stream: ByteStream, reader: StreamReader, files: readonly StagedEntry[]): Promise<void> {
+    const wanted = await this.#missing(files);
+    await writeMessage(stream, { wanted: wanted.map((file) => file.hash) });
+    for (const { hash, bytes } of wanted)
+      unwrapResult(await this.#options.store.putStream({ hash, bytes }, reader.bytes(bytes)));
+  }
+
+  async #missing(files: readonly StagedEntry[]): Promise<readonly StagedFile[]> {
+    const byHash = new Map(filesOf(files).map((file) => [file.hash, file]));
+    return [...(await this.#options.store.missing(byHash.keys()))].flatMap((hash) => byHash.get(hash) ?? []);
+  }
+
+  async #receiveTails(stream: ByteStream): Promise<void> {
+    const message = await new StreamReader(stream).message(tailMessageBytesMax);
+    const more: readonly unknown[] = isRecord(message) && Array.isArray(message['more']) ? message['more'] : [];
+    const tails = [message, ...more].map((item) => {
+      const key = isRecord(item) ? parseAttemptKey(item['key']) : null;
+      if (key === null || !isRecord(item)) throw malformed('a tail that is none');
+      const attempt = storedAttemptNumber(this.#options.replica.state().tasks, key);
+      return { key: { ...key, attempt }, tail: parseTail(item), verdict: this.#validate(key, stream.peer, false).type };
+    });
+    const isEarly = tails.some(({ verdict }) => verdict === 'again');
+    await this.#options.tails.store(tails.filter(({ verdict }) => verdict === 'ours'));
+    await writeMessage(stream, isEarly ? { again: true } : { taken: tails.length });
+    await stream.closeWrite();
+  }
+
+  /**
+   * Waits briefly for the local log to reach the attempt. The worker is often slightly ahead, and waiting is quicker
+   * than a retry.
+   */
+  #waitForLog(key: AttemptKey): Promise<void> {
+    const { replica, clock } = this.#options;
+    if (replica.hasReached(key)) return Promise.resolve();
+    return new Promise((resolve) => {
+      const stop = (): void => {
+        unsubscribe();
+        cancel();
+        resolve();
+      };
+      const unsubscribe = replica.onJobEvent(() => (replica.hasReached(key) ? stop() : undefined));
+      const cancel = clock.setTimer(catchUpMs, stop);
+    });
+  }
+
+  #validate(key: AttemptKey, from: NodeId, isResult: boolean): Verdict {
+    const { replica, self } = this.#options;
+    // The worker may be ahead of this machine in the log.
+    if (!replica.hasReached(key)) return { type: 'again' };
+    const job = replica.state().tasks.job(key.job);
+    const task = replica.state().tasks.task(key.job, key.index);
+    if (job === null || task === null || job.submitter !== self)
+      return { type: 'refused', reason: 'it is no job of this machine' };
+    const attempt = findAttemptByKey(task, key);
+    if (attempt === undefined) return { type: 'refused', reason: 'the attempt is not of that machine' };
+    const counts = isOpen(attempt) || (attempt === task.attempts.at(-1) && mayHaveResults(task));
+    if (isResult && !counts) return { type: 'refused', reason: 'the attempt is over' };
+    const list = isResult ? (task.outputs?.manifest ?? null) : null;
+    if (attempt.node === from || list !== null) return { type: 'ours', manifest: job.manifest, spec: job.spec, list };
+    // A copy can only be verified once the log has the hash of the results.
+    return isResult && isOpen(attempt)
+      ? { type: 'again' }
+      : { type: 'refused', reason: 'the attempt is not of that machine' };
+  }
+}
+
+/** The submitter writes this remark itself, so that a worker cannot return unrequested files unnoticed. */
+function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly StagedEntry[]): readonly string[] {
+  if (strange.length === 0) return [];
+  const names = strange
+    .slice(0, unrequestedNamesMax)
+    .map(({ path }) => readableName(path).slice(0, unrequestedNameCharsMax));
+  const more = strange.length > names.length ? ` and ${strange.length - names.length} more` : '';
+  return [`Task ${job}.${index} brought what the job did not ask for, which was left out: ${names.join(', ')}${more}.`];
+}
+
+const formatDiskSpaceNeeded = ({ job, index }: AttemptKey, files: readonly StagedEntry[]): string =>
+  `Task ${job}.${index} brings ${formatIecSize(totalFileBytes(files))}: free some space on this disk for it.`;

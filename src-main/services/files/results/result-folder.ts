@@ -1,0 +1,364 @@
+import { constants, type Stats } from 'node:fs';
+import { access, chmod, lstat, mkdir, rm, symlink, utimes } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { basename, dirname, join, posix } from 'node:path';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
+import type { StagedEntry, StagedFile, StagedFolder, StagedLink } from '../../../../shared/domain/task.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
+import type { KeyedMutex } from '../../common/concurrency.ts';
+import { renameWithRetry } from '../../../os/rename-with-retry.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import { readLinkTarget, realPath } from '../inputs/folder-walk.ts';
+import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
+import { withNameSuffix } from './name-suffix.ts';
+import { keepOwnership, resultMode } from './result-modes.ts';
+import { isSameContent, isSameFile } from '../manifests/compare-files.ts';
+import { filesOf } from '../manifests/staged-entries.ts';
+import { withLinkFallback } from '../manifests/symlink-fallback.ts';
+
+export interface ResultSource {
+  readonly store: ContentStore;
+  /** Locks by path, so that a destination cannot change between checking it and writing it. */
+  readonly turns: KeyedMutex;
+  /** The user-facing name of the results' producer: `job 81`, `task 81.3`. */
+  readonly from: string;
+  /** Whether results replace existing files. */
+  readonly overwrite: boolean;
+  /**
+   * Whether the worker chose the paths, because no pattern named them. Such results never replace an input or land in
+   * configuration files.
+   */
+  readonly isUnnamed: boolean;
+  /** Submission time by this machine's clock. */
+  readonly submittedAt: number;
+  readonly umask: number;
+  /** The platform whose file name rules apply to the folder. */
+  readonly platform: NodeJS.Platform;
+  /** Returns the blobs that the store must retain for anything other than this task. */
+  kept(): Promise<RetainedBlobs>;
+  /** Returns the task's inputs by path. */
+  sent(): Promise<ReadonlyMap<string, StagedEntry>>;
+  /** If the file at `path` is an unmodified result, returns its producer in the format of `from`; otherwise null. */
+  broughtBy(path: string): Promise<string | null>;
+}
+
+interface Destination {
+  /** The entry's path, sanitised for this platform. */
+  readonly held: string;
+  readonly wanted: string;
+  /** Whether another result of the same task maps to this path; the two differ only on other platforms. */
+  readonly isTaken: boolean;
+}
+
+const batchFilesMax = 1_024;
+const setGroupBit = 0o2000;
+
+/** Entries of a home folder that hold the user's settings and start-up programs. */
+const homeConfiguration = /^(\.|(AppData|Library)$)/i;
+/** Folders whose files are run as hooks. */
+const repository = /^\.(git|hg)$/i;
+
+/** Groups consecutive small files that share a blob, so that they are written together. */
+function batchByBlob(entries: readonly StagedEntry[]): readonly (readonly StagedEntry[])[] {
+  const groups: StagedEntry[][] = [];
+  for (const entry of entries) {
+    const group = groups.at(-1);
+    const first = group?.[0];
+    const goesAlong = entry.type === 'file' && first?.type === 'file' && first.hash === entry.hash;
+    if (group !== undefined && goesAlong && entry.bytes <= pieceBytes && group.length < batchFilesMax)
+      group.push(entry);
+    else groups.push([entry]);
+  }
+  return groups;
+}
+
+/**
+ * Writes results into a user's folder without destroying anything. An input may be replaced by its modified version.
+ * Another job's result is renamed to say whose it is; any other file keeps its name, and the result is written beside
+ * it. Nothing is written through an existing symlink, wherever it points.
+ */
+export class ResultFolder {
+  readonly #root: string;
+  readonly #source: ResultSource;
+  /** Sentences for the user about results that are not where one would expect them. */
+  readonly remarks: string[] = [];
+  readonly #folders = new Map<string, string>();
+  /** The first result placed at each path, keyed by the path as this platform compares it. */
+  readonly #taken = new Map<string, string>();
+  /** Folders that did not exist before. */
+  readonly #created = new Set<string>();
+  #home: string | null = null;
+
+  constructor(root: string, source: ResultSource) {
+    this.#root = root;
+    this.#source = source;
+  }
+
+  /** Writes `results` into the folder, or into its subfolder `own`. Throws a FailureError or a file system error. */
+  async place(results: readonly StagedEntry[], own: string | null): Promise<void> {
+    const { entries, remarks } = await withLinkFallback(results, this.#root);
+    this.remarks.push(...remarks);
+    this.#folders.set('.', (await realPath(this.#root)) ?? (await this.#makeRoot()));
+    if (this.#source.isUnnamed && entries.length > 0) this.#home = await realPath(homedir());
+    if (own !== null) {
+      const inner = await this.#ensureFolder(own);
+      this.#folders.clear();
+      this.#folders.set('.', inner);
+    }
+    const made: { readonly path: string; readonly entry: StagedFolder }[] = [];
+    const lockKeyOf = ({ path }: StagedEntry): string => join(this.#root, own ?? '', path).toLowerCase();
+    for (const group of batchByBlob(entries)) {
+      const [entry] = group;
+      if (entry?.type === 'folder') made.push({ path: await this.#ensureFolder(this.#sanitize(entry.path)), entry });
+      else
+        await this.#source.turns.runAll(group.map(lockKeyOf), () =>
+          entry?.type === 'link' ? this.#placeLink(entry) : this.#placeFiles(filesOf(group)),
+        );
+    }
+    // Set folder modes and times last, innermost first: a read-only folder accepts no files, and each new file changes
+    // its mtime.
+    for (const { path, entry } of made.sort((left, right) => right.path.length - left.path.length)) {
+      // As with `mkdir -p`, an existing folder is left unchanged, unless it was an input that the task changed.
+      const wasInput = !this.#created.has(path);
+      if (wasInput && (await this.#source.sent()).get(entry.path)?.type !== 'folder') continue;
+      const found = await lstat(toFsPath(path));
+      const mode = resultMode(entry.mode, { umask: this.#source.umask, replaced: wasInput ? found : null, wasInput });
+      await chmod(toFsPath(path), mode | (found.mode & setGroupBit));
+      if (entry.modifiedMs !== null) await utimes(toFsPath(path), entry.modifiedMs / 1_000, entry.modifiedMs / 1_000);
+    }
+  }
+
+  async #makeRoot(): Promise<string> {
+    await mkdir(toFsPath(this.#root), { recursive: true, mode: 0o777 & ~this.#source.umask });
+    return (await realPath(this.#root)) ?? this.#root;
+  }
+
+  /** Writes the files with free destinations first, in one batch; the others depend on what is already there. */
+  async #placeFiles(files: readonly StagedFile[]): Promise<void> {
+    const { store } = this.#source;
+    const destinations: { readonly file: StagedFile; readonly spot: Destination }[] = [];
+    for (const file of files) destinations.push({ file, spot: await this.#destinationOf(file) });
+    const found = await store.looks.stat(destinations.map(({ spot: destination }) => destination.wanted));
+    const isClear = ({ spot: destination }: (typeof destinations)[number], at: number): boolean =>
+      found[at] === null && !destination.isTaken;
+    const { umask } = this.#source;
+    await this.#write(
+      destinations
+        .filter(isClear)
+        .map(({ file, spot: destination }) => ({ ...file, mode: file.mode & ~umask, to: destination.wanted })),
+    );
+    for (const [at, { file, spot: destination }] of destinations.entries()) {
+      if (found[at] === null && !destination.isTaken) continue;
+      const before = await lstat(toFsPath(destination.wanted)).catch(() => null);
+      const to = await this.#resolveConflict(file, destination, (there) => isSameFile(there, file, store));
+      if (to === null) continue;
+      const replaced = to === destination.wanted && before?.isFile() === true ? before : null;
+      const wasInput = replaced !== null && (await this.#source.sent()).has(file.path);
+      await this.#write([{ ...file, mode: resultMode(file.mode, { umask, replaced, wasInput }), to }]);
+      if (replaced !== null) await keepOwnership(to, replaced);
+    }
+  }
+
+  async #write(files: readonly (StagedFile & { readonly to: string })[]): Promise<void> {
+    const { store, kept } = this.#source;
+    const [first, second] = files;
+    if (first === undefined) return;
+    unwrapResult(
+      second === undefined
+        ? await store.place(first, first.to, { ...first, kept })
+        : await store.placeTogether(first.hash, files),
+    );
+  }
+
+  async #placeLink(entry: StagedLink): Promise<void> {
+    const { platform } = this.#source;
+    const link = { ...entry, target: sanitizePath(entry.target, platform) };
+    if (!linkStaysInside(entry, platform)) {
+      this.remarks.push(`${readableName(entry.path)} is a link out of its folder and was left out.`);
+      return;
+    }
+    const path = await this.#resolveConflict(link, await this.#destinationOf(link), (there) => isSameLink(there, link));
+    if (path === null) return;
+    const temporary = join(dirname(path), `.${this.#source.from} ${basename(path).slice(0, 50)}.tmp`);
+    await rm(toFsPath(temporary), { force: true });
+    await symlink(toFsPath(link.target), toFsPath(temporary));
+    await renameWithRetry(toFsPath(temporary), toFsPath(path));
+  }
+
+  /**
+   * Returns the path at which an entry can be written without destroying anything; null if it equals its input and is
+   * skipped. `isSameEntry` checks whether a path already holds the entry.
+   */
+  async #resolveConflict(
+    entry: StagedFile | StagedLink,
+    { held, wanted, isTaken }: Destination,
+    isSameEntry: (path: string) => Promise<boolean>,
+  ): Promise<string | null> {
+    if (this.#isHomeConfiguration(wanted)) {
+      const beside = await findFreeName(wanted, this.#source.from, isSameEntry);
+      this.remarks.push(
+        `${readableName(held)} would change your settings; the result is ${readableName(basename(beside))}.`,
+      );
+      return beside;
+    }
+    if ((await isFree(wanted)) || (await isSameEntry(wanted))) return wanted;
+    if (isTaken || (await this.#isFromOtherTask(wanted))) return this.#placeBeside(wanted, held, isSameEntry);
+    const before = (await this.#source.sent()).get(entry.path);
+    if (await this.#mayReplace(wanted, before)) return wanted;
+    const owner = await this.#source.broughtBy(wanted);
+    if (owner === this.#source.from) return wanted;
+    if (owner !== null) {
+      const aside = await findFreeName(wanted, owner);
+      await renameWithRetry(toFsPath(wanted), toFsPath(aside));
+      this.remarks.push(`${readableName(held)} of ${owner} was renamed to ${readableName(basename(aside))}.`);
+      return wanted;
+    }
+    if (before?.type === 'file' && entry.type === 'file' && (await isSameContent(entry, before, this.#source.store)))
+      return null;
+    return this.#placeBeside(wanted, held, isSameEntry);
+  }
+
+  /** Returns where an entry would go if nothing were in the way. */
+  async #destinationOf({ path }: StagedFile | StagedLink): Promise<Destination> {
+    const held = this.#sanitize(path);
+    const wanted = join(await this.#ensureFolder(posix.dirname(held)), posix.basename(held));
+    return { held, wanted, isTaken: this.#isTaken(held, path) || this.#isHomeConfiguration(wanted) };
+  }
+
+  #isHomeConfiguration(path: string): boolean {
+    return dirname(path) === this.#home && homeConfiguration.test(basename(path));
+  }
+
+  async #placeBeside(wanted: string, held: string, isSameEntry: (path: string) => Promise<boolean>): Promise<string> {
+    const beside = await findFreeName(wanted, this.#source.from, isSameEntry);
+    this.remarks.push(`${readableName(held)} was there and is kept; the result is ${readableName(basename(beside))}.`);
+    return beside;
+  }
+
+  /** Returns the path sanitised for this platform, with a remark if it changed. */
+  #sanitize(path: string): string {
+    const held = sanitizePath(path, this.#source.platform);
+    if (held !== path) this.remarks.push(`${readableName(path)} is called ${held} here.`);
+    return held;
+  }
+
+  /** Whether another result of the same task maps to this path; the two differ only on other platforms. */
+  #isTaken(held: string, path: string): boolean {
+    const folded = foldPath(held, this.#source.platform);
+    const first = this.#taken.get(folded) ?? path;
+    this.#taken.set(folded, first);
+    return first !== path;
+  }
+
+  /** Without patterns, nobody can foresee that two tasks create the same name. Neither result may be lost, even with `overwrite`. */
+  async #isFromOtherTask(path: string): Promise<boolean> {
+    const { isUnnamed, submittedAt } = this.#source;
+    return isUnnamed && (await lstat(toFsPath(path))).ctimeMs > submittedAt;
+  }
+
+  async #mayReplace(path: string, before: StagedEntry | undefined): Promise<boolean> {
+    const { overwrite, isUnnamed, store } = this.#source;
+    if ((await lstat(toFsPath(path))).isDirectory()) return false;
+    if (overwrite || isUnnamed) return overwrite;
+    if (before?.type === 'file') return isSameFile(path, before, store);
+    return before?.type === 'link' && isSameLink(path, before);
+  }
+
+  /**
+   * Returns the folder for this path, creating it if missing. Anything in the way, especially a symlink, is left
+   * untouched.
+   */
+  async #ensureFolder(path: string): Promise<string> {
+    const known = this.#folders.get(path);
+    if (known !== undefined) return known;
+    const above = await this.#ensureFolder(posix.dirname(path));
+    const wanted = join(above, posix.basename(path));
+    // A worker must not be able to add a git hook or an SSH key by itself.
+    const isProtected =
+      this.#source.isUnnamed &&
+      (this.#isHomeConfiguration(wanted) ||
+        (repository.test(basename(wanted)) && (above === this.#folders.get('.') || !this.#created.has(above))));
+    const folder = (isProtected ? null : await this.#tryUseFolder(wanted)) ?? (await this.#useFolderBeside(wanted));
+    this.#folders.set(path, folder);
+    return folder;
+  }
+
+  async #useFolderBeside(wanted: string): Promise<string> {
+    for (let count = 1; ; count++) {
+      const beside = conflictName(wanted, this.#source.from, count);
+      const folder = await this.#tryUseFolder(beside);
+      if (folder === null) continue;
+      this.remarks.push(
+        `${readableName(basename(wanted))} is in the way; the results are in ${readableName(basename(beside))}.`,
+      );
+      return folder;
+    }
+  }
+
+  /**
+   * Returns null if the path holds anything but a writable folder, including a symlink to one. An earlier result may be
+   * a read-only folder.
+   */
+  async #tryUseFolder(path: string): Promise<string | null> {
+    const place = toFsPath(path);
+    const make = async (): Promise<Stats> => {
+      await mkdir(place, 0o777 & ~this.#source.umask).then(
+        () => this.#created.add(path),
+        (error: NodeJS.ErrnoException) => {
+          if (error.code !== 'EEXIST') throw error;
+        },
+      );
+      return lstat(place);
+    };
+    const found = await lstat(place).catch(make);
+    if (!found.isDirectory()) return null;
+    const isOwnAndOpen = found.uid === process.getuid?.() && (found.mode & 0o300) === 0o300;
+    return isOwnAndOpen || (await succeeds(access(place, constants.W_OK | constants.X_OK))) ? path : null;
+  }
+}
+
+/** Whether a symlink cannot lead out of the folder it is placed in, whatever else that folder contains. */
+export function linkStaysInside({ path, target }: StagedLink, platform: NodeJS.Platform): boolean {
+  if (target.startsWith('/') || /^[A-Za-z]:|\\/.test(platform === 'win32' ? target : '')) return false;
+  const parts = target.split('/').filter((part) => part !== '' && part !== '.');
+  const up = parts.findIndex((part) => part !== '..');
+  const climbs = up < 0 ? parts.length : up;
+  return climbs < path.split('/').length && !parts.slice(climbs).includes('..');
+}
+
+const isFree = (path: string): Promise<boolean> =>
+  lstat(toFsPath(path)).then(
+    () => false,
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOENT') return true;
+      throw error;
+    },
+  );
+
+const isSameLink = async (path: string, { target }: StagedLink): Promise<boolean> =>
+  readLinkTarget(path).then(
+    (there) => there === target,
+    () => false,
+  );
+
+/**
+ * Returns a name like `report (from job 81).pdf`, adding a number while the name is taken by something that
+ * `isSameEntry` does not recognise.
+ */
+async function findFreeName(
+  path: string,
+  from: string,
+  isSameEntry: (path: string) => Promise<boolean> = () => Promise.resolve(false),
+): Promise<string> {
+  for (let count = 1; ; count++) {
+    const name = conflictName(path, from, count);
+    if ((await isFree(name)) || (await isSameEntry(name))) return name;
+  }
+}
+
+/** The name of a result written beside an existing file of the same name: `report (from job 81).pdf`. */
+export const conflictName = (path: string, from: string, count = 1): string =>
+  withNameSuffix(path, ` (from ${from}${count === 1 ? '' : `, ${count}`})`);

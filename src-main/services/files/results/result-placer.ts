@@ -1,0 +1,149 @@
+import { join } from 'node:path';
+import { outputPatterns } from '../../../../shared/domain/created-files.ts';
+import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
+import type { JobManifest, JobSpec, StagedEntry } from '../../../../shared/domain/task.ts';
+import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
+import { KeyedMutex } from '../../common/concurrency.ts';
+import { partitionRequestedOutputs } from './requested-outputs.ts';
+import { PlacedResultsIndex } from './placed-results-index.ts';
+import { sanitizePath } from '../manifests/portable-paths.ts';
+import { readOutputList } from '../manifests/manifest-codec.ts';
+import type { ManifestStore } from '../manifests/manifest-store.ts';
+import { ResultFolder } from './result-folder.ts';
+import { filesOf } from '../manifests/staged-entries.ts';
+import { taskItemAt } from '../manifests/long-list.ts';
+import type { ResultList, SubmissionHistory, SubmissionRecords } from './submission-records.ts';
+import { longJobFolderName, taskFolderNames } from './per-task-folders.ts';
+import { withPosixModes } from '../manifests/windows-modes.ts';
+
+const ownUmask = process.umask();
+
+/** A job that this machine submitted. */
+export interface ResultsJob {
+  readonly id: JobId;
+  readonly taskCount: number;
+  readonly manifest: ContentHash;
+  readonly spec: Pick<JobSpec, 'outputs' | 'createdFiles'>;
+  readonly record: SubmissionHistory;
+}
+
+export interface PlacedResults {
+  readonly contents: readonly ContentHash[];
+  /** Sentences for the user about where the results were placed. */
+  readonly remarks: readonly string[];
+}
+
+/** Writes tasks' results to the folder that the submitter chose. */
+export class ResultPlacer {
+  readonly #store: ContentStore;
+  readonly #placedIndex: PlacedResultsIndex;
+  readonly #locks = new KeyedMutex();
+  readonly #manifests: ManifestStore;
+  readonly #folders = new WeakMap<JobManifest, readonly string[]>();
+
+  constructor(store: ContentStore, records: SubmissionRecords, manifests: ManifestStore) {
+    this.#store = store;
+    this.#manifests = manifests;
+    this.#placedIndex = new PlacedResultsIndex(store, records);
+  }
+
+  /** Throws on disk or store errors. */
+  async place(
+    job: ResultsJob,
+    task: {
+      readonly index: number;
+      readonly failed: boolean;
+      readonly list: ResultList;
+      readonly isFromWindows: boolean;
+      readonly kept: () => Promise<RetainedBlobs>;
+    },
+    jobs: readonly ResultsJob[],
+  ): Promise<PlacedResults> {
+    const asked = await this.#requestedEntries(job, task);
+    const entries = task.isFromWindows ? await withPosixModes(asked, this.#store) : asked;
+    const from = formatProducer(job, task.index);
+    const own = await this.ownFolder(job, task);
+    const folder = new ResultFolder(job.record.folder, {
+      store: this.#store,
+      turns: this.#locks,
+      from,
+      overwrite: job.record.overwrite === true,
+      isUnnamed: job.spec.createdFiles === true,
+      submittedAt: job.record.submittedAt ?? Infinity,
+      umask: job.record.umask ?? ownUmask,
+      platform: process.platform,
+      kept: task.kept,
+      sent: async () => {
+        const manifest = await this.#manifests.read(job.manifest);
+        const sent = [
+          ...(manifest?.shared ?? []),
+          ...(manifest === null ? [] : (taskItemAt(manifest, task.index)?.inputs ?? [])),
+        ];
+        return new Map<string, StagedEntry>(sent.map((entry) => [entry.path, entry]));
+      },
+      broughtBy: async (path) => {
+        const producer = await this.#placedIndex.findProducer(
+          path,
+          jobs.map((other) => ({
+            ...other,
+            folderOf: async (index) => {
+              const inner = await this.ownFolder(other, { index, failed: false });
+              return join(other.record.folder, inner ?? '');
+            },
+          })),
+        );
+        const other = jobs.find(({ id }) => id === producer?.job);
+        return producer === null || other === undefined ? null : formatProducer(other, producer.index);
+      },
+    });
+    await folder.place(entries, own);
+    await this.#placedIndex.add(job.id, task.index, join(job.record.folder, own ?? ''), entries);
+    const where = task.failed ? [`What ${from} left before it failed is in ${own ?? ''}.`] : [];
+    return { contents: filesOf(entries).map((file) => file.hash), remarks: [...where, ...folder.remarks] };
+  }
+
+  /** Returns the subfolder for a task's results; null if they go directly into the job's folder. */
+  async ownFolder(
+    { id, taskCount, manifest, record }: Omit<ResultsJob, 'spec'>,
+    { index, failed }: { readonly index: number; readonly failed: boolean },
+  ): Promise<string | null> {
+    const named = record.perTask && record.named === true ? await this.#folderFor(manifest, index) : undefined;
+    const own = record.perTask ? (named ?? String(index)) : null;
+    if (own === null && !failed) return null;
+    const name = failed ? `${own ?? formatProducer({ id, taskCount }, index)} (failed)` : (own ?? '');
+    return sanitizePath(name, process.platform);
+  }
+
+  /**
+   * Returns only the requested entries: the result list comes from the worker, and may name files that nobody asked
+   * for.
+   */
+  async #requestedEntries(
+    { manifest, spec }: ResultsJob,
+    { index, list }: { readonly index: number; readonly list: ResultList },
+  ): Promise<readonly StagedEntry[]> {
+    const tasks = await this.#manifests.read(manifest);
+    const item = tasks === null ? undefined : taskItemAt(tasks, index);
+    if (item === undefined)
+      throw new FailureError(
+        fail('not-found', 'The list of tasks has gone from the content store; the results stay there.').failure,
+      );
+    return partitionRequestedOutputs(await readOutputList(this.#store, list), outputPatterns(spec), item).asked;
+  }
+
+  /** Returns undefined if the manifest is no longer in the store. */
+  async #folderFor(hash: ContentHash, index: number): Promise<string | undefined> {
+    const manifest = await this.#manifests.read(hash);
+    if (manifest === null) return undefined;
+    const item = manifest.long === undefined ? undefined : taskItemAt(manifest, index);
+    if (item !== undefined) return longJobFolderName(item);
+    const folders = this.#folders.get(manifest) ?? taskFolderNames(manifest.items);
+    this.#folders.set(manifest, folders);
+    return folders[index];
+  }
+}
+
+/** Returns `job 81` for a single-task job, otherwise `task 81.3`. */
+export const formatProducer = ({ id, taskCount }: Pick<ResultsJob, 'id' | 'taskCount'>, index: number): string =>
+  taskCount === 1 ? `job ${id}` : `task ${id}.${index}`;

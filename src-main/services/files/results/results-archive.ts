@@ -1,0 +1,75 @@
+import { readlink } from 'node:fs/promises';
+import { makeZip } from 'client-zip';
+import { nameToBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { openResultFile, resolveWithinResults, type JobResults } from './job-results.ts';
+
+const linkMode = 0o120_777;
+const chunkBytes = 256 * 1_024;
+/** The range of dates that ZIP can store. */
+const [firstDate, lastDate] = [new Date(1980, 0, 2), new Date(2107, 11, 30)];
+const omittedNamesMax = 1_000;
+
+interface ZipEntry {
+  /** Raw bytes, so that a name that is not valid UTF-8 is preserved. */
+  readonly name: Uint8Array;
+  /** Absent for a folder. */
+  readonly input?: AsyncIterable<Uint8Array> | Uint8Array;
+  readonly lastModified?: Date;
+  readonly mode: number;
+}
+
+/**
+ * Streams a job's results as one ZIP file. Files that cannot be included are listed in a text file at the end. With
+ * `changed`, files modified since they were delivered are included too.
+ */
+export const createResultsArchive = (results: JobResults, changed: boolean): AsyncIterable<Uint8Array> =>
+  makeZip(zipEntries(results, changed));
+
+async function* zipEntries(results: JobResults, changed: boolean): AsyncGenerator<ZipEntry> {
+  const names = new Set<string>();
+  const omitted = new OmittedFiles();
+  for await (const { entry, place, state } of results.allEntries()) {
+    const name = results.nameOf(place);
+    if (names.has(name)) continue;
+    names.add(name);
+    const bytes = nameToBytes(name);
+    if (state === 'gone') omitted.add(name, 'moved or removed since it came');
+    else if (state === 'changed' && !changed) omitted.add(name, 'changed since it came');
+    else if (entry.type === 'folder') yield { name: nameToBytes(`${name}/`), mode: entry.mode };
+    else
+      try {
+        if (entry.type === 'link') {
+          const input = await readlink(toFsPath(await resolveWithinResults(results, place)), { encoding: 'buffer' });
+          yield { name: bytes, input, mode: linkMode };
+          continue;
+        }
+        const { file, found } = await openResultFile(results, place);
+        await using _ = file;
+        const input = file.createReadStream({ autoClose: false, highWaterMark: chunkBytes });
+        const mode = process.platform === 'win32' ? entry.mode : found.mode & 0o777;
+        yield { name: bytes, input, lastModified: clampDate(found.mtime), mode };
+      } catch (error) {
+        if (!(error instanceof FailureError)) throw error;
+        omitted.add(name, error.failure.message);
+      }
+  }
+  if (omitted.count > 0) yield { name: nameToBytes('Not in this archive.txt'), input: omitted.text(), mode: 0o644 };
+}
+
+class OmittedFiles {
+  readonly #lines: string[] = [];
+  count = 0;
+
+  add(name: string, why: string): void {
+    if (this.count++ < omittedNamesMax) this.#lines.push(`${readableName(name)}: ${why}`);
+  }
+
+  text(): Uint8Array {
+    const more = this.count - this.#lines.length;
+    return Buffer.from([...this.#lines, ...(more > 0 ? [`and ${more} more`] : []), ''].join('\n'));
+  }
+}
+
+const clampDate = (date: Date): Date => (date < firstDate ? firstDate : date > lastDate ? lastDate : date);

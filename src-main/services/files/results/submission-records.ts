@@ -1,0 +1,298 @@
+import { readdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
+import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { writeFileAtomically } from '../../../swarm/atomic-file.ts';
+import { parseJson } from '../../common/node-record.ts';
+import { isRecord } from '../../common/stream-messages.ts';
+import { outputFilesMax } from '../task-folders/attempt-folder.ts';
+import { AttemptNumberMap } from './attempt-names.ts';
+import { streamFileLines, AppendOnlyFile } from './append-only-file.ts';
+import { parseStagedEntries, serializeEntries, isHash } from '../manifests/staged-entries.ts';
+
+/**
+ * Where a submission's outputs go. Written to disk before the job enters the log, so that a restarted node can always
+ * deliver, and knows which blobs a job may need before it has learned of the job.
+ */
+export interface SubmissionRecord {
+  readonly folder: string;
+  /** Whether each task gets its own subfolder, because the tasks would overwrite each other's outputs. */
+  readonly perTask: boolean;
+  /** Whether per-task folders are named after the task's file or line. Records of older versions use the task index. */
+  readonly named?: boolean;
+  /** Whether results replace existing files in the folder. */
+  readonly overwrite?: boolean;
+  /** By this machine's clock, unlike the time in the log. */
+  readonly submittedAt?: number | undefined;
+  /** The umask of the submitting process. */
+  readonly umask?: number | undefined;
+  /** The queue that receives a message for each finished task. */
+  readonly resultsTo?: string | undefined;
+  /** Hash of the list of shared inputs, as in the manifest. */
+  readonly sharedIn?: ContentHash | undefined;
+  /** Whether result lists are stored in this record instead of as blobs: a long job would have a million of them. */
+  readonly listsResults?: boolean;
+  /** Whether short result lists are stored in this record: a list blob costs as much as a small result. */
+  readonly listsFew?: boolean;
+}
+
+/** An attempt's results: the hash of the blob that lists them, or the list itself. */
+export type ResultList = ContentHash | readonly StagedEntry[];
+
+/** A submission record with the events appended since. Updated live as further events are recorded. */
+export interface SubmissionHistory extends SubmissionRecord {
+  /** Attempts whose outputs have arrived. */
+  readonly received: Pick<AttemptNumberMap, 'has' | 'names' | 'ofTask' | 'size'>;
+  /** Attempts whose outputs have been written to their folder. */
+  readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
+  /** Attempts for which a message was sent to the `resultsTo` queue. */
+  readonly told: ReadonlySet<string>;
+  /** Sentences for the user about where outputs were placed. */
+  readonly remarks: readonly string[];
+  /** Whether the job had ended when the log was last checked. Failed tasks may still be rerun. */
+  readonly ended: boolean;
+}
+
+/** Identifies an attempt within the submission records. */
+export interface RecordedAttempt {
+  readonly manifest: ContentHash;
+  /** See `attemptName`. */
+  readonly name: string;
+}
+
+/** Outputs that have arrived. */
+interface Received {
+  readonly list: ResultList;
+  /** Sentences for the user about the outputs. */
+  readonly remarks: readonly string[];
+}
+
+interface LiveHistory extends SubmissionRecord {
+  /** For each attempt, the file offset of the line with its result list. */
+  readonly received: AttemptNumberMap;
+  readonly delivered: AttemptNumberMap;
+  readonly told: Set<string>;
+  readonly remarks: string[];
+  ended: boolean;
+}
+
+const remarkPrefix = 'remark ';
+const toldPrefix = 'told ';
+const requestSuffix = '.asked';
+/** The most remarks shown about one job's results. */
+export const remarksMax = 20;
+
+/** One file per submission of this machine, named by its manifest hash: the record, followed by one line per event. */
+export class SubmissionRecords {
+  readonly #home: string;
+  /** The submissions written or read since this process started. */
+  readonly #histories = new Map<ContentHash, LiveHistory>();
+  readonly #reading = new Map<ContentHash, Promise<LiveHistory | null>>();
+  readonly #files = new Map<ContentHash, AppendOnlyFile>();
+
+  constructor(home: string) {
+    this.#home = home;
+  }
+
+  /** Throws a FailureError on disk errors. */
+  async write(manifest: ContentHash, record: SubmissionRecord): Promise<void> {
+    await this.#files.get(manifest)?.close();
+    const written = await writeFileAtomically(this.#pathOf(manifest), `${JSON.stringify(record)}\n`);
+    if (!written.ok) throw new FailureError(written.failure);
+    this.#histories.set(manifest, newHistory(record));
+  }
+
+  /**
+   * Saves the original request so that the job can be resubmitted. It gets its own file because it may contain a long
+   * list. Throws a FailureError on disk errors.
+   */
+  async writeRequest(manifest: ContentHash, request: unknown): Promise<void> {
+    const written = await writeFileAtomically(`${this.#pathOf(manifest)}${requestSuffix}`, JSON.stringify(request));
+    if (!written.ok) throw new FailureError(written.failure);
+  }
+
+  /** Returns undefined if no request is saved: it was deleted, or an older version submitted the job. */
+  async readRequest(manifest: ContentHash): Promise<unknown> {
+    return parseJson(await readFile(`${this.#pathOf(manifest)}${requestSuffix}`, 'utf8').catch(whenAbsent('')));
+  }
+
+  /** Returns null if the record is missing or damaged. Throws on file system errors. */
+  async read(manifest: ContentHash): Promise<SubmissionHistory | null> {
+    return this.#historyOf(manifest);
+  }
+
+  /**
+   * Whether an attempt's outputs have arrived but are not recorded as delivered. Only considers records that are
+   * already loaded.
+   */
+  isWaiting(manifest: ContentHash, name: string): boolean {
+    const history = this.#histories.get(manifest);
+    return history?.received.has(name) === true && !history.delivered.has(name);
+  }
+
+  /** Returns an attempt's result list; null if it is not recorded or is damaged. Throws on file system errors. */
+  async listOf(manifest: ContentHash, name: string): Promise<ResultList | null> {
+    const at = (await this.#historyOf(manifest))?.received.get(name);
+    return at === undefined ? null : (parseReceivedEvent(await this.#fileOf(manifest).lineAt(at))?.list ?? null);
+  }
+
+  /** Yields the result lists of all received attempts, in order of arrival. Throws on file system errors. */
+  async *lists(manifest: ContentHash): AsyncGenerator<{ readonly name: string; readonly list: ResultList }, undefined> {
+    for await (const { line } of streamFileLines(this.#pathOf(manifest))) {
+      const received = parseReceivedEvent(line.toString('utf8'));
+      if (received !== null) yield received;
+    }
+  }
+
+  /** Returns the manifest hashes of all recorded submissions. Throws on file system errors. */
+  async all(): Promise<readonly ContentHash[]> {
+    const names = await readdir(this.#home).catch(whenAbsent([]));
+    return names.filter((name) => /^[0-9a-f]{64}$/.test(name)).map((name) => contentHash(name));
+  }
+
+  /** The event is on disk when this resolves; from then on the sender may delete the outputs. */
+  async recordReceived(manifest: ContentHash, name: string, { list, remarks }: Received): Promise<void> {
+    await this.recordRemarks(manifest, remarks);
+    const text = typeof list === 'string' ? list : JSON.stringify(serializeEntries(list));
+    const at = await this.#append(manifest, `received ${name} ${text}`, true);
+    (await this.#historyOf(manifest))?.received.set(name, at);
+  }
+
+  /** Not synced: losing this event in a crash only repeats a placement, which is idempotent. */
+  async recordDelivered(manifest: ContentHash, name: string): Promise<void> {
+    await this.#append(manifest, `delivered ${name}`, false);
+    (await this.#historyOf(manifest))?.delivered.set(name);
+  }
+
+  /** Not synced: losing this event in a crash only repeats a queue message, which is deduplicated by its key. */
+  async recordNotified(manifest: ContentHash, names: readonly string[]): Promise<void> {
+    await this.#append(manifest, toldPrefix + names.join(' '), false);
+    const told = (await this.#historyOf(manifest))?.told;
+    for (const name of names) told?.add(name);
+  }
+
+  /** Records each remark once, up to `remarksMax`: a hundred thousand tasks may all make the same remark. */
+  async recordRemarks(manifest: ContentHash, remarks: readonly string[]): Promise<void> {
+    if (remarks.length === 0) return;
+    const recorded = (await this.#historyOf(manifest))?.remarks ?? [];
+    for (const remark of remarks) {
+      if (recorded.includes(remark) || recorded.length >= remarksMax) continue;
+      recorded.push(remark);
+      await this.#append(manifest, remarkPrefix + JSON.stringify(remark), false);
+    }
+  }
+
+  async recordEnded(manifest: ContentHash, ended: boolean): Promise<void> {
+    await this.#append(manifest, ended ? 'ended' : 'open', false);
+    const history = await this.#historyOf(manifest);
+    if (history !== null) history.ended = ended;
+  }
+
+  async forget(manifest: ContentHash): Promise<void> {
+    this.#histories.delete(manifest);
+    this.#reading.delete(manifest);
+    const closed = this.#files.get(manifest)?.close();
+    this.#files.delete(manifest);
+    await closed;
+    for (const path of [this.#pathOf(manifest), `${this.#pathOf(manifest)}${requestSuffix}`])
+      await rm(path, { force: true });
+  }
+
+  /** Returns the offset of the appended line. */
+  #append(manifest: ContentHash, event: string, mustStay: boolean): Promise<number> {
+    return this.#fileOf(manifest).append(event, mustStay);
+  }
+
+  #fileOf(manifest: ContentHash): AppendOnlyFile {
+    const file = this.#files.get(manifest) ?? new AppendOnlyFile(this.#pathOf(manifest));
+    this.#files.set(manifest, file);
+    return file;
+  }
+
+  async #historyOf(manifest: ContentHash): Promise<LiveHistory | null> {
+    const known = this.#histories.get(manifest);
+    if (known !== undefined) return known;
+    const reading = this.#reading.get(manifest) ?? this.#read(manifest);
+    this.#reading.set(manifest, reading);
+    try {
+      const history = await reading;
+      const isForgotten = this.#reading.get(manifest) !== reading;
+      if (history !== null && !isForgotten) this.#histories.set(manifest, history);
+      return history;
+    } finally {
+      if (this.#reading.get(manifest) === reading) this.#reading.delete(manifest);
+    }
+  }
+
+  async #read(manifest: ContentHash): Promise<LiveHistory | null> {
+    let history: LiveHistory | null = null;
+    for await (const { at, line } of streamFileLines(this.#pathOf(manifest))) {
+      const event = line.toString('utf8');
+      if (history !== null) applyEvent(history, at, event);
+      else if ((history = parseRecordLine(event)) === null) return null;
+    }
+    return history;
+  }
+
+  #pathOf(manifest: ContentHash): string {
+    return join(this.#home, manifest);
+  }
+}
+
+const newHistory = (record: SubmissionRecord): LiveHistory => ({
+  ...record,
+  ...{
+    received: new AttemptNumberMap(),
+    delivered: new AttemptNumberMap(),
+    told: new Set(),
+    remarks: [],
+    ended: false,
+  },
+});
+
+function parseRecordLine(line: string): LiveHistory | null {
+  const record = parseJson(line);
+  if (!isRecord(record) || typeof record['folder'] !== 'string') return null;
+  return newHistory({
+    folder: record['folder'],
+    perTask: record['perTask'] === true,
+    named: record['named'] === true,
+    overwrite: record['overwrite'] === true,
+    submittedAt: typeof record['submittedAt'] === 'number' ? record['submittedAt'] : undefined,
+    umask: typeof record['umask'] === 'number' ? record['umask'] : undefined,
+    resultsTo: typeof record['resultsTo'] === 'string' ? record['resultsTo'] : undefined,
+    sharedIn: isHash(record['sharedIn']) ? record['sharedIn'] : undefined,
+    listsResults: record['listsResults'] === true,
+    listsFew: record['listsFew'] === true,
+  });
+}
+
+function applyEvent(history: LiveHistory, at: number, event: string): void {
+  // A line cut short by a crash fails to parse and is ignored.
+  const received = parseReceivedEvent(event);
+  if (received !== null) history.received.set(received.name, at);
+  const [, delivered] = /^delivered (\d+#\d+)$/.exec(event) ?? [];
+  if (delivered !== undefined) history.delivered.set(delivered);
+  const remark = event.startsWith(remarkPrefix) ? parseJson(event.slice(remarkPrefix.length)) : null;
+  if (typeof remark === 'string') history.remarks.push(remark);
+  if (event.startsWith(toldPrefix))
+    for (const name of event.slice(toldPrefix.length).split(' ')) history.told.add(name);
+  if (event === 'ended' || event === 'open') history.ended = event === 'ended';
+}
+
+/** Returns null for any other kind of event. */
+function parseReceivedEvent(event: string): { readonly name: string; readonly list: ResultList } | null {
+  const [, name, text = ''] = /^received (\d+#\d+) (.+)$/s.exec(event) ?? [];
+  if (name === undefined) return null;
+  const list = isHash(text) ? text : parseStagedEntries(parseJson(text), outputFilesMax);
+  return list === null ? null : { name, list };
+}
+
+/** Returns a rejection handler that turns ENOENT into `value`. */
+const whenAbsent =
+  <Value>(value: Value) =>
+  (error: NodeJS.ErrnoException): Value => {
+    if (error.code === 'ENOENT') return value;
+    throw error;
+  };

@@ -1,0 +1,169 @@
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import type { ByteStreams } from '../../../ports/streams.ts';
+import type { AttemptWork } from '../../common/attempt-work.ts';
+import { pause, withBackoff } from '../../common/backoff.ts';
+import { KeyedLimiter } from '../../common/concurrency.ts';
+import { isRecord, StreamReader, writeMessage } from '../../common/stream-messages.ts';
+import type { AttemptFolder } from '../task-folders/attempt-folder.ts';
+import { readLeftoverFiles } from '../task-folders/leftover-files.ts';
+import type { OutputFiles } from '../task-folders/output-files.ts';
+import { tailBytesMax, tailMessageBytesMax, tailService, type Tail, type TailText } from './tail-messages.ts';
+import { consoleCodePage } from '../../../windows/code-page.ts';
+
+/** How long a batch waits for the tails of further tasks; `emptyBatchDelayMs` applies if its first tail has no text. */
+const batchDelayMs = 500;
+const emptyBatchDelayMs = 2_000;
+/** Batch limits, which bound memory: `textsMax` tails with text, and `batchMax` tails in total. */
+const textsMax = 64;
+const batchMax = 512;
+const concurrentBatchesMax = 2;
+/** The most tails that may wait to be sent. Further ones can only be read from this machine, while it is online. */
+const waitingMax = 2_000;
+const retry = { firstMs: 500, longestMs: 10_000, triesMax: 5 };
+
+const awayPollMs = 2_000;
+
+export interface TailSenderOptions {
+  readonly self: NodeId;
+  readonly outputFiles: OutputFiles;
+  readonly streams: ByteStreams;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly isAway: (job: JobId) => boolean;
+}
+
+interface EndedAttempt {
+  readonly key: AttemptKey;
+  readonly folder: AttemptFolder | null;
+}
+
+interface Batch {
+  readonly job: JobId;
+  readonly submitter: NodeId;
+  readonly ended: EndedAttempt[];
+  texts: number;
+  readonly cancel: () => void;
+}
+
+type KeyedTail = Tail & { readonly key: AttemptKey };
+
+const noText: TailText = { totalBytes: 0, base64: '' };
+
+/**
+ * Sends the tails of output text to submitters in the background. A lost tail only means that it must be read from this
+ * machine.
+ */
+export class TailSender {
+  readonly #options: TailSenderOptions;
+  readonly #openBatches = new Map<JobId, Batch>();
+  readonly #gates = new KeyedLimiter(concurrentBatchesMax);
+  readonly #stopping = new AbortController();
+  #waiting = 0;
+
+  constructor(options: TailSenderOptions) {
+    this.#options = options;
+  }
+
+  stop(): void {
+    this.#stopping.abort('this machine is stopping');
+    for (const { cancel } of this.#openBatches.values()) cancel();
+  }
+
+  /**
+   * Queues an attempt's tail. `folder` is null if there is nothing to read. The tail may wait for a batch if
+   * `moreFollow` (other tasks have yet to start, so nobody is waiting for it), or if it is one of many without text.
+   */
+  send({ key, submitter, taskCount }: AttemptWork, folder: AttemptFolder | null, moreFollow: boolean): void {
+    const { self, clock } = this.#options;
+    if (submitter === self || this.#waiting >= waitingMax || this.#stopping.signal.aborted) return;
+    const { job } = key;
+    const batch: Batch = this.#openBatches.get(job) ?? {
+      ...{ job, submitter, ended: [], texts: 0 },
+      cancel: clock.setTimer(folder === null ? emptyBatchDelayMs : batchDelayMs, () => this.#dispatch(batch)),
+    };
+    this.#openBatches.set(job, batch);
+    batch.ended.push({ key, folder });
+    this.#waiting++;
+    if (folder !== null) batch.texts += 1;
+    const mayWait = moreFollow || (batch.texts === 0 && taskCount > textsMax);
+    if (!mayWait || batch.texts === textsMax || batch.ended.length === batchMax) this.#dispatch(batch);
+  }
+
+  /** Sends all open batches now. */
+  flush(): void {
+    for (const batch of this.#openBatches.values()) this.#dispatch(batch);
+  }
+
+  #dispatch(batch: Batch): void {
+    const { job, submitter, ended } = batch;
+    batch.cancel();
+    this.#openBatches.delete(job);
+    void this.#gates
+      .run(submitter, () => this.#sendAll(batch))
+      .catch((error: unknown) => this.#options.logger.debug('tails were not sent', { job, reason: String(error) }))
+      .finally(() => (this.#waiting -= ended.length));
+  }
+
+  async #sendAll({ job, submitter, ended }: Batch): Promise<void> {
+    const { clock, isAway } = this.#options;
+    const read = await Promise.all(ended.map((each) => this.#read(each)));
+    let tails = read.filter(({ stdout, stderr }) => stdout !== null || stderr !== null);
+    while (tails.length > 0) {
+      const some = firstThatFit(tails);
+      const { signal } = this.#stopping;
+      const taken = await withBackoff(clock, retry, signal, () => this.#offer(submitter, some));
+      if (taken === null && (signal.aborted || !isAway(job))) return;
+      while (taken === null && isAway(job) && (await pause(clock, awayPollMs, signal)));
+      tails = tails.slice(taken ?? 0);
+    }
+  }
+
+  /** Returns how many tails the submitter accepted; null if the offer should be retried. */
+  async #offer(submitter: NodeId, [first, ...more]: readonly KeyedTail[]): Promise<number | null> {
+    const { streams, logger } = this.#options;
+    try {
+      const stream = await streams.open(submitter, tailService, { signal: this.#stopping.signal, timeoutMs: 5_000 });
+      await writeMessage(stream, { ...first, more });
+      await stream.closeWrite();
+      const answer = await new StreamReader(stream).message(1_024);
+      if (!isRecord(answer) || answer['again'] === true) return null;
+      return answer['taken'] === 1 + more.length ? 1 + more.length : 1;
+    } catch (error) {
+      logger.debug('tails could not be sent yet', { submitter, reason: String(error) });
+      return null;
+    }
+  }
+
+  async #read({ key, folder }: EndedAttempt): Promise<KeyedTail> {
+    if (folder === null) return { key, stdout: noText, stderr: noText, left: [] };
+    const [stdout, stderr, left] = await Promise.all([
+      this.#textOf(folder.stdout),
+      this.#textOf(folder.stderr),
+      readLeftoverFiles(folder),
+    ]);
+    // A stream's file is created with its first byte. With no files at all, it is unknown whether the process ran or
+    // its folder was deleted.
+    const isUnknown = stdout === noText && stderr === noText && left.length === 0;
+    return isUnknown ? { key, stdout: null, stderr: null, left } : { key, stdout, stderr, left };
+  }
+
+  async #textOf(path: string): Promise<TailText | null> {
+    const tail = await this.#options.outputFiles.tail(path, tailBytesMax);
+    if (!tail.ok) return tail.failure.code === 'not-found' ? noText : null;
+    return {
+      totalBytes: tail.value.totalBytes,
+      base64: Buffer.from(tail.value.bytes).toString('base64'),
+      codePage: consoleCodePage(),
+    };
+  }
+}
+
+/** Returns the longest prefix of `tails` that fits in one message, and at least one tail. */
+function firstThatFit(tails: readonly KeyedTail[]): readonly KeyedTail[] {
+  let bytes = '"more":[]'.length;
+  const over = tails.findIndex((tail) => (bytes += Buffer.byteLength(JSON.stringify(tail)) + 1) > tailMessageBytesMax);
+  return over === -1 ? tails : tails.slice(0, Math.max(1, over));
+}

@@ -1,0 +1,147 @@
+import { readdir, rename, rmdir, stat, unlink } from 'node:fs/promises';
+import { join } from 'node:path';
+import { compareText, jobId, type NodeId } from '../../../../shared/domain/ids.ts';
+import type { SwarmStateView } from '../../../core/state-machine/state.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import { folderDiskUsage, removeFolder, removeTree } from '../../common/remove-folder.ts';
+import { succeeds } from '../../common/succeeds.ts';
+
+/** How many folders of ended attempts, with their output text, are retained. */
+const retainedFoldersMax = 5_000;
+
+type IsLive = (name: string) => boolean;
+/** Returns the submitter of an attempt; null if nobody can request its output text any more. */
+type OwnerOf = (name: string) => NodeId | null;
+
+/** Returns the submitter of the job that an attempt folder belongs to, according to the log. */
+export const attemptFolderOwner = (tasks: Pick<SwarmStateView['tasks'], 'job'>, name: string): NodeId | null =>
+  tasks.job(jobId(Number.parseInt(name, 10)))?.submitter ?? null;
+
+/** Limits the number of ended attempts' folders without rescanning them each time. */
+export class AttemptFolderRetention {
+  readonly #home: string;
+  readonly #isLive: IsLive;
+  readonly #ownerOf: OwnerOf;
+  readonly #foldersMax: number;
+  /** Folder names, oldest first. Null until the first attempt ends, when the folders left by earlier runs are listed. */
+  #names: Promise<Set<string>> | null = null;
+
+  constructor(attemptsHome: string, isLive: IsLive, ownerOf: OwnerOf, foldersMax = retainedFoldersMax) {
+    this.#foldersMax = foldersMax;
+    this.#ownerOf = ownerOf;
+    this.#home = attemptsHome;
+    this.#isLive = isLive;
+  }
+
+  async ended(name: string): Promise<void> {
+    this.#names ??= oldestFirst(this.#home).then((found) => new Set(found.filter((each) => !this.#isLive(each))));
+    const names = await this.#names;
+    names.delete(name);
+    names.add(name);
+    if (names.size < 1.1 * this.#foldersMax) return;
+    const folders = [...names].map((each) => ({ name: each, size: 1 }));
+    const old = chooseEvictions(folders, this.#ownerOf, names.size - this.#foldersMax);
+    for (const each of old) names.delete(each);
+    for (const each of old) await removeEnded(join(this.#home, each));
+  }
+}
+
+/**
+ * Deletes the working files of tasks that were running when the node was killed; their output text stays. Resolves as
+ * soon as the folders are listed, since later attempts use other names.
+ */
+export async function removeStaleWorkFolders(attemptsHome: string, logger: Logger): Promise<void> {
+  const names = await readdir(attemptsHome).catch(() => []);
+  const remove = async (): Promise<void> => {
+    for (const name of names) {
+      const work = join(attemptsHome, name, 'work');
+      await rmdir(work).catch(({ code }: NodeJS.ErrnoException) => (code === 'ENOENT' ? undefined : removeTree(work)));
+    }
+  };
+  remove().catch((error: unknown) => logger.warn('files of earlier tasks stay', { reason: String(error) }));
+}
+
+/** Deletes the oldest folders of ended attempts until `bytes` are freed. Returns the bytes freed. */
+export async function pruneAttemptFolders(attemptsHome: string, isLive: IsLive, bytes: number): Promise<number> {
+  if (bytes <= 0) return 0;
+  let freed = 0;
+  for (const name of await oldestFirst(attemptsHome)) {
+    if (freed >= bytes) break;
+    // Checked at the last moment, because an attempt may have started since the listing.
+    if (!isLive(name)) freed += await removeAtomically(join(attemptsHome, name));
+  }
+  return freed;
+}
+
+/** Deletes folders of ended attempts until they take at most `bytesMax`. */
+export async function pruneAttemptFoldersToSize(
+  attemptsHome: string,
+  isLive: IsLive,
+  ownerOf: OwnerOf,
+  bytesMax: number,
+): Promise<void> {
+  const folders: Folder[] = [];
+  for (const name of await oldestFirst(attemptsHome))
+    if (!isLive(name)) folders.push({ name, size: await folderDiskUsage(join(attemptsHome, name)) });
+  const bytes = folders.reduce((sum, { size }) => sum + size, 0);
+  for (const name of chooseEvictions(folders, ownerOf, bytes - bytesMax))
+    if (!isLive(name)) await removeAtomically(join(attemptsHome, name));
+}
+
+interface Folder {
+  readonly name: string;
+  readonly size: number;
+}
+
+/**
+ * Chooses the folders to delete to free `excess`: first those without an owner, then repeatedly the oldest folder of
+ * the owner who uses the most, so that one busy submitter does not evict the others' output.
+ */
+function chooseEvictions(oldestFirst: readonly Folder[], ownerOf: OwnerOf, excess: number): readonly string[] {
+  const owners = [...Map.groupBy(oldestFirst, ({ name }) => ownerOf(name))].map(([owner, folders]) => ({
+    folders: folders.values(),
+    size: owner === null ? Infinity : folders.reduce((sum, { size }) => sum + size, 0),
+  }));
+  const evicted: string[] = [];
+  for (let left = excess; left > 0 && owners.length > 0;) {
+    const largest = owners.reduce((most, owner) => (owner.size > most.size ? owner : most));
+    const oldest = largest.folders.next();
+    if (oldest.done === true) {
+      owners.splice(owners.indexOf(largest), 1);
+      continue;
+    }
+    evicted.push(oldest.value.name);
+    largest.size -= oldest.value.size;
+    left -= oldest.value.size;
+  }
+  return evicted;
+}
+
+async function oldestFirst(attemptsHome: string): Promise<readonly string[]> {
+  const names = await readdir(attemptsHome).catch(() => []);
+  const dated = await Promise.all(
+    names.map(async (name) => ({ name, at: (await stat(join(attemptsHome, name)).catch(() => null))?.mtimeMs ?? 0 })),
+  );
+  dated.sort((left, right) => left.at - right.at || compareText(left.name, right.name));
+  return dated.map(({ name }) => name);
+}
+
+/** Fast path: the folder usually holds only `stdout` and `stderr`. */
+async function removeEnded(folder: string): Promise<void> {
+  for (const name of ['stdout', 'stderr']) {
+    await succeeds(unlink(join(folder, name)));
+    if (await succeeds(rmdir(folder))) return;
+  }
+  await removeAtomically(folder);
+}
+
+/**
+ * Renames the folder before deleting it, so that an attempt taking over its files (`work-folders.ts`) finds all of them
+ * or none. Returns the bytes freed.
+ */
+async function removeAtomically(folder: string): Promise<number> {
+  const tombstone = `${folder}.gone`;
+  // An earlier run may have left one behind.
+  await removeTree(tombstone);
+  return removeFolder((await succeeds(rename(folder, tombstone))) ? tombstone : folder);
+}

@@ -1,0 +1,209 @@
+import { constants } from 'node:fs';
+import { access, chmod, readdir, readFile, rmdir, writeFile } from 'node:fs/promises';
+import { join, relative, sep } from 'node:path';
+import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { manyResultsLevel } from '../../../core/levels/feature-levels.ts';
+import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
+import type { FileStatReader } from '../../../ports/file-stats.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import type { DroppedOutput } from '../../../ports/process-runner.ts';
+import { filterChangedOutputs } from './changed-outputs.ts';
+import { selectFiles } from '../inputs/file-selection.ts';
+import { isDiskFailure } from '../../common/file-failure.ts';
+import { removeTree } from '../../common/remove-folder.ts';
+import { isRecord } from '../../common/stream-messages.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import type { SelectedEntry } from '../inputs/folder-walk.ts';
+import { storeEntries } from '../inputs/store-entries.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { restoreInputModes } from '../manifests/windows-modes.ts';
+
+/** The most files one attempt may return: enough for the frames of an hour of film. */
+export const outputFilesMax = 100_000;
+const legacyOutputFilesMax = 10_000;
+
+export interface AttemptFolder {
+  readonly root: string;
+  /** The process's working directory, which holds its files. */
+  readonly work: string;
+  readonly stdout: string;
+  readonly stderr: string;
+  /** The file to which the process may write its progress. */
+  readonly progress: string;
+}
+
+/** Returns a name such as `81.3.1`: job, task index and attempt number. */
+export const attemptFolderName = ({ job, index, attempt }: Pick<AttemptKey, 'job' | 'index' | 'attempt'>): string =>
+  `${job}.${index}.${attempt}`;
+
+export function attemptFolder(attemptsHome: string, key: Pick<AttemptKey, 'job' | 'index' | 'attempt'>): AttemptFolder {
+  const root = join(attemptsHome, attemptFolderName(key));
+  const of = (name: string): string => `${root}${sep}${name}`;
+  return { root, work: of('work'), stdout: of('stdout'), stderr: of('stderr'), progress: of('progress') };
+}
+
+export interface StoreOutputsOptions {
+  readonly store: ContentStore;
+  readonly hold: BlobPin;
+  /** The feature level of the swarm. */
+  readonly level: number;
+  /** The staged input files; they are returned only if the process changed them. */
+  readonly inputs: readonly StagedEntry[];
+  /** Whether every pattern must match something. */
+  readonly complete: boolean;
+  /** The process could see nothing outside its folder, so symlinks it created must not return outside files. */
+  readonly isConfined?: boolean;
+  /** Wall-clock time at which the process started. */
+  readonly startedAt?: number;
+}
+
+/** The output files of an attempt. */
+export interface StoredOutputs {
+  readonly entries: readonly StagedEntry[];
+  /** Sentences for the user about files that were skipped. */
+  readonly remarks: readonly string[];
+}
+
+/**
+ * Adds the output files that match `patterns` to the store and holds them. With `complete`, fails naming any pattern
+ * that matches nothing. Throws a FailureError on disk errors.
+ */
+export async function storeOutputs(
+  folder: AttemptFolder,
+  patterns: readonly string[],
+  { store, hold, level, inputs, complete, isConfined = false, startedAt }: StoreOutputsOptions,
+): Promise<Result<StoredOutputs>> {
+  const limit = level >= manyResultsLevel ? outputFilesMax : legacyOutputFilesMax;
+  const closed: string[] = [];
+  const looks = withPermissionRepair(store.looks, (path) => closed.push(path));
+  // Input files do not count towards the limit.
+  const filesMax = limit + inputs.length;
+  const options = {
+    looks,
+    cwd: folder.work,
+    foldersWhole: true,
+    filesMax,
+    mayMiss: !complete,
+    staysInside: isConfined,
+  };
+  const selected = await selectFiles(patterns, options);
+  if (!selected.ok) {
+    const { code, message } = selected.failure;
+    return code === 'not-found'
+      ? fail(
+          'not-found',
+          `The program ended well but an output is missing. ${message.replace(` in ${folder.work}`, '')}`,
+        )
+      : selected;
+  }
+  const found =
+    process.platform === 'win32' ? restoreInputModes(inputs, selected.value.entries) : selected.value.entries;
+  const changed = await filterChangedOutputs(found, { patterns, inputs, store, startedAt });
+  if (changed.length > limit)
+    return fail(
+      'limit-reached',
+      `The program left ${changed.length} files as results; ${limit} of one task can come back.`,
+      'Have it put them into one, for instance with tar.',
+    );
+  const { readable, remarks } = await filterReadable(changed);
+  const entries = await storeEntries(readable, store, { hold, level, filesMax: limit, mayMove: true });
+  const unreadableFolders = closed.map(
+    (path) => `The folder ${readableName(relative(folder.work, path))} could not be read.`,
+  );
+  return ok({ entries, remarks: [...selected.value.remarks, ...unreadableFolders, ...remarks] });
+}
+
+/**
+ * Adds every file that the process created or changed to the store and holds it. The user did not name these files, so
+ * only a disk failure fails the task, and symlinks are not followed out of the work folder.
+ */
+export async function storeCreatedFiles(
+  folder: AttemptFolder,
+  options: Omit<StoreOutputsOptions, 'complete'>,
+): Promise<Result<StoredOutputs>> {
+  if (options.inputs.length === 0 && (await readdir(toFsPath(folder.work)).catch(() => [])).length === 0)
+    return ok({ entries: [], remarks: [] });
+  const outputs = await storeOutputs(folder, ['.'], { ...options, complete: false, isConfined: true });
+  if (outputs.ok || isDiskFailure(outputs.failure)) return outputs;
+  const remark =
+    outputs.failure.code === 'limit-reached'
+      ? `A task created more than ${outputFilesMax} files, and none came back. Name those you need with --output.`
+      : `The files of a task did not come back: ${outputs.failure.message}`;
+  return ok({ entries: [], remarks: [remark] });
+}
+
+/**
+ * A process may make its own folders unreadable, so try `chmod` first. A folder that stays unreadable is reported to
+ * `closed` and treated as empty.
+ */
+function withPermissionRepair(looks: FileStatReader, closed: (folder: string) => void): FileStatReader {
+  const onAccessDenied = (otherwise: () => ReturnType<FileStatReader['list']>) => (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EACCES' && error.code !== 'EPERM') throw error;
+    return otherwise();
+  };
+  return {
+    stat: (paths) => looks.stat(paths),
+    list: (folder, limit) =>
+      looks
+        .list(folder, limit)
+        .catch(onAccessDenied(() => chmod(toFsPath(folder), 0o700).then(() => looks.list(folder, limit))))
+        .catch(
+          onAccessDenied(() => {
+            closed(folder);
+            return Promise.resolve({ names: [], founds: [] });
+          }),
+        ),
+  };
+}
+
+/** A process may make its outputs unreadable, or create them as another user, for example in a container. */
+async function filterReadable(
+  entries: readonly SelectedEntry[],
+): Promise<{ readonly readable: readonly SelectedEntry[]; readonly remarks: readonly string[] }> {
+  const [readable, remarks]: [SelectedEntry[], string[]] = [[], []];
+  for (const entry of entries) {
+    const filePath = entry.type === 'file' ? toFsPath(entry.absolute) : null;
+    const mayRead =
+      filePath === null || (await succeeds(access(filePath, constants.R_OK).catch(() => chmod(filePath, 0o600))));
+    if (mayRead) readable.push(entry);
+    else remarks.push(`${readableName(entry.path)} belongs to another user and could not be read.`);
+  }
+  return { readable, remarks };
+}
+
+/** Deletes an attempt's working files; its stdout and stderr stay readable. A failure only wastes space. */
+export async function removeWorkFolder(folder: AttemptFolder, logger: Logger): Promise<void> {
+  // Try `rmdir` first: many tasks leave no files.
+  await rmdir(folder.work)
+    .catch(() => removeTree(folder.work))
+    .catch((error: unknown) => {
+      logger.warn('the folder of an attempt could not be removed', { folder: folder.work, reason: String(error) });
+    });
+}
+
+/** Records, next to the stdout and stderr files, how many bytes of each were dropped, for later readers. */
+export async function recordDroppedOutput(
+  folder: AttemptFolder,
+  dropped: DroppedOutput,
+  logger: Logger,
+): Promise<void> {
+  if (dropped.stdout + dropped.stderr === 0) return;
+  await writeFile(droppedPath(folder), JSON.stringify(dropped)).catch((error: unknown) => {
+    logger.warn('the amount of dropped output could not be noted', { folder: folder.root, reason: String(error) });
+  });
+}
+
+/** Returns the bytes dropped from each stream; zero if nothing was recorded. */
+export async function readDroppedOutput(folder: AttemptFolder): Promise<DroppedOutput> {
+  const text = await readFile(droppedPath(folder), 'utf8').catch(() => '{}');
+  const recorded: unknown = JSON.parse(text);
+  const count = (value: unknown): number => (typeof value === 'number' && Number.isSafeInteger(value) ? value : 0);
+  return isRecord(recorded)
+    ? { stdout: count(recorded['stdout']), stderr: count(recorded['stderr']) }
+    : { stdout: 0, stderr: 0 };
+}
+
+const droppedPath = (folder: AttemptFolder): string => join(folder.root, 'dropped.json');

@@ -1,0 +1,84 @@
+import { lstat, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { walkFolder } from '../../common/folder-entries.ts';
+import { parseJson } from '../../common/node-record.ts';
+import type { AttemptFolder } from './attempt-folder.ts';
+import { isSameFile } from '../manifests/compare-files.ts';
+
+/** Enough paths to show the user which `--output` patterns to use next time. */
+const pathsMax = 20;
+const scannedEntriesMax = 2_000;
+const pathCharsMax = 1_000;
+/** Some file systems store modification times less precisely than others. */
+const mtimeToleranceMs = 2_000;
+
+/** Leftover files are reported only for this many tasks, the first to succeed. */
+export const leftoverSampleTasks = 20;
+
+/**
+ * Whether a task is likely to be among the first `leftoverSampleTasks` to succeed. The folders of later tasks are not
+ * scanned.
+ */
+export const isInLeftoverSample = (index: number, succeeded: number): boolean =>
+  index < leftoverSampleTasks || succeeded < leftoverSampleTasks;
+
+interface RecordLeftoversOptions {
+  readonly inputs: readonly StagedEntry[];
+  readonly store: ContentStore;
+  readonly logger: Logger;
+}
+
+/**
+ * Records, next to the output text, the files that a process created or changed but nobody requested, since they are
+ * about to be deleted. Returns whether there are any.
+ */
+export async function recordLeftoverFiles(
+  folder: AttemptFolder,
+  { inputs, store, logger }: RecordLeftoversOptions,
+): Promise<boolean> {
+  const placed = new Map(inputs.map((input) => [input.path, input]));
+  const left: string[] = [];
+  try {
+    let scanned = 0;
+    for await (const { path, isFile } of walkFolder(folder.work)) {
+      const before = placed.get(path);
+      if (isFile && (before === undefined || (await isChanged(join(folder.work, path), before, store))))
+        left.push(readableName(path));
+      if (++scanned === scannedEntriesMax || left.length === pathsMax) break;
+    }
+    if (left.length > 0) await writeFile(recordPath(folder), JSON.stringify(left.sort()));
+  } catch (error) {
+    logger.debug('the files that a program left could not be noted', { folder: folder.root, reason: String(error) });
+  }
+  return left.length > 0;
+}
+
+/**
+ * Trusts size and mtime to avoid reading every file. A process that resets the mtime goes unnoticed, which is
+ * acceptable for a hint.
+ */
+async function isChanged(path: string, before: StagedEntry, store: ContentStore): Promise<boolean> {
+  if (before.type !== 'file') return true;
+  const { size, mtimeMs } = await lstat(toFsPath(path));
+  if (size !== before.bytes) return true;
+  const isAsPlaced = before.modifiedMs !== null && Math.abs(mtimeMs - before.modifiedMs) < mtimeToleranceMs;
+  return !isAsPlaced && !(await isSameFile(path, before, store));
+}
+
+/** Returns an empty list if nothing was recorded. */
+export async function readLeftoverFiles(folder: AttemptFolder): Promise<readonly string[]> {
+  return parseLeftoverPaths(parseJson(await readFile(recordPath(folder), 'utf8').catch(() => '[]')));
+}
+
+/** Validates a list of paths that may come from another machine. */
+export const parseLeftoverPaths = (value: unknown): readonly string[] =>
+  (Array.isArray(value) ? value.slice(0, pathsMax) : []).filter(
+    (path): path is string => typeof path === 'string' && path.length <= pathCharsMax,
+  );
+
+const recordPath = ({ root }: AttemptFolder): string => join(root, 'left.json');

@@ -1,0 +1,315 @@
+import { fail, FailureError, ok, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { BulkConnection, BulkConnections } from '../../../ports/bulk-connections.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import type { ByteStreams } from '../../../ports/streams.ts';
+import { withBackoff } from '../../common/backoff.ts';
+import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+import { asLocalDiskFailure, isDiskFailure, readFailure, unwrapHomeWrite } from '../../common/file-failure.ts';
+import { blobNotFoundError, BlobClient, type BlobResponse } from './blob-protocol.ts';
+import { BlobServer } from './blob-server.ts';
+import { BlobProviders, type BlobProvidersOptions } from './blob-providers.ts';
+import { PieceDownload } from './piece-download.ts';
+import { LegacyBlobExchange } from './legacy-blob-exchange.ts';
+import { BlobClientPool } from './blob-client-pool.ts';
+import type { BlobAccessContext } from '../manifests/private-lists.ts';
+import { supportsTrees } from '../inputs/store-entries.ts';
+import { malformed } from '../../common/stream-messages.ts';
+
+const service = 'contents';
+/** Concurrent bulk connections; more would only compete with each other. */
+const connectionsMax = 6;
+/** Blobs requested in one batch on a connection, so that tasks starting together share the work. */
+const blobsPerBatch = 64;
+/** How many requests for small blobs are pipelined. */
+const pipelineDepth = 4;
+/** How many of the missing blobs are looked up in the DHT: a machine that has one blob of a job usually has the others. */
+const dhtLookupsMax = 4;
+const openTimeoutMs = 10_000;
+/**
+ * How long an idle connection stays pooled. The next job usually comes at once or much later; the next of a job's short
+ * tasks comes at once.
+ */
+const poolIdleMs = { documents: 30_000, files: 1_000 };
+/**
+ * Retries for about ten minutes, so that a submitter that restarts or sleeps briefly does not cost its tasks an
+ * attempt.
+ */
+const retry = { firstMs: 100, longestMs: 3_000, triesMax: 200 };
+/** Size of the buffers in which a blob is streamed to the store. */
+const chunkBytes = 256 * 1_024;
+
+export interface BlobExchangeOptions extends BlobAccessContext, Pick<BlobProvidersOptions, 'table' | 'ping'> {
+  readonly lines: BulkConnections;
+  readonly streams: ByteStreams;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** The swarm's feature level. */
+  readonly level: () => number;
+}
+
+export interface BlobFetchOptions {
+  /** Machines that may have the blobs, in the order to try them. */
+  readonly sources: () => readonly NodeId[];
+  readonly signal: AbortSignal;
+  /** Called after each round in which no source could deliver, with the time since the last progress. True ends the retries. */
+  readonly givesUp?: (failure: Failure, stalledMs: number) => boolean;
+  /** Progress callback, called with each number of bytes received. */
+  readonly arrived?: (bytes: number) => void;
+  /** Whether any member may learn who has the blobs. If so, the DHT is queried, and large blobs are announced in it. */
+  readonly isPublic?: boolean;
+  /** Whether the blobs are only small documents, such as manifests. */
+  readonly isLittle?: boolean;
+  /** The announced length of each blob, where known. Disk space was reserved for that length and no more. */
+  readonly lengths?: ReadonlyMap<ContentHash, number>;
+}
+
+/** A blob that is being fetched. All waiters receive its progress. */
+interface InFlightFetch {
+  readonly done: Promise<Failure | null>;
+  readonly waiting: BlobFetchOptions[];
+  bytes: number;
+}
+
+/** Fetches blobs by hash from members that have them, and serves this machine's blobs. */
+export class BlobExchange {
+  /** Tracks which machines have which large blobs. */
+  readonly holders: BlobProviders;
+  readonly #options: BlobExchangeOptions;
+  readonly #legacy: LegacyBlobExchange;
+  readonly #pools: Readonly<Record<keyof typeof poolIdleMs, BlobClientPool>>;
+  readonly #gate = new ConcurrencyLimiter(connectionsMax);
+  readonly #inFlight = new Map<ContentHash, InFlightFetch>();
+
+  constructor(options: BlobExchangeOptions) {
+    this.#options = options;
+    this.holders = new BlobProviders(options);
+    this.#legacy = new LegacyBlobExchange(options);
+    this.#pools = {
+      documents: new BlobClientPool(options.clock, poolIdleMs.documents),
+      files: new BlobClientPool(options.clock, poolIdleMs.files),
+    };
+    const server = new BlobServer(options);
+    options.lines.handle(service, (connection) => server.serve(connection));
+  }
+
+  /**
+   * Ensures that all blobs are in the store, trying the sources in order and retrying with backoff. If the first source
+   * lacks public blobs, providers found in the DHT are tried before the remaining sources. Fails with the first
+   * source's failure, or `cancelled`.
+   */
+  async fetch(hashes: readonly ContentHash[], asked: BlobFetchOptions): Promise<Result<null>> {
+    const { signal, givesUp } = asked;
+    const { store, clock } = this.#options;
+    let [bytes, mostBytes, progressAt] = [0, 0, clock.now()];
+    const arrived = (more: number): void => {
+      if ((bytes += more) > mostBytes) [mostBytes, progressAt] = [bytes, clock.now()];
+      asked.arrived?.(more);
+    };
+    const options = { ...asked, arrived };
+    let last: Failure = fail('not-found', 'No reachable member has the files of the task.').failure;
+    const done = await withBackoff(clock, retry, signal, async () => {
+      const missing = [...(await store.missing(hashes))];
+      if (missing.length === 0) return true;
+      let first: Failure | null = null;
+      for await (const source of this.#sourcesOf(missing, options)) {
+        const still: readonly ContentHash[] = first === null ? missing : [...(await store.missing(missing))];
+        const failure = await this.#fetchFrom(source, still, options);
+        if (failure === null) return true;
+        // Report the first source's failure: that source must have the blobs, whereas the others need not.
+        first = isDiskFailure(failure) ? failure : (first ?? failure);
+        if (signal.aborted) return null;
+        if (isDiskFailure(failure)) break;
+      }
+      last = first ?? last;
+      return givesUp?.(last, clock.now() - progressAt) === true ? false : null;
+    });
+    if (done === true) return ok(null);
+    return signal.aborted ? fail('cancelled', 'Fetching files was given up.') : { ok: false, failure: last };
+  }
+
+  async *#sourcesOf(missing: readonly ContentHash[], { sources, isPublic }: BlobFetchOptions): AsyncGenerator<NodeId> {
+    const [first, ...others] = sources();
+    if (first !== undefined) yield first;
+    if (others.length === 0) return;
+    const asked = isPublic === true ? missing.slice(0, dhtLookupsMax) : [];
+    const found = await Promise.all(asked.map((hash) => this.holders.find(hash)));
+    const named = found.flat().map(({ node }) => node);
+    yield* new Set([...named.filter((node) => others.includes(node)), ...others]);
+  }
+
+  async #fetchFrom(source: NodeId, hashes: readonly ContentHash[], options: BlobFetchOptions): Promise<Failure | null> {
+    // Tasks that start together often need the same file: one fetches it and the others wait.
+    const others = hashes.flatMap((hash) => this.#inFlight.get(hash) ?? []);
+    for (const { waiting, bytes } of others) {
+      waiting.push(options);
+      if (bytes > 0) options.arrived?.(bytes);
+    }
+    const mine = hashes.filter((hash) => !this.#inFlight.has(hash));
+    const fetching: Promise<Failure | null>[] = [];
+    for (let offset = 0; offset < mine.length; offset += blobsPerBatch) {
+      const part = mine.slice(offset, offset + blobsPerBatch);
+      const exchange = this.#gate.run(() => this.#exchange(source, part, options));
+      for (const hash of part) this.#inFlight.set(hash, { done: exchange, waiting: [options], bytes: 0 });
+      fetching.push(
+        exchange.finally(() => {
+          for (const hash of part) this.#inFlight.delete(hash);
+        }),
+      );
+    }
+    const failures = await Promise.all([...fetching, ...others.map(({ done }) => done)]);
+    return failures.find((failure) => failure !== null) ?? null;
+  }
+
+  #reportProgress(hash: ContentHash, bytes: number): void {
+    const inFlight = this.#inFlight.get(hash);
+    if (inFlight === undefined) return;
+    inFlight.bytes += bytes;
+    for (const { arrived } of inFlight.waiting) arrived?.(bytes);
+  }
+
+  async #exchange(source: NodeId, hashes: readonly ContentHash[], options: BlobFetchOptions): Promise<Failure | null> {
+    if (!supportsTrees(this.#options.level())) return this.#legacy.fetch(source, hashes, options.signal);
+    try {
+      const large = await this.#fetchOverPooled(source, hashes, options);
+      for (const [hash, announced] of large) await this.#fetchLarge(source, hash, announced, options);
+      return null;
+    } catch (error) {
+      this.#options.logger.debug('contents could not be fetched', { source, reason: String(error) });
+      if (error instanceof Error && 'path' in error) return asLocalDiskFailure(readFailure('', error));
+      return error instanceof FailureError
+        ? error.failure
+        : fail('peer-unreachable', `Fetching files failed: ${String(error)}`).failure;
+    }
+  }
+
+  #open(source: NodeId, signal: AbortSignal, isLittle = false): Promise<BulkConnection> {
+    const within = AbortSignal.any([signal, AbortSignal.timeout(openTimeoutMs)]);
+    return this.#options.lines.open(source, service, within, isLittle);
+  }
+
+  /** Fetches over a pooled connection, or a new one if none is pooled or the pooled one has broken. */
+  async #fetchOverPooled(
+    source: NodeId,
+    hashes: readonly ContentHash[],
+    options: BlobFetchOptions,
+  ): Promise<ReadonlyMap<ContentHash, LargeBlobInfo>> {
+    const { signal, isLittle = false } = options;
+    const pool = this.#pools[isLittle ? 'documents' : 'files'];
+    const fetchWith = async (client: BlobClient, wanted: readonly ContentHash[]) => {
+      const close = (): void => client.close();
+      signal.addEventListener('abort', close, { once: true });
+      try {
+        const large = await this.#fetchSmall(client, wanted, options);
+        pool.release(client);
+        return large;
+      } catch (error) {
+        close();
+        throw error;
+      } finally {
+        signal.removeEventListener('abort', close);
+      }
+    };
+    signal.throwIfAborted();
+    const pooled = pool.acquire(source);
+    const taken = pooled === null ? null : await fetchWith(pooled, hashes).catch(() => null);
+    signal.throwIfAborted();
+    if (taken !== null) return taken;
+    const missing = pooled === null ? hashes : [...(await this.#options.store.missing(hashes))];
+    return fetchWith(new BlobClient(await this.#open(source, signal, isLittle)), missing);
+  }
+
+  /** Stores the blobs that are sent whole. Returns the blobs that come in pieces, with their piece hashes. */
+  async #fetchSmall(
+    client: BlobClient,
+    hashes: readonly ContentHash[],
+    { lengths }: BlobFetchOptions,
+  ): Promise<ReadonlyMap<ContentHash, LargeBlobInfo>> {
+    const large = new Map<ContentHash, LargeBlobInfo>();
+    const { store } = this.#options;
+    /** Returns bytes that still have to be stored, so that reading the next response need not wait for the disk. */
+    const take = async (
+      hash: ContentHash,
+      { bytes, of }: BlobResponse,
+      connection: BulkConnection,
+    ): Promise<Uint8Array | null> => {
+      if (bytes < 0) throw blobNotFoundError(hash);
+      // Small files are packed into one blob, which is longer than any of them.
+      if ((of ?? bytes) > Math.max(pieceBytes, lengths?.get(hash) ?? Infinity))
+        throw malformed('a content longer than was said');
+      if (of === undefined && bytes > pieceBytes) {
+        unwrapHomeWrite(await store.putStream({ hash, bytes }, readChunks(connection, bytes)));
+        return null;
+      }
+      const taken = new Uint8Array(bytes);
+      await connection.read(taken);
+      if (of === undefined) return taken;
+      large.set(hash, { bytes: of, digests: taken });
+      return null;
+    };
+    let next = 0;
+    const lane = async (): Promise<void> => {
+      for (let hash = hashes[next++]; hash !== undefined; hash = hashes[next++]) {
+        const asked = hash;
+        const taken = await client.ask({ ask: 'content', hash }, (answer, connection) =>
+          take(asked, answer, connection),
+        );
+        if (taken === null) continue;
+        unwrapHomeWrite(await store.putBytes(taken, undefined, hash));
+        this.#reportProgress(hash, taken.length);
+      }
+    };
+    await Promise.all(Array.from({ length: Math.min(pipelineDepth, hashes.length) }, lane));
+    return large;
+  }
+
+  async #fetchLarge(
+    source: NodeId,
+    hash: ContentHash,
+    { bytes, digests }: LargeBlobInfo,
+    { signal, isPublic }: BlobFetchOptions,
+  ): Promise<void> {
+    const { store, clock, logger } = this.#options;
+    const content = unwrapHomeWrite(await store.receive({ hash, bytes }, digests));
+    const arrived = (more: number): void => this.#reportProgress(hash, more);
+    const startedAt = clock.now();
+    let [resumedBytes, taken] = [0, 0];
+    const count = (more: number): void => {
+      taken += more;
+      arrived(more);
+    };
+    try {
+      const join = async (peer: NodeId): Promise<BlobClient> => new BlobClient(await this.#open(peer, signal), signal);
+      const download = new PieceDownload({ hash, content, clock, signal, arrived: count, join });
+      resumedBytes = download.bytesPresent;
+      arrived(resumedBytes);
+      await download.run(source);
+      unwrapHomeWrite(await content.finish());
+      if (isPublic === true) this.holders.announce(hash);
+      logger.info('a large content arrived', { hash, bytes, taken, ms: Math.round(clock.now() - startedAt) });
+    } catch (error) {
+      // Undo the reported progress: a retry reports the bytes already present again.
+      arrived(-resumedBytes - taken);
+      throw error;
+    } finally {
+      await content.close();
+    }
+  }
+}
+
+/** The length and piece hashes of a blob that is transferred in pieces. */
+interface LargeBlobInfo {
+  readonly bytes: number;
+  readonly digests: Uint8Array;
+}
+
+async function* readChunks(connection: BulkConnection, count: number): AsyncGenerator<Uint8Array> {
+  for (let left = count; left > 0;) {
+    const chunk = new Uint8Array(Math.min(chunkBytes, left));
+    await connection.read(chunk);
+    left -= chunk.length;
+    yield chunk;
+  }
+}

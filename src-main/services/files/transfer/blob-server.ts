@@ -1,0 +1,169 @@
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { PiecedBlob } from '../../../ports/content-store.ts';
+import type { BulkConnection } from '../../../ports/bulk-connections.ts';
+import { isWithheld, isWithheldList, type BlobAccessContext } from '../manifests/private-lists.ts';
+import { blobPieceLength, readBlobRequest, writeBlobFrame, type BlobResponse } from './blob-protocol.ts';
+
+/** Bytes read and sent at a time. */
+const chunkBytes = 1_024 * 1_024;
+/** Blobs up to this size, such as most manifests, are read directly, which is cheaper than a stat first. */
+const smallBlobBytesMax = 64 * 1_024;
+/** A machine that requested a piece within this time counts as still downloading. */
+const activeDownloaderMs = 10_000;
+/** The most blobs whose downloaders are tracked. */
+const trackedBlobsMax = 100;
+
+interface DownloadStats {
+  /** When each machine last requested a piece. */
+  readonly takers: Map<NodeId, number>;
+  /** How often each piece was served. */
+  readonly given: Map<number, number>;
+}
+
+interface RequestedBlob {
+  readonly hash: ContentHash;
+  readonly isWithheld: boolean;
+  /** Null if the blob is sent whole, or is not on this machine. */
+  readonly content: PiecedBlob | null;
+}
+
+export interface BlobServerOptions extends BlobAccessContext {
+  readonly clock: Clock;
+}
+
+/** Serves blob requests on bulk connections, including pieces of blobs that are only partly downloaded. */
+export class BlobServer {
+  readonly #options: BlobServerOptions;
+  readonly #downloads = new Map<ContentHash, DownloadStats>();
+
+  constructor(options: BlobServerOptions) {
+    this.#options = options;
+  }
+
+  /** Serves requests until the connection closes. */
+  async serve(connection: BulkConnection): Promise<void> {
+    let requested = null as RequestedBlob | null;
+    // Double buffering: one piece is read from disk while the other is being sent.
+    let [piece, other] = [new SendBuffer(connection), new SendBuffer(connection)];
+    for (;;) {
+      const request = await readBlobRequest(connection);
+      const { hash } = request;
+      if (request.ask === 'content' && (await this.#sendSmallBlob(connection, hash))) continue;
+      if (requested?.hash !== hash) requested = await this.#openBlob(hash, connection.peer);
+      const { content } = requested;
+      if (request.ask === 'content') {
+        if (requested.isWithheld) await writeBlobFrame(connection, { bytes: -1 });
+        else if (content === null) await this.#sendWhole(connection, hash);
+        else {
+          const { bytes, digests } = content;
+          await writeBlobFrame(connection, {
+            bytes: digests.length,
+            of: bytes,
+            others: this.#registerDownloader(hash, connection.peer),
+          });
+          await connection.write(digests);
+        }
+        continue;
+      }
+      const index = this.#pickLeastServed(hash, content === null ? [] : availablePieces(request.wanted, content));
+      const bytes = await piece.acquire(content === null || index === null ? 0 : blobPieceLength(content, index));
+      const isAvailable = index !== null && bytes.length > 0 && (await content?.read(index, bytes)) === true;
+      const others = this.#registerDownloader(hash, connection.peer);
+      piece.send(
+        isAvailable ? { bytes: bytes.length, index, others } : { bytes: -1, others },
+        isAvailable ? bytes : null,
+      );
+      [piece, other] = [other, piece];
+    }
+  }
+
+  async #openBlob(hash: ContentHash, peer: NodeId): Promise<RequestedBlob> {
+    const withheld = await isWithheld(this.#options, hash, peer);
+    return { hash, isWithheld: withheld, content: withheld ? null : await this.#options.store.pieced(hash) };
+  }
+
+  /** Returns false if the blob is not small or is not on this machine. */
+  async #sendSmallBlob(connection: BulkConnection, hash: ContentHash): Promise<boolean> {
+    const document = await this.#options.store.read(hash, smallBlobBytesMax);
+    if (!document.ok) return false;
+    const isGiven = !isWithheldList(this.#options, hash, connection.peer, document.value);
+    await writeBlobFrame(connection, { bytes: isGiven ? document.value.length : -1 });
+    if (isGiven && document.value.length > 0) await connection.write(document.value);
+    return true;
+  }
+
+  async #sendWhole(connection: BulkConnection, hash: ContentHash): Promise<void> {
+    const path = await this.#options.store.pathOf(hash);
+    const size =
+      path === null
+        ? -1
+        : await stat(path).then(
+            (found) => found.size,
+            () => -1,
+          );
+    await writeBlobFrame(connection, { bytes: size });
+    if (path === null || size <= 0) return;
+    for await (const chunk of createReadStream(path, { highWaterMark: chunkBytes, end: size - 1 }))
+      await connection.write(chunk as Uint8Array);
+  }
+
+  /** Picks the least-served of `indexes` and counts it as served. Returns null if `indexes` is empty. */
+  #pickLeastServed(hash: ContentHash, indexes: readonly number[]): number | null {
+    const { given } = this.#statsFor(hash);
+    const times = (index: number): number => given.get(index) ?? 0;
+    const [first, ...others] = indexes;
+    if (first === undefined) return null;
+    const least = others.reduce((best, index) => (times(index) < times(best) ? index : best), first);
+    given.set(least, times(least) + 1);
+    return least;
+  }
+
+  /** Records that `peer` is downloading the blob, and returns the other active downloaders. */
+  #registerDownloader(hash: ContentHash, peer: NodeId): readonly NodeId[] {
+    const now = this.#options.clock.now();
+    const { takers } = this.#statsFor(hash);
+    takers.set(peer, now);
+    return [...takers].flatMap(([taker, at]) => (taker !== peer && now - at < activeDownloaderMs ? [taker] : []));
+  }
+
+  #statsFor(hash: ContentHash): DownloadStats {
+    const stats = this.#downloads.get(hash) ?? { takers: new Map(), given: new Map() };
+    this.#downloads.delete(hash);
+    this.#downloads.set(hash, stats);
+    const [oldest] = this.#downloads.keys();
+    if (this.#downloads.size > trackedBlobsMax && oldest !== undefined) this.#downloads.delete(oldest);
+    return stats;
+  }
+}
+
+const availablePieces = (indexes: readonly number[], content: PiecedBlob): readonly number[] =>
+  indexes.filter((index) => content.has(index));
+
+/** A buffer whose bytes are sent while the next request is handled. */
+class SendBuffer {
+  readonly #connection: BulkConnection;
+  #buffer = new Uint8Array(0);
+  #sent: Promise<unknown> = Promise.resolve();
+
+  constructor(connection: BulkConnection) {
+    this.#connection = connection;
+  }
+
+  /** Waits until the previous bytes have been sent and returns the buffer. Rejects if sending them failed. */
+  async acquire(length: number): Promise<Uint8Array> {
+    await this.#sent;
+    if (this.#buffer.length === 0) this.#buffer = new Uint8Array(pieceBytes);
+    return this.#buffer.subarray(0, length);
+  }
+
+  send(answer: BlobResponse, bytes: Uint8Array | null): void {
+    const head = writeBlobFrame(this.#connection, answer);
+    this.#sent = Promise.all([head, bytes === null ? null : this.#connection.write(bytes)]);
+    // The next `acquire` reports the error; if there is no next call, the connection has ended.
+    this.#sent.catch(() => undefined);
+  }
+}

@@ -1,0 +1,57 @@
+import type { StagedFile } from '../../../../shared/domain/task.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+
+interface Options {
+  readonly store: ContentStore;
+  /** Whether the disk has space for `bytes` from other machines. */
+  readonly takes: (bytes: number) => Promise<boolean>;
+}
+
+/** The bytes of one incoming transfer that have not arrived yet. */
+interface Reservation {
+  bytes: number;
+}
+
+/** Admits files from other machines only while the disk has space for all transfers in progress. */
+export class DiskReservations {
+  readonly #options: Options;
+  readonly #reservations = new Set<Reservation>();
+  /** Serialises the checks, so that two transfers are not given the same space. */
+  readonly #checking = new ConcurrencyLimiter(1);
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /**
+   * Reserves space for `files` and runs `work`, which reports the bytes that arrive. Returns null, without running it,
+   * if there is no space.
+   */
+  async use<Value>(
+    files: readonly StagedFile[],
+    work: (arrived: (bytes: number) => void) => Promise<Value>,
+  ): Promise<Value | null> {
+    const reservation = { bytes: files.reduce((sum, { bytes }) => sum + bytes, 0) };
+    const fits = await this.#checking.run(async () => {
+      const has = reservation.bytes === 0 || (await this.#hasSpaceFor(files, reservation.bytes));
+      if (has) this.#reservations.add(reservation);
+      return has;
+    });
+    if (!fits) return null;
+    try {
+      return await work((bytes) => (reservation.bytes = Math.max(0, reservation.bytes - bytes)));
+    } finally {
+      this.#reservations.delete(reservation);
+    }
+  }
+
+  /** Checks how much of `files` is already stored only if their full size does not fit. */
+  async #hasSpaceFor(files: readonly StagedFile[], bytes: number): Promise<boolean> {
+    const { takes, store } = this.#options;
+    const others = [...this.#reservations].reduce((sum, reservation) => sum + reservation.bytes, 0);
+    if (await takes(others + bytes)) return true;
+    const lacking = await store.missingBytes(files);
+    return lacking === 0 || takes(others + lacking);
+  }
+}

@@ -1,0 +1,167 @@
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import type { Broadcast } from '../../../ports/broadcast.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import { parseJson } from '../../common/node-record.ts';
+
+export const transferTopic = 'skein/transfers/1';
+/**
+ * Interval between a machine's progress reports during transfers. A transfer that ends before the first is never
+ * reported.
+ */
+const publishMs = 1_000;
+const publishedMax = 50;
+const messageBytesMax = 8 * 1_024;
+/** A report older than this is from a transfer that has finished, or a machine that has gone. */
+const staleMs = 5_000;
+/** Weight of the latest second in the moving average of the rate. */
+const smoothingFactor = 0.3;
+
+/** Progress of files being sent to a task's worker, or back from it. */
+export interface TaskTransferProgress {
+  readonly bytes: number;
+  readonly total: number;
+  readonly bytesPerSecond: number;
+}
+
+/** “1.2 GiB of 3.0 GiB, 30.1 MiB/s, 60 s left”. What is only beginning has no rate yet. */
+export function transferText({ bytes, total, bytesPerSecond }: TaskTransferProgress): string {
+  const far = `${formatIecSize(bytes)} of ${formatIecSize(total)}`;
+  if (bytesPerSecond === 0) return far;
+  const seconds = Math.ceil((total - bytes) / bytesPerSecond);
+  const left = seconds < 120 ? `${String(seconds)} s` : `${String(Math.ceil(seconds / 60))} min`;
+  return `${far}, ${formatIecSize(Math.round(bytesPerSecond))}/s, ${left} left`;
+}
+
+/** A byte counter whose rate is recomputed periodically by `updateTransferRate`. */
+export interface RateSample {
+  bytes: number;
+  bytesPerSecond: number;
+  /** The time and byte count at which the rate was last computed. */
+  rated: { readonly at: number; readonly bytes: number };
+}
+
+interface Tracked extends RateSample {
+  readonly job: JobId;
+  readonly index: number;
+  readonly total: number;
+  heardAt: number;
+}
+
+export interface TransferProgressOptions {
+  readonly clock: Clock;
+  readonly broadcast: Broadcast;
+  readonly isMember: (node: NodeId) => boolean;
+  readonly changed: () => void;
+}
+
+/** Tracks the progress of file transfers in the whole swarm. Machines broadcast their own, best effort. */
+export class TransferProgressTracker {
+  readonly #options: TransferProgressOptions;
+  readonly #own = new Set<Tracked>();
+  readonly #remote = new Map<string, Tracked>();
+  #cancel: (() => void) | null = null;
+
+  constructor(options: TransferProgressOptions) {
+    this.#options = options;
+    options.broadcast.subscribe(transferTopic, (from, bytes) => this.#receive(from, bytes));
+  }
+
+  /** Tracks a local transfer until `end` is called. */
+  track(
+    { job, index }: Pick<AttemptKey, 'job' | 'index'>,
+    total: number,
+  ): { readonly arrived: (bytes: number) => void; readonly end: () => void } {
+    const at = this.#options.clock.now();
+    const own: Tracked = { job, index, bytes: 0, total, bytesPerSecond: 0, rated: { at, bytes: 0 }, heardAt: at };
+    this.#own.add(own);
+    this.#cancel ??= this.#options.clock.setTimer(publishMs, () => this.#publish());
+    return {
+      arrived: (bytes) => {
+        own.bytes = Math.max(0, Math.min(total, own.bytes + bytes));
+      },
+      end: () => void this.#own.delete(own),
+    };
+  }
+
+  /** Returns the progress of one task, or of all the job's tasks if `index` is null. Null if no transfer is known. */
+  progressOf(job: JobId, index: number | null): TaskTransferProgress | null {
+    const now = this.#options.clock.now();
+    const found = [...this.#own, ...this.#remote.values()].filter(
+      (other) => other.job === job && (index === null || other.index === index) && now - other.heardAt < staleMs,
+    );
+    const sum = (progressOf: (tracked: Tracked) => number): number =>
+      found.reduce((total, tracked) => total + progressOf(tracked), 0);
+    if (found.length === 0) return null;
+    return {
+      bytes: sum((tracked) => tracked.bytes),
+      total: sum((tracked) => tracked.total),
+      bytesPerSecond: sum((tracked) => tracked.bytesPerSecond),
+    };
+  }
+
+  stop(): void {
+    this.#cancel?.();
+  }
+
+  #publish(): void {
+    const { clock, broadcast, changed } = this.#options;
+    this.#cancel = this.#own.size === 0 ? null : clock.setTimer(publishMs, () => this.#publish());
+    for (const own of this.#own) {
+      own.heardAt = clock.now();
+      updateTransferRate(own, own.heardAt);
+    }
+    const published = [...this.#own].slice(0, publishedMax);
+    if (published.length > 0)
+      broadcast.publish(
+        transferTopic,
+        Buffer.from(JSON.stringify(published.map(({ job, index, bytes, total }) => [job, index, bytes, total]))),
+      );
+    changed();
+  }
+
+  #receive(from: NodeId, bytes: Uint8Array): void {
+    const { clock, isMember, changed } = this.#options;
+    if (bytes.length > messageBytesMax || !isMember(from)) return;
+    const report = parseJson(Buffer.from(bytes).toString('utf8'));
+    if (!Array.isArray(report) || report.length > publishedMax) return;
+    const now = clock.now();
+    for (const [name, tracked] of this.#remote) if (now - tracked.heardAt >= staleMs) this.#remote.delete(name);
+    for (const entry of report as readonly unknown[]) {
+      const numbers = Array.isArray(entry) ? (entry as readonly unknown[]) : [];
+      const [job, index, done, total] = numbers.filter(
+        (number) => typeof number === 'number' && number >= 0,
+      ) as number[];
+      if (job === undefined || index === undefined || done === undefined || total === undefined) continue;
+      const name = `${from} ${String(job)}.${String(index)}`;
+      const known = this.#remote.get(name);
+      const tracked: Tracked =
+        known !== undefined && known.total === total
+          ? known
+          : {
+              job: job as JobId,
+              index,
+              bytes: done,
+              total,
+              bytesPerSecond: 0,
+              rated: { at: now, bytes: done },
+              heardAt: now,
+            };
+      tracked.bytes = Math.min(done, total);
+      tracked.heardAt = now;
+      updateTransferRate(tracked, now);
+      this.#remote.set(name, tracked);
+    }
+    changed();
+  }
+}
+
+export function updateTransferRate(tracked: RateSample, now: number): void {
+  const seconds = (now - tracked.rated.at) / 1_000;
+  if (seconds < 0.5) return;
+  const latest = Math.max(0, tracked.bytes - tracked.rated.bytes) / seconds;
+  tracked.bytesPerSecond =
+    tracked.bytesPerSecond === 0 ? latest : smoothingFactor * latest + (1 - smoothingFactor) * tracked.bytesPerSecond;
+  tracked.rated = { at: now, bytes: tracked.bytes };
+}

@@ -1,0 +1,50 @@
+import { usageError } from '../../../shared/domain/failure.ts';
+import type { FieldKind } from '../../../shared/domain/job-fields.ts';
+import { parseCommandText } from './parse-command.ts';
+import type { JobFileEntry, JobFileValue } from './yaml-entries.ts';
+
+/** Converts an entry's value to the form that the command line would provide. Throws `bad-input`. */
+export function entryAsFlagValue(type: FieldKind['type'], entry: JobFileEntry): unknown {
+  switch (type) {
+    case 'texts':
+    case 'machines':
+      return entryAsStrings(entry);
+    case 'variables':
+      return isMap(entry.value)
+        ? Object.entries(entry.value).map(([name, value]) => `${name}=${entryAsString({ ...entry, value })}`)
+        : entryAsStrings(entry);
+    case 'switch':
+      return entryAsSwitch(entry);
+    default:
+      return entryAsStrings(entry).join(', ');
+  }
+}
+
+/** Reads a string or a list of strings. */
+export const entryAsStrings = (entry: JobFileEntry): string[] =>
+  isList(entry.value) ? entry.value.map((value) => entryAsString({ ...entry, value })) : [entryAsString(entry)];
+
+/** Reads a command, given either as a list of arguments or as one string. */
+export const entryAsArgv = (entry: JobFileEntry): string[] =>
+  isList(entry.value) ? entryAsStrings(entry) : parseCommandText(entryAsString(entry));
+
+export function entryAsSwitch(entry: JobFileEntry): true | undefined {
+  const text = entryAsString(entry).toLowerCase();
+  if (text === 'true') return true;
+  if (text === 'false') return undefined;
+  throw usageError(`${entry.key} cannot be “${text}”`, 'Give true or false.');
+}
+
+export function entryAsString({ key, value }: JobFileEntry): string {
+  if (typeof value === 'string') return value;
+  if (value === null) return '';
+  // YAML parses an unquoted {stem} as a mapping.
+  const [name = '', ...more] = isMap(value) ? Object.keys(value) : [];
+  if (name !== '' && more.length === 0) throw usageError(`${key} needs quotes`, `Write '{${name}}'.`);
+  throw usageError(`${key} must be a text`, 'Put it into quotes.');
+}
+
+const isMap = (value: JobFileValue): value is { readonly [key: string]: JobFileValue } =>
+  typeof value === 'object' && value !== null && !isList(value);
+
+const isList = (value: JobFileValue): value is readonly JobFileValue[] => Array.isArray(value);

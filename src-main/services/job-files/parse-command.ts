@@ -1,0 +1,34 @@
+import { usageError } from '../../../shared/domain/failure.ts';
+import { splitCommandLine } from '../../../shared/domain/split-command-line.ts';
+import { isPosixShell } from '../common/shell-scripts.ts';
+
+const quotedOrComment = /\\.|'[^']*'|"(?:\\.|[^"\\])*"|(?<!\S)#[^\n]*/gs;
+/**
+ * Matches a second command, a comment or an operator. A line that is indented or starts with an option continues the
+ * previous one.
+ */
+const scriptSyntax = /\n[^\s-]|(?<!\S)(?:#|\d?[|&<>])|;[ \t]*\n/;
+
+/**
+ * The arguments for the `command` of a job file. One command is split into words. Several lines of commands are a script for
+ * `sh -e`, as in CI systems, or for the shell that a `#!` line names. Throws `bad-input`.
+ */
+export function parseCommandText(text: string): string[] {
+  const syntax = text.trim().replace(quotedOrComment, (found) => (found.startsWith('#') ? '#' : '_'));
+  const isScript = text.trim().includes('\n') && scriptSyntax.test(syntax);
+  if (isScript) return [...shellFor(text), '-e', '-c', text];
+  const split = splitCommandLine(text);
+  if (!split.ok) throw usageError(split.message, 'Give the words of the command as a list, if that is easier.');
+  return [...split.argv];
+}
+
+function shellFor(script: string): readonly string[] {
+  const line = /^#!\s*(?:\S*\/env\s+(?:-S\s+)?)?(.+)/.exec(script)?.[1] ?? 'sh';
+  const [path = '', ...options] = line.trim().split(/\s+/);
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  if (isPosixShell(name)) return [name, ...options];
+  throw usageError(
+    `A command of several lines is run by a POSIX shell, not by ${name}.`,
+    'Give the program and its script as a list, such as: command: [python3, -c, …]',
+  );
+}

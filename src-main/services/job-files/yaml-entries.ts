@@ -1,0 +1,152 @@
+import {
+  isCollection,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  visit,
+  type Document,
+  type Node,
+  type YAMLError,
+  type YAMLMap,
+} from 'yaml';
+import { FailureError, usageError } from '../../../shared/domain/failure.ts';
+
+/**
+ * A value in a job file; null for a key without a value. Scalars stay strings as written, so `1.10` does not become
+ * 1.1.
+ */
+export type JobFileValue = string | null | readonly JobFileValue[] | { readonly [key: string]: JobFileValue };
+
+export interface JobFileEntry {
+  readonly key: string;
+  readonly value: JobFileValue;
+  /** The entries nested under this key. */
+  readonly entries: readonly JobFileEntry[];
+  /** The 1-based line number. */
+  readonly line: number;
+  /** If the value is a list, the line of each item. */
+  readonly itemLines?: readonly number[];
+}
+
+/** Formats a line number as the location prefix of an error message. */
+export type LineLocator = (line: number) => string;
+
+export const lineLocatorFor = (name: string | undefined): LineLocator =>
+  name === undefined ? (line) => `Line ${line}` : (line) => `${name}, line ${line}`;
+
+/** Parses YAML or JSON into entries with line numbers. Throws `bad-input`, naming the line. */
+export function parseJobFileEntries(source: string, locate: LineLocator): readonly JobFileEntry[] {
+  const text = source.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
+  const lines = new LineCounter();
+  const document = parseDocument(text, { schema: 'failsafe', lineCounter: lines, prettyErrors: false });
+  const lineAt = (offset: number): number => Math.max(1, lines.linePos(offset).line);
+  const lineOf = (node: Node | null): number => lineAt(node?.range?.[0] ?? 0);
+  const [error] = document.errors;
+  if (error !== undefined) {
+    const line = lineAt(errorOffset(error, document, text));
+    throw usageError(`${locate(line)}: ${sentence(error.message)}`, hintFor(text.split('\n')[line - 1] ?? ''));
+  }
+  if (!isMap<Node, Node | null>(document.contents))
+    throw usageError(
+      `${locate(lineOf(document.contents))}: this is no job.`,
+      'Give a key and a value a line, such as: command: echo hello',
+    );
+  const entriesOfMap = (map: YAMLMap<Node, Node | null>): readonly JobFileEntry[] =>
+    map.items.map(({ key, value }) => {
+      const line = lineOf(key);
+      // Read nested values first, so that an error names the innermost line.
+      const entries = isMap<Node, Node | null>(value) ? entriesOfMap(value) : [];
+      const items = isSeq<Node>(value) ? value.items : [];
+      for (const item of items) valueOf(item, document, locate(lineOf(item)));
+      return {
+        ...{ key: isScalar(key) ? String(key.value) : key.toString(), line, entries, itemLines: items.map(lineOf) },
+        value: valueOf(value, document, locate(line)),
+      };
+    });
+  return entriesOfMap(document.contents);
+}
+
+/** The offset of the mistake behind a syntax error, which the parser may notice lines later or blame on the line before. */
+function errorOffset({ code, message, pos: [from] }: YAMLError, document: Document, text: string): number {
+  // A key that is indented too far continues the value above it.
+  const indented = code === 'BLOCK_AS_IMPLICIT_KEY' ? /^(?:(?!: ).)*\n\s*/.exec(text.slice(from)) : null;
+  if (indented !== null) return from + indented[0].length;
+  if (!/closing|end with/.test(message)) return from;
+  let opening = from;
+  visit(document, {
+    Value(_, node) {
+      const [start = 0, valueEnd = 0, end = 0] = node.range ?? [];
+      const source = text.slice(start, valueEnd).trim();
+      const isOpen = /^[[{'"]/.test(source) && !/^(?:\[.*\]|\{.*\}|(['"]).*\1)$/s.test(source);
+      const isBlock = isCollection(node) && (node.flow !== true || !/^[[{]/.test(source));
+      if (isOpen && !isBlock && start <= from && text.slice(end, from).trim() === '') opening = start;
+    },
+  });
+  return opening;
+}
+
+/** Runs `work` and prefixes a failure's message with a location, which `locate` derives from that message. */
+export async function withErrorLocation<Value>(
+  locate: (message: string) => string,
+  work: () => Value | Promise<Value>,
+): Promise<Value> {
+  try {
+    return await work();
+  } catch (error) {
+    throw addLocation(error, locate);
+  }
+}
+
+/** Reads an entry. A failure names the line of the list item or nested key that causes it, or else that of the entry. */
+export function readEntry<Value>(
+  entry: JobFileEntry,
+  locate: LineLocator,
+  read: (entry: JobFileEntry) => Value,
+): Value {
+  const failsAlike = (value: JobFileValue, message: string): boolean => {
+    try {
+      read({ ...entry, value });
+      return false;
+    } catch (error) {
+      return error instanceof FailureError && error.failure.message === message;
+    }
+  };
+  try {
+    return read(entry);
+  } catch (error) {
+    const items = Array.isArray(entry.value) ? (entry.value as readonly JobFileValue[]) : [];
+    const parts = [
+      ...items.map((item, index) => ({ line: entry.itemLines?.[index], value: [item] })),
+      ...entry.entries.map(({ key, line, value }) => ({ line, value: { [key]: value } })),
+    ];
+    throw addLocation(error, (message) => {
+      // An error that also occurs with no items, such as an unknown key, belongs to the entry itself.
+      const part = failsAlike([], message) ? undefined : parts.find(({ value }) => failsAlike(value, message));
+      return locate(part?.line ?? entry.line);
+    });
+  }
+}
+
+function addLocation(error: unknown, locate: (message: string) => string): unknown {
+  if (!(error instanceof FailureError)) return error;
+  const { message } = error.failure;
+  return new FailureError({ ...error.failure, message: `${locate(message)}: ${sentence(message)}` }, { cause: error });
+}
+
+function valueOf(node: Node | null, document: Document, locate: string): JobFileValue {
+  try {
+    return (node?.toJS(document) ?? '') as JobFileValue;
+  } catch {
+    // A YAML alias (`*name`) that is undefined or would expand without bound.
+    throw usageError(`${locate}: “${node?.toString() ?? ''}” refers to something that is not there.`, quoteHint);
+  }
+}
+
+const quoteHint = "Put quotes around a value that begins with one of * { [ & ! % @ `, such as '*.png'.";
+
+const hintFor = (line: string): string =>
+  /^\s*(-|[\w-]+:)\s+[*{[&!%@`]/.test(line) ? quoteHint : 'Give a key and a value a line, such as: command: echo hello';
+
+const sentence = (message: string): string => (/[.!?]$/.test(message) ? message : `${message}.`);

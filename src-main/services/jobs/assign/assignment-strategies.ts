@@ -1,0 +1,36 @@
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { Assigner, JobSpec } from '../../../../shared/domain/task.ts';
+import type { Command } from '../../../core/state-machine/command.ts';
+import type { Assignment } from '../../../core/tasks/commands.ts';
+
+/** The reachable machines that could assign a job's tasks. */
+export interface Assigners {
+  readonly coordinator: NodeId | null;
+  /** The writer of the job's log: for a job log the submitter, or its deputy. */
+  readonly writer: NodeId;
+}
+
+/** A way of assigning tasks. All strategies compute the same placement and differ in which machine proposes it. */
+export interface AssignmentStrategy {
+  /** The machine that proposes an assignment to `worker`. */
+  proposer(assigners: Assigners, worker: NodeId): NodeId;
+  commands(assignments: readonly Assignment[]): readonly Command[];
+}
+
+const push: AssignmentStrategy['commands'] = (assignments) => [{ type: 'tasks-assigned', assignments }];
+
+const strategies: Readonly<Record<Assigner | 'coordinator', AssignmentStrategy>> = {
+  coordinator: { proposer: ({ coordinator, writer }) => coordinator ?? writer, commands: push },
+  balanced: { proposer: ({ writer }) => writer, commands: push },
+  decentralized: {
+    proposer: (_assigners, worker) => worker,
+    commands: (assignments) =>
+      [...Map.groupBy(assignments, ({ session }) => session)].map(([session, own]) => ({
+        type: 'tasks-taken',
+        session,
+        tasks: own.map(({ job, index, attempt, reason }) => ({ job, index, attempt, reason })),
+      })),
+  },
+};
+
+export const strategyOf = ({ assign }: JobSpec): AssignmentStrategy => strategies[assign ?? 'coordinator'];

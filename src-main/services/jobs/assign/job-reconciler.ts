@@ -1,0 +1,117 @@
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import type { Command } from '../../../core/state-machine/command.ts';
+import {
+  describeUnmetDependencies,
+  jobDependenciesOf,
+  findFailedDependency,
+  describeFailedDependency,
+} from '../../../core/tasks/job-dependencies.ts';
+import { requeuedTasks, waitingTasks } from '../../../core/tasks/job-record.ts';
+import { hasStarted, isOpen, type Job } from '../../../core/tasks/job.ts';
+import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import { noTimeoutMs } from '../../replica/replica.ts';
+import type { JobStore, JobStores } from '../log/job-store.ts';
+
+const tickMs = 1_000;
+
+interface JobReconcilerOptions {
+  readonly self: NodeId;
+  readonly stores: JobStores;
+  readonly clock: Clock;
+  readonly isRemoved: (node: NodeId) => boolean;
+  readonly nameOf: (node: NodeId) => string;
+}
+
+/** Unblocks or cancels tasks that wait for something their own log cannot see: jobs in other logs, and removed machines. */
+export class JobReconciler {
+  readonly #options: JobReconcilerOptions;
+  readonly #pending = new Set<JobId>();
+  #cancelTick: (() => void) | null = null;
+
+  constructor(options: JobReconcilerOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { self, stores } = this.#options;
+    // The CLI commands that waited for these attended jobs ended with the previous run of the node.
+    for (const store of stores.all)
+      for (const job of store.state.tasks.records())
+        if (
+          job.endedAt === null &&
+          job.submitter === self &&
+          job.attended === true &&
+          !hasStarted(store.state.tasks.task(job.id, 0))
+        )
+          this.#propose(store, job, cancelAbandonedCommand(job.id));
+    this.#tick();
+  }
+
+  stop(): void {
+    this.#cancelTick?.();
+  }
+
+  #tick(): void {
+    const { self, stores, clock } = this.#options;
+    this.#cancelTick = clock.setTimer(tickMs, () => this.#tick());
+    for (const store of stores.all)
+      for (const job of store.writer === null ? [] : store.state.tasks.records()) {
+        if (job.endedAt !== null || this.#pending.has(job.id) || (store.writer !== self && job.submitter !== self))
+          continue;
+        const command = this.#commandForRemovedNodes(job) ?? this.#commandForDependencies(job);
+        if (command !== null) this.#propose(store, job, command);
+      }
+  }
+
+  #propose(store: JobStore, { id }: Job, command: Command): void {
+    this.#pending.add(id);
+    void store.propose(command, { timeoutMs: noTimeoutMs }).then(() => this.#pending.delete(id));
+  }
+
+  #commandForRemovedNodes(job: MutableJob): Command | null {
+    const { isRemoved, nameOf } = this.#options;
+    const { spec, submitter } = job;
+    const cancelFor = (node: NodeId, indices: readonly number[] | null): Command =>
+      cancelCommand(job, indices, `${nameOf(node)} was removed from the swarm`);
+    if (isRemoved(submitter)) return cancelFor(submitter, null);
+    const allowed = spec.on === null ? (spec.among ?? []) : [spec.on];
+    if (allowed[0] !== undefined && allowed.every(isRemoved)) return cancelFor(allowed[0], null);
+    for (const { index, attempts } of spec.eachMachine === true
+      ? waitingTasks(job)
+      : spec.once === true
+        ? requeuedTasks(job)
+        : []) {
+      const awaited = spec.eachMachine === true ? allowed[index] : attempts.find(isOpen)?.node;
+      if (awaited !== undefined && isRemoved(awaited)) return cancelFor(awaited, [index]);
+    }
+    return null;
+  }
+
+  #commandForDependencies(job: Job): Command | null {
+    const { self, stores } = this.#options;
+    if (job.spec.after === undefined || job.counts.waiting === 0) return null;
+    const jobs = { job: (id: JobId) => stores.of(id)?.state.tasks.job(id) ?? null };
+    const missed = findFailedDependency(jobs, job.spec);
+    if (missed !== null) return cancelCommand(job, null, describeFailedDependency(missed));
+    // The submitter knew every dependency, so one that it no longer knows has ended. Another machine may just lack that
+    // job's log.
+    const knowsAll =
+      job.submitter === self || jobDependenciesOf(job.spec).every(({ job: id }) => jobs.job(id) !== null);
+    return job.blocked === true && knowsAll && describeUnmetDependencies(jobs, job.spec) === null
+      ? { type: 'job-unblocked', job: job.id }
+      : null;
+  }
+}
+
+/** The command that cancels the job of a `skein run` that has exited. */
+export const cancelAbandonedCommand = (id: JobId): Command =>
+  cancelCommand({ id }, null, 'nobody waits for it any more');
+
+const cancelCommand = ({ id }: Pick<Job, 'id'>, indices: readonly number[] | null, reason: string): Command => ({
+  type: 'tasks-cancelled',
+  job: id,
+  indices,
+  by: 'Skein',
+  reason,
+});

@@ -1,0 +1,165 @@
+import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
+import { resilientJobsLevel } from '../../../core/levels/feature-levels.ts';
+import type { Session } from '../../../core/locks/sessions.ts';
+import type { Capacity } from '../../../core/state-machine/command.ts';
+import { placementViewOf, workerOf, type PlacementHints } from '../../../core/state-machine/state.ts';
+import { tasksPerSlotMax } from '../../../core/state-machine/tasks-per-slot.ts';
+import type { InputCopy } from '../../../core/tasks/commands.ts';
+import { requeuedTasks, waitingTasks, waitingTasksFromEnd } from '../../../core/tasks/job-record.ts';
+import { isOpen, needsSubmitter, type Job, type Task } from '../../../core/tasks/job.ts';
+import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
+import type { PlacementView } from '../../../core/tasks/placement.ts';
+import { awaitsLeaseEnd, restartDelayMs } from '../../../core/tasks/restart-delay.ts';
+import type { Worker } from '../../../core/tasks/worker-choosers.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { JobStore, JobStores } from '../log/job-store.ts';
+import { JoinedTasks } from '../log/joined-tasks.ts';
+import type { Assigners } from './assignment-strategies.ts';
+
+interface SchedulingViewOptions {
+  readonly self: NodeId;
+  readonly stores: JobStores;
+  readonly consensus: JobStore;
+  readonly clock: Clock;
+  readonly connected: () => readonly NodeId[];
+  readonly isRemoved: (node: NodeId) => boolean;
+  readonly loadOf: (node: NodeId) => number | null;
+  /** Whether this machine has a network at all. */
+  readonly isOnline: () => boolean;
+  readonly sessionTtlMs: number;
+}
+
+/** The current state of workers and jobs across all logs. Used by the scheduler and to explain why a task waits. */
+export class SchedulingView {
+  readonly #options: SchedulingViewOptions;
+
+  constructor(options: SchedulingViewOptions) {
+    this.#options = options;
+  }
+
+  /** The machines that can be given tasks of this job, or of any job. */
+  workers(job?: Pick<Job, 'id'>): readonly Worker[] {
+    const { stores, consensus } = this.#options;
+    const store = job && stores.of(job.id);
+    // Until somebody has submitted a job, only the consensus log knows the machines, with or without a coordinator.
+    const sources = store ? [store] : stores.all.filter(({ writer, owner }) => writer !== null || owner === null);
+    const { inventory } = consensus.state;
+    const workers = new Map<NodeId, Worker>();
+    // A machine may offer no slots in one log only. A log without a writer only fills the gaps.
+    const isBetter = ({ writer }: JobStore, { node, capacity }: Session<Capacity>): boolean =>
+      !workers.has(node) || (writer !== null && capacity.slots > (workers.get(node)?.slots ?? 0));
+    for (const source of sources.toReversed())
+      for (const session of source.state.sessions.list())
+        if (isBetter(source, session) && this.#isPresent(source, session.node))
+          workers.set(session.node, workerOf(session, inventory));
+    return [...workers.values()];
+  }
+
+  /** The input for placement. Logs without a writer are left out because their running tasks are out of date. */
+  placement(hints: Partial<Pick<PlacementHints, 'perSlot' | 'roundRobinFrom'>> = {}): PlacementView {
+    const { stores, consensus, clock, loadOf } = this.#options;
+    const tasks = new JoinedTasks(stores.all.flatMap(({ writer, state }) => (writer === null ? [] : state.tasks)));
+    return {
+      ...placementViewOf({ ...consensus.state, tasks }, { ...hints, loadOf, at: clock.wall() }),
+      workers: this.workers(),
+      sessionFor: (job, { node }) => this.#sessionFor(job, node),
+      candidates: (job) => this.#readyTasks(job),
+    };
+  }
+
+  /** Tasks whose machines have been unreachable for so long that a second attempt is due. */
+  *overdue(job: MutableJob): Generator<Task, undefined> {
+    for (const task of requeuedTasks(job, this.startableTasks(job)))
+      if (task.attempts.some(isOpen) && this.delayMs(job, task) === 0) yield task;
+  }
+
+  /** The machines that could assign the job's tasks; null while the job's log has no writer. */
+  assigners({ id }: Pick<Job, 'id'>): Assigners | null {
+    const store = this.#options.stores.of(id);
+    if (store === null || store.writer === null) return null;
+    const coordinator = this.#options.consensus.writer;
+    return {
+      writer: store.writer,
+      coordinator: coordinator !== null && this.#isPresent(store, coordinator) ? coordinator : null,
+    };
+  }
+
+  isSubmitterPresent({ id, submitter }: Pick<Job, 'id' | 'submitter'>): boolean {
+    const store = this.#options.stores.of(id);
+    return store === null || store.owner === null ? this.#isConnected(submitter) : store.writer === submitter;
+  }
+
+  needsSubmitter(job: Job): boolean {
+    return needsSubmitter(job, this.#options.stores.of(job.id) ?? { owner: null });
+  }
+
+  /** Whether the job's log has feature level 33. */
+  isResilient({ id }: Pick<Job, 'id'>): boolean {
+    return (this.#options.stores.of(id)?.state.levels.level ?? 0) >= resilientJobsLevel;
+  }
+
+  /** The copies of a job's inputs on reachable machines, the most complete first. */
+  copiesOf(job: Job): readonly (InputCopy & { readonly node: NodeId })[] {
+    const store = this.#options.stores.of(job.id);
+    return [...job.copies]
+      .flatMap(([node, copy]) => (store !== null && this.#isPresent(store, node) ? { ...copy, node } : []))
+      .sort((left, right) => right.tasks - left.tasks || left.bytesLeft - right.bytesLeft);
+  }
+
+  /** Tasks below this index can start with the machines that are reachable now. */
+  startableTasks(job: Job): number {
+    const { stores, clock } = this.#options;
+    const record = stores.of(job.id)?.state.tasks.record(job.id);
+    if (record !== undefined && awaitsLeaseEnd(record, clock.wall())) return 0;
+    if (!this.isResilient(job) || this.isSubmitterPresent(job)) return job.taskCount;
+    return this.needsSubmitter(job) ? 0 : Math.min(job.taskCount, this.copiesOf(job)[0]?.tasks ?? 0);
+  }
+
+  /**
+   * How much longer a waiting task is held back. Infinity while a reachable machine has yet to report on its open
+   * attempt.
+   */
+  delayMs(job: Job, task: Task): number {
+    const { stores, clock, isRemoved, isOnline, sessionTtlMs } = this.#options;
+    const store = task.attempts.length === 0 ? null : stores.of(job.id);
+    if (store === null) return 0;
+    const silent = task.attempts.filter(isOpen).map(({ node }) => node);
+    if (silent.some((node) => this.#isPresent(store, node))) return Infinity;
+    if (silent.length > 0 && silent.every(isRemoved) && job.spec.once !== true) return 0;
+    // A machine without a network waits longer, because the silence is probably on its own side.
+    return restartDelayMs(job.spec, task, clock.wall(), sessionTtlMs * (isOnline() ? 1.5 : 9));
+  }
+
+  *#readyTasks(job: MutableJob): Generator<Task, undefined> {
+    // A submitter that is only cut off starts tasks from the beginning of the list, so the others start from its end.
+    const isSplit =
+      this.#options.stores.of(job.id)?.owner !== null && !this.isSubmitterPresent(job) && this.isResilient(job);
+    for (const task of (isSplit ? waitingTasksFromEnd : waitingTasks)(job, this.startableTasks(job)))
+      if (!task.attempts.some(isOpen) && this.delayMs(job, task) === 0) yield task;
+  }
+
+  #sessionFor(job: Job, node: NodeId): SessionId | null {
+    const store = this.#options.stores.of(job.id);
+    const session = store?.state.sessions.ofNode(node);
+    if (!store || !session || !this.#isPresent(store, node)) return null;
+    const { tasks, levels } = store.state;
+    const hasCapacity =
+      tasks.slotsAssignedTo(node) + job.spec.slots <= session.capacity.slots * tasksPerSlotMax(levels.level);
+    return hasCapacity ? session.id : null;
+  }
+
+  /**
+   * A session in the consensus log outlives the connection until its lease expires; a session in a job log ends with
+   * the connection.
+   */
+  #isPresent({ owner, state }: JobStore, node: NodeId): boolean {
+    return (
+      state.sessions.ofNode(node) !== null &&
+      ((owner !== null && state.levels.level >= resilientJobsLevel) || this.#isConnected(node))
+    );
+  }
+
+  #isConnected(node: NodeId): boolean {
+    return node === this.#options.self || this.#options.connected().includes(node);
+  }
+}

@@ -1,0 +1,189 @@
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import { executableRequirements } from '../../../shared/domain/job-requirements.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+import { missingExecutableLevel } from '../../core/levels/feature-levels.ts';
+import type { Job } from '../../core/tasks/job.ts';
+import { describeExecutableAvailability } from '../../core/tasks/missing-executable.ts';
+import { hasCapacityFor, whyIneligible } from '../../core/tasks/placement.ts';
+import type { Worker } from '../../core/tasks/placement.ts';
+import type { ExecutableCheck } from '../../ports/executable-lookup.ts';
+import type { ExecutableVersionProbe } from '../../ports/executable-version.ts';
+import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+import { queryPeerOrNull } from '../common/peer-query.ts';
+import type { PlaceholderValues } from '../common/placeholders.ts';
+import { isRecord, StreamReader, writeMessage } from '../common/stream-messages.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { JobManager } from './job-manager.ts';
+import { workersOf } from './views/jobs-view.ts';
+import { probeRequiredExecutables, type ProgramAnswer } from './run/required-executables.ts';
+import { findUnmetRequirements } from './views/unmet-requirements.ts';
+import { namesInstalledExecutable } from './run/executable-name.ts';
+
+const programService = 'program';
+const probeTimeoutMs = 500;
+/** Longer than `probeTimeoutMs`, because the executable has to be started to print its version. */
+const versionTimeoutMs = 5_000;
+const versionCharsMax = 50;
+const requestBytesMax = 16 * 1_024;
+/** The most machines probed for one job. On the others, the tasks find out when they start. */
+const probedMachinesMax = 64;
+
+export interface ExecutableProbeOptions {
+  readonly self: NodeId;
+  readonly streams: ByteStreams;
+  readonly hasProgram: ExecutableCheck;
+  readonly versionOf: ExecutableVersionProbe;
+  readonly connected: () => readonly NodeId[];
+  /** Whether this machine accepts the submitter's tasks. Other machines are not told what is installed. */
+  readonly accepts: (submitter: NodeId) => boolean;
+  /** Whether this machine may start the executable for the submitter, even just to read its version. */
+  readonly mayStart: (program: string, submitter: NodeId) => boolean;
+}
+
+/** Asks machines whether they have an executable, before a job that needs it is placed. */
+export class ExecutableProbe {
+  readonly #options: ExecutableProbeOptions;
+
+  constructor(options: ExecutableProbeOptions) {
+    this.#options = options;
+    options.streams.handle(programService, (stream) => this.#serve(stream));
+  }
+
+  /** Whether each node has the executable. Nodes that are offline, time out or refuse are left out. */
+  async ask(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, boolean>> {
+    const { self } = this.#options;
+    const answers = new Map<NodeId, boolean>();
+    await Promise.all(
+      this.#reachable(nodes).map(async (node) => {
+        const answer = node === self ? await this.hasLocally(program) : await this.#probeRemote(node, program);
+        if (answer !== null) answers.set(node, answer);
+      }),
+    );
+    return answers;
+  }
+
+  /** Both fields are null if the node did not answer; `version` is also null if the executable does not report one. */
+  async askVersion(program: string, node: NodeId): Promise<ProgramAnswer> {
+    const { self, streams } = this.#options;
+    if (node === self) return this.#probeLocal(program);
+    const answer = await queryPeerOrNull(streams, node, programService, { program, version: true }, versionTimeoutMs);
+    const { has, version } = answer ?? {};
+    return {
+      has: typeof has === 'boolean' ? has : null,
+      version: typeof version === 'string' ? version.slice(0, versionCharsMax) : null,
+    };
+  }
+
+  /** `askVersion` for several nodes. Nodes that do not answer are left out. */
+  async askVersions(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, ProgramAnswer>> {
+    const answers = await Promise.all(
+      this.#reachable(nodes).map(async (node) => [node, await this.askVersion(program, node)] as const),
+    );
+    return new Map(answers.filter(([, { has }]) => has !== null));
+  }
+
+  async #probeLocal(program: string): Promise<ProgramAnswer> {
+    const has = await this.hasLocally(program);
+    return { has, version: has ? await this.#options.versionOf(program) : null };
+  }
+
+  #reachable(nodes: readonly NodeId[]): readonly NodeId[] {
+    const { self, connected } = this.#options;
+    const here = new Set([self, ...connected()]);
+    return nodes.filter((node) => here.has(node)).slice(0, probedMachinesMax);
+  }
+
+  hasLocally(program: string): Promise<boolean> {
+    return this.#options.hasProgram(program, process.env['PATH']);
+  }
+
+  async #probeRemote(node: NodeId, program: string): Promise<boolean | null> {
+    const answer = await queryPeerOrNull(this.#options.streams, node, programService, { program }, probeTimeoutMs);
+    return typeof answer?.['has'] === 'boolean' ? answer['has'] : null;
+  }
+
+  async #serve(stream: ByteStream): Promise<void> {
+    const request = await new StreamReader(stream).message(requestBytesMax);
+    const program = isRecord(request) ? request['program'] : null;
+    if (typeof program !== 'string' || !this.#options.accepts(stream.peer)) return stream.abort('no answer');
+    const wantsVersion = isRecord(request) && request['version'] === true;
+    if (wantsVersion && !this.#options.mayStart(program, stream.peer)) return stream.abort('no answer');
+    await writeMessage(
+      stream,
+      wantsVersion ? await this.#probeLocal(program) : { has: await this.hasLocally(program) },
+    );
+    await stream.closeWrite();
+  }
+}
+
+/** A job that is not in the log yet, with the machines known to have or lack its executable. */
+export type PlacementOutlook = Pick<Job, 'spec' | 'submitter' | 'rejectedBy' | 'lacking' | 'where'>;
+
+export interface OutlookDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: JobManager;
+  readonly programs: ExecutableProbe;
+}
+
+/**
+ * Probes which workers have the executables that a job needs. `first` holds the placeholder values of one of its tasks.
+ * With `isUrgent`, no other machine is asked if this one has them.
+ */
+export async function probePlacementOutlook(
+  peer: OutlookDependencies,
+  spec: JobSpec,
+  first: PlaceholderValues | undefined,
+  isUrgent = false,
+): Promise<PlacementOutlook> {
+  const [lacking, where] = [new Set<NodeId>(), new Set<NodeId>()];
+  const job = { spec, submitter: peer.self, rejectedBy: new Map<NodeId, string>(), lacking, where };
+  const isKnown = peer.replica.state().levels.level >= missingExecutableLevel && spec.env['PATH'] === undefined;
+  const [program = ''] = spec.argv;
+  const own =
+    first !== undefined && namesInstalledExecutable(spec.argv, first)
+      ? [{ type: 'program', program, wanted: null } as const]
+      : [];
+  const needed = [...own, ...executableRequirements(spec.needs ?? [])];
+  if (!isKnown || needed.length === 0) return job;
+  if (isUrgent && (await probeRequiredExecutables(peer.programs, needed, [peer.self])).get(peer.self) === true)
+    return job;
+  const able = workersOf(peer).filter((worker) => whyIneligible(job, worker) === null);
+  const answers = await probeRequiredExecutables(
+    peer.programs,
+    needed,
+    able.map(({ node }) => node),
+  );
+  for (const [node, has] of answers) (has ? where : lacking).add(node);
+  return job;
+}
+
+/**
+ * Warnings for the submitter: that the job will wait or can never run, or where its executable is. Empty if no machine
+ * is known to be unsuitable.
+ */
+export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook): readonly string[] {
+  const prospect = findUnmetRequirements(peer, job);
+  if (prospect !== null)
+    return [`${prospect.isHopeless ? 'It can never run as things are' : 'It waits'}: ${prospect.words}.`];
+  const words = describeExecutableAvailability(job, workersOf(peer));
+  return words === '' ? [] : [`It ${words}.`];
+}
+
+/**
+ * The machines that the job should skip because they lack its executable. If no machine has it, one is left in (a free
+ * one if possible) to report the failure. With `eachMachine` none is skipped, since each reports for itself.
+ */
+export function machinesToSkip(peer: OutlookDependencies, job: PlacementOutlook): readonly NodeId[] | undefined {
+  if (job.spec.eachMachine === true) return undefined;
+  const workers = workersOf(peer);
+  const lacking = workers.filter(({ node }) => job.lacking.has(node));
+  const isNowhere = !workers.some((worker) => whyIneligible(job, worker) === null);
+  const isFree = (worker: Worker): boolean =>
+    hasCapacityFor(job, worker, peer.replica.state().tasks.takenOn(worker.node));
+  const left = isNowhere ? (lacking.find(isFree) ?? lacking[0]) : undefined;
+  const nodes = lacking.flatMap(({ node }) => (node === left?.node ? [] : [node]));
+  return nodes.length === 0 ? undefined : nodes;
+}

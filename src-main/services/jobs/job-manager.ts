@@ -1,0 +1,164 @@
+import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+import { signedJobsLevel } from '../../core/levels/feature-levels.ts';
+import { firstLocalJob } from '../../core/machine/limits.ts';
+import type { Command, CommandOf, CommandResult } from '../../core/state-machine/command.ts';
+import { taskRulesOf } from '../../core/state-machine/state.ts';
+import { describeUnmetDependencies } from '../../core/tasks/job-dependencies.ts';
+import { isLeased } from '../../core/tasks/job.ts';
+import { validateJobSubmission } from '../../core/tasks/validate-job.ts';
+import { noTimeoutMs, type ProposeOptions } from '../replica/replica.ts';
+import { CatchUpGuard } from './assign/catch-up-guard.ts';
+import { cancelAbandonedCommand, JobReconciler } from './assign/job-reconciler.ts';
+import { Scheduler } from './assign/scheduler.ts';
+import { SchedulingView } from './assign/scheduling-view.ts';
+import { JobLogManager, type JobLogManagerOptions } from './log/job-log-manager.ts';
+import type { JobStore, JobStores } from './log/job-store.ts';
+
+/** How long an ordinary job waits for a short id from the consensus log before it takes a long, local one. */
+const reserveNumberTimeoutMs = 1_500;
+
+export interface JobManagerOptions extends JobLogManagerOptions {
+  readonly consensus: JobStore;
+  readonly sessionTtlMs: number;
+  readonly loadOf: (node: NodeId) => number | null;
+  readonly isOnline: () => boolean;
+  readonly isOnlyMember: () => boolean;
+
+  readonly nameOf: (node: NodeId) => string;
+  /** Whether enough voters are reachable that there is a coordinator, or soon will be. */
+  readonly hasMajority: () => boolean;
+  /** Why new jobs are refused at the moment; normally null. */
+  readonly refusal: () => Failure | null;
+}
+
+/** Stores jobs and gets their tasks assigned. */
+export class JobManager {
+  readonly stores: JobStores;
+  readonly logs: JobLogManager;
+  readonly view: SchedulingView;
+  readonly catchUp: CatchUpGuard;
+  readonly #options: JobManagerOptions;
+  readonly #scheduler: Scheduler;
+  readonly #reconciler: JobReconciler;
+
+  constructor(options: JobManagerOptions) {
+    this.#options = options;
+    this.stores = options.stores;
+    this.logs = new JobLogManager(options);
+    this.view = new SchedulingView(options);
+    this.catchUp = new CatchUpGuard(options);
+    this.#scheduler = new Scheduler({ ...options, view: this.view, catchUp: this.catchUp });
+    this.#reconciler = new JobReconciler(options);
+  }
+
+  /** Starts assigning. `logs` must have been started. */
+  start(): void {
+    this.catchUp.start(Math.max(...this.logs.all.map(({ storedAt }) => storedAt)));
+    this.#reconciler.start();
+    this.#scheduler.start();
+  }
+
+  stop(): void {
+    this.#scheduler.stop();
+    this.#reconciler.stop();
+  }
+
+  /**
+   * Whether this job's results should be held on disk because its submitter is away. Older submitters accept late
+   * results only for decentralized jobs.
+   */
+  keepsResults(id: JobId): boolean {
+    const store = this.stores.of(id);
+    const job = store?.state.tasks.job(id);
+    if (!job || this.view.isSubmitterPresent(job)) return false;
+    return this.view.isResilient(job) || job.spec.assign === 'decentralized';
+  }
+
+  /** Numbers a job and appends it to the log that it belongs in. */
+  async submit(job: CommandOf<'job-submitted'>, options: ProposeOptions = {}): Promise<Result<CommandResult>> {
+    const { consensus, refusal } = this.#options;
+    const { own } = this.logs;
+    const { spec } = job;
+    const failure = validateJobSubmission(job) ?? refusal();
+    if (failure !== null) return { ok: false, failure };
+    if (!taskRulesOf(consensus.state).isResilient && !taskRulesOf(own.state).isResilient)
+      return this.#submitLegacy(job, options);
+    const [number] = await Promise.all([this.#reserveNumber(spec, options), own.prepare()]);
+    if (!number.ok) return number;
+    // With a majority, --once tasks can start while the submitter is away. Its job log could not allow that.
+    const prefersConsensus = spec.once === true && spec.assign !== 'balanced' && job.attended !== true;
+    const isAgreed = needsConsensus(spec) || (prefersConsensus && number.value !== undefined);
+    const store = isAgreed || own.writer === null || !taskRulesOf(own.state).isResilient ? consensus : own;
+    if (store === consensus && (spec.assign === 'balanced' || number.value === undefined))
+      return own.failure === null ? this.#submitLegacy(job, options) : { ok: false, failure: own.failure };
+    const elsewhere = {
+      job: (id: JobId) => (this.stores.of(id) === store ? null : (this.stores.of(id)?.state.tasks.job(id) ?? null)),
+    };
+    const blocked = describeUnmetDependencies(elsewhere, spec) !== null || undefined;
+    const command = { ...job, number: number.value, blocked };
+    return job.attended === true ? submitAttended(store, command, options) : store.propose(command, options);
+  }
+
+  async #reserveNumber(spec: JobSpec, options: ProposeOptions): Promise<Result<JobId | undefined>> {
+    const { consensus, hasMajority } = this.#options;
+    const isRequired = needsConsensus(spec);
+    if (!isRequired && !hasMajority()) return ok(undefined);
+    let above = 0;
+    for (const { state } of this.stores.all)
+      for (const { id } of state.tasks.records()) if (id < firstLocalJob) above = Math.max(above, id);
+    const answer = await consensus.propose(
+      { type: 'job-numbered', above },
+      isRequired ? options : { ...options, timeoutMs: reserveNumberTimeoutMs },
+    );
+    if (answer.ok) return ok(answer.value.type === 'job-accepted' ? answer.value.job : undefined);
+    if (!isRequired) return ok(undefined);
+    if (answer.failure.code !== 'no-coordinator') return answer;
+    return fail(
+      'no-coordinator',
+      'The job was not submitted: locks, queues and --at-once need a majority of the voters.',
+      'Wait until a majority of the voters is reachable.',
+    );
+  }
+
+  /** Below feature level 33, only some jobs with an explicit assignment strategy go to the job log. */
+  async #submitLegacy(
+    { attended, ...job }: CommandOf<'job-submitted'>,
+    options: ProposeOptions,
+  ): Promise<Result<CommandResult>> {
+    const { consensus } = this.#options;
+    const { assign, once, after } = job.spec;
+    const propose = (store: JobStore, command: Command) =>
+      attended === true ? submitAttended(store, command, options) : store.propose(command, options);
+    if (
+      assign === 'balanced' ||
+      (assign !== undefined && !needsConsensus(job.spec) && once !== true && after === undefined)
+    ) {
+      const log = assign === 'balanced' ? await this.logs.legacy() : this.logs.own;
+      await log.prepare();
+      return propose(log, job);
+    }
+    const isSigned = (): boolean => consensus.state.levels.level >= signedJobsLevel;
+    if (isSigned()) return propose(consensus, job);
+    // The last old machine may be upgraded while the unsigned job is in flight, which makes signatures mandatory.
+    const answer = await propose(consensus, { ...job, signature: undefined });
+    return !answer.ok && answer.failure.code === 'precondition-failed' && isSigned() ? propose(consensus, job) : answer;
+  }
+}
+
+const needsConsensus = (spec: JobSpec): boolean => isLeased(spec) || spec.messages !== undefined;
+
+/** A proposal cannot be withdrawn, so a job whose caller has left in the meantime is cancelled as soon as it is accepted. */
+async function submitAttended(
+  store: JobStore,
+  command: Command,
+  { signal }: ProposeOptions,
+): Promise<Result<CommandResult>> {
+  const hasLeft = (): boolean => signal?.aborted === true;
+  if (hasLeft()) return fail('cancelled', 'The request was given up before it was sent.');
+  const answer = await store.propose(command, { timeoutMs: noTimeoutMs });
+  if (hasLeft() && answer.ok && answer.value.type === 'job-accepted')
+    void store.propose(cancelAbandonedCommand(answer.value.job));
+  return answer;
+}

@@ -1,0 +1,214 @@
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
+import { slot, type NodeId, type Slot } from '../../../../shared/domain/ids.ts';
+import { LogCopy, type LogEntry, type LogUpdate } from '../../../core/job-log/log-copy.ts';
+import type { FollowerContact } from '../../../core/job-log/writer-maintenance.ts';
+import type { Instant } from '../../../core/machine/time.ts';
+import type { Request } from '../../../core/state-machine/command.ts';
+import type { ByteStream } from '../../../ports/streams.ts';
+import { pause } from '../../common/backoff.ts';
+import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+import { breakOnAbort, malformed, StreamReader } from '../../common/stream-messages.ts';
+import { jobDigests, jobDigest } from './job-digests.ts';
+import { mayWriteLogs, type JobLogContext } from './job-log-context.ts';
+import {
+  keepAliveMs,
+  readReply,
+  readRequests,
+  readUpdate,
+  writeHello,
+  writeUpdate,
+  writeWanted,
+  type LogReply,
+  type LogPosition,
+} from './job-log-protocol.ts';
+
+const openTimeoutMs = 5_000;
+const redialMs = 400;
+/** A connected machine that drops this many streams without an answer is taken to run a version without job logs. */
+const unansweredMax = 5;
+const outdatedRedialMs = 10_000;
+/** How long a new job waits for machines that were just contacted to announce their capacity. */
+const gatherMs = 1_000;
+/** How long a writer that stops waits for its last entries to be received. */
+const drainMs = 500;
+/** How many recent entries are retained for followers that are slightly behind. Followers further behind get a snapshot. */
+const recentMax = 4_096;
+const entriesPerMessage = 64;
+
+interface FollowerStreamsOptions extends JobLogContext {
+  readonly service: string;
+  readonly epoch: string;
+  /** The epoch and slot of the copy that this writer started from. */
+  readonly base: LogPosition;
+  readonly copy: () => LogCopy;
+  /** Merges a follower's branch, and resolves when it is part of the log. */
+  readonly merge: (branch: LogCopy) => Promise<void>;
+  /**
+   * Accepts a follower's requests, and resolves when the writer can take more. Throws if the sender may not make one of
+   * them.
+   */
+  readonly take: (from: NodeId, requests: readonly Request[]) => Promise<void>;
+}
+
+interface Follower {
+  readonly since: Instant;
+  state: 'opening' | 'answered' | 'following' | 'closed';
+  /** Called when there is something to send. */
+  wake: () => void;
+}
+
+/** The writer's side of the streams to all machines that follow a job log. */
+export class FollowerStreams {
+  readonly #options: FollowerStreamsOptions;
+  readonly #followers = new Map<NodeId, Follower>();
+  readonly #unanswered = new Map<NodeId, number>();
+  /** For each other epoch, the slot up to which it has been merged into this one. */
+  readonly #merged: Map<string, Slot>;
+  readonly #stopping = new AbortController();
+  #recent: LogEntry[] = [];
+  /** Branches are read one at a time, since most followers have the same one. */
+  readonly #merging = new ConcurrencyLimiter(1);
+  #isDraining = false;
+
+  constructor(options: FollowerStreamsOptions) {
+    this.#options = options;
+    this.#merged = new Map([[options.base.epoch, options.base.slot]]);
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    this.#wake();
+  }
+
+  /** Sends the remaining entries and closes the streams gracefully. */
+  async drain(): Promise<void> {
+    this.#isDraining = true;
+    this.#wake();
+    const until = this.#options.clock.now() + drainMs;
+    await this.#waitWhile((_node, { state }, now) => state === 'following' && now < until);
+  }
+
+  /** Resolves when the machines that were just contacted have opened their sessions, so that all are considered for a job. */
+  sessionsOpened(): Promise<void> {
+    const { copy } = this.#options;
+    return this.#waitWhile(
+      (node, { since, state }, now) =>
+        state !== 'closed' && now - since < gatherMs && copy().state.sessions.ofNode(node) === null,
+    );
+  }
+
+  /** Sends a committed update to the followers. */
+  publish(update: LogUpdate): void {
+    if (update.type === 'snapshot') this.#recent = [];
+    else if (this.#recent.push(...update.entries) >= 2 * recentMax) this.#recent = this.#recent.slice(-recentMax);
+    this.#wake();
+  }
+
+  isOutdated(node: NodeId): boolean {
+    return !this.#options.copy().isResilient && (this.#unanswered.get(node) ?? 0) >= unansweredMax;
+  }
+
+  contactWith(node: NodeId): FollowerContact {
+    if (this.#followers.get(node)?.state === 'following') return 'following';
+    return this.#options.connected().includes(node) ? 'connected' : 'unreachable';
+  }
+
+  /** Opens a stream to every connected member that has none. */
+  dial(): void {
+    const { connected, clock, logger } = this.#options;
+    for (const node of connected()) {
+      if (this.#followers.has(node)) continue;
+      const follower: Follower = { since: clock.now(), state: 'opening', wake: () => undefined };
+      this.#followers.set(node, follower);
+      void this.#serve(node, follower)
+        .catch((error: unknown) => logger.debug('a job log stream ended', { node, reason: String(error) }))
+        .then(() => {
+          const isUnanswered = follower.state === 'opening' && connected().includes(node);
+          this.#unanswered.set(node, isUnanswered ? (this.#unanswered.get(node) ?? 0) + 1 : 0);
+          follower.state = 'closed';
+          return pause(clock, this.isOutdated(node) ? outdatedRedialMs : redialMs, this.#stopping.signal);
+        })
+        .finally(() => this.#followers.delete(node));
+    }
+  }
+
+  async #waitWhile(holds: (node: NodeId, follower: Follower, now: Instant) => boolean): Promise<void> {
+    const { clock } = this.#options;
+    while ([...this.#followers].some(([node, follower]) => holds(node, follower, clock.now())))
+      if (!(await pause(clock, 5, this.#stopping.signal))) return;
+  }
+
+  #wake(): void {
+    for (const follower of this.#followers.values()) follower.wake();
+  }
+
+  async #serve(node: NodeId, follower: Follower): Promise<void> {
+    const { streams, service, epoch, copy } = this.#options;
+    const { signal } = this.#stopping;
+    const stream = await streams.open(node, service, { signal, timeoutMs: openTimeoutMs });
+    const release = breakOnAbort(stream, signal);
+    try {
+      await writeHello(stream, { owner: copy().owner, epoch, level: copy().state.levels.level });
+      const reader = new StreamReader(stream);
+      const reply = await readReply(reader);
+      follower.state = 'answered';
+      if (reply === null) return;
+      await this.#merging.run(() => this.#mergeBranch(reply, stream, reader));
+      follower.state = 'following';
+      this.#sendUpdates(stream, follower, reply).catch((error: unknown) => stream.abort(String(error)));
+      for (let requests = await readRequests(reader); requests !== null; requests = await readRequests(reader))
+        await this.#options.take(node, requests);
+    } finally {
+      release();
+      stream.abort('the stream is no longer needed');
+      follower.wake();
+    }
+  }
+
+  async #mergeBranch({ branch, digests }: LogReply, stream: ByteStream, reader: StreamReader): Promise<void> {
+    const { copy, roleOf, merge } = this.#options;
+    if (branch === null) return;
+    if (!mayWriteLogs(roleOf(stream.peer)) || (this.#merged.get(branch.epoch) ?? -1) >= branch.slot)
+      return writeWanted(stream, null);
+    await writeWanted(
+      stream,
+      [...jobDigests(copy())].flatMap(([job, digest]) => (digests.get(job) === digest ? job : [])),
+    );
+    const update = await readUpdate(reader);
+    if (update?.type !== 'snapshot') throw malformed('no snapshot of its job log');
+    await merge(unwrapResult(LogCopy.restore(copy().owner, { ...update.snapshot, jobs: undefined })));
+    this.#merged.set(branch.epoch, branch.slot);
+  }
+
+  async #sendUpdates(stream: ByteStream, follower: Follower, reply: LogReply): Promise<void> {
+    let { known, digests } = reply;
+    while (follower.state === 'following' && !this.#stopping.signal.aborted) {
+      const copy = this.#options.copy();
+      const from = known + 1 - (this.#recent[0]?.slot ?? Infinity);
+      if (known === copy.slot) {
+        if (this.#isDraining) return stream.closeWrite();
+        if (await this.#waitForWork(follower)) await writeUpdate(stream, null);
+      } else if (from >= 0 && known < copy.slot) {
+        const entries = this.#recent.slice(from, from + entriesPerMessage);
+        known = slot(known + entries.length);
+        await writeUpdate(stream, { type: 'entries', entries });
+      } else {
+        // An unfinished job may have changed at the follower and then changed back here, so it is always sent.
+        const snapshot = copy.snapshot((job) => job.endedAt === null || digests.get(job.id) !== jobDigest(job));
+        [known, digests] = [copy.slot, jobDigests(copy)];
+        await writeUpdate(stream, { type: 'snapshot', snapshot });
+      }
+    }
+  }
+
+  /** Resolves to true when a keep-alive is due, and to false when woken. */
+  #waitForWork(follower: Follower): Promise<boolean> {
+    return new Promise((resolve) => {
+      const cancel = this.#options.clock.setTimer(keepAliveMs, () => resolve(true));
+      follower.wake = () => {
+        cancel();
+        resolve(false);
+      };
+    });
+  }
+}

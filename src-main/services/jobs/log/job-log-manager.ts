@@ -1,0 +1,178 @@
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { leaseMs } from '../../../core/job-log/writer-maintenance.ts';
+import { resilientJobsLevel, supportedLevel } from '../../../core/levels/feature-levels.ts';
+import type { Capacity, Command } from '../../../core/state-machine/command.ts';
+import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
+import type { ByteStream } from '../../../ports/streams.ts';
+import { StreamReader } from '../../common/stream-messages.ts';
+import { version } from '../../common/version.ts';
+import { noTimeoutMs } from '../../replica/replica.ts';
+import { JobLog } from './job-log.ts';
+import type { JobStores, StoreEvent } from './job-store.ts';
+import { mayWriteLogs, type JobLogContext } from './job-log-context.ts';
+import type { JobLogFolder } from './job-log-storage.ts';
+import { jobLogService, legacyLogService, readHello } from './job-log-protocol.ts';
+import { WriterStream } from './writer-stream.ts';
+
+const tickMs = 500;
+/** A machine's capacity also changes with the time of day and with its role, so it is rechecked every this many ticks. */
+const ticksPerAnnouncement = 10;
+/** How long a stopping machine waits for its sessions to be closed. */
+const leaveTimeoutMs = 1_000;
+
+export interface JobLogManagerOptions extends JobLogContext {
+  readonly stores: JobStores;
+  readonly name: () => string;
+  readonly isRemoved: (node: NodeId) => boolean;
+  /** The capacity that this machine offers to a log's owner, depending on whether the owner is away. */
+  readonly capacity: (isOwnerAway: boolean) => Capacity;
+  readonly folders: {
+    /** The owners of all logs on this disk. */
+    owners(): Promise<readonly NodeId[]>;
+    of(owner: NodeId): JobLogFolder;
+    readonly legacy: JobLogFolder;
+    hasLegacy(): Promise<boolean>;
+  };
+}
+
+/** Opens the job logs of all members, and keeps this machine's session in each up to date. */
+export class JobLogManager {
+  readonly own: JobLog;
+  readonly #options: JobLogManagerOptions;
+  readonly #logs = new Map<string, JobLog>();
+  readonly #announcing = new Set<JobLog>();
+  #cancelTick: (() => void) | null = null;
+  #ticks = 0;
+  #isStarted = false;
+  #isLeaving = false;
+
+  constructor(options: JobLogManagerOptions) {
+    const { self, streams, stores, folders } = options;
+    this.#options = options;
+    this.own = this.#open(jobLogService, self, folders.of(self));
+    for (const service of [jobLogService, legacyLogService])
+      streams.handle(service, (stream) => this.#follow(service, stream));
+    stores.onEvent((event, { owner }) => {
+      const type = event.type === 'applied' ? event.request?.command.type : event.type;
+      if (owner === null && (type === 'machine-described' || type === 'level-raised' || type === 'state-replaced'))
+        this.announce();
+    });
+  }
+
+  get all(): readonly JobLog[] {
+    return [...this.#logs.values()];
+  }
+
+  /** False until this machine has loaded its own logs and so knows which jobs it has. */
+  get knowsOwnJobs(): boolean {
+    return this.#isStarted && this.all.every(({ owner, isLoaded }) => isLoaded || owner !== this.#options.self);
+  }
+
+  async start(): Promise<void> {
+    const { folders } = this.#options;
+    if (await folders.hasLegacy()) await this.legacy();
+    for (const owner of await folders.owners()) this.#open(jobLogService, owner, folders.of(owner));
+    for (const log of this.all) await log.load();
+    this.#isStarted = true;
+    this.#tick();
+  }
+
+  /**
+   * This machine's log for balanced jobs below feature level 33. It has no deputies, because older ones would not
+   * respect those jobs' limits.
+   */
+  async legacy(): Promise<JobLog> {
+    const log = this.#open(legacyLogService, this.#options.self, this.#options.folders.legacy);
+    await log.load();
+    return log;
+  }
+
+  /** Closes this machine's sessions, so that its tasks are reassigned at once. */
+  async leave(): Promise<void> {
+    this.#isLeaving = true;
+    const command = { type: 'session-closed', session: this.#options.run } as const;
+    await Promise.all(
+      this.all
+        .filter(({ writer }) => writer !== null)
+        .map((log) => log.propose(command, { timeoutMs: leaveTimeoutMs })),
+    );
+  }
+
+  async stop(): Promise<void> {
+    this.#isLeaving = true;
+    this.#cancelTick?.();
+    await Promise.all(this.all.map((log) => log.stop()));
+  }
+
+  /** Announces this machine's capacity in every log. Called when the capacity may have changed. */
+  announce(): void {
+    for (const log of this.#logs.values()) void this.#announceIn(log);
+  }
+
+  #tick(): void {
+    if (this.#isLeaving) return;
+    this.#cancelTick = this.#options.clock.setTimer(tickMs, () => this.#tick());
+    for (const log of this.#logs.values()) log.tick();
+    if (++this.#ticks % ticksPerAnnouncement === 0) this.announce();
+  }
+
+  #open(service: string, owner: NodeId, folder: JobLogFolder | null): JobLog {
+    const known = this.#logs.get(`${service}/${owner}`);
+    if (known !== undefined) return known;
+    const { stores } = this.#options;
+    const emit = (event: StoreEvent): void => {
+      if (
+        event.type !== 'applied' ||
+        event.events.some(({ type }) => type === 'session-ended' || type === 'level-raised' || type === 'job-submitted')
+      )
+        void this.#announceIn(log);
+      stores.emit(event, log);
+    };
+    const log = new JobLog({ ...this.#options, service, owner, folder, emit });
+    this.#logs.set(`${service}/${owner}`, log);
+    stores.add(log);
+    return log;
+  }
+
+  async #follow(service: string, stream: ByteStream): Promise<void> {
+    const { roleOf, isRemoved, folders, clock, logger } = this.#options;
+    try {
+      const reader = new StreamReader(stream);
+      const hello = await readHello(reader, stream.peer);
+      const { owner } = hello;
+      const mayWrite = stream.peer === owner || (service === jobLogService && mayWriteLogs(roleOf(stream.peer)));
+      const isKnown = roleOf(owner) !== null || isRemoved(owner);
+      const upstream = new WriterStream(stream, reader, hello, clock);
+      if (this.#isLeaving || !mayWrite || !isKnown) return await upstream.decline();
+      await this.#open(service, owner, service === jobLogService ? folders.of(owner) : null).follow(upstream);
+    } catch (error) {
+      logger.debug('a job log stream ended', { writer: stream.peer, reason: String(error) });
+      stream.abort('the stream is no longer needed');
+    }
+  }
+
+  async #announceIn(log: JobLog): Promise<void> {
+    if (this.#announcing.has(log) || this.#isLeaving || log.writer === null) return;
+    const command = this.#nextAnnouncement(log);
+    if (command === null) return;
+    this.#announcing.add(log);
+    const answer = await log.propose(command, { timeoutMs: noTimeoutMs });
+    this.#announcing.delete(log);
+    this.#options.clock.setTimer(answer.ok ? 0 : 2 * tickMs, () => void this.#announceIn(log));
+  }
+
+  #nextAnnouncement({ owner, writer, state: { sessions, inventory, levels } }: JobLog): Command | null {
+    const { self, run: session, name, consensus } = this.#options;
+    const known = sessions.get(session);
+    const capacity = this.#options.capacity(writer !== owner);
+    if (known === null) {
+      const program = { version, supports: supportedLevel };
+      return { type: 'session-opened', session, node: self, name: name(), ttlMs: leaseMs, capacity, program };
+    }
+    if (toCanonicalJson(known.capacity) !== toCanonicalJson(capacity))
+      return { type: 'capacity-changed', session, capacity };
+    const facts = levels.level < resilientJobsLevel ? null : consensus.state.inventory.attributesOf(self);
+    if (facts === null || toCanonicalJson(facts) === toCanonicalJson(inventory.attributesOf(self) ?? {})) return null;
+    return { type: 'machine-described', session, facts };
+  }
+}

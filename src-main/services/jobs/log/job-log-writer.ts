@@ -1,0 +1,173 @@
+import { toFailure, type Failure } from '../../../../shared/domain/failure.ts';
+import { slot, type NodeId } from '../../../../shared/domain/ids.ts';
+import { belongsInJobLog, LogCopy, type LogUpdate } from '../../../core/job-log/log-copy.ts';
+import { mergeLogs } from '../../../core/job-log/merge-logs.ts';
+import { WriterMaintenance } from '../../../core/job-log/writer-maintenance.ts';
+import { mayPropose } from '../../../core/state-machine/command-table.ts';
+import type { LoggedRequest, Request } from '../../../core/state-machine/command.ts';
+import type { SwarmState } from '../../../core/state-machine/state.ts';
+import type { TakenTask } from '../../../core/tasks/commands.ts';
+import { needsSubmitter } from '../../../core/tasks/job.ts';
+import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
+import { malformed } from '../../common/stream-messages.ts';
+import { FollowerStreams } from './follower-streams.ts';
+import { jobDigests, jobDigest } from './job-digests.ts';
+import type { JobLogContext } from './job-log-context.ts';
+import type { JobLogStorage } from './job-log-storage.ts';
+import type { LogPosition } from './job-log-protocol.ts';
+
+const entriesPerWrite = 1_024;
+/**
+ * Slots serve as attempt tokens. A random gap keeps the slots of two writers apart when both continue from the same
+ * entry.
+ */
+const slotGapMax = 2 ** 30;
+
+interface JobLogWriterOptions extends JobLogContext {
+  readonly service: string;
+  readonly epoch: string;
+  readonly base: LogPosition;
+  readonly disk: JobLogStorage;
+  readonly copy: () => LogCopy;
+  /** Applies an update that is on disk. */
+  readonly commit: (update: LogUpdate) => void;
+  /** Called when the disk has failed and this writer has stopped. */
+  readonly failed: (failure: Failure) => void;
+}
+
+/** Appends to a job log for one epoch. An update takes effect once it is on this machine's disk, and then goes to the followers. */
+export class JobLogWriter {
+  readonly followers: FollowerStreams;
+  readonly #options: JobLogWriterOptions;
+  readonly #duties: WriterMaintenance;
+  readonly #queue: LoggedRequest[] = [];
+  /** The chain that serialises writes. */
+  #writes: Promise<void> = Promise.resolve();
+  #isFlushDue = false;
+  #isStopped = false;
+
+  constructor(options: JobLogWriterOptions) {
+    this.#options = options;
+    this.#duties = new WriterMaintenance(options.self);
+    this.followers = new FollowerStreams({
+      ...options,
+      merge: (branch) => this.#serialize(() => this.#merge(branch)),
+      take: async (from, requests) => {
+        for (const request of requests)
+          if (!this.accept(from, request)) throw malformed('a request that it may not make');
+        if (this.#queue.length > entriesPerWrite) await this.#writes;
+      },
+    });
+    const copy = options.copy();
+    if (copy.owner !== options.self) void this.#serialize(() => this.#replace(copy.state, copy.slot, new Set()));
+  }
+
+  /** Resolves when the write in progress has taken effect. Queued requests are dropped, and their senders repeat them. */
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    this.followers.stop();
+    return this.#writes;
+  }
+
+  /** Appends the writer's own commands that are due by now. */
+  tick(): Promise<void> {
+    const { copy, clock, consensus } = this.#options;
+    const client = `${copy().owner}#book`;
+    for (const command of this.#duties.dueCommands(copy(), clock.now(), consensus.state.levels.level, (node) =>
+      this.followers.contactWith(node),
+    ))
+      this.#enqueue({ request: { client, sequence: 0, answeredBelow: 0, command }, at: clock.wall() });
+    return this.#writes;
+  }
+
+  /** Queues a request. Returns false if the sender is not allowed to make it. */
+  accept(from: NodeId, request: Request): boolean {
+    const { copy, roleOf, clock } = this.#options;
+    const { owner, state } = copy();
+    const { client, sequence, command } = request;
+    const role = roleOf(from);
+    const isAssignment = command.type === 'tasks-assigned' && client.startsWith(`${from}#`) && sequence > 0;
+    if (role === null || !belongsInJobLog(owner, command) || !(isAssignment || mayPropose(from, request, state.locks)))
+      return false;
+    if (state.clients.resultOf(client, sequence) !== null) return true;
+    // The right to assign does not follow from a role: `#filterAssignments` checks it.
+    this.#enqueue({
+      request: this.#filterAssignments(from, request),
+      at: clock.wall(),
+      role: isAssignment ? undefined : role,
+    });
+    return true;
+  }
+
+  /** Drops the assignments that this writer must not accept. The request may have been made for another writer or coordinator. */
+  #filterAssignments(from: NodeId, request: Request): Request {
+    const { self, copy, consensus } = this.#options;
+    const { command } = request;
+    const mayStart = ({ job: id }: TakenTask): boolean => {
+      const job = copy().state.tasks.job(id);
+      return job !== null && (self === job.submitter || !needsSubmitter(job, copy()));
+    };
+    if (command.type === 'tasks-taken')
+      return { ...request, command: { ...command, tasks: command.tasks.filter(mayStart) } };
+    if (command.type !== 'tasks-assigned') return request;
+    const assignments = from === self || from === consensus.writer ? command.assignments.filter(mayStart) : [];
+    return assignments.length === command.assignments.length
+      ? request
+      : { ...request, command: { ...command, assignments } };
+  }
+
+  #enqueue(logged: LoggedRequest): void {
+    this.#queue.push(logged);
+    this.#flushSoon();
+  }
+
+  /** Group commit: everything queued during one write goes into the next. */
+  #flushSoon(): void {
+    if (this.#isFlushDue || this.#queue.length === 0) return;
+    this.#isFlushDue = true;
+    void this.#serialize(() => {
+      const first = this.#options.copy().slot + 1;
+      const entries = this.#queue.splice(0, entriesPerWrite).map((logged, at) => ({ slot: slot(first + at), logged }));
+      this.#isFlushDue = false;
+      this.#flushSoon();
+      return this.#write({ type: 'entries', entries });
+    });
+  }
+
+  async #merge(branch: LogCopy): Promise<void> {
+    const { self, clock } = this.#options;
+    const own = this.#options.copy();
+    const before = jobDigests(own);
+    const state = mergeLogs(own, branch, clock.wall(), self === own.owner);
+    const changed = new Set([...state.tasks.records()].filter((job) => before.get(job.id) !== jobDigest(job)));
+    const clients = new Set(own.state.clients.toSnapshot().map(({ client }) => client));
+    if (
+      changed.size > 0 ||
+      state.levels.level > own.state.levels.level ||
+      state.clients.toSnapshot().some(({ client }) => !clients.has(client))
+    )
+      await this.#replace(state, Math.max(own.slot, branch.slot), changed);
+  }
+
+  #replace(state: SwarmState, after: number, changed: ReadonlySet<MutableJob>): Promise<void> {
+    const { copy, random } = this.#options;
+    const next = new LogCopy(copy().owner, state, slot(after + 1 + Math.floor(random() * slotGapMax)));
+    return this.#write({ type: 'snapshot', snapshot: next.snapshot((job) => changed.has(job)) });
+  }
+
+  async #write(update: LogUpdate): Promise<void> {
+    const { disk, copy, commit } = this.#options;
+    await disk.append(copy(), update, true);
+    commit(update);
+    this.followers.publish(update);
+  }
+
+  #serialize(write: () => Promise<void>): Promise<void> {
+    return (this.#writes = this.#writes
+      .then(() => (this.#isStopped ? undefined : write()))
+      .catch((error: unknown) => {
+        void this.stop();
+        this.#options.failed(toFailure(error));
+      }));
+  }
+}

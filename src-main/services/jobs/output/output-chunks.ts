@@ -1,0 +1,72 @@
+import type { TailText } from '../../files/results/tail-messages.ts';
+import { decodeOutput, completeCharactersLength } from '../../../windows/code-page.ts';
+
+export type LogEncoding = 'text' | 'base64';
+
+/** A range of bytes read from one output stream. */
+export interface OutputRange {
+  readonly offset: number;
+  readonly bytes: Uint8Array;
+  readonly totalBytes: number;
+  /** The attempt had ended before the file was read, so no more output can follow. */
+  readonly ended: boolean;
+  readonly droppedBytes: number;
+  /** The console code page of the machine that ran the attempt, if that runs Windows. */
+  readonly codePage?: number | undefined;
+}
+
+/** An `OutputRange` in the form that the API returns. */
+export interface LogChunk {
+  readonly offset: number;
+  readonly nextOffset: number;
+  readonly totalBytes: number;
+  readonly text: string;
+  readonly base64?: string;
+  readonly ended: boolean;
+  readonly missingBytes: number;
+  /** Bytes that the process wrote past the end and that were not retained; 0 until the attempt has ended. */
+  readonly droppedBytes: number;
+  readonly codePage?: number;
+  readonly source: 'worker' | 'tail' | 'none';
+}
+
+interface ChunkRequest {
+  readonly offset: number;
+  readonly encoding: LogEncoding;
+}
+
+/**
+ * Encodes a piece for the API. Text is cut at a character boundary, and reading on from `nextOffset` yields the split
+ * character. Base64 may end at any byte.
+ */
+export function toLogChunk(piece: OutputRange, request: ChunkRequest, source: LogChunk['source']): LogChunk {
+  const bytes = Buffer.from(piece.bytes.buffer, piece.bytes.byteOffset, piece.bytes.byteLength);
+  const asText = request.encoding === 'text';
+  const whole = piece.ended || !asText ? bytes.length : completeCharactersLength(bytes, piece.codePage);
+  const nextOffset = piece.offset + whole;
+  return {
+    offset: piece.offset,
+    nextOffset,
+    totalBytes: Math.max(piece.totalBytes, nextOffset),
+    text: asText ? decodeOutput(bytes.subarray(0, whole), piece.codePage) : '',
+    ...(asText ? {} : { base64: bytes.toString('base64') }),
+    ended: piece.ended,
+    missingBytes: Math.max(0, piece.offset - request.offset),
+    droppedBytes: piece.droppedBytes,
+    ...(piece.codePage === undefined ? {} : { codePage: piece.codePage }),
+    source,
+  };
+}
+
+/** The requested range, taken from the retained tail of the stream. */
+export function tailPiece(
+  tail: TailText,
+  request: { readonly offset: number; readonly bytesMax: number },
+): OutputRange {
+  const retained = Buffer.from(tail.base64, 'base64');
+  const first = tail.totalBytes - retained.length;
+  const offset = Math.max(request.offset, first);
+  const bytes = retained.subarray(offset - first, offset - first + request.bytesMax);
+  const ended = offset + bytes.length >= tail.totalBytes;
+  return { offset, bytes, totalBytes: tail.totalBytes, ended, droppedBytes: 0, codePage: tail.codePage };
+}

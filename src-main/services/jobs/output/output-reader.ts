@@ -1,0 +1,260 @@
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { Attempt } from '../../../../shared/domain/task.ts';
+import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import { findAttemptByKey, mayReadJob } from '../../../core/tasks/job.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import type { ProcessRunner } from '../../../ports/process-runner.ts';
+import type { ByteStream, ByteStreams } from '../../../ports/streams.ts';
+import { attemptFolder, readDroppedOutput, type AttemptFolder } from '../../files/task-folders/attempt-folder.ts';
+import type { TailStore } from '../../files/results/tail-store.ts';
+import { parseAttemptKey } from '../../files/results/result-uploader.ts';
+import { readLeftoverFiles } from '../../files/task-folders/leftover-files.ts';
+import type { OutputFiles } from '../../files/task-folders/output-files.ts';
+import type { Replica } from '../../replica/replica.ts';
+import {
+  breakOnAbort,
+  chunkBytesMax as writeBytesMax,
+  isRecord,
+  malformed,
+  StreamReader,
+  writeMessage,
+} from '../../common/stream-messages.ts';
+import { toLogChunk, tailPiece, type LogChunk, type LogEncoding, type OutputRange } from './output-chunks.ts';
+import { checkedCodePage, consoleCodePage, decodeOutput } from '../../../windows/code-page.ts';
+
+export const logsService = 'logs';
+const chunkBytesMax = 1_048_576;
+const waitMsMax = 20_000;
+/** Enough of stderr to contain the last lines of an error. */
+const stderrTailBytes = 4_096;
+const answerBytesMax = 2 * chunkBytesMax + 4_096;
+
+/** The `order` file records the order in which a process wrote to stdout and stderr. Earlier versions do not have it. */
+type OutputFile = 'stdout' | 'stderr' | 'order';
+
+export interface PieceRequest {
+  readonly stream: OutputFile;
+  readonly offset: number;
+  readonly bytesMax: number;
+  readonly waitMs: number;
+  /** Stops waiting as soon as the other stream has bytes after this offset. */
+  readonly otherOffset?: number | undefined;
+  /** Backpressure: nothing after `offset` may be dropped before this reader has it, so the process blocks instead. */
+  readonly hold: boolean;
+}
+
+export interface LogRequest extends PieceRequest {
+  readonly stream: 'stdout' | 'stderr';
+  readonly encoding: LogEncoding;
+}
+
+export interface OutputReaderOptions {
+  readonly self: NodeId;
+  readonly attemptsHome: string;
+  readonly replica: Replica;
+  readonly tails: TailStore;
+  readonly outputFiles: OutputFiles;
+  readonly runner: Pick<ProcessRunner, 'acknowledgeOutput'>;
+  readonly streams: ByteStreams;
+  readonly logger: Logger;
+}
+
+/**
+ * Reads task output by byte offset from the worker, and falls back to the locally retained tail if the worker is
+ * unreachable.
+ */
+export class OutputReader {
+  readonly #options: OutputReaderOptions;
+
+  constructor(options: OutputReaderOptions) {
+    this.#options = options;
+    options.streams.handle(logsService, (stream) => this.#serve(stream));
+  }
+
+  async read(key: AttemptKey, node: NodeId, request: LogRequest, signal: AbortSignal): Promise<LogChunk> {
+    const { piece, source } = await this.find(key, node, request, signal);
+    return toLogChunk(piece, request, source);
+  }
+
+  /** Reads from the machine that ran the attempt, or else from the locally retained tail. */
+  async find(
+    key: AttemptKey,
+    node: NodeId,
+    request: PieceRequest & Pick<LogRequest, 'stream'>,
+    signal: AbortSignal,
+  ): Promise<{ readonly piece: OutputRange; readonly source: LogChunk['source'] }> {
+    const bounded = {
+      ...request,
+      bytesMax: Math.min(request.bytesMax, chunkBytesMax),
+      waitMs: Math.min(request.waitMs, waitMsMax),
+    };
+    try {
+      return { piece: await this.readPiece(key, node, bounded, signal), source: 'worker' };
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      const tail = (await this.#tailOf(key))?.[bounded.stream] ?? null;
+      if (tail !== null) return { piece: tailPiece(tail, bounded), source: 'tail' };
+      // While the attempt runs, the worker may come back. Once it has ended, the output counts as lost.
+      return { piece: emptyPieceAt(bounded.offset, this.#attempt(key)?.endedAt !== null), source: 'none' };
+    }
+  }
+
+  /** The end of an attempt's stderr, from the locally retained tail if there is one. */
+  async stderrTail(key: AttemptKey, node: NodeId, signal: AbortSignal): Promise<string> {
+    const tail = (await this.#tailOf(key))?.stderr ?? null;
+    if (tail !== null)
+      return decodeOutput(Buffer.from(tail.base64, 'base64').subarray(-stderrTailBytes), tail.codePage);
+    const range = { stream: 'stderr', offset: 0, bytesMax: stderrTailBytes, waitMs: 0, hold: false } as const;
+    const first = await this.readPiece(key, node, range, signal);
+    const offset = first.totalBytes - stderrTailBytes;
+    const end = offset <= 0 ? first : await this.readPiece(key, node, { ...range, offset }, signal);
+    return decodeOutput(Buffer.from(end.bytes), end.codePage);
+  }
+
+  /** The paths of files that an attempt of a local job created but no output pattern matched. */
+  async uncollectedFiles(attempt: Pick<AttemptKey, 'job' | 'index' | 'attempt'>): Promise<readonly string[]> {
+    const tail = await this.#options.tails.get(attempt);
+    // Attempts that ran on this machine have no retained tail.
+    return tail?.left ?? readLeftoverFiles(attemptFolder(this.#options.attemptsHome, attempt));
+  }
+
+  /** Reads from the machine that ran the attempt. Throws a FailureError if that machine cannot be reached. */
+  readPiece(key: AttemptKey, node: NodeId, request: PieceRequest, signal: AbortSignal): Promise<OutputRange> {
+    return node === this.#options.self ? this.#readLocal(key, request) : this.#readRemote(key, node, request, signal);
+  }
+
+  async #readLocal(key: AttemptKey, request: PieceRequest): Promise<OutputRange> {
+    const folder = attemptFolder(this.#options.attemptsHome, key);
+    // Checked before reading the file, so that `ended` is never reported while bytes are still to be written.
+    const endedBefore = this.#ended(key);
+    const stopWaiting = new AbortController();
+    // Stop waiting when the attempt ends without writing anything more.
+    const unsubscribe = this.#options.replica.onJobEvent(() => (this.#ended(key) ? stopWaiting.abort() : undefined));
+    const path = pathOf(folder, request.stream);
+    const { outputFiles, runner } = this.#options;
+    if (request.hold && !endedBefore) runner.acknowledgeOutput(path, request.offset);
+    const waitMs = endedBefore ? 0 : request.waitMs;
+    if (waitMs > 0 && request.otherOffset !== undefined) {
+      const other = pathOf(folder, request.stream === 'stdout' ? 'stderr' : 'stdout');
+      void outputFiles.read(other, request.otherOffset, 1, waitMs, stopWaiting.signal).then(() => stopWaiting.abort());
+    }
+    const piece = await outputFiles
+      .read(path, request.offset, request.bytesMax, waitMs, stopWaiting.signal)
+      .finally(() => {
+        unsubscribe();
+        stopWaiting.abort();
+      });
+    if (!piece.ok) return emptyPieceAt(request.offset, endedBefore);
+    const { offset, bytes, totalBytes, nextOffset } = piece.value;
+    const ended = endedBefore && nextOffset >= totalBytes;
+    return {
+      offset,
+      bytes,
+      totalBytes,
+      ended,
+      codePage: consoleCodePage(),
+      droppedBytes: ended && request.stream !== 'order' ? (await readDroppedOutput(folder))[request.stream] : 0,
+    };
+  }
+
+  async #readRemote(key: AttemptKey, node: NodeId, request: PieceRequest, signal: AbortSignal): Promise<OutputRange> {
+    const { stream: output, ...range } = request;
+    const stream = await this.#options.streams.open(node, logsService, { signal, timeoutMs: 3_000 });
+    const release = breakOnAbort(stream, signal);
+    try {
+      await writeMessage(stream, { ...range, key, stream: output, raw: true });
+      await stream.closeWrite();
+      const reader = new StreamReader(stream);
+      return await decodePiece(await reader.message(answerBytesMax), reader);
+    } finally {
+      release();
+    }
+  }
+
+  async #serve(stream: ByteStream): Promise<void> {
+    try {
+      const message = await new StreamReader(stream).message(4_096);
+      const key = isRecord(message) ? parseAttemptKey(message['key']) : null;
+      const request = isRecord(message) ? parseRequest(message) : null;
+      if (key === null || request === null || !isRecord(message)) throw malformed('a request for output that is none');
+      const job = this.#options.replica.state().tasks.job(key.job);
+      if (job === null || !mayReadJob(job, stream.peer)) throw malformed('a request for output that is not for it');
+      const { offset, bytes, totalBytes, ended, droppedBytes: dropped, codePage } = await this.#readLocal(key, request);
+      const answer = { offset, totalBytes, ended, dropped, codePage };
+      if (message['raw'] === true) {
+        await writeMessage(stream, { ...answer, bytes: bytes.length });
+        for (let at = 0; at < bytes.length; at += writeBytesMax)
+          await stream.write(bytes.subarray(at, at + writeBytesMax));
+      } else await writeMessage(stream, { ...answer, base64: Buffer.from(bytes).toString('base64') });
+      await stream.closeWrite();
+    } catch (error) {
+      this.#options.logger.debug('a request for output failed', { peer: stream.peer, reason: String(error) });
+      stream.abort('the request failed');
+    }
+  }
+
+  #attempt(key: AttemptKey): Attempt | null {
+    const task = this.#options.replica.state().tasks.task(key.job, key.index);
+    return findAttemptByKey(task, key) ?? null;
+  }
+
+  #tailOf(key: AttemptKey): ReturnType<TailStore['get']> {
+    return this.#options.tails.get({ ...key, attempt: this.#attempt(key)?.number ?? key.attempt });
+  }
+
+  #ended(key: AttemptKey): boolean {
+    const attempt = this.#attempt(key);
+    return attempt === null || attempt.endedAt !== null;
+  }
+}
+
+const pathOf = ({ stdout, stderr }: AttemptFolder, file: OutputFile): string =>
+  file === 'order' ? `${stdout}.order` : file === 'stdout' ? stdout : stderr;
+
+const emptyPieceAt = (offset: number, ended: boolean): OutputRange => ({
+  offset,
+  bytes: new Uint8Array(0),
+  totalBytes: offset,
+  ended,
+  droppedBytes: 0,
+});
+
+/** Decodes a reply. The raw bytes follow the message; earlier versions embed them in it as base64. */
+async function decodePiece(message: unknown, reader: StreamReader): Promise<OutputRange> {
+  if (!isRecord(message))
+    throw new FailureError(fail('peer-unreachable', 'The machine that holds the output did not answer.').failure);
+  const { offset, totalBytes, ended, base64, bytes, dropped, codePage } = message;
+  if (typeof offset !== 'number' || typeof totalBytes !== 'number') throw malformed('output in a form that is none');
+  return {
+    offset,
+    totalBytes,
+    ended: ended === true,
+    codePage: checkedCodePage(codePage),
+    droppedBytes: typeof dropped === 'number' && Number.isSafeInteger(dropped) ? dropped : 0,
+    bytes: typeof base64 === 'string' ? Buffer.from(base64, 'base64') : await readRawBytes(bytes, reader),
+  };
+}
+
+async function readRawBytes(count: unknown, reader: StreamReader): Promise<Uint8Array> {
+  if (typeof count !== 'number' || !Number.isSafeInteger(count) || count < 0 || count > chunkBytesMax)
+    throw malformed('output without its length');
+  const parts: Uint8Array[] = [];
+  for await (const part of reader.bytes(count)) parts.push(part);
+  return Buffer.concat(parts);
+}
+
+function parseRequest(message: Readonly<Record<string, unknown>>): PieceRequest | null {
+  const { stream, offset, bytesMax, waitMs, hold, otherOffset } = message;
+  if (stream !== 'stdout' && stream !== 'stderr' && stream !== 'order') return null;
+  if (typeof offset !== 'number' || typeof bytesMax !== 'number' || typeof waitMs !== 'number') return null;
+  if (!Number.isSafeInteger(offset) || offset < 0 || !Number.isSafeInteger(bytesMax) || bytesMax < 1) return null;
+  return {
+    stream,
+    offset,
+    bytesMax: Math.min(bytesMax, chunkBytesMax),
+    waitMs: Math.min(Math.max(0, waitMs), waitMsMax),
+    hold: hold === true,
+    otherOffset: typeof otherOffset === 'number' && Number.isSafeInteger(otherOffset) ? otherOffset : undefined,
+  };
+}

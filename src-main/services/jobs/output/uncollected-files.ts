@@ -1,0 +1,83 @@
+import { posix } from 'node:path';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { TaskItem } from '../../../../shared/domain/task.ts';
+import { decidingNumber, type Job } from '../../../core/tasks/job.ts';
+import { namesInBraces } from '../../common/placeholders.ts';
+import { leftoverSampleTasks } from '../../files/task-folders/leftover-files.ts';
+import { taskItemAt } from '../../files/manifests/long-list.ts';
+import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
+import type { Replica } from '../../replica/replica.ts';
+import type { OutputReader } from './output-reader.ts';
+
+const patternsMax = 10;
+
+export interface UnaskedFilesDependencies {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly logs: OutputReader;
+  readonly manifests: ManifestStore;
+}
+
+/**
+ * For a job that returns no files: the first files that its tasks created or changed, and output patterns that would
+ * match them.
+ */
+export async function findUncollectedFiles(
+  peer: UnaskedFilesDependencies,
+  job: Job,
+): Promise<{ files: string[]; patterns: string[] }> {
+  if (returnsFiles(job.spec) || job.submitter !== peer.self) return { files: [], patterns: [] };
+  const { tasks } = peer.replica.state().tasks.tasksPage(job.id, 0, leftoverSampleTasks, 'succeeded');
+  const manifest = await peer.manifests.read(job.manifest);
+  const isNumbered = namesInBraces(job.spec.argv).includes('index');
+  const subjectOf = (item: TaskItem | undefined) => ({
+    ...item,
+    ...(isNumbered && item ? { number: item.index } : {}),
+  });
+  const left = await Promise.all(
+    tasks.map(async ({ index, attempts }) => {
+      const paths = await peer.logs.uncollectedFiles({ job: job.id, index, attempt: decidingNumber({ attempts }) });
+      return paths.map((path) => ({
+        path,
+        pattern: suggestOutputPattern(path, subjectOf(manifest === null ? undefined : taskItemAt(manifest, index))),
+      }));
+    }),
+  );
+  const files = left.flat();
+  return {
+    files: files.slice(0, patternsMax).map(({ path }) => path),
+    patterns: [...new Set(files.map(({ pattern }) => pattern))].slice(0, patternsMax),
+  };
+}
+
+/**
+ * Generalises a path to an output pattern: `a.txt.gz` from the task for `a.txt` gives `{file}.gz`, and `frame0007.png`
+ * from number 7 gives `frame*.png`. Only whole words are replaced, so the `a` in `data.csv` is not.
+ */
+export function suggestOutputPattern(
+  path: string,
+  item: Pick<TaskItem, 'file' | 'line'> & { readonly number?: number },
+): string {
+  const { file, line, number } = item;
+  if (file !== undefined) {
+    const { dir, base, name } = posix.parse(file);
+    return substitutePlaceholder(path, [
+      [file, '{file}'],
+      ...(dir === '' ? [] : [[posix.join(dir, name), '{noext}'] as const]),
+      [base, '{name}'],
+      [name, '{stem}'],
+    ]);
+  }
+  if (line !== undefined) return substitutePlaceholder(path, [[line, '{line}']]);
+  return number === undefined ? path : path.replace(/\d+/g, (digits) => (Number(digits) === number ? '*' : digits));
+}
+
+function substitutePlaceholder(path: string, candidates: readonly (readonly [string, string])[]): string {
+  for (const [text, placeholder] of candidates)
+    for (let at = path.indexOf(text); text !== '' && at >= 0; at = path.indexOf(text, at + 1)) {
+      const [before, after] = [path.slice(0, at), path.slice(at + text.length)];
+      if (!/[\p{L}\p{N}]$/u.test(before) && !/^[\p{L}\p{N}]/u.test(after)) return `${before}${placeholder}${after}`;
+    }
+  return path;
+}

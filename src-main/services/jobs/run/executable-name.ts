@@ -1,0 +1,23 @@
+import { isAbsolute } from 'node:path';
+import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
+import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
+
+/**
+ * Whether all tasks of a job run the same installed executable, rather than one of the job's files or a shell command
+ * line.
+ */
+export function namesInstalledExecutable(argv: readonly string[], values: PlaceholderValues): boolean {
+  const [program = ''] = argv;
+  if (expandPlaceholders(program, values) !== program || isShellLine(argv)) return false;
+  return isAbsolute(program) || !/[/\\]/.test(program);
+}
+
+/** A hint at what the user probably meant when an executable does not exist. */
+export function missingExecutableHint(argv: readonly string[]): string {
+  const [program = ''] = argv;
+  if (isShellLine(argv)) return `; a line for a shell is given as: sh -c ${quoteShellArgument(program)}`;
+  return program.includes('/') ? `; a file of yours travels with --input ${quoteShellArgument(program)}` : '';
+}
+
+const isShellLine = ([program = '', ...others]: readonly string[]): boolean =>
+  others.length === 0 && /\s/.test(program);

@@ -1,0 +1,26 @@
+import { formatIecSize, toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
+
+/** The task was killed while its memory still grew, so the suggested limit is higher than the peak seen. */
+const headroomFactor = 1.25;
+const [gibibyte, sixteenth] = [1_024 ** 3, 1_024 ** 3 / 16];
+
+/**
+ * Explains that a task was killed for exceeding its job's or its machine's memory limit, and suggests a `--memory`
+ * value.
+ */
+export function memoryLimitMessage(tookBytes: number, askedBytes: number | undefined): string {
+  const wanted = headroomFactor * Math.max(tookBytes, askedBytes ?? 0);
+  const step = wanted > gibibyte ? gibibyte : sixteenth;
+  const next = toSizeOption(Math.ceil(wanted / step) * step);
+  const took = formatIecSize(tookBytes);
+  return askedBytes === undefined
+    ? `it took ${took} of memory, more than its machine lends others; submit it again with --memory ${next}`
+    : `it took ${took} of memory, more than the ${toSizeOption(askedBytes)} that it asked for; submit it again with --memory ${next}`;
+}
+
+/**
+ * Explains that a task was killed as the largest consumer when other members' tasks together exceeded the memory that
+ * the owner shares.
+ */
+export const sharedMemoryLimitMessage = (tookBytes: number): string =>
+  `it took ${formatIecSize(tookBytes)} of memory, and with the work of others more than the owner of that machine lends`;

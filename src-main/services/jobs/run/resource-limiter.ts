@@ -1,0 +1,110 @@
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import {
+  fitsCapacity,
+  subtractResources,
+  noResources,
+  addResources,
+  type TaskResources,
+} from '../../../core/tasks/task-resources.ts';
+
+/** This machine's resources for all tasks (`all`), and the part that other members' tasks may use (`lent`). */
+export interface ResourceLimits {
+  readonly all: TaskResources;
+  readonly lent: TaskResources;
+}
+
+interface Waiter {
+  readonly takes: TaskResources;
+  readonly isGuest: boolean;
+  readonly start: () => void;
+}
+
+/**
+ * Admits tasks as this machine's resources allow, first come, first served. A task that needs more than the total runs
+ * alone. The owner's tasks only overtake others' when the shared part is used up.
+ */
+export class ResourceLimiter {
+  readonly #limits: () => ResourceLimits;
+  #used = noResources;
+  readonly #waiting = new Set<Waiter>();
+
+  constructor(limits: () => ResourceLimits) {
+    this.#limits = limits;
+  }
+
+  get used(): TaskResources {
+    return this.#used;
+  }
+
+  /** How many tasks wait for resources. */
+  get waiting(): number {
+    return this.#waiting.size;
+  }
+
+  async use<Value>(
+    takes: TaskResources,
+    isGuest: boolean,
+    signal: AbortSignal,
+    work: () => Promise<Value>,
+  ): Promise<Value> {
+    await this.#acquire(takes, isGuest, signal);
+    try {
+      return await work();
+    } finally {
+      this.#used = subtractResources(this.#used, takes);
+      this.#admit();
+    }
+  }
+
+  /** Releases the resources of a suspended task for other tasks. */
+  release(takes: TaskResources): void {
+    this.#used = subtractResources(this.#used, takes);
+    this.#admit();
+  }
+
+  /** Counts a resumed task's resources again, even if tasks started meanwhile now exceed the limit. */
+  reclaim(takes: TaskResources): void {
+    this.#used = addResources(this.#used, takes);
+  }
+
+  #acquire(takes: TaskResources, isGuest: boolean, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (signal.aborted) {
+        reject(new FailureError(fail('cancelled', 'The work was given up before it began.').failure));
+        return;
+      }
+      const leave = (): void => {
+        this.#waiting.delete(entry);
+        reject(new FailureError(fail('cancelled', 'The work was given up before it began.').failure));
+      };
+      const entry: Waiter = {
+        takes,
+        isGuest,
+        start: () => {
+          signal.removeEventListener('abort', leave);
+          resolve();
+        },
+      };
+      signal.addEventListener('abort', leave, { once: true });
+      this.#waiting.add(entry);
+      this.#admit();
+    });
+  }
+
+  #admit(): void {
+    let isSharedPartFull = false;
+    for (const next of this.#waiting) {
+      if (next.isGuest && isSharedPartFull) continue;
+      const { all, lent } = this.#limits();
+      const isAlone = this.#used.slots <= 0;
+      if (!isAlone && !fitsCapacity(all, this.#used, next.takes)) return;
+      if (!isAlone && next.isGuest && !fitsCapacity(lent, this.#used, next.takes)) {
+        isSharedPartFull = true;
+        continue;
+      }
+      this.#waiting.delete(next);
+      this.#used = addResources(this.#used, next.takes);
+      next.start();
+    }
+  }
+}

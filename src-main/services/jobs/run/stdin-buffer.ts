@@ -1,0 +1,94 @@
+import { appendFile, mkdir, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { readFailure } from '../../common/file-failure.ts';
+
+/** How much unread input is buffered before the feeding client has to wait. */
+const readAheadBytesMax = 4 * 1_024 * 1_024;
+
+/**
+ * The standard input of one job, streamed while the job runs. It is stored in a file until the job ends, so that a
+ * retry can read it from the first byte.
+ */
+export class StdinBuffer {
+  readonly path: string;
+  #bytes = 0;
+  /** The furthest offset that any attempt has read; null before the first read. */
+  #read: number | null = null;
+  #ended = false;
+  #hasHadSource = false;
+  #change = Promise.withResolvers<null>();
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get ended(): boolean {
+    return this.#ended;
+  }
+
+  /** Whether a client has ever connected to feed the input. */
+  get hasHadSource(): boolean {
+    return this.#hasHadSource;
+  }
+
+  /** Appends a chunk. Throws `bad-input` if it does not start where the last one ended, or a FailureError from the disk. */
+  async add(offset: number, part: Uint8Array): Promise<void> {
+    if (this.#ended || offset !== this.#bytes)
+      throw new FailureError(fail('bad-input', `The input goes on at byte ${this.#bytes}, not at ${offset}.`).failure);
+    try {
+      if (offset === 0) {
+        await mkdir(dirname(this.path), { recursive: true });
+        await rm(this.path, { force: true });
+      }
+      await appendFile(this.path, part, { mode: 0o600 });
+    } catch (error) {
+      throw new FailureError(readFailure(this.path, error), { cause: error });
+    }
+    this.#bytes += part.length;
+    this.#changed();
+  }
+
+  end(): void {
+    this.#ended = true;
+    this.#changed();
+  }
+
+  /** Yields the offset of the next chunk whenever one is needed, until the input has ended or `signal` aborts. */
+  async *wanted(signal: AbortSignal): AsyncGenerator<number> {
+    this.#hasHadSource = true;
+    let requestedAt = -1;
+    for (;;) {
+      const isWanted = (): boolean =>
+        this.#read !== null && this.#bytes > requestedAt && this.#bytes - this.#read < readAheadBytesMax;
+      await this.#until(() => this.#ended || isWanted(), signal);
+      if (this.#ended || signal.aborted) return;
+      requestedAt = this.#bytes;
+      yield requestedAt;
+    }
+  }
+
+  /** Resolves when there is data at `offset`, the input has ended, or `signal` aborts. */
+  async waitForData(offset: number, signal: AbortSignal): Promise<void> {
+    this.#read = Math.max(this.#read ?? 0, offset);
+    this.#changed();
+    await this.#until(() => this.#ended || this.#bytes > offset, signal);
+  }
+
+  #changed(): void {
+    this.#change.resolve(null);
+    this.#change = Promise.withResolvers();
+  }
+
+  async #until(holds: () => boolean, signal: AbortSignal): Promise<void> {
+    const stop = Promise.withResolvers<null>();
+    const stopped = (): void => stop.resolve(null);
+    signal.addEventListener('abort', stopped, { once: true });
+    while (!holds() && !signal.aborted) await Promise.race([this.#change.promise, stop.promise]);
+    signal.removeEventListener('abort', stopped);
+  }
+}

@@ -1,0 +1,401 @@
+import {
+  restrictsCommands,
+  setsNoEnv,
+  mayProbeVersion,
+  whyLimited,
+  type AcceptLimits,
+  type TaskInputSummary,
+} from '../../../../shared/domain/accept-limits.ts';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import type { JobId, NodeId, SwarmId } from '../../../../shared/domain/ids.ts';
+import type { AcceptPolicy, Role } from '../../../../shared/domain/member.ts';
+import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
+import type { AttemptOutcome, JobSpec, StagedFile } from '../../../../shared/domain/task.ts';
+import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import { attemptOwner } from '../../../core/tasks/job.ts';
+import { sharedCapacity, machineCapacity, resourcesPerTask } from '../../../core/tasks/task-resources.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import type { ProcessRunner, SharedResourceLimits } from '../../../ports/process-runner.ts';
+import type { ExecutableResolver, ExecutableCheck } from '../../../ports/executable-lookup.ts';
+import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
+import { asLocalDiskFailure, isDiskFailure } from '../../common/file-failure.ts';
+import { attemptFolder, attemptFolderName, type AttemptFolder } from '../../files/task-folders/attempt-folder.ts';
+import { AttemptFolderRetention, attemptFolderOwner } from '../../files/task-folders/attempt-folder-retention.ts';
+import type { SchedulingView } from '../assign/scheduling-view.ts';
+import { inputSources } from '../input-replicator.ts';
+import type { JobStores } from '../log/job-store.ts';
+import type { LocalFaultBreaker } from './fault-breaker.ts';
+import { installedOnlyRunner } from './installed-only-runner.ts';
+import { TaskBacklog } from './task-backlog.ts';
+import { taskParameters } from './task-parameters.ts';
+import { TaskSuspender } from './task-suspender.ts';
+import type { AttemptWork } from '../../common/attempt-work.ts';
+import { runAttempt, type AttemptEnd, type AttemptContext } from './run-attempt.ts';
+import type { BlobExchange, BlobFetchOptions } from '../../files/transfer/blob-exchange.ts';
+import type { ResultUploader } from '../../files/results/result-uploader.ts';
+import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
+import { totalFileBytes, filesOf } from '../../files/manifests/staged-entries.ts';
+import type { TailSender } from '../../files/results/tail-sender.ts';
+import type { TransferProgressTracker } from '../../files/transfer/transfer-progress.ts';
+import { WorkFolders } from '../../files/task-folders/work-folders.ts';
+import type { Replica } from '../../replica/replica.ts';
+import type { StdinStreams } from '../stdin-streams.ts';
+import { JobSignatures } from '../job-signature.ts';
+import type { SandboxPolicy } from './sandbox-policy.ts';
+import { capacityElsewhere, capacityForQueuedTasks } from './capacity-elsewhere.ts';
+import { ResourceLimiter } from './resource-limiter.ts';
+import type { LockDelayReleaser } from '../../locks/lock-delay-releaser.ts';
+import { isAttemptOpen, AttemptSupervisor, type SupervisedAttempt } from './attempt-supervisor.ts';
+import { timeLimitOf } from './time-limit.ts';
+import type { TaskProgress } from '../output/task-progress.ts';
+import { acquireLock } from '../../locks/acquire-lock.ts';
+import { unavailableMessage } from '../../common/unavailability.ts';
+import { runsWindows } from '../../files/manifests/windows-modes.ts';
+
+export interface TaskExecutorOptions {
+  readonly self: NodeId;
+  readonly swarm: SwarmId;
+  readonly attemptsHome: string;
+  readonly replica: Replica;
+  readonly stores: JobStores;
+  readonly view: SchedulingView;
+  readonly faults: LocalFaultBreaker;
+  readonly lostLocks: LockDelayReleaser;
+  readonly store: ContentStore;
+  readonly exchange: BlobExchange;
+  readonly manifests: ManifestStore;
+  readonly transfers: TransferProgressTracker;
+  readonly progress: Pick<TaskProgress, 'follow'>;
+  readonly runner: ProcessRunner;
+  readonly confinement: Pick<SandboxPolicy, 'isOn' | 'refusal' | 'wrapRunner'>;
+  readonly hasProgram: ExecutableCheck;
+  readonly programPath: ExecutableResolver;
+  readonly versionOf: ExecutableVersionProbe;
+  readonly courier: ResultUploader;
+  readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
+  readonly inputs: Pick<StdinStreams, 'of'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** How long a process gets to exit after it is asked to, before it is killed. */
+  readonly killGraceMs: number;
+  /** The machine owner's current policy. */
+  readonly policy: () => { readonly accepts: AcceptPolicy; readonly limits: AcceptLimits; readonly slots: number };
+  /** Why this machine is unavailable for other members' tasks: the last known value. The next function checks afresh. */
+  readonly rest: () => Unavailability | null;
+  readonly lookAtRest: () => Promise<Unavailability | null>;
+  /** The submitter's current role; null if it is no longer a member. */
+  readonly roleOf: (node: NodeId) => Role | null;
+
+  /** The connected members, which can supply files when the submitter cannot. */
+  readonly connected: () => readonly NodeId[];
+}
+
+/** How long a download may fail without progress before its task is returned for another machine. */
+const fetchStallTimeoutMs = 4_000;
+
+/** Runs the attempts that are assigned to this machine, as its owner's policy allows. */
+export class TaskExecutor {
+  readonly #options: TaskExecutorOptions;
+  readonly #supervisor: AttemptSupervisor;
+  readonly #capacity: ResourceLimiter;
+  readonly #suspender: TaskSuspender;
+  readonly #backlog: TaskBacklog;
+  readonly #signatures: JobSignatures;
+  readonly #ended: AttemptFolderRetention;
+  readonly #folders: WorkFolders;
+  readonly #jobsWithProgram = new WeakSet<JobSpec>();
+  /** How many tasks of each job have succeeded here. The log's count lags behind. */
+  readonly #succeeded = new WeakMap<JobSpec, number>();
+
+  constructor(options: TaskExecutorOptions) {
+    const { replica, clock } = options;
+    this.#options = options;
+    this.#folders = new WorkFolders(options);
+    this.#capacity = new ResourceLimiter(() => {
+      const { slots, limits } = options.policy();
+      const all = machineCapacity(slots, replica.state().inventory.attributesOf(options.self));
+      return { all, lent: sharedCapacity(all, limits) };
+    });
+    this.#suspender = new TaskSuspender({
+      ...{ clock, room: this.#capacity, rest: options.rest },
+      mayGoElsewhere: ({ key }) => this.#capacityElsewhere()(key),
+    });
+    this.#backlog = new TaskBacklog({
+      clock,
+      isLive: (key) => isAttemptOpen({ state: replica.state() }, key),
+      roomElsewhere: () => capacityForQueuedTasks(options.view, options.self),
+    });
+    this.#signatures = new JobSignatures(options.swarm, () => replica.state().tasks.jobs());
+    this.#ended = new AttemptFolderRetention(
+      options.attemptsHome,
+      (name) => this.#supervisor.running.some(({ work: { key } }) => attemptFolderName(key) === name),
+      (name) => attemptFolderOwner(replica.state().tasks, name),
+    );
+    this.#supervisor = new AttemptSupervisor({
+      ...options,
+      run: (attempt) => this.#run(attempt),
+      cleanUp: (work, end) => this.#cleanUp(work, end),
+      queued: () => Math.max(this.#capacity.waiting, this.#supervisor.count - options.policy().slots),
+    });
+  }
+
+  /** The number of attempts whose processes are running or about to start. */
+  get running(): number {
+    return this.#supervisor.running.filter(({ state }) => state !== 'uploading').length;
+  }
+
+  /** Whether another member's task is running or about to start. */
+  get isRunningForOthers(): boolean {
+    return this.#supervisor.running.some(({ work }) => work.submitter !== this.#options.self);
+  }
+
+  /** The number of slots held by suspended processes. */
+  get suspendedSlots(): number {
+    return this.#suspender.suspendedSlots;
+  }
+
+  /** Suspends or resumes other members' processes according to the machine's availability. */
+  updateSuspension(): void {
+    this.#suspender.update();
+  }
+
+  start(): void {
+    this.#supervisor.start();
+  }
+
+  /** Stops every attempt and kills its process tree before it resolves. */
+  async stop(): Promise<void> {
+    await this.#supervisor.stop();
+    this.#options.tailSender.flush();
+    this.#options.faults.stop();
+    this.#suspender.stop();
+    this.#backlog.stop();
+    await this.#folders.stop();
+  }
+
+  async #run(attempt: SupervisedAttempt): Promise<AttemptEnd> {
+    const { work, stop, isResilient } = attempt;
+    const { logger, faults, rest } = this.#options;
+    const endWith = (outcome: AttemptOutcome): AttemptEnd => ({ outcome, outputs: null });
+    const fault = (reason: string): void => {
+      logger.error('a fault of this machine ended an attempt', { attempt: attemptFolderName(work.key), reason });
+      faults.record(reason);
+    };
+    const refusal = this.#rejectionReason(work);
+    if (refusal !== null) return endWith({ type: 'rejected', reason: refusal });
+    const unavailable = this.#unavailableReason(work, rest());
+    if (unavailable !== null) return endWith({ type: 'broken', reason: unavailable, retryable: true });
+    try {
+      const end = await runAttempt(work, this.#attemptContext(attempt), stop.signal);
+      const { outcome, failure } = end;
+      if (outcome.type === 'exited') faults.clear();
+      if (outcome.type === 'exited' && outcome.exitCode === 0)
+        this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
+      if (failure !== undefined && isDiskFailure(failure)) fault(failure.message);
+      else if (failure !== undefined && isResilient && work.spec.once !== true && this.#isSubmitterAway(work))
+        return endWith({ type: 'returned', reason: 'its files were out of reach' });
+      return end;
+    } catch (error) {
+      fault(String(error));
+      return endWith({
+        type: 'broken',
+        reason: 'An unforeseen error on the machine; its log has the details.',
+        retryable: true,
+      });
+    }
+  }
+
+  async #cleanUp(work: AttemptWork, { outcome, isQuiet }: AttemptEnd): Promise<void> {
+    const { logger, tailSender, attemptsHome } = this.#options;
+    const folder = attemptFolder(attemptsHome, work.key);
+    const moreFollow = this.#capacity.waiting > 0 || this.#hasWaiting(work.key.job);
+    tailSender.send(work, isQuiet === true ? null : folder, moreFollow);
+    if (!(await this.#folders.release(folder, outcome.type === 'exited', moreFollow))) return;
+    await this.#ended
+      .ended(attemptFolderName(work.key))
+      .catch((error: unknown) => logger.warn('folders of old attempts stay', { reason: String(error) }));
+  }
+
+  /** Whether tasks of the job are waiting for a machine. */
+  #hasWaiting(job: JobId): boolean {
+    return (this.#options.replica.state().tasks.job(job)?.counts.waiting ?? 0) > 0;
+  }
+
+  /** Why this machine rejects a task under the current policy and membership; null if it accepts it. */
+  #rejectionReason(work: AttemptWork, given?: TaskInputSummary): string | null {
+    const { policy, roleOf, self, confinement } = this.#options;
+    const submitter = { id: work.submitter, role: roleOf(work.submitter) };
+    return (
+      this.#signatures.refusalOf(work, work.key.job) ??
+      policyRejectionReason(policy(), submitter, self) ??
+      (work.submitter === self ? null : (whyLimited(policy().limits, { ...work, given }) ?? confinement.refusal()))
+    );
+  }
+
+  /** The runner for other members' processes, with the owner's limits and the sandbox applied. */
+  #runnerForOthers({ spec }: AttemptWork, folder: AttemptFolder): Pick<ProcessRunner, 'start'> {
+    const { policy, runner, confinement, programPath } = this.#options;
+    const { limits } = policy();
+    const lent = withSharingLimits(confinement.isOn ? confinement.wrapRunner(runner, folder) : runner, limits);
+    // A job that sets its own variables only gets here if the owner approved everything it does.
+    return restrictsCommands(limits) && setsNoEnv({ spec }) ? installedOnlyRunner(lent, programPath) : lent;
+  }
+
+  /**
+   * Why the machine is unavailable for a task. Owners can reserve their machine at times, but their own tasks always
+   * run.
+   */
+  #unavailableReason({ submitter }: AttemptWork, rest: Unavailability | null): string | null {
+    const { self, clock } = this.#options;
+    return rest === null || submitter === self ? null : unavailableMessage(rest, clock.wall());
+  }
+
+  #attemptContext(attempt: SupervisedAttempt): AttemptContext {
+    const { work, stop, progressed, isLeased } = attempt;
+    const {
+      self,
+      store,
+      runner,
+      confinement,
+      hasProgram,
+      versionOf,
+      courier,
+      replica,
+      lostLocks,
+      attemptsHome,
+      killGraceMs,
+      logger,
+      manifests,
+      exchange,
+      progress,
+    } = this.#options;
+    const folder = attemptFolder(attemptsHome, work.key);
+    const isOwn = work.submitter === self;
+    return {
+      self,
+      isLeased,
+      folder,
+      refusal: (manifest, item) =>
+        this.#rejectionReason(work, isOwn ? undefined : taskParameters(work.spec, manifest, item)),
+      rest: async () =>
+        work.submitter === self ? null : this.#unavailableReason(work, await this.#options.lookAtRest()),
+      trackProcess: (program, argv) => {
+        const isPrivate = work.spec.private === true;
+        const endFollowing = progress.follow({ key: work.key, folder, argv, isPrivate });
+        const untrack = isOwn ? null : this.#suspender.track(work, program, (reason) => stop.abort(reason));
+        return () => {
+          endFollowing();
+          untrack?.();
+        };
+      },
+      timeLimit: ({ key, spec }) =>
+        timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job)),
+      succeeded: () =>
+        Math.max(replica.state().tasks.job(work.key.job)?.counts.succeeded ?? 0, this.#succeeded.get(work.spec) ?? 0),
+      level: () => replica.state().levels.level,
+      killGraceMs,
+      store,
+      runner: isOwn ? runner : this.#runnerForOthers(work, folder),
+      isConfined: confinement.isOn && !isOwn,
+      isFromWindows: runsWindows(replica.state(), work.submitter),
+      hasProgram,
+      jobsWithProgram: this.#jobsWithProgram,
+      // Reading a version starts the executable, so the owner's limits apply.
+      versionOf: async (program) =>
+        isOwn || mayProbeVersion(this.#options.policy().limits, work.submitter, program) ? versionOf(program) : null,
+      logger,
+      fetchManifest: async ({ manifest }, signal) => {
+        const here = await manifests.read(manifest);
+        if (here !== null) return here;
+        progressed('fetching');
+        return manifests.fetch(manifest, exchange, this.#fetchOptions(attempt, signal));
+      },
+      fetchFiles: (_work, files, signal) => this.#fetchFiles(attempt, filesOf(files), signal),
+      prepareFolder: (inputs) =>
+        this.#folders.prepare(folder, inputs).catch((error: unknown) => {
+          throw error instanceof FailureError
+            ? new FailureError(asLocalDiskFailure(error.failure), { cause: error })
+            : error;
+        }),
+      underLock: async ({ key, session, spec }, name, signal, program) => {
+        const owner = attemptOwner(key.job, key.index, key.attempt);
+        const request = { name, session, owner, label: spec.name, wait: true };
+        const held = await acquireLock(replica, request, signal, () => undefined);
+        const endUse = lostLocks.use([name], session);
+        return program(held).finally(endUse);
+      },
+      withCapacity: (of, signal, program) => {
+        const endWait = this.#backlog.add(of, (reason) => stop.abort(reason), attempt.isResilient);
+        const begin = (): ReturnType<typeof program> => {
+          endWait();
+          return program();
+        };
+        return this.#capacity.use(resourcesPerTask(of.spec), !isOwn, signal, begin).finally(endWait);
+      },
+      deliver: (of, files, hold, signal) => courier.deliver(of, files, hold, signal),
+      streamedStdin: (of, signal) => this.#options.inputs.of(of, signal),
+      progressed,
+    };
+  }
+
+  async #fetchFiles(attempt: SupervisedAttempt, files: readonly StagedFile[], signal: AbortSignal): Promise<void> {
+    const { store, exchange, transfers } = this.#options;
+    const { work } = attempt;
+    const missing = await store.missing(files.map((file) => file.hash));
+    if (missing.size === 0) return;
+    attempt.progressed('fetching');
+    const transfer = transfers.track(work.key, totalFileBytes(files.filter((file) => missing.has(file.hash))));
+    const { arrived } = transfer;
+    const isPublic = work.spec.private !== true;
+    const fetched = await exchange
+      .fetch([...missing], { ...this.#fetchOptions(attempt, signal), arrived, isPublic })
+      .finally(() => transfer.end());
+    if (!fetched.ok) throw new FailureError(fetched.failure);
+  }
+
+  #capacityElsewhere(): (key: AttemptKey) => boolean {
+    const { replica, view, self } = this.#options;
+    return capacityElsewhere(
+      replica.state().tasks,
+      view.workers().filter(({ node }) => node !== self),
+    );
+  }
+
+  #fetchOptions({ work, isResilient }: SupervisedAttempt, signal: AbortSignal): BlobFetchOptions {
+    const { replica, connected } = this.#options;
+    return {
+      signal,
+      sources: () => inputSources(replica.state().tasks.job(work.key.job), connected()),
+      // Below feature level 33 every reassignment counts against the task, so it waits here for an absent submitter.
+      givesUp: (failure, stalledMs) => isDiskFailure(failure) || (isResilient && stalledMs >= fetchStallTimeoutMs),
+    };
+  }
+
+  #isSubmitterAway({ key, submitter }: AttemptWork): boolean {
+    return !this.#options.view.isSubmitterPresent({ id: key.job, submitter });
+  }
+}
+
+/** Limits other members' processes to the shared part of this machine, whatever their jobs declare. */
+const withSharingLimits = (
+  runner: Pick<ProcessRunner, 'start'>,
+  { cores, memoryBytes }: SharedResourceLimits,
+): Pick<ProcessRunner, 'start'> => ({
+  start: (request) => runner.start({ ...request, part: { cores, memoryBytes } }),
+});
+
+/** Why a machine's policy rejects a submitter's tasks; null if it accepts them. */
+export function policyRejectionReason(
+  policy: { readonly accepts: AcceptPolicy; readonly slots: number },
+  submitter: { readonly id: NodeId; readonly role: Role | null },
+  self: NodeId,
+): string | null {
+  if (policy.slots === 0) return 'its owner has set it to run nothing';
+  if (submitter.role === null) return 'the submitter is no member any more';
+  if (submitter.role === 'observer') return 'the submitter may only look on';
+  if (submitter.id === self || policy.accepts.from === 'everyone') return null;
+  if (policy.accepts.from === 'listed' && policy.accepts.members.includes(submitter.id)) return null;
+  return 'its owner does not run the work of this submitter';
+}

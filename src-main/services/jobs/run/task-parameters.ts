@@ -1,0 +1,14 @@
+import type { TaskInputSummary } from '../../../../shared/domain/accept-limits.ts';
+import type { JobManifest, JobSpec, TaskItem } from '../../../../shared/domain/task.ts';
+import { placeholderValuesIn } from '../../common/placeholders.ts';
+
+/** The submitter-controlled inputs of one task, which the worker checks against its owner's policy. */
+export const taskParameters = (
+  { argv }: Pick<JobSpec, 'argv'>,
+  { shared, stdin }: JobManifest,
+  item: TaskItem,
+): TaskInputSummary => ({
+  values: argv.flatMap((within) => placeholderValuesIn(within, item).map((text) => ({ text, within }))),
+  hasInput: stdin !== undefined,
+  hasLinks: [shared, item.inputs].some((entries) => entries.some(({ type }) => type === 'link')),
+});

@@ -1,0 +1,52 @@
+import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
+import type { SelectedEntry } from '../../files/inputs/folder-walk.ts';
+import { flagsFor, formatNameList } from './format-name-list.ts';
+import { withFiles } from './planned-files.ts';
+import type { ResultsPeer } from './recorded-results.ts';
+import { isSameCommand, ResultIndex } from './result-index.ts';
+import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
+
+/** Bounds the cost for a script that runs the same command in a loop. */
+const runsRead = 20;
+
+/**
+ * Does not send a file that the command names if an earlier run of that command created it and nobody has edited it since. It is the
+ * command's destination, and programs such as ffmpeg refuse to write one that exists.
+ */
+export async function withoutEarlierResults(peer: ResultsPeer, plan: SubmissionPlan): Promise<SubmissionPlan> {
+  if (plan.namedPaths.size === 0) return plan;
+  const earlier = await ResultIndex.of(peer, ({ spec }) => isSameCommand(spec, plan.spec), runsRead);
+  const resultOf = (entry: SelectedEntry) =>
+    entry.type === 'file' && plan.namedPaths.has(entry.path) ? earlier.find(entry) : undefined;
+  const commandOf = (task: PlaceholderValues): string =>
+    plan.spec.argv.map((word) => expandPlaceholders(word, task)).join('\0');
+
+  const withheld = new Set(plan.shared.filter((entry) => resultOf(entry) !== undefined));
+  const items = plan.items.map((item) => {
+    // With `cp {from} {to}`, the result of one row may be the input of another.
+    const namedFiles = item.namedFiles?.filter((file) => {
+      const madeFor = resultOf(file)?.item;
+      return madeFor === undefined || commandOf(madeFor) !== commandOf(valuesOfItem(item));
+    });
+    return namedFiles === undefined ? item : { ...item, namedFiles };
+  });
+  const repeated = plan.items.flatMap(({ file }) => (file !== null && earlier.find(file) ? file.path : []));
+  const remarks = [
+    ...plan.remarks,
+    ...withheldRemark([...withheld].map(({ path }) => path)),
+    ...repeatedRemark(repeated),
+  ];
+  return withFiles({ ...plan, remarks }, { shared: plan.shared.filter((entry) => !withheld.has(entry)), items });
+}
+
+export const withheldRemark = (names: readonly string[]): readonly string[] =>
+  names.length === 0
+    ? []
+    : [
+        `Not sent, because an earlier run made it: ${formatNameList(names)}. If the command reads it: ${flagsFor('--input', names)}`,
+      ];
+
+const repeatedRemark = (names: readonly string[]): readonly string[] =>
+  names.length === 0
+    ? []
+    : [`Results of an earlier run get tasks too: ${formatNameList(names)}. To leave them out: --new-only`];

@@ -1,0 +1,445 @@
+import { randomUUID } from 'node:crypto';
+import { isAbsolute, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { FailureError, fail, type Result } from '../../../../shared/domain/failure.ts';
+import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import { parseStopAfter } from '../../../../shared/domain/stop-after.ts';
+import type {
+  JobManifest,
+  JobSpec,
+  CompactElementList,
+  StagedEntry,
+  StagedFile,
+  TaskItem,
+} from '../../../../shared/domain/task.ts';
+import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../core/machine/limits.ts';
+import { mayBeLongJob } from '../../../core/tasks/long-jobs.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { FileStatReader } from '../../../ports/file-stats.ts';
+import { paddedIndex, type PlaceholderValues } from '../../common/placeholders.ts';
+import type { SelectedEntry, SelectedFile } from '../../files/inputs/folder-walk.ts';
+import { packLines } from '../../files/manifests/long-list.ts';
+import { checkResultsFolder } from '../../files/results/results-folder-errors.ts';
+import { pathWithin } from '../../files/inputs/path-matching.ts';
+import { waitForEntriesToSettle, storeEntries, type StoreEntriesOptions } from '../../files/inputs/store-entries.ts';
+import { parseLockName } from '../../locks/lock-names.ts';
+import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
+import type { ClaimedMessages } from './claimed-messages.ts';
+import { selectInputs, type InputOptions } from './input-files.ts';
+import { findNamedFiles, noNamedFiles } from './files-named-in-command.ts';
+import { hasSpacesAround, spacesRemark } from './row-warnings.ts';
+import { readTable, type ParsedTable } from './table-parser.ts';
+import { parsePlacementConstraints } from './placement-constraints.ts';
+import { selectStdinFile, stdinStagingPath } from '../task-stdin.ts';
+import { withUniqueNames } from './unique-names.ts';
+import { buildCommandTemplate, type CommandTemplate } from './command-template.ts';
+
+/** The checked and expanded form of a submission, before anything is stored or proposed. */
+export interface SubmissionPlan {
+  readonly spec: JobSpec;
+  readonly taskCount: number;
+  readonly inputBytes: number;
+  readonly folder: string;
+  readonly overwrite: boolean;
+  readonly resultsTo: string | undefined;
+  readonly shared: readonly SelectedEntry[];
+  /** The paths of the files, shared or of single tasks, that are sent only because the command names them. */
+  readonly namedPaths: ReadonlySet<string>;
+  readonly stdin: JobManifest['stdin'];
+  readonly isFollowed: boolean;
+  /**
+   * Whether to wait briefly for files that were just written. Off for API callers, which write their inputs right
+   * before and want low latency.
+   */
+  readonly awaitsWriters: boolean;
+  /** One item per task. `file` is the task's own input file, or null if it has none. */
+  readonly items: readonly {
+    readonly file: SelectedFile | null;
+    readonly line: string | null;
+    readonly index: number;
+    readonly named?: TaskItem['named'];
+    /** Files that the command names through the placeholders of this task. */
+    readonly namedFiles?: readonly SelectedFile[];
+    /** The task's standard input, already in the content store. */
+    readonly input?: StagedFile | null;
+  }[];
+  /** A compact list that replaces `items` for jobs with very many tasks. */
+  readonly long?: CompactElementList | undefined;
+  /** The up-to-date tasks that `newOnly` left out. */
+  readonly reused?: ReusedTasks;
+  /** Whether each task gets its own results folder, decided before any task was left out. */
+  readonly isPerTask?: boolean;
+  /** Warnings for the user about what is left out or will not work. */
+  readonly remarks: readonly string[];
+}
+
+/** Throws `bad-input` for an `--assign balanced` job that uses a feature which needs consensus. */
+export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmission): void {
+  const what =
+    each.type === 'messages'
+      ? 'take messages of a queue'
+      : lock !== undefined
+        ? 'take a lock'
+        : after.length > 0
+          ? 'wait for other jobs'
+          : null;
+  if (assign !== 'balanced' || what === null) return;
+  refuse(
+    fail(
+      'bad-input',
+      `A job that this machine gives out itself cannot ${what}: that needs the coordinator.`,
+      'Let the coordinator assign the tasks: leave out --assign balanced.',
+    ),
+  );
+}
+
+/** Checks a submission and expands its globs. Throws a FailureError that names what is wrong. */
+export async function planSubmission(
+  submission: CheckedSubmission,
+  statCache: FileStatReader,
+  memberNamed: (text: string) => Result<NodeId>,
+  claimedMessages: ClaimedMessages | null = null,
+  gathered: readonly SelectedEntry[] = [],
+): Promise<SubmissionPlan> {
+  if (!isAbsolute(submission.cwd)) refuse(fail('bad-input', `The folder ${submission.cwd} is not an absolute path.`));
+  const cwd = resolve(submission.cwd);
+  const table = submission.each.type === 'rows' ? readTable(submission.each.text, submission.each.header) : null;
+  const template = buildCommandTemplate(submission, table);
+  checkOutputs(submission.outputs);
+  if (submission.private === true && submission.resultsTo !== undefined)
+    refuse(
+      fail('bad-input', 'Every member reads what is in a queue, and this job is private.', 'Leave out one of them.'),
+    );
+  const folder = resolve(cwd, submission.outputFolder ?? '.');
+  const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
+  if (folderFailure !== null) throw new FailureError(folderFailure);
+  const selecting = { looks: statCache, cwd, exclude: submission.exclude, gitignore: submission.gitignore };
+  const shared = await selectInputs(submission.inputs, 'shared', selecting);
+  const long = longListOf(submission.each);
+  const { items: elements, remarks } =
+    claimedMessages === null && long === undefined
+      ? await planItems(submission.each, selecting, template, table)
+      : { items: claimedMessages === null ? [] : itemsFrom(claimedMessages), remarks: lineWarnings(submission.each) };
+  const input =
+    submission.stdin?.type === 'file' ? [unwrap(await selectStdinFile(submission.stdin.path, statCache))] : [];
+  const requested = [...shared.entries, ...withoutPaths(gathered, shared.entries)];
+  // Other members write the messages of a queue, and must not be able to choose files of this machine.
+  const tasks = claimedMessages === null ? elements.map(valuesOfItem) : [];
+  const named =
+    submission.namedFiles === true
+      ? await findNamedFiles({ argv: template.argv, outputs: template.outputs, tasks, entries: requested }, selecting)
+      : noNamedFiles;
+  const items = elements.map((item, at) => {
+    const namedFiles = named.perTask[at] ?? [];
+    return namedFiles.length === 0 ? item : { ...item, namedFiles };
+  });
+  const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));
+  const entries = [...requested, ...named.shared, ...input];
+  const results = gathered.filter((entry) => entry.type === 'file');
+  const others = [...input, ...namedFiles.values(), ...items.flatMap(({ file }) => file ?? [])];
+  const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...others];
+  // The shared files were already checked for conflicts when they were selected.
+  if (others.length > 0) checkPathConflicts(files);
+  // A gathered result may share its path with another input, which it then replaces.
+  checkPathConflicts(results);
+  const spec = specOf(submission, template, memberNamed, claimedMessages);
+  if (long !== undefined) checkLong(submission, spec, long);
+  return {
+    spec,
+    long,
+    taskCount: long?.count ?? items.length,
+    inputBytes: [...files, ...results, ...items.flatMap(({ input }) => input ?? [])].reduce(
+      (sum, { bytes }) => sum + bytes,
+      0,
+    ),
+    folder,
+    overwrite: submission.overwrite === true,
+    resultsTo: submission.resultsTo,
+    shared: entries,
+    namedPaths: new Set(namedFiles.keys()),
+    stdin: claimedMessages === null ? submission.stdin?.type : 'file',
+    isFollowed: submission.isFollowed === true,
+    awaitsWriters: submission.namedFiles === true,
+    items,
+    remarks: [...template.remarks, ...named.remarks, ...shared.remarks, ...remarks],
+  };
+}
+
+/**
+ * Copies the plan's files into the store under a hold, and writes the manifest. The manifest includes a unique
+ * submission id, so that two identical submissions get different hashes and each keeps its own output folder.
+ */
+export async function storePlan(
+  plan: SubmissionPlan,
+  { store, manifests }: { readonly store: ContentStore; readonly manifests: ManifestStore },
+  { submitter, ...options }: Omit<StoreEntriesOptions, 'filesMax'> & { readonly submitter: NodeId },
+): Promise<ContentHash> {
+  const own = new Map(plan.items.flatMap(filesOfItem).map((file) => [file.path, file]));
+  const unfinished = new Set<string>();
+  const storing = { ...options, filesMax: tasksPerJobMax, onUnstableFile: (path: string) => void unfinished.add(path) };
+  const storeAll = async (entries: readonly SelectedEntry[]): Promise<readonly StagedEntry[]> => {
+    // Standard input is a copy that the command line has just finished.
+    const isWatched = ({ path }: SelectedFile): boolean => plan.awaitsWriters && path !== stdinStagingPath;
+    return storeEntries(
+      await waitForEntriesToSettle(entries, store.looks, storing.onUnstableFile, isWatched),
+      store,
+      storing,
+    );
+  };
+  const shared = await storeAll(plan.shared);
+  const ofTasks = new Map((await storeAll([...own.values()])).map((entry) => [entry.path, entry]));
+  for (const path of unfinished) options.onUnstableFile?.(path);
+  const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
+    filesOfItem(item).map(({ path }) => ofTasks.get(path) ?? refuse(fail('internal', `${path} was not stored.`)));
+  const manifest: JobManifest = {
+    version: 1,
+    submission: randomUUID(),
+    shared,
+    ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
+    isFollowed: plan.isFollowed,
+    ...(plan.long === undefined ? {} : { long: plan.long }),
+    items: plan.items.map((item): TaskItem => ({
+      index: item.index,
+      ...(item.file === null ? {} : { file: item.file.path }),
+      ...(item.line === null ? {} : { line: item.line }),
+      ...(item.named === undefined ? {} : { named: item.named }),
+      inputs: [...inputsOf(item), ...[item.input ?? []].flat()],
+    })),
+  };
+  const owner = plan.spec.private === true ? submitter : null;
+  return manifests.write(manifest, { hold: options.hold, level: options.level, owner });
+}
+
+export type PlannedItem = SubmissionPlan['items'][number];
+
+/** The input files of one task, with the task's own file first. */
+export const filesOfItem = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
+  file === null ? namedFiles : [file, ...namedFiles];
+
+export const valuesOfItem = ({ index, file, line, named }: PlannedItem): PlaceholderValues => ({
+  index,
+  named,
+  ...(file === null ? {} : { file: file.path }),
+  ...(line === null ? {} : { line }),
+});
+
+function withoutPaths(entries: readonly SelectedEntry[], others: readonly SelectedEntry[]): readonly SelectedEntry[] {
+  if (entries.length === 0) return [];
+  const taken = new Set(others.map(({ path }) => path));
+  return entries.filter(({ path }) => !taken.has(path));
+}
+
+/**
+ * Throws if two different files would have the same path: a task's own files and the shared files are staged in one
+ * folder.
+ */
+function checkPathConflicts(files: readonly SelectedFile[]): void {
+  const known = new Map<string, string>();
+  for (const { path, absolute } of files) {
+    const other = known.get(path) ?? absolute;
+    if (other !== absolute)
+      refuse(
+        fail(
+          'bad-input',
+          `${readableName(other)} and ${readableName(absolute)} would both lie at ${readableName(path)} in the folder of a task.`,
+          'Submit from a folder that holds both.',
+        ),
+      );
+    known.set(path, absolute);
+  }
+}
+
+const itemsFrom = ({ messages }: ClaimedMessages): SubmissionPlan['items'] =>
+  messages.map(({ line, input }, index) => ({ file: null, line, index, input }));
+
+/** The compact list for lines or numbers that exceed `tasksPerJobMax`; undefined for smaller jobs. */
+function longListOf(each: CheckedSubmission['each']): CompactElementList | undefined {
+  if (each.type === 'range') {
+    const count = rangeLength(each);
+    const { from, step, digits } = each;
+    return count > tasksPerJobMax
+      ? { type: 'range', from, step, count, ...(digits === undefined ? {} : { digits }) }
+      : undefined;
+  }
+  if (each.type !== 'lines' || each.lines.length <= tasksPerJobMax) return undefined;
+  return (
+    packLines(each.lines) ??
+    refuse(
+      fail(
+        'bad-input',
+        'An element holds the control character DEL.',
+        `Take it out, or give at most ${tasksPerJobMax} elements.`,
+      ),
+    )
+  );
+}
+
+/** Rejects a job with too many tasks, or with features that long jobs lack, before anything is stored. */
+function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: CompactElementList): void {
+  const isPlain = resultsTo === undefined && mayBeLongJob(spec);
+  if (isPlain && count <= tasksPerLongJobMax) return;
+  const why = isPlain ? '' : ' More are for jobs that the coordinator assigns and that tell no queue.';
+  const message = `The job has ${count} tasks: it may have ${isPlain ? tasksPerLongJobMax : tasksPerJobMax}.`;
+  refuse(fail('limit-reached', `${message}${why}`, 'Split it, and submit a job for each part.'));
+}
+
+export const rangeLength = ({
+  from,
+  to,
+  step,
+}: {
+  readonly from: number;
+  readonly to: number;
+  readonly step: number;
+}): number => Math.floor((to - from) / step) + 1;
+
+async function planItems(
+  each: CheckedSubmission['each'],
+  selecting: InputOptions,
+  template: CommandTemplate,
+  table: ParsedTable | null,
+): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
+  if (each.type === 'messages') refuse(fail('internal', 'The messages of the job were not taken.'));
+  // `forEachMachine` fills in the items later, since the machines are not known here.
+  if (each.type === 'machines') return { items: [], remarks: [] };
+  if (each.type !== 'files') return { items: itemsOf(each, template, table), remarks: lineWarnings(each) };
+  const selected = await selectInputs(each.globs, 'each', selecting);
+  const files = selected.entries.filter((entry) => entry.type === 'file');
+  const items = files.map((file, index) => ({ file, line: null, index, named: template.named({ file: file.path }) }));
+  return { items: withUniqueNames(items), remarks: selected.remarks };
+}
+
+function lineWarnings(each: CheckedSubmission['each']): readonly string[] {
+  if (each.type !== 'lines') return [];
+  const empty = each.lines.findIndex((line) => line.trim() === '');
+  const spaced = each.lines.findIndex(hasSpacesAround);
+  return [
+    ...(empty < 0 ? [] : [`Line ${empty + 1} is empty, and has a task like the others.`]),
+    ...(spaced < 0 ? [] : [spacesRemark(spaced + 1)]),
+  ];
+}
+
+function itemsOf(
+  each: Exclude<CheckedSubmission['each'], { type: 'files' | 'messages' | 'machines' }>,
+  template: CommandTemplate,
+  table: ParsedTable | null,
+): SubmissionPlan['items'] {
+  switch (each.type) {
+    case 'once':
+      return [{ file: null, line: null, index: 0 }];
+    case 'lines':
+      return each.lines.map((line, index) => ({ file: null, line, index }));
+    case 'rows':
+      return (table?.rows ?? []).map((row, index) => ({
+        file: null,
+        line: null,
+        index,
+        named: template.named({ row }),
+      }));
+    case 'numbers':
+      return each.numbers.map((index, at) => ({
+        file: null,
+        line: null,
+        index,
+        ...paddedIndex(index, each.digits?.[at]),
+      }));
+    case 'range': {
+      const count = rangeLength(each);
+      if (count < 1)
+        refuse(
+          fail(
+            'bad-input',
+            `The range ${each.from} to ${each.to} is empty.`,
+            'The second number must not be below the first.',
+          ),
+        );
+      return Array.from({ length: count }, (_, position) => ({
+        file: null,
+        line: null,
+        index: each.from + position * each.step,
+        ...paddedIndex(each.from + position * each.step, each.digits),
+      }));
+    }
+  }
+}
+
+function specOf(
+  submission: CheckedSubmission,
+  { argv, outputs }: CommandTemplate,
+  memberNamed: (text: string) => Result<NodeId>,
+  claimedMessages: ClaimedMessages | null,
+): JobSpec {
+  const spec: JobSpec = {
+    name: submission.name ?? [submission.argv[0], ...submission.argv.slice(1, 4)].join(' ').slice(0, 120),
+    argv,
+    env: submission.env,
+    outputs,
+    lock: submission.lock === undefined ? null : parseLockName(submission.lock),
+    retries: submission.retries,
+    timeoutMs: submission.timeoutMs ?? null,
+    ...stopOf(submission),
+    ...machinesOf(submission.on, memberNamed),
+    ...parsePlacementConstraints(submission, memberNamed),
+    policy: submission.policy ?? 'least-loaded',
+    slots: submission.slots,
+    ...(submission.cores === undefined ? {} : { cores: submission.cores }),
+    ...(submission.memoryBytes === undefined ? {} : { memoryBytes: submission.memoryBytes }),
+    ...(submission.timeoutUsual === undefined ? {} : { timeoutUsual: submission.timeoutUsual }),
+    ...(submission.once === true ? { once: true } : {}),
+    ...(submission.atOnce === undefined ? {} : { atOnce: submission.atOnce }),
+    ...(submission.priority === undefined ? {} : { priority: submission.priority }),
+    ...(submission.private === true ? { private: true } : {}),
+    ...(submission.assign === undefined ? {} : { assign: submission.assign }),
+    ...(claimedMessages === null || claimedMessages.claimed === null ? {} : { messages: claimedMessages.claimed }),
+  };
+  const bytes = Buffer.byteLength(JSON.stringify(spec));
+  if (bytes > jobSpecBytesMax)
+    refuse(
+      fail(
+        'limit-reached',
+        `Command and environment take ${bytes} bytes, more than ${jobSpecBytesMax}.`,
+        'Put long data into an input file.',
+      ),
+    );
+  return spec;
+}
+
+function stopOf({ stopAfter }: CheckedSubmission): Pick<JobSpec, 'stopAfter'> {
+  if (stopAfter === undefined) return {};
+  unwrap(parseStopAfter(stopAfter));
+  return { stopAfter: stopAfter.trim().toLowerCase() };
+}
+
+function machinesOf(
+  on: CheckedSubmission['on'],
+  memberNamed: (text: string) => Result<NodeId>,
+): Pick<JobSpec, 'on' | 'among'> {
+  const nodes = [...new Set([on ?? []].flat().map((name) => unwrap(memberNamed(name))))].sort();
+  const [only = null, second] = nodes;
+  return second === undefined ? { on: only } : { on: null, among: nodes };
+}
+
+function checkOutputs(outputs: readonly string[]): void {
+  for (const output of outputs) {
+    const outside = isAbsolute(output) || /^[A-Za-z]:/.test(output) || output.split(/[\\/]/).includes('..');
+    if (outside || pathWithin(resolve('/'), resolve('/', output)) === null) {
+      refuse(
+        fail(
+          'bad-input',
+          `The output ${output} is not inside the task's own folder.`,
+          'Name outputs relative to the folder the program runs in.',
+        ),
+      );
+    }
+  }
+}
+
+function unwrap<Value>(result: Result<Value>): Value {
+  return result.ok ? result.value : refuse(result);
+}
+
+function refuse(result: ReturnType<typeof fail>): never {
+  throw new FailureError(result.failure);
+}

@@ -1,0 +1,100 @@
+import type { TaskTable } from '../../../core/tasks/task-table.ts';
+import type { Job } from '../../../core/tasks/job.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { TaskProgress } from '../output/task-progress.ts';
+
+/** The most tasks sampled, evenly across the job. */
+const samplesMax = 64;
+/** The fewest ended tasks needed for an estimate. */
+const samplesMin = 3;
+/** Progress below this percentage is too early to extrapolate from. */
+const percentMin = 2;
+const cacheMs = 1_000;
+/** A task that runs longer than is typical is assumed to need this share of its elapsed time again. */
+const lateShare = 0.25;
+
+interface CachedEta {
+  readonly at: number;
+  readonly endsAt: number | null;
+}
+
+export interface EtaEstimatorOptions {
+  readonly tasks: () => Pick<TaskTable, 'task' | 'runningOn'>;
+  readonly progress: Pick<TaskProgress, 'of'>;
+  readonly clock: Clock;
+}
+
+/** Estimates when jobs will end, from the run times of ended tasks, the progress of running ones, and the slots in use. */
+export class EtaEstimator {
+  readonly #options: EtaEstimatorOptions;
+  readonly #cache = new WeakMap<Job, CachedEta>();
+
+  constructor(options: EtaEstimatorOptions) {
+    this.#options = options;
+  }
+
+  /** The estimated end by this machine's wall clock; null if there is no estimate. */
+  endOf(job: Job): number | null {
+    const { clock } = this.#options;
+    const known = this.#cache.get(job);
+    if (known !== undefined && clock.now() - known.at < cacheMs) return known.endsAt;
+    const leftMs = job.endedAt === null ? this.#leftMs(job, clock.wall()) : null;
+    const endsAt = leftMs === null ? null : clock.wall() + leftMs;
+    this.#cache.set(job, { at: clock.now(), endsAt });
+    return endsAt;
+  }
+
+  /** The time left as text, such as “about 4 min left”; empty if there is no estimate. */
+  format(job: Job): string {
+    const endsAt = this.endOf(job);
+    return endsAt === null ? '' : formatJobTimeLeft(endsAt - this.#options.clock.wall());
+  }
+
+  #leftMs(job: Job, now: number): number | null {
+    const { tasks, progress } = this.#options;
+    const typicalMs = this.#typicalMs(job);
+    const left: number[] = [];
+    for (const node of job.where)
+      for (const { key } of tasks().runningOn(node)) {
+        const attempt = key.job === job.id ? tasks().task(job.id, key.index)?.attempts.at(-1) : undefined;
+        if (attempt === undefined) continue;
+        const ranMs = Math.max(0, now - (attempt.startedAt ?? now));
+        const { percent } = progress.of(job.id, key.index) ?? { percent: 0 };
+        if (percent >= percentMin) left.push((ranMs * (100 - percent)) / percent);
+        else if (typicalMs === null) return null;
+        else left.push(Math.max(typicalMs - (now - attempt.assignedAt), lateShare * ranMs));
+      }
+    const { waiting } = job.counts;
+    // There is no estimate without a running task, or for waiting tasks whose duration is unknown.
+    if (left.length === 0 || (waiting > 0 && typicalMs === null)) return null;
+    const work = left.reduce((sum, ms) => sum + ms, waiting * (typicalMs ?? 0));
+    return Math.max(work / left.length, ...left);
+  }
+
+  /** How long a task of this job typically occupies a slot, including file transfers. */
+  #typicalMs({ id, taskCount, counts }: Job): number | null {
+    const started = taskCount - counts.waiting;
+    const step = Math.max(1, started / samplesMax);
+    let [sum, ended] = [0, 0];
+    for (let at = 0; at < started; at += step) {
+      const task = this.#options.tasks().task(id, Math.floor(at));
+      const attempt = task?.state === 'succeeded' ? task.attempts.at(-1) : undefined;
+      if (attempt === undefined || attempt.endedAt === null) continue;
+      sum += attempt.endedAt - attempt.assignedAt;
+      ended += 1;
+    }
+    return ended < Math.min(samplesMin, taskCount - 1) || ended === 0 ? null : sum / ended;
+  }
+}
+
+const [secondMs, minuteMs, hourMs] = [1_000, 60_000, 3_600_000];
+
+/** Formats a remaining time, rounded to match the precision of an estimate: “about 4 min left”. */
+export function formatJobTimeLeft(leftMs: number): string {
+  if (leftMs < 10 * secondMs) return 'a few seconds left';
+  if (leftMs < minuteMs) return `about ${10 * Math.ceil(leftMs / (10 * secondMs))} s left`;
+  const minutes = Math.ceil(leftMs / minuteMs);
+  if (leftMs < hourMs) return `about ${minutes < 10 ? minutes : 5 * Math.ceil(minutes / 5)} min left`;
+  const halves = Math.ceil(leftMs / (hourMs / 2));
+  return halves < 20 ? `about ${halves / 2} h left` : `about ${Math.ceil(halves / 2)} h left`;
+}

@@ -1,0 +1,138 @@
+import type { SkeinServices } from '../../../api/service-interfaces.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
+import { explainJob, explainTask } from '../../../core/tasks/explain-placement.ts';
+import { narrowJobToTask, type Job, type Task } from '../../../core/tasks/job.ts';
+import { whyIneligible, type Worker } from '../../../core/tasks/placement.ts';
+import { nodeRef } from '../../common/name-resolution.ts';
+import type { PeerHints } from '../../common/peer-hints.ts';
+import { namesInBraces } from '../../common/placeholders.ts';
+import type { ResultDelivery } from '../../files/results/result-delivery.ts';
+import { unreachableReason } from './unreachable-reason.ts';
+import { asFirstWaiting, placementOf, workersOf } from './jobs-view.ts';
+import { probePlacementOutlook, type OutlookDependencies } from '../executable-probe.ts';
+import { findUnmetRequirements, toSentence } from './unmet-requirements.ts';
+import { formatAttemptOutcome } from './format-task-status.ts';
+import { formatTaskSuspension, workerUnavailableReason } from './unavailable-reason.ts';
+
+const historyTasksMax = 20;
+
+type Explanation = Awaited<ReturnType<SkeinServices['tasks']['explain']>>;
+
+export interface ExplainDependencies extends OutlookDependencies {
+  readonly delivery: ResultDelivery;
+  readonly hints: PeerHints;
+  readonly waker: {
+    sleepingMachines(): readonly Worker[];
+    lastOf(node: NodeId): { readonly agoMs: number; readonly times: number } | null;
+  };
+}
+
+/** Explains the state of a job or task, with a verdict for each machine and the history of attempts. */
+export async function explain(peer: ExplainDependencies, known: Job, index: number | null): Promise<Explanation> {
+  const job = await withProbedExecutables(peer, known);
+  const state = peer.replica.state();
+  const view = placementOf(peer, job);
+  const task = state.tasks.task(job.id, index ?? 0);
+  const single = task !== null && (index !== null || job.taskCount === 1);
+  const asking = single ? narrowJobToTask(job, task.index) : asFirstWaiting(peer, job);
+  const nameOf = (node: NodeId): string => nodeRef(peer.membership, node).name;
+  const { sentence, machines } = single ? explainTask(view, job, task, nameOf) : explainJob(view, asking);
+  const unschedulable = job.counts.waiting === 0 ? null : findUnmetRequirements(peer, job);
+  const unreachable = unreachableReason(peer, job, single ? task : null);
+  const why =
+    unreachable !== null
+      ? `It waits: ${unreachable.reason}. ${unreachable.hint}`.trimEnd()
+      : `${formatDeputyNote(peer, job)}${unschedulable === null ? '' : `${toSentence(unschedulable.words)} `}${sentence}`;
+  const unavailableReason = (node: NodeId): string | null => {
+    const worker = view.workers.find((each) => each.node === node);
+    return worker === undefined ? null : workerUnavailableReason(asking, worker, peer.hints.unavailabilityOf(node));
+  };
+  const suspension = single ? formatTaskSuspension(peer, job, task) : '';
+  return {
+    sentence: `${why}${suspension === '' ? '' : ` It ${suspension}.`}`,
+    machines: [
+      ...machines.map((machine) => ({
+        node: nodeRef(peer.membership, machine.node),
+        verdict: `${unavailableReason(machine.node) ?? machine.verdict}${formatUnsignedNote(peer, job, machine.node)}`,
+        eligible: machine.eligible,
+        doneInMs: machine.doneInMs ?? undefined,
+        distance: machine.distance ?? undefined,
+      })),
+      ...olderMachines(peer, job),
+      ...sleepingMachines(peer, asking),
+    ],
+    history: single
+      ? taskHistory(peer, task)
+      : state.tasks.tasksPage(job.id, 0, historyTasksMax).tasks.flatMap((each) => taskHistory(peer, each)),
+  };
+}
+
+const formatDeputyNote = (peer: ExplainDependencies, job: Job): string =>
+  job.endedAt !== null || peer.jobs.view.isSubmitterPresent(job)
+    ? ''
+    : `${nodeRef(peer.membership, job.submitter).name} is away, and the others go on without it. `;
+
+/** The sleeping machines that could run the job, and whether they were woken. */
+function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['machines'] {
+  if (job.counts.waiting === 0) return [];
+  const able = peer.waker.sleepingMachines().filter((worker) => whyIneligible(job, worker) === null);
+  return able.map(({ node }) => ({
+    node: nodeRef(peer.membership, node),
+    verdict: formatWakeStatus(peer, node),
+    eligible: false,
+  }));
+}
+
+function formatWakeStatus(peer: ExplainDependencies, node: NodeId): string {
+  const last = peer.waker.lastOf(node);
+  if (last === null) return 'sleeps: it is woken when no other machine has room';
+  const again = last.times === 1 ? '' : `, ${last.times} times so far`;
+  return `woken up ${formatApproximateDuration(last.agoMs)} ago${again}: not here yet`;
+}
+
+/** The machines too old to follow the job's log. They only take tasks from the coordinator until they are updated. */
+function olderMachines(peer: ExplainDependencies, { id }: Job): Explanation['machines'] {
+  const log = peer.jobs.logs.all.find(({ state }) => state.tasks.job(id) !== null);
+  return peer.membership
+    .members()
+    .filter((member) => log?.isOutdated(member.id))
+    .map(({ id: node }) => ({
+      node: nodeRef(peer.membership, node),
+      verdict: 'waits for its update: its version of Skein takes tasks from the coordinator only',
+      eligible: false,
+    }));
+}
+
+/** While tasks wait, probes the machines for the job's executable: the log only knows about machines that were tried. */
+async function withProbedExecutables(peer: ExplainDependencies, job: Job): Promise<Job> {
+  const isSame = namesInBraces(job.spec.argv.slice(0, 1)).length === 0;
+  if (job.counts.waiting === 0 || !isSame) return job;
+  const { lacking, where } = await probePlacementOutlook(peer, job.spec, { index: 0 });
+  return { ...job, lacking: new Set([...job.lacking, ...lacking]), where: new Set([...job.where, ...where]) };
+}
+
+/**
+ * A note for a machine whose owner lists the submitter as allowed: the job is unsigned, so nothing proves who submitted
+ * it.
+ */
+function formatUnsignedNote(peer: ExplainDependencies, job: Job, node: NodeId): string {
+  const isNamed = workersOf(peer).some(
+    (worker) =>
+      worker.node === node && worker.accepts.from === 'listed' && worker.accepts.members.includes(job.submitter),
+  );
+  if (job.signature !== undefined || !isNamed || job.submitter === node) return '';
+  return `; the job has no signature of ${nodeRef(peer.membership, job.submitter).name}, as it was submitted before every machine understood them`;
+}
+
+function taskHistory(peer: ExplainDependencies, task: Task): string[] {
+  return task.attempts.map((attempt) => {
+    const where = nodeRef(peer.membership, attempt.node).name;
+    const end =
+      attempt.endedAt === null
+        ? attempt.state
+        : `${attempt.state}${attempt.outcome === null ? '' : ` (${formatAttemptOutcome(attempt.outcome)})`}`;
+    const what = `${task.job}.${task.index} attempt ${attempt.number} on ${where}, token ${attempt.token}: ${end}.`;
+    return [what, ...(attempt.reason === '' ? [] : [`Chosen because: ${attempt.reason}.`])].join(' ');
+  });
+}

@@ -1,0 +1,73 @@
+import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { quorumOf, findVoter } from '../../../core/paxos/voters.ts';
+import { jobDependenciesOf } from '../../../core/tasks/job-dependencies.ts';
+import { isExclusive, type Job } from '../../../core/tasks/job.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
+import { nodeRef } from '../../common/name-resolution.ts';
+import { inputReplicaCandidates } from '../input-replicator.ts';
+import type { JobManager } from '../job-manager.ts';
+import type { Replica } from '../../replica/replica.ts';
+
+export interface HandoverDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: JobManager;
+}
+
+/** Whether an unfinished local job would continue if this machine were shut down now. */
+export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new Set<JobId>()): JobView['handover'] {
+  if (
+    job.submitter !== peer.self ||
+    job.endedAt !== null ||
+    job.attended === true ||
+    peer.membership.members().length === 1
+  )
+    return undefined;
+  const { view, stores } = peer.jobs;
+  const state = peer.replica.state();
+  const needed = (why: string): JobView['handover'] => ({ state: 'needed', words: `Keep this machine on: ${why}.` });
+  const done = { state: 'done', words: 'You can close this machine now. The results come when it is back.' } as const;
+  if (!view.isResilient(job)) return needed('not all machines have been updated');
+  const isAgreed = stores.of(job.id)?.owner === null;
+  if (isAgreed && !hasMajorityWithout(peer, peer.self))
+    return needed('this job needs a majority, and the others have none without it');
+  for (const { job: id } of jobDependenciesOf(job.spec)) {
+    const before = state.tasks.job(id);
+    const handover = before === null || seen.has(id) ? undefined : handoverStatus(peer, before, seen.add(id));
+    if (handover && handover.state !== 'done') return handover;
+  }
+  const runsHere = state.tasks.openOn(peer.self).some(({ key }) => key.job === job.id);
+  const hasAllStarted = job.counts.waiting + job.counts.assigned + job.counts.fetching === 0;
+  if (hasAllStarted && !runsHere && (isAgreed || !isExclusive(job.spec))) return done;
+  if (view.needsSubmitter(job)) return needed('only it may start the tasks of this job');
+  if (runsHere && (job.spec.once === true || job.spec.eachMachine === true))
+    return needed('it runs a task that no other machine can take over');
+  const [candidate] = inputReplicaCandidates(job, view, state);
+  if (candidate === undefined) return needed('no other machine can take over this job now');
+  const [copy] = view.copiesOf(job);
+  if (copy?.tasks === job.taskCount) return done;
+  const { name } = nodeRef(peer.membership, copy?.node ?? candidate);
+  const { files } = job.spec;
+  const bytesLeft = copy?.bytesLeft ?? (files && files.sharedBytes + files.ownBytes * job.taskCount);
+  if (bytesLeft === undefined)
+    return { state: 'copying', words: `Keep this machine on: the inputs are still to copy to ${name}.` };
+  if (copy?.error)
+    return { state: 'needed', words: `Keep this machine on: the inputs could not be copied to ${name}. ${copy.error}` };
+
+  return {
+    state: 'copying',
+    bytesLeft,
+    words: `Keep this machine on: ${formatIecSize(bytesLeft)} still to copy to ${name}.`,
+  };
+}
+
+function hasMajorityWithout({ replica, jobs }: HandoverDependencies, absent: NodeId): boolean {
+  const { config } = replica.status();
+  const others = jobs.view.workers().filter(({ node }) => node !== absent);
+  return (
+    config !== null && others.filter(({ node }) => findVoter(config, node) !== undefined).length >= quorumOf(config)
+  );
+}

@@ -1,0 +1,79 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
+import type { Job } from '../../../core/tasks/job.ts';
+import { jobView, type JobViewDependencies } from './jobs-view.ts';
+
+/** How many cached views of ended jobs are rebuilt per refresh. */
+const refreshBatchSize = 250;
+/**
+ * The first frame is small so that it is drawn quickly; later frames are as large as the window handles without a
+ * pause.
+ */
+const firstFrameJobs = 100;
+const jobsPerFrame = 500;
+
+export interface JobChanges {
+  readonly jobs: JobView[];
+  readonly gone: number[];
+}
+
+/**
+ * Caches the view of every job for all watchers of the list. Ended jobs rarely change and may number thousands, so they
+ * are refreshed round-robin. An unchanged view keeps its object identity.
+ */
+export class JobListCache {
+  #peer: JobViewDependencies | null = null;
+  readonly #views = new Map<number, JobView>();
+  #cursor = 0;
+
+  /** The current views, newest first. */
+  refresh(peer: JobViewDependencies): readonly JobView[] {
+    if (peer !== this.#peer) this.#views.clear();
+    this.#peer = peer;
+    const jobs = peer.replica.state().tasks.jobs();
+    const from = this.#cursor >= jobs.length ? 0 : this.#cursor;
+    this.#cursor = from + refreshBatchSize;
+    const views = jobs.map((job, at) => {
+      const known = this.#views.get(job.id);
+      if (known !== undefined && isSettled(known, job) && (at < from || at >= this.#cursor)) return known;
+      const view = jobView(peer, job);
+      if (known !== undefined && isDeepStrictEqual(view, known)) return known;
+      this.#views.set(job.id, view);
+      return view;
+    });
+    if (this.#views.size > views.length) pruneMissing(this.#views, views);
+    return views;
+  }
+}
+
+/** Removes the entries that are no longer among `views`, and returns their ids. */
+function pruneMissing(known: Map<number, JobView>, views: readonly JobView[]): number[] {
+  const there = new Set(views.map(({ id }) => id));
+  const gone = [...known.keys()].filter((id) => !there.has(id));
+  for (const id of gone) known.delete(id);
+  return gone;
+}
+
+/** Whether the job had ended when its view was built, and has neither restarted nor received results since. */
+const isSettled = (known: JobView, { endedAt, refusedResults }: Job): boolean =>
+  known.endedAt !== null &&
+  known.endedAt === endedAt &&
+  known.refusedResults === refusedResults &&
+  (known.delivery?.pending ?? 0) === 0 &&
+  known.delivery?.deferred === undefined;
+
+/** Tracks the job views sent to one watcher, so that it only receives changes. */
+export class JobChangeTracker {
+  readonly #sent = new Map<number, JobView>();
+
+  /** Yields the changes in batches. Always yields at least one, so that the watcher knows that it is up to date. */
+  *changes(views: readonly JobView[]): Generator<JobChanges> {
+    const isFirst = this.#sent.size === 0;
+    const changed = views.filter((view) => this.#sent.get(view.id) !== view);
+    for (const view of changed) this.#sent.set(view.id, view);
+    const gone = this.#sent.size === views.length ? [] : pruneMissing(this.#sent, views);
+    let at = isFirst ? firstFrameJobs : jobsPerFrame;
+    yield { jobs: changed.slice(0, at), gone };
+    for (; at < changed.length; at += jobsPerFrame) yield { jobs: changed.slice(at, at + jobsPerFrame), gone: [] };
+  }
+}

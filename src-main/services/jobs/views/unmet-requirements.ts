@@ -1,0 +1,71 @@
+import { unmetJobRequirements, describeMissingExecutables } from '../../../core/tasks/job-requirements.ts';
+import { isJobAllowedOn, type Job } from '../../../core/tasks/job.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
+import { nodeRef } from '../../common/name-resolution.ts';
+import type { JobManager } from '../job-manager.ts';
+import type { Replica } from '../../replica/replica.ts';
+
+export interface UnmetRequirements {
+  /** The reason as text, such as “no machine has what it needs; …”. */
+  readonly words: string;
+  /** True if no member, online or offline, meets the job's requirements. Otherwise the job waits for an offline one. */
+  readonly isHopeless: boolean;
+}
+
+interface Candidate {
+  readonly name: string;
+  readonly isHere: boolean;
+  /** The requirements that the machine does not meet; null if it has never reported its attributes. */
+  readonly lacks: readonly string[] | null;
+}
+
+export interface ProspectDependencies {
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: JobManager;
+}
+
+/** Why no online machine meets a job's requirements, regardless of load. Null if one meets them all. */
+export function findUnmetRequirements(
+  peer: ProspectDependencies,
+  job: Pick<Job, 'spec' | 'lacking'>,
+): UnmetRequirements | null {
+  const { spec } = job;
+  const { needs, notOn, cores, memoryBytes } = spec;
+  if ([needs, notOn, cores, memoryBytes].every((asked) => asked === undefined)) return null;
+  const { inventory } = peer.replica.state();
+  const online = new Set(peer.jobs.view.workers().map(({ node }) => node));
+  const candidates = peer.membership
+    .members()
+    .filter(({ id, role }) => isJobAllowedOn(spec, id) && role !== 'observer')
+    .map(({ id }): Candidate => {
+      const attributes = inventory.attributesOf(id);
+      const programs = job.lacking.has(id) ? [describeMissingExecutables(spec)] : [];
+      return {
+        name: nodeRef(peer.membership, id).name,
+        isHere: online.has(id),
+        lacks: attributes === null ? null : [...unmetJobRequirements(spec, attributes), ...programs],
+      };
+    });
+  return unmetRequirementsAmong(candidates);
+}
+
+export function unmetRequirementsAmong(candidates: readonly Candidate[]): UnmetRequirements | null {
+  const isFit = ({ lacks }: Candidate): boolean => lacks?.length === 0;
+  if (candidates.some((each) => each.isHere && isFit(each))) return null;
+  const fit = candidates.find(isFit);
+  if (fit !== undefined) return { words: `${fit.name} has what it needs, and is away`, isHopeless: false };
+  const unknown = candidates.find(({ lacks }) => lacks === null);
+  if (unknown !== undefined)
+    return { words: `no machine is known to have what it needs; ${unknown.name} has not said yet`, isHopeless: false };
+  const [closest] = candidates.toSorted((left, right) => (left.lacks?.length ?? 0) - (right.lacks?.length ?? 0));
+  return {
+    words:
+      closest === undefined
+        ? 'it is kept off every machine that could run it'
+        : `no machine has what it needs; ${closest.name} comes closest, but ${(closest.lacks ?? []).join(' and ')}`,
+    isHopeless: true,
+  };
+}
+
+export const toSentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1)}.`;

@@ -1,0 +1,315 @@
+import {
+  FailureError,
+  fail,
+  toFailure,
+  ok,
+  type Failure,
+  type Result,
+  unwrapResult,
+} from '../../shared/domain/failure.ts';
+import type { Invitation } from '../../shared/contract/swarm.ts';
+import type { NodeId } from '../../shared/domain/ids.ts';
+import type { Role } from '../../shared/domain/member.ts';
+import type { Departure } from '../core/membership/voter-selection-input.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { MembershipSet } from '../swarm/membership-set.ts';
+import type { WordComparison } from '../swarm/pairing-protocol.ts';
+import type { ChangeNotifier } from './common/live-view.ts';
+import { resolveMember } from './common/name-resolution.ts';
+import { selfRemoved } from './common/member-removal.ts';
+import { handOverVote } from './consensus/voter-handover.ts';
+import type { PeerHolder } from './common/peer-holder.ts';
+import type { RunningPeer } from './running-peer.ts';
+import type { InviteParameters, MembershipControl } from './swarm/swarm-service.ts';
+import { lastArchivedMembership, archiveMembership } from './swarm/swarm-home.ts';
+import type { SwarmHome } from './common/home-paths.ts';
+
+/** How long a voter that leaves permanently waits for the others to choose a configuration without it. */
+const leaveHandoverMs = 8_000;
+
+/**
+ * The handover wait when a voter only stops or sleeps. It is short because the others can wait for its return, and its
+ * user should not have to wait.
+ */
+const stopHandoverMs = 1_500;
+
+export interface PeerOpening {
+  readonly membership: MembershipSet;
+  readonly home: SwarmHome;
+  /** Whether to write the first snapshot and the membership; otherwise both are read from disk. */
+  readonly founding: boolean;
+  /** Why the journal on disk must not be used, in which case the machine starts afresh as a new voter. Otherwise null. */
+  readonly suspect: Failure | null;
+}
+
+export interface OpenedPeer {
+  readonly peer: RunningPeer;
+}
+
+/** The membership that another machine has granted to this one. */
+export interface GrantedMembership {
+  readonly membership: MembershipSet;
+  readonly addresses: readonly string[];
+  readonly role: Role;
+  readonly words: readonly string[];
+}
+
+export interface PeerLifecycleOptions {
+  readonly self: NodeId;
+  readonly home: SwarmHome;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly changes: ChangeNotifier;
+  openMembership(folder: string): Promise<Result<MembershipSet | null>>;
+  saveMembership(membership: MembershipSet): Promise<Result<null>>;
+  foundMembership(name: string): Result<MembershipSet>;
+  join(link: string, signal: AbortSignal, onWords: (shown: WordComparison) => void): Promise<Result<GrantedMembership>>;
+  rememberAddresses(addresses: readonly string[]): Promise<Result<null>>;
+  open(opening: PeerOpening): Promise<OpenedPeer>;
+  revoke(membership: MembershipSet, member: NodeId, reason: string): Result<null>;
+  invite(opened: OpenedPeer, request: InviteParameters): Promise<Result<Invitation>>;
+  closeInvitations(): Promise<void>;
+}
+
+/** Starts and stops this machine's peer as it founds, joins and leaves swarms within one process. */
+export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl {
+  readonly self: NodeId;
+  readonly #options: PeerLifecycleOptions;
+  #opened: OpenedPeer | null = null;
+  #replaced = new AbortController();
+  /** Founding, joining and leaving are mutually exclusive. */
+  #busy = false;
+  #stopWatching: (() => void) | null = null;
+  /** Set when a restart failed half-way: the peer still shows its last state, but all its components have stopped. */
+  #ended = false;
+  #removal: Failure | null = null;
+
+  constructor(options: PeerLifecycleOptions) {
+    this.self = options.self;
+    this.#options = options;
+  }
+
+  get current(): RunningPeer | null {
+    return this.#opened?.peer ?? null;
+  }
+
+  get removal(): Failure | null {
+    return this.#removal;
+  }
+
+  get replaced(): AbortSignal {
+    return this.#replaced.signal;
+  }
+
+  /** Starts the peer for the membership on disk, if there is one. */
+  async resume(): Promise<void> {
+    const membership = unwrapResult(await this.#options.openMembership(this.#options.home.root));
+    if (membership === null) return this.#loadRemoval();
+    if (membership.isMember(this.self)) await this.#open(membership, false);
+    // Checked after opening, because the revocation can arrive with the first connection.
+    if (!membership.isMember(this.self)) await this.#handleRemoval(membership);
+  }
+
+  async #loadRemoval(): Promise<void> {
+    const folder = await lastArchivedMembership(this.#options.home);
+    const last = folder === null ? null : await this.#options.openMembership(folder);
+    if (last?.ok === true && last.value !== null) this.#removal = selfRemoved(last.value, this.self);
+  }
+
+  /** Notifies the swarm immediately that this machine is about to sleep or has woken up. Resolves when it may sleep. */
+  async reportSleep(aboutToSleep: boolean): Promise<void> {
+    const peer = this.current;
+    peer?.hints.announceAbsence(aboutToSleep ? 'asleep' : null);
+    peer?.announceDeparture(aboutToSleep ? 'suspend' : null);
+    if (aboutToSleep && peer !== null) await this.#handOver(peer, 'suspend', stopHandoverMs);
+  }
+
+  async stop(): Promise<void> {
+    await this.#options.closeInvitations();
+    this.current?.hints.announceAbsence('off');
+    if (this.current !== null) await this.#handOver(this.current, 'shutdown', stopHandoverMs);
+    await this.#close();
+  }
+
+  /**
+   * Stops the peer and restarts it from disk, or from scratch if `suspect` is given. Until the new peer runs, the old
+   * one keeps showing its last state. Returns the failure if it could not be started.
+   */
+  async restart(suspect: Failure | null): Promise<Result<null>> {
+    try {
+      return await this.#exclusively(async () => {
+        const peer = this.current;
+        if (peer === null) return ok(null);
+        await this.#options.closeInvitations();
+        this.#stopWatching?.();
+        if (!this.#ended) await peer.stop();
+        this.#ended = true;
+        await this.#open(peer.membership, false, suspect);
+        this.#endSubscriptions();
+        return ok(null);
+      });
+    } catch (error) {
+      if (error instanceof FailureError) return { ok: false, failure: error.failure };
+      return fail('internal', error instanceof Error ? error.message : String(error));
+    }
+  }
+
+  found(name: string): Promise<RunningPeer> {
+    return this.#exclusively(async () => {
+      const membership = unwrapResult(this.#options.foundMembership(name));
+      await archiveMembership(this.#options.home, this.#options.clock.wall());
+      return this.#open(membership, true);
+    });
+  }
+
+  join(
+    link: string,
+    signal: AbortSignal,
+    onWords: (shown: WordComparison) => void,
+  ): Promise<{ peer: RunningPeer; role: Role; words: readonly string[] }> {
+    return this.#exclusively(async () => {
+      const joined = unwrapResult(await this.#options.join(link, signal, onWords));
+      return { peer: await this.#adoptMembership(joined), role: joined.role, words: joined.words };
+    });
+  }
+
+  /** Joins with a membership that was granted without an invitation link. */
+  async enter(granted: GrantedMembership): Promise<Result<null>> {
+    try {
+      return await this.#exclusively(async () => {
+        if (this.current !== null) return fail('already-exists', 'This machine belongs to a swarm already.');
+        await this.#adoptMembership(granted);
+        return ok(null);
+      });
+    } catch (error) {
+      return { ok: false, failure: toFailure(error) };
+    }
+  }
+
+  async #adoptMembership({ membership, addresses }: GrantedMembership): Promise<RunningPeer> {
+    await archiveMembership(this.#options.home, this.#options.clock.wall());
+    unwrapResult(await this.#options.rememberAddresses(addresses));
+    unwrapResult(await this.#options.saveMembership(membership));
+    return this.#open(membership, false);
+  }
+
+  async invite(request: InviteParameters): Promise<Result<Invitation>> {
+    if (this.#opened === null) return fail('not-a-member', 'This machine belongs to no swarm yet.');
+    return this.#options.invite(this.#opened, request);
+  }
+
+  leave(): Promise<void> {
+    return this.#exclusively(async () => {
+      const peer = this.current;
+      if (peer === null) return;
+      await this.#options.closeInvitations();
+      if (peer.membership.members().length > 1) await this.#depart(peer);
+      await this.#close();
+      await archiveMembership(this.#options.home, this.#options.clock.wall());
+    });
+  }
+
+  /**
+   * Discards the key and membership of a machine that is a copy of another. Notifies nobody, so that the original stays
+   * a member. The node must be restarted afterwards.
+   */
+  renew(): Promise<void> {
+    return this.#exclusively(async () => {
+      await this.#options.closeInvitations();
+      await this.#close();
+      await archiveMembership(this.#options.home, this.#options.clock.wall(), { withKey: true });
+    });
+  }
+
+  revoke(member: string, reason: string): Result<null> {
+    const peer = this.current;
+    if (peer === null) return fail('not-a-member', 'This machine belongs to no swarm yet.');
+    const found = resolveMember(peer.membership, member);
+    return found.ok ? this.#options.revoke(peer.membership, found.value, reason) : found;
+  }
+
+  /** Leaves gracefully while still a member: stops work, ends the session and hands over the voter seat. */
+  async #depart(peer: RunningPeer): Promise<void> {
+    this.#stopWatching?.();
+    await peer.executor.stop();
+    await peer.keeper.stop();
+    // Hand over before signing the departure: after that the others ignore this machine, including its votes.
+    await this.#handOver(peer, 'leave', leaveHandoverMs);
+    const revoked = this.#options.revoke(peer.membership, this.self, 'left the swarm');
+    if (!revoked.ok)
+      this.#options.logger.warn('the departure could not be signed', { reason: revoked.failure.message });
+    // Give the departure announcement time to reach the others.
+    await this.#waitForBroadcast();
+  }
+
+  async #handOver(peer: RunningPeer, departure: Departure, withinMs: number): Promise<void> {
+    const { clock, logger } = this.#options;
+    if (await handOverVote(peer, { departure, withinMs, clock })) return;
+    logger.warn('nobody has taken over the seat of this machine: the others have one voter less for now', {
+      departure,
+    });
+  }
+
+  #waitForBroadcast(): Promise<void> {
+    return new Promise((resolve) => this.#options.clock.setTimer(200, resolve));
+  }
+
+  async #open(membership: MembershipSet, founding: boolean, suspect: Failure | null = null): Promise<RunningPeer> {
+    const opened = await this.#options.open({ membership, home: this.#options.home, founding, suspect });
+    this.#opened = opened;
+    this.#ended = false;
+    this.#removal = null;
+    this.#stopWatching = membership.onChange(() => {
+      if (!membership.isMember(this.self)) void this.#handleRemoval(membership);
+    });
+    this.#options.changes.changed();
+    return opened.peer;
+  }
+
+  /** Called when an admin's revocation of this machine arrives; stops participating immediately. */
+  async #handleRemoval(membership: MembershipSet): Promise<void> {
+    this.#removal = selfRemoved(membership, this.self);
+    this.#options.logger.warn('this machine was removed from its swarm');
+    try {
+      await this.#exclusively(async () => {
+        await this.#options.closeInvitations();
+        await this.#close();
+        await archiveMembership(this.#options.home, this.#options.clock.wall());
+      });
+    } catch (error) {
+      this.#options.logger.error('the removed membership could not be set aside', { reason: String(error) });
+    }
+    this.#endSubscriptions();
+  }
+
+  /** Subscribers move on to the current peer, or fail if there is none. */
+  #endSubscriptions(): void {
+    const before = this.#replaced;
+    this.#replaced = new AbortController();
+    before.abort();
+  }
+
+  async #close(): Promise<void> {
+    const peer = this.current;
+    this.#stopWatching?.();
+    this.#opened = null;
+    if (!this.#ended) await peer?.stop();
+    this.#ended = false;
+    this.#options.changes.changed();
+  }
+
+  async #exclusively<Value>(work: () => Promise<Value>): Promise<Value> {
+    if (this.#busy)
+      throw new FailureError(
+        fail('precondition-failed', 'This machine is joining or leaving a swarm right now.', 'Try again in a moment.')
+          .failure,
+      );
+    this.#busy = true;
+    try {
+      return await work();
+    } finally {
+      this.#busy = false;
+    }
+  }
+}

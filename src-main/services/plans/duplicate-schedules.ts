@@ -1,0 +1,39 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Plan } from '../../../shared/contract/plans.ts';
+import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+
+interface Schedule {
+  readonly shown: Pick<Plan, 'when' | 'nextAt' | 'missed' | 'overlap'> & Partial<Pick<Plan, 'state'>>;
+  readonly submission: CheckedSubmission;
+}
+
+/** Due times this close count as equal, so that entering "in 2 hours" twice in a row is detected as a duplicate. */
+const sameTimeMs = 60_000;
+
+/** Ignores the difference between an absent and an undefined field, which storing a plan loses. */
+export const isSameAsStored = (one: unknown, other: unknown): boolean =>
+  isDeepStrictEqual(JSON.parse(JSON.stringify(one)), JSON.parse(JSON.stringify(other)));
+
+/** Whether a plan already runs the same job at the same times. */
+export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
+  const { when, state, nextAt } = known.shown;
+  if (state === 'over' || when.type !== wanted.shown.when.type) return false;
+  const isSameTime =
+    when.type === 'at'
+      ? Math.abs((nextAt ?? Infinity) - (wanted.shown.nextAt ?? 0)) < sameTimeMs
+      : isSameAsStored(when, wanted.shown.when);
+  const settings = ({ shown: { missed, overlap }, submission }: Schedule) => ({ missed, overlap, submission });
+  return isSameTime && isSameAsStored(settings(known), settings(wanted));
+}
+
+/** Warns of other schedules with the same name or command, which the new one was probably meant to replace. */
+export const similarScheduleWarnings = (added: Plan, all: readonly Plan[]): string[] =>
+  all
+    .filter(({ id, state, step }) => id !== added.id && state !== 'over' && step === undefined)
+    .flatMap(({ id, name, command, folder }) => {
+      if (name !== '' && name === added.name)
+        return `Plan ${id} already has this name, and stays. To remove it: skein plan remove ${id}`;
+      if (command === added.command && folder === added.folder)
+        return `Plan ${id} already runs this command, and stays. To remove it: skein plan remove ${id}`;
+      return [];
+    });

@@ -1,0 +1,47 @@
+import type { ScheduleTime } from '../../../shared/contract/plans.ts';
+import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import type { WallTime } from '../../../shared/domain/ids.ts';
+import { isTimeZone } from '../../../shared/domain/time-zone.ts';
+import { cron, type TimeExpression, type DueTimes } from './cron-times.ts';
+import { parseRecurrence } from './parse-recurrence.ts';
+import { parseOneOffTime } from './parse-one-off-time.ts';
+
+const examples: Readonly<Record<ScheduleTime['type'], string>> = {
+  every:
+    'Say it like “day at 02:00”, “monday at 9:00”, “weekday at 18:30”, “hour”, “15 minutes”, or a cron line: “0 2 * * *”.',
+  at: 'Say it like “2026-12-24 18:00”, “tomorrow 7:00”, “friday 18:30” or “in 2 hours”.',
+};
+
+/** Parses a schedule, with relative times counted from `since`. Fails with `bad-input` and examples. */
+export function parseSchedule({ type, text, timeZone }: ScheduleTime, since: WallTime): Result<DueTimes> {
+  if (!isTimeZone(timeZone))
+    return fail('bad-input', `There is no time zone “${timeZone}”.`, 'Name it by a place, such as Europe/Berlin.');
+  const expression = { words: text.trim().toLowerCase().replace(/\s+/g, ' '), timeZone, since };
+  const times = type === 'at' ? parseOnce(expression) : (parseRecurrence(expression) ?? parseCron(expression));
+  return typeof times === 'object'
+    ? ok(times)
+    : fail('bad-input', `“${text}” cannot be read as a time${times}.`, examples[type]);
+}
+
+/** Like `parseSchedule`, for a new plan: also fails if the time is in the past or never occurs. */
+export function parseFutureSchedule(when: ScheduleTime, now: WallTime): Result<DueTimes> {
+  const times = parseSchedule(when, now);
+  if (!times.ok || times.value.after(now) !== null) return times;
+  return fail('bad-input', `“${when.text}” ${when.type === 'at' ? 'is over' : 'never comes'}.`, examples[when.type]);
+}
+
+/** Parses a one-off time. On failure, returns the suffix for the error message. */
+function parseOnce(expression: TimeExpression): DueTimes | string {
+  const due = parseOneOffTime(expression);
+  return due === null ? '' : { after: (time) => (due > time ? due : null) };
+}
+
+/** Parses a cron expression. On failure, returns the suffix for the error message. */
+function parseCron({ words, timeZone }: TimeExpression): DueTimes | string {
+  if (!/^(@[a-z]+|[*\d]\S*( \S+){4})$/.test(words)) return '';
+  try {
+    return cron(words, timeZone);
+  } catch (error) {
+    return `: ${error instanceof Error ? error.message.replace(/^\w+: |\.$/g, '') : String(error)}`;
+  }
+}

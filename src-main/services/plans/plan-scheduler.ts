@@ -1,0 +1,507 @@
+import type { Plan, PlanRun, ScheduleTime } from '../../../shared/contract/plans.ts';
+import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import {
+  FailureError,
+  fail,
+  toFailure,
+  unwrapResult,
+  type Failure,
+  type FailureCode,
+} from '../../../shared/domain/failure.ts';
+import { wallTime, type ContentHash, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
+import type { MissedRunPolicy } from '../../../shared/domain/plan.ts';
+import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import { taskRulesOf } from '../../core/state-machine/state.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
+import { pause, withBackoff } from '../common/backoff.ts';
+import { AllUpToDateError } from '../jobs/submit/skip-up-to-date.ts';
+import { noTimeoutMs, type Replica } from '../replica/replica.ts';
+import type { StoredPlan, PlanStore } from './plan-store.ts';
+import type { DueTimes } from './cron-times.ts';
+import { isSameSchedule } from './duplicate-schedules.ts';
+import { hasNoMachineLeft } from './removed-machines.ts';
+import { isRunUnfinished, runStateInLog } from './run-state.ts';
+import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
+import { parseSchedule, parseFutureSchedule } from './parse-schedule.ts';
+import type { StepReadiness } from './step-readiness.ts';
+
+/**
+ * The longest interval between clock checks. Timers alone are unreliable, because the clock may stop or be set while
+ * the machine sleeps.
+ */
+const pollMs = 20_000;
+/** A run that starts later than this is assumed to have been due while the machine was off or asleep. */
+const lateMs = 60_000;
+/** Retries for about an hour, in which disk space may be freed or a drive attached. */
+const submitBackoff = { firstMs: 5_000, longestMs: 600_000, triesMax: 13 };
+/** The delay between a job event and checking the workflow steps that depend on it. */
+const debounceMs = 100;
+/** Failures that retrying cannot fix for a workflow step. */
+const permanentFailures: ReadonlySet<FailureCode> = new Set(['bad-input', 'not-found', 'precondition-failed']);
+const runsRetained = 20;
+/** After this long without a coordinator, `skein plan now` reports that the run has to wait. */
+const runNowTimeoutMs = 30_000;
+/** How long a finished one-off plan stays listed. */
+const finishedRetentionMs = 7 * 24 * 3_600_000;
+const succeededStepRetentionMs = 3_600_000;
+const noMajorityReason = 'It waits until a majority of the machines can accept it.';
+const missedReason = 'This machine was off or asleep when it was due.';
+
+interface Submitted {
+  readonly job: number;
+  readonly warnings?: string[] | undefined;
+}
+
+export interface PlanSchedulerOptions {
+  readonly self: NodeId;
+  readonly store: PlanStore;
+  readonly replica: Replica;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  submit(
+    submission: CheckedSubmission,
+    options: {
+      readonly signal: AbortSignal;
+      readonly timeoutMs: number;
+      readonly recorded: (manifest: ContentHash) => Promise<void>;
+    },
+  ): Promise<Submitted>;
+  /** Whether a finished job's results are still being downloaded. */
+  readonly isDelivering: (job: JobId) => boolean;
+  /** Fetches a job's large results that were left on the workers. Throws a FailureError if a worker cannot send them. */
+  readonly fetchResults: (job: JobId, signal: AbortSignal) => Promise<unknown>;
+  readonly changed: () => void;
+  /** Records an event in the activity feed. */
+  readonly report: (text: string) => void;
+}
+
+export interface NewPlan {
+  readonly submission: CheckedSubmission;
+  readonly when: ScheduleTime;
+  readonly missed: MissedRunPolicy;
+  readonly overlap: boolean;
+}
+
+/**
+ * Submits this machine's scheduled jobs and workflow steps when they are due. A run, and the manifest that identifies
+ * its job in the log, are stored before the job is submitted, so a restart at any point neither loses nor duplicates a
+ * run.
+ */
+export class PlanScheduler {
+  readonly #options: PlanSchedulerOptions;
+  readonly #stopping = new AbortController();
+  /** The ids of plans whose due run is being started. */
+  readonly #busy = new Set<number>();
+  readonly #steps: WorkflowSteps;
+  #cancelPoll: (() => void) | null = null;
+  #unsubscribe: (() => void) | null = null;
+  /** Whether any workflow step is waiting; steps are triggered by job events rather than by time. */
+  #hasSteps = false;
+  #isPollScheduled = false;
+
+  constructor(options: PlanSchedulerOptions) {
+    this.#options = options;
+    this.#steps = new WorkflowSteps(options);
+  }
+
+  start(): void {
+    for (const { shown } of this.#options.store.list()) {
+      const run = shown.runs.find(({ state }) => state === 'submitting');
+      if (run !== undefined) void this.#submitWithRetry(shown.id, wallTime(run.dueAt), submitBackoff.triesMax);
+    }
+    this.#unsubscribe = this.#options.replica.onJobEvent(() => this.#schedulePoll());
+    this.#poll();
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    this.#unsubscribe?.();
+    this.#cancelPoll?.();
+    await this.#options.store.close();
+  }
+
+  /** Returns all plans with their current state, oldest first. */
+  list(): readonly Plan[] {
+    return this.#options.store.list().map((plan) => this.#currentView(plan));
+  }
+
+  /** Finds a plan by id or name. Throws `not-found`, or `bad-input` if the name is ambiguous. */
+  find(selector: string): { readonly plan: Plan; readonly submission: CheckedSubmission } {
+    const all = this.#options.store.list();
+    const numbered = all.filter(({ shown }) => String(shown.id) === selector);
+    const [found, second] = numbered.length > 0 ? numbered : all.filter(({ shown }) => shown.name === selector);
+    if (found === undefined)
+      throw new FailureError(fail('not-found', `There is no plan ${selector} here.`, 'See: skein plans').failure);
+    if (second !== undefined)
+      throw new FailureError(
+        fail('bad-input', `Several plans are called ${selector}.`, 'Give the number: skein plans').failure,
+      );
+    return { plan: this.#currentView(found), submission: found.submission };
+  }
+
+  /**
+   * Adds a schedule. If an identical one exists, returns it with `existing` set and adds nothing. Throws `bad-input`
+   * for a time that is invalid or never occurs.
+   */
+  async add({ submission, when, missed, overlap }: NewPlan): Promise<{ plan: Plan; existing: boolean }> {
+    const { store, clock } = this.#options;
+    const since = clock.wall();
+    const next = unwrapResult(parseFutureSchedule(when, since)).after(since);
+    const { name = '', argv, cwd } = submission;
+    const shown = { name, command: quoteShellCommand(argv), folder: cwd, when, nextAt: next, missed, overlap };
+    const duplicate = store.list().find((plan) => isSameSchedule(plan, { shown, submission }));
+    if (duplicate !== undefined) return { plan: this.#currentView(duplicate), existing: true };
+    const added = await store.add({
+      shown: { ...shown, state: 'active', runs: [] },
+      submission,
+      since,
+      manifest: null,
+    });
+    this.#poll();
+    return { plan: added.shown, existing: false };
+  }
+
+  /** Adds a workflow. If an identical one is still in progress, returns it with `going` set and adds nothing. */
+  async addWorkflow(steps: NewWorkflow): Promise<{ readonly plans: readonly Plan[]; readonly going: boolean }> {
+    const { plans, going } = await this.#steps.add(steps, this.#options.clock.wall());
+    this.#options.changed();
+    this.#poll();
+    return { plans: plans.map((plan) => this.#currentView(this.#options.store.get(plan.shown.id) ?? plan)), going };
+  }
+
+  /** Records that a submission created no job because earlier jobs already produced all its results. */
+  recordUpToDate({ reused }: AllUpToDateError): void {
+    this.#steps.recordUpToDate(reused);
+  }
+
+  async pause(selector: string): Promise<Plan> {
+    const { plan } = this.find(selector);
+    if (plan.state === 'over') throw isOver(plan);
+    return this.#updateAndPoll(plan.id, { state: 'paused', nextAt: null });
+  }
+
+  async resume(selector: string): Promise<Plan> {
+    const { plan } = this.find(selector);
+    const store = this.#options.store.get(plan.id);
+    const next = plan.nextAt ?? (store && timesOf(store).after(this.#options.clock.wall()));
+    const isStep = store !== null && this.#steps.readiness(store) !== null;
+    if (next === null && !isStep) throw isOver(plan);
+    return this.#updateAndPoll(plan.id, { state: 'active', nextAt: next });
+  }
+
+  /**
+   * Submits a plan's job immediately. Throws if that fails; `no-coordinator` means that the job will be submitted
+   * later.
+   */
+  async now(selector: string): Promise<{ readonly job: number }> {
+    const { plan } = this.find(selector);
+    const blocker = blockerOf(plan);
+    if (blocker !== null || this.#busy.has(plan.id))
+      throw new FailureError(
+        fail('precondition-failed', blocker ?? 'Its turn is just now.', `See: skein plan show ${plan.id}`).failure,
+      );
+    const due = this.#options.clock.wall();
+    await this.#update(plan.id, {
+      runs: withRun(plan.runs, { dueAt: due, state: 'submitting', job: null, reason: '' }),
+      ...(plan.step === undefined ? {} : { state: 'over' }),
+    });
+    const answered = new AbortController();
+    const failure = await Promise.race([
+      this.#submitWithRetry(plan.id, due, 1),
+      this.#failWithoutCoordinator(answered.signal),
+    ]);
+    answered.abort();
+    if (failure !== null) throw new FailureError(failure);
+    const run = this.#runOf(plan.id, due);
+    if (run === undefined || run.job === null)
+      throw new FailureError(fail('already-exists', run?.reason ?? 'The plan was removed.').failure);
+    return { job: run.job };
+  }
+
+  /** Removes a plan. Jobs that it has already submitted keep running. */
+  async remove(selector: string): Promise<Plan> {
+    const { plan } = this.find(selector);
+    await this.#options.store.remove(plan.id);
+    this.#options.changed();
+    return plan;
+  }
+
+  /** Schedules one poll for a whole burst of job events. */
+  #schedulePoll(): void {
+    if (!this.#hasSteps || this.#isPollScheduled) return;
+    this.#isPollScheduled = true;
+    this.#options.clock.setTimer(debounceMs, () => {
+      this.#isPollScheduled = false;
+      this.#poll();
+    });
+  }
+
+  #poll(): void {
+    if (this.#stopping.signal.aborted) return;
+    const { store, clock } = this.#options;
+    this.#cancelPoll?.();
+    const now = clock.wall();
+    let waitMs = pollMs;
+    this.#hasSteps = false;
+    for (const plan of store.list()) {
+      this.#recordAndPrune(plan, now);
+      const readiness = plan.shown.state === 'active' ? this.#steps.readiness(plan) : null;
+      if (readiness !== null) {
+        this.#hasSteps = true;
+        if (readiness.type === 'waits' && readiness.isDelivering) waitMs = Math.min(waitMs, debounceMs);
+        else void this.#startStep(plan.shown, readiness, now);
+        continue;
+      }
+      const next = this.#nextDueTime(plan, now);
+      if (next === null || this.#busy.has(plan.shown.id)) continue;
+      if (next <= now) void this.#startDueRun(plan.shown.id, next);
+      else waitMs = Math.min(waitMs, next - now);
+    }
+    if (store.list().length > 0) this.#cancelPoll = clock.setTimer(waitMs, () => this.#poll());
+  }
+
+  /** Records how runs ended before the log forgets their jobs, and removes plans that finished long ago. */
+  #recordAndPrune(plan: StoredPlan, now: WallTime): void {
+    const { id, state, runs } = plan.shown;
+    const known = runs.map((run) => ({ ...run, state: runStateInLog(this.#options.replica, run) ?? run.state }));
+    const isOver = state === 'over' || this.#steps.readiness(plan)?.type === 'missed';
+    // A step that succeeded is listed only briefly, since its job can be looked up instead.
+    const shownMs =
+      plan.shown.step !== undefined && known[0]?.state === 'succeeded' ? succeededStepRetentionMs : finishedRetentionMs;
+    const isOld = now - (runs[0]?.dueAt ?? now) > shownMs;
+    const isStale = isOver && isOld && !known.some(isRunUnfinished) && !this.#steps.isNeeded(plan);
+    // If deleting the file fails, the plan is loaded and pruned again at the next start.
+    if (isStale) void this.#options.store.remove(id).catch(() => undefined);
+    else if (known.some((run, at) => run.state !== runs[at]?.state)) void this.#update(id, { runs: known });
+  }
+
+  #currentView(plan: StoredPlan): Plan {
+    const { shown, manifest } = plan;
+    const readiness = this.#steps.readiness(plan);
+    const isWaiting = manifest !== null && this.#options.replica.status().coordinator === null;
+    const runs = shown.runs.map((run) => {
+      const state = runStateInLog(this.#options.replica, run) ?? (run.state === 'going' ? 'unknown' : run.state);
+      const reason = state === 'submitting' && run.reason === '' && isWaiting ? noMajorityReason : run.reason;
+      return { ...run, state, reason };
+    });
+    if (shown.step === undefined) return { ...shown, runs };
+    const waits =
+      readiness?.type === 'missed'
+        ? `${readiness.reason} ${readiness.hint}`.trim()
+        : readiness?.type === 'waits'
+          ? readiness.reason
+          : '';
+    return { ...shown, runs, step: { ...shown.step, waits } };
+  }
+
+  /**
+   * The plan's next due time. A stored time that is too far ahead was computed while the clock was wrong, and is
+   * corrected.
+   */
+  #nextDueTime(plan: StoredPlan, now: WallTime): WallTime | null {
+    const { id, runs } = plan.shown;
+    if (plan.shown.nextAt === null) return null;
+    const next = wallTime(plan.shown.nextAt);
+    if (next <= now) return next;
+    const sooner = timesOf(plan).after(now);
+    if (sooner === null || sooner >= next || runs.some(({ dueAt }) => dueAt === sooner)) return next;
+    void this.#update(id, { nextAt: sooner });
+    return sooner;
+  }
+
+  async #startStep({ id, name, runs }: Plan, readiness: StepReadiness, now: WallTime): Promise<void> {
+    if (readiness.type === 'waits' || (readiness.type === 'missed' && runs.length > 0)) return;
+    const isMissed = readiness.type === 'missed';
+    const run: PlanRun = {
+      ...{ dueAt: now, state: isMissed ? 'left-out' : 'submitting', job: null },
+      reason: isMissed ? readiness.reason : '',
+    };
+    const saved = this.#update(id, { state: isMissed ? 'active' : 'over', runs: [run] });
+    if (isMissed) this.#options.report(`${name === '' ? `Plan ${id}` : name} was left out: ${readiness.reason}`);
+    await saved;
+    if (!isMissed) await this.#submitWithRetry(id, now, submitBackoff.triesMax);
+  }
+
+  async #startDueRun(id: number, due: WallTime): Promise<void> {
+    const { store, replica, clock, report } = this.#options;
+    const isLate = clock.wall() - due > lateMs;
+    this.#busy.add(id);
+    // Catch up with the log first: after a sleep, this machine may not know yet how the previous run ended.
+    if (this.#blockerOf(id) !== null) await replica.readIndex(this.#stopping.signal);
+    this.#busy.delete(id);
+    const plan = store.get(id);
+    if (plan === null || plan.shown.nextAt !== due || this.#stopping.signal.aborted) return;
+    const blocker = this.#blockerOf(id) ?? (isLate && plan.shown.missed === 'skip' ? missedReason : null);
+    const run: PlanRun = {
+      dueAt: due,
+      state: blocker === null ? 'submitting' : 'left-out',
+      job: null,
+      reason: blocker ?? '',
+    };
+    const next = timesOf(plan).after(clock.wall());
+    await this.#update(id, {
+      nextAt: next,
+      state: next === null ? 'over' : 'active',
+      runs: withRun(plan.shown.runs, run),
+    });
+    if (blocker === null) void this.#submitWithRetry(id, due, submitBackoff.triesMax);
+    // Report only the first of several consecutive skipped runs.
+    else if (plan.shown.runs[0]?.state !== 'left-out') report(`${nameOf(plan.shown)} was left out: ${blocker}`);
+    this.#poll();
+  }
+
+  /**
+   * Submits a run's job, waiting indefinitely for a majority. Returns the failure if the job is refused permanently or
+   * `triesMax` times.
+   */
+  async #submitWithRetry(id: number, due: WallTime, triesMax: number): Promise<Failure | null> {
+    const { store, clock, logger, report } = this.#options;
+    const startedAt = clock.wall();
+    const tried: { last: Failure | null } = { last: null };
+    const isDone = await withBackoff(clock, { ...submitBackoff, triesMax }, this.#stopping.signal, async () => {
+      tried.last = await this.#submit(id, due, startedAt);
+      if (tried.last === null) return true;
+      if (hasNoMachineLeft(tried.last)) return false;
+      if (store.get(id)?.shown.step !== undefined && permanentFailures.has(tried.last.code)) return false;
+      await this.#updateRun(id, due, { reason: `${tried.last.message} It is tried again.` });
+      return null;
+    });
+    const { last } = tried;
+    if (isDone === true || last === null || this.#stopping.signal.aborted) return null;
+    await this.#updateRun(id, due, { state: 'refused', reason: [last.message, last.hint].join(' ').trim() });
+    const plan = store.get(id);
+    if (plan !== null) report(`${nameOf(plan.shown)} could not be submitted: ${last.message}`);
+    logger.warn('a planned job could not be submitted', { plan: id, reason: last.message });
+    return last;
+  }
+
+  /** Makes one submission attempt. Returns null once the job is in the log or is no longer wanted. */
+  async #submit(id: number, due: WallTime, startedAt: WallTime): Promise<Failure | null> {
+    const { store, clock } = this.#options;
+    const plan = store.get(id);
+    if (plan === null) return null;
+    try {
+      const known = await this.#findSubmittedJob(plan);
+      const { job, warnings = [] }: Submitted = known === null ? await this.#newJob(plan) : { job: known };
+      const waited = clock.wall() - startedAt > lateMs ? 'It came late: nobody could accept it when it was due.' : '';
+      const reason = startedAt - due > lateMs ? missedReason : waited;
+      await this.#updateRun(id, due, { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) });
+      return null;
+    } catch (error) {
+      if (!(error instanceof AllUpToDateError)) return toFailure(error);
+      const reason = error.failure.message;
+      if (plan.shown.step === undefined) await this.#updateRun(id, due, { state: 'left-out', reason });
+      else {
+        // Mark the step as succeeded so that later steps proceed with the results of earlier runs.
+        this.recordUpToDate(error);
+        await this.#updateRun(id, due, { state: 'succeeded', reason }, { reused: error.reused });
+      }
+      return null;
+    }
+  }
+
+  async #newJob(plan: StoredPlan): Promise<Submitted> {
+    const { store, submit, fetchResults, isDelivering, clock } = this.#options;
+    const { signal } = this.#stopping;
+    const sources = this.#steps.sourcesOf(plan);
+    for (const job of sources) await fetchResults(job, signal);
+    while (sources.some(isDelivering) && !signal.aborted) await pause(clock, debounceMs, signal);
+    // Fetching may take a long time, so check that the step is still wanted.
+    if (signal.aborted || store.get(plan.shown.id) === null)
+      throw new FailureError(fail('cancelled', 'The step was stopped while it waited for results.').failure);
+    const recorded = (manifest: ContentHash): Promise<void> => store.change(plan.shown.id, { manifest });
+    const submission = plan.shown.step === undefined ? plan.submission : this.#steps.submission(plan);
+    return submit({ ...submission, skipOwnResults: true }, { signal, timeoutMs: noTimeoutMs, recorded });
+  }
+
+  /** The job submitted before a restart, if it reached the log. Throws if that cannot be determined yet. */
+  async #findSubmittedJob({ manifest, submission }: StoredPlan): Promise<JobId | null> {
+    if (manifest === null) return null;
+    const { replica, self } = this.#options;
+    const { assign, lock, atOnce, once, each } = submission;
+    const isOrdinary = (lock ?? atOnce) === undefined && once !== true && each.type !== 'messages';
+    // This machine's own job log is always up to date. Only the consensus log may hold entries not yet known here.
+    if (assign !== 'balanced' && !(isOrdinary && taskRulesOf(replica.state()).isResilient))
+      unwrapResult(await replica.readIndex(this.#stopping.signal));
+    const jobs = replica.state().tasks.jobs();
+    return jobs.find((job) => job.submitter === self && job.manifest === manifest)?.id ?? null;
+  }
+
+  /**
+   * Resolves with a failure if there is no coordinator after `runNowTimeoutMs`, since a user should not wait as long as
+   * a schedule does.
+   */
+  async #failWithoutCoordinator(answered: AbortSignal): Promise<Failure> {
+    const { clock, replica } = this.#options;
+    const hasCoordinator = (): boolean => replica.status().coordinator !== null;
+    while ((await pause(clock, runNowTimeoutMs, answered)) && hasCoordinator());
+    return fail('no-coordinator', 'Nobody can accept the job now.', 'It begins as soon as a majority is back.').failure;
+  }
+
+  #blockerOf(id: number): string | null {
+    const plan = this.#options.store.get(id);
+    return plan === null ? null : blockerOf(this.#currentView(plan));
+  }
+
+  #runOf(id: number, due: WallTime): PlanRun | undefined {
+    return this.#options.store.get(id)?.shown.runs.find((run) => run.dueAt === due);
+  }
+
+  async #updateRun(
+    id: number,
+    due: WallTime,
+    change: Partial<PlanRun>,
+    more: Pick<StoredPlan, 'reused'> = {},
+  ): Promise<void> {
+    const { store } = this.#options;
+    const runs = store.get(id)?.shown.runs.map((run) => (run.dueAt === due ? { ...run, ...change } : run));
+    if (runs !== undefined)
+      await this.#update(id, { runs }, change.state === undefined ? {} : { ...more, manifest: null });
+  }
+
+  /**
+   * Updates a plan in memory immediately. If the disk is full, the change is written with the next one; no job is
+   * submitted before that.
+   */
+  async #update(id: number, shown: Partial<Plan>, more: Partial<Omit<StoredPlan, 'shown'>> = {}): Promise<void> {
+    const { store, logger, changed } = this.#options;
+    const written = store.change(id, { ...more, shown });
+    changed();
+    await written.catch((error: unknown) =>
+      logger.warn('a plan could not be noted', { plan: id, reason: toFailure(error).message }),
+    );
+  }
+
+  async #updateAndPoll(id: number, shown: Partial<Plan>): Promise<Plan> {
+    await this.#options.store.change(id, { shown });
+    this.#options.changed();
+    this.#poll();
+    return this.find(String(id)).plan;
+  }
+}
+
+const never: DueTimes = { after: () => null };
+
+const timesOf = ({ shown, since }: StoredPlan): DueTimes =>
+  shown.when.type === 'after' ? never : unwrapResult(parseSchedule(shown.when, since));
+
+const nameOf = ({ id, name }: Plan): string => (name === '' ? `Plan ${id}` : `“${name}”`);
+
+/** Prepends a run and trims the history. Unfinished runs are always retained, because others wait for them. */
+const withRun = (runs: readonly PlanRun[], run: PlanRun): PlanRun[] => [
+  run,
+  ...runs.filter((earlier, at) => at < runsRetained - 1 || isRunUnfinished(earlier)),
+];
+
+/** Why a plan cannot start another run now, or null if it can. */
+function blockerOf({ runs, overlap }: Plan): string | null {
+  if (runs.some(({ state }) => state === 'submitting')) return 'The run before is not submitted yet.';
+  const going = overlap ? undefined : runs.find(({ state }) => state === 'going');
+  return going === undefined ? null : `Job ${going.job ?? ''} of the run before is still going.`;
+}
+
+const isOver = ({ id }: Plan): FailureError =>
+  new FailureError(
+    fail('precondition-failed', `Plan ${id} is over: its time does not come again.`, 'Submit it anew.').failure,
+  );

@@ -1,0 +1,96 @@
+import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import { parseAfterOption } from '../../../shared/domain/job-dependencies.ts';
+import { returnsFiles } from '../../../shared/domain/created-files.ts';
+import { usageError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
+import type { StepDependency } from '../../../shared/domain/plan.ts';
+import { tasksPerJobMax } from '../../core/machine/limits.ts';
+import { rangeLength } from '../jobs/submit/submission-plan.ts';
+
+/** A workflow step: a job that may depend on others. */
+export interface NewStep {
+  readonly name: string;
+  readonly submission: CheckedSubmission;
+  /** The steps or jobs that this step waits for, such as `shrink` or `81:ended`. */
+  readonly after: readonly string[];
+}
+
+/** All of a step's dependencies as entered, starting with those it gathers results from, which must succeed. */
+export const dependenciesOf = ({ submission, after }: NewStep): readonly string[] => [
+  ...new Set([...(submission.gather ?? []), ...after]),
+];
+
+/** A step's job name, such as `film/sheet`, unless the step sets its own. Empty for a single unnamed step. */
+export const jobNameOf = (workflow: string, { name, submission }: NewStep): string =>
+  submission.name ?? [workflow, name].filter((part) => part !== '').join('/');
+
+/** A step's task count if it is known before submission, otherwise 0. */
+const knownTaskCount = ({ each, newOnly, firstOnly }: CheckedSubmission): number => {
+  if (newOnly === true || firstOnly === true) return 0;
+  return each.type === 'range' ? rangeLength(each) : each.type === 'lines' ? each.lines.length : 0;
+};
+
+const isJob = (text: string): boolean => /^(last|\d+)$/.test(text);
+
+/**
+ * Resolves each step's dependencies; for a dependency on another step, `plan` is that step's index. Throws `bad-input`
+ * for an unknown step name or a dependency cycle.
+ */
+export function resolveStepDependencies(
+  steps: readonly NewStep[],
+  jobOf: (selector: string) => { readonly id: number; readonly hasResults: boolean; readonly taskCount: number },
+): readonly (readonly StepDependency[])[] {
+  const indexByName = new Map(steps.map(({ name }, index) => [name, index]));
+  if (indexByName.size < steps.length) throw usageError('Two steps have the same name.', 'Give each its own.');
+  const gathered = steps.flatMap(({ submission }) => submission.gather ?? []);
+  const ended = gathered.find((text) => text.includes(':'));
+  if (ended !== undefined)
+    throw usageError(`“${ended}” has no results to gather.`, 'Name the step or the job alone: it must succeed.');
+  const hasNoResults = (text: string): boolean => {
+    const step = steps[indexByName.get(text) ?? -1]?.submission;
+    if (step === undefined) return isJob(text) && !jobOf(text).hasResults;
+    return step.noOutput === true || !returnsFiles(step);
+  };
+  const withoutResults = gathered.find(hasNoResults);
+  if (withoutResults !== undefined)
+    throw usageError(
+      `${isJob(withoutResults) ? `Job ${withoutResults}` : withoutResults} brings nothing back to gather.`,
+      'Say what it brings, with output.',
+    );
+  const tasksOf = (text: string): number => {
+    const step = steps[indexByName.get(text) ?? -1]?.submission;
+    return step === undefined ? (isJob(text) ? jobOf(text).taskCount : 0) : knownTaskCount(step);
+  };
+  const tooLarge = gathered.find((text) => tasksOf(text) > tasksPerJobMax);
+  if (tooLarge !== undefined)
+    throw usageError(
+      `${isJob(tooLarge) ? `Job ${tooLarge}` : tooLarge} has ${tasksOf(tooLarge)} tasks: the results of up to ${tasksPerJobMax} can be gathered.`,
+      'Split it, and gather each part in a step of its own.',
+    );
+  const links = steps.map((step) =>
+    dependenciesOf(step).map((text): StepDependency => {
+      const { selector, end } = unwrapResult(parseAfterOption(text));
+      const plan = indexByName.get(selector);
+      if (plan !== undefined) return { plan, end };
+      if (isJob(selector)) return { job: jobOf(selector).id, end };
+      const suggestion = findClosestWord([...indexByName.keys()], selector);
+      throw usageError(
+        `${step.name} follows “${selector}”, and there is no such step.`,
+        suggestion === null ? `Steps are: ${[...indexByName.keys()].join(', ')}.` : `Did you mean “${suggestion}”?`,
+      );
+    }),
+  );
+  const runnable = new Set<number>();
+  for (let before = -1; before !== runnable.size;) {
+    before = runnable.size;
+    for (const [index, link] of links.entries())
+      if (link.every(({ plan }) => plan === undefined || runnable.has(plan))) runnable.add(index);
+  }
+  const stuck = steps.filter((_, index) => !runnable.has(index)).map(({ name }) => name);
+  if (stuck.length > 0)
+    throw usageError(
+      `${stuck.join(' and ')} would wait for each other for ever.`,
+      'Let one of them begin without the others.',
+    );
+  return links;
+}

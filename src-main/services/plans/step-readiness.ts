@@ -1,0 +1,40 @@
+import type { StepDependency } from '../../../shared/domain/plan.ts';
+
+/** The status of one dependency of a workflow step. */
+export interface DependencyStatus {
+  readonly state: 'open' | 'succeeded' | 'failed';
+  /** The name shown in messages, such as "shrink (job 81)". */
+  readonly name: string;
+  readonly job: number | null;
+  /** The job has finished, but its results are still being downloaded. */
+  readonly isDelivering?: boolean;
+}
+
+export type StepReadiness =
+  | { readonly type: 'come' }
+  | { readonly type: 'waits'; readonly reason: string; readonly isDelivering: boolean }
+  /** A dependency ended the wrong way. The step may still run if the failed tasks are retried. */
+  | { readonly type: 'missed'; readonly reason: string; readonly hint: string };
+
+/** Decides from its dependencies whether a workflow step is ready (`come`), waiting or blocked (`missed`). */
+export function stepReadinessOf(
+  after: readonly StepDependency[],
+  statusOf: (awaited: StepDependency) => DependencyStatus,
+): StepReadiness {
+  const all = after.map((awaited) => ({ end: awaited.end, ...statusOf(awaited) }));
+  const missed = all.find(({ state, end }) => state !== 'open' && end !== 'ended' && end !== state);
+  if (missed !== undefined) {
+    const isRetryable = missed.state === 'failed' && missed.job !== null;
+    const hint = isRetryable ? `It begins when “skein retry ${missed.job}” succeeds.` : '';
+    return { type: 'missed', reason: `It follows ${missed.name}, which has ${missed.state}.`, hint };
+  }
+  const open = all.filter(({ state }) => state === 'open');
+  if (open.length === 0) return { type: 'come' };
+  const conditions = open.map(({ name, end, isDelivering }) =>
+    isDelivering === true ? `the results of ${name} are there` : `${name} has ${end}`,
+  );
+  return {
+    ...{ type: 'waits', reason: `It waits until ${conditions.join(' and ')}.` },
+    isDelivering: open.some((each) => each.isDelivering),
+  };
+}

@@ -1,0 +1,227 @@
+import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { ReusedTasks, Workflow } from '../../../shared/contract/workflow.ts';
+import { returnsFiles } from '../../../shared/domain/created-files.ts';
+import { jobId, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
+import type { StepDependency } from '../../../shared/domain/plan.ts';
+import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import { afterLevel } from '../../../shared/domain/task.ts';
+import { resilientJobsLevel } from '../../core/levels/feature-levels.ts';
+import { firstLocalJob } from '../../core/machine/limits.ts';
+import { parseJobSelector } from '../common/name-resolution.ts';
+import { ownJobs } from '../jobs/submit/result-index.ts';
+import type { Replica } from '../replica/replica.ts';
+import { isSameAsStored } from './duplicate-schedules.ts';
+import type { StoredPlan, PlanStore } from './plan-store.ts';
+import { dependenciesOf, jobNameOf, resolveStepDependencies, type NewStep } from './step-dependencies.ts';
+import { isRunUnfinished, runStateInLog } from './run-state.ts';
+import { stepReadinessOf, type DependencyStatus, type StepReadiness } from './step-readiness.ts';
+
+export interface WorkflowStepsOptions {
+  readonly self: NodeId;
+  readonly store: PlanStore;
+  readonly replica: Replica;
+  /** Whether a finished job's results are still being downloaded. */
+  readonly isDelivering: (job: JobId) => boolean;
+}
+
+export interface NewWorkflow {
+  /** The workflow's name. */
+  readonly name: string;
+  readonly steps: readonly NewStep[];
+  /** Adds the workflow even if an identical one is still in progress. */
+  readonly overlap: boolean;
+}
+
+/** Manages workflow steps: decides when each is ready and builds its submission. */
+export class WorkflowSteps {
+  readonly #options: WorkflowStepsOptions;
+  /** The latest submission that created no job because it was up to date, and this machine's newest job at that time. */
+  #upToDate: { readonly lastJob: JobId | undefined; readonly reused: ReusedTasks } | undefined;
+
+  constructor(options: WorkflowStepsOptions) {
+    this.#options = options;
+  }
+
+  /** Until another job is submitted, `--gather last` refers to these reused results. */
+  recordUpToDate(reused: ReusedTasks): void {
+    this.#upToDate = { lastJob: this.#lastJob(), reused };
+  }
+
+  /**
+   * Adds a workflow. If an identical one is still in progress, returns that instead, so that submitting twice does not
+   * run it twice. Steps left blocked by an earlier failed run are replaced.
+   */
+  async add(
+    { name, steps: requested, overlap }: NewWorkflow,
+    since: WallTime,
+  ): Promise<{ plans: readonly StoredPlan[]; going: boolean }> {
+    const { store, replica, self } = this.#options;
+    const steps = requested.map((step) => this.#withUpToDate(step));
+    const links = resolveStepDependencies(steps, (selector) => {
+      const { job: id } = parseJobSelector(replica.state(), self, selector);
+      const job = replica.state().tasks.job(id);
+      return { id, hasResults: job !== null && returnsFiles(job.spec), taskCount: job?.taskCount ?? 0 };
+    });
+    const prepared = steps.map((step, index) => {
+      const parts = [name, step.name].filter((part) => part !== '');
+      const own = jobNameOf(name, step);
+      const submission = own === '' ? step.submission : { ...step.submission, name: own };
+      return {
+        name: parts.length === 0 ? own : parts.join('/'),
+        text: dependenciesOf(requested[index] ?? step).join(', '),
+        submission,
+      };
+    });
+    const sameNamed = store.list().filter(({ shown }) => prepared.some((step) => step.name === shown.name));
+    for (const [first = 0, group] of Map.groupBy(sameNamed, ({ shown }) => shown.step?.group)) {
+      // Compare the resolved dependencies, since "last" may refer to a different job by now.
+      const wanted = prepared.map((step, index) => ({
+        ...step,
+        after: links[index]?.map((link) => withPlanId(link, first)),
+      }));
+      const isSame = isSameAsStored(group.map(definitionOf), wanted);
+      if (isSame && !overlap && group.some((plan) => this.#isPending(plan))) return { plans: group, going: true };
+    }
+    for (const plan of sameNamed)
+      if (plan.shown.name !== '' && this.readiness(plan)?.type === 'missed') await store.remove(plan.shown.id);
+    const plans = await store.addAll((first) =>
+      prepared.map(({ name: shownName, text, submission }, index) => ({
+        shown: {
+          ...{ name: shownName, command: quoteShellCommand(submission.argv), folder: submission.cwd },
+          when: { type: 'after', text },
+          step: { group: first, after: (links[index] ?? []).map((link) => withPlanId(link, first)), waits: '' },
+          ...{ state: 'active', nextAt: null, missed: 'run', overlap: false, runs: [] },
+        },
+        ...{ submission, since, manifest: null },
+      })),
+    );
+    return { plans, going: false };
+  }
+
+  /** A step's readiness; null for a plan that is not a step or has already started. */
+  readiness({ shown }: StoredPlan): StepReadiness | null {
+    const isDone = shown.runs.some(({ state }) => state !== 'left-out');
+    return shown.step === undefined || isDone
+      ? null
+      : stepReadinessOf(shown.step.after, (awaited) => this.#dependencyStatus(awaited));
+  }
+
+  /** Whether other steps of the same workflow are still waiting or running. */
+  isNeeded({ shown: { id, step } }: StoredPlan): boolean {
+    const others = this.#options.store
+      .list()
+      .filter(({ shown }) => shown.step?.group === step?.group && shown.id !== id);
+    return (
+      step !== undefined &&
+      others.some((plan) => this.readiness(plan) !== null || plan.shown.runs.some(isRunUnfinished))
+    );
+  }
+
+  /**
+   * Builds a step's submission, including the job ids of its dependencies so that every machine can show the workflow's
+   * structure.
+   */
+  submission({ shown, submission }: StoredPlan): CheckedSubmission {
+    const { gather = [], assign } = submission;
+    const links = shown.step?.after ?? [];
+    const jobs = links.map((awaited) => ({ ...awaited, ...this.#dependencyStatus(awaited) }));
+    // Gathered dependencies come first in the list.
+    const gatheredCount = new Set(gather).size;
+    const gathered = jobs.slice(0, gatheredCount).flatMap(({ job }) => (job === null ? [] : String(job)));
+    const group = this.#options.store.list().filter((plan) => plan.shown.step?.group === shown.step?.group);
+    const workflow = {
+      jobNames: group.flatMap((plan) => plan.submission.name ?? []),
+      upstream: [...(submission.workflow?.upstream ?? []), ...this.#upstream(links, gatheredCount, new Set())],
+    };
+    const { tasks, levels } = this.#options.replica.state();
+    const known = jobs.filter(({ job }) => {
+      const found = job === null ? null : tasks.job(jobId(job));
+      return found !== null && (found.id < firstLocalJob || levels.level >= resilientJobsLevel);
+    });
+    const after = known.map(({ job, end }) => `${job ?? ''}:${end}`);
+    return {
+      ...submission,
+      workflow,
+      ...(gather.length === 0 ? {} : { gather: gathered }),
+      ...(after.length === 0 || assign === 'balanced' || levels.level < afterLevel ? {} : { after }),
+    };
+  }
+
+  /** The jobs whose results a step may read. One that runs because a job failed needs none of them. */
+  sourcesOf({ shown }: StoredPlan): readonly JobId[] {
+    return (shown.step?.after ?? []).flatMap((link) => {
+      const { job } = this.#dependencyStatus(link);
+      return job === null || link.end === 'failed' ? [] : jobId(job);
+    });
+  }
+
+  #withUpToDate(step: NewStep): NewStep {
+    const { gather = [] } = step.submission;
+    const latest = this.#upToDate;
+    if (latest === undefined || latest.lastJob !== this.#lastJob() || !gather.includes('last')) return step;
+    const workflow = { jobNames: [], upstream: [{ reused: latest.reused, isGathered: true }] };
+    return { ...step, submission: { ...step.submission, gather: gather.filter((text) => text !== 'last'), workflow } };
+  }
+
+  #lastJob(): JobId | undefined {
+    return ownJobs(this.#options)[0]?.id;
+  }
+
+  /**
+   * Collects a step's upstream jobs. A job records its own dependencies; a step without a job is traversed to the steps
+   * before it.
+   */
+  #upstream(links: readonly StepDependency[], gatheredCount: number, visited: Set<number>): Workflow['upstream'] {
+    return links.flatMap((link, at): Workflow['upstream'] => {
+      const isGathered = at < gatheredCount;
+      const { job } = this.#dependencyStatus(link);
+      if (job !== null) return [{ job, isGathered }];
+      const plan = this.#options.store.get(link.plan ?? 0);
+      if (plan === null || (visited.has(plan.shown.id) && !isGathered)) return [];
+      visited.add(plan.shown.id);
+      return [...this.#upstream(plan.shown.step?.after ?? [], 0, visited), { reused: plan.reused ?? [], isGathered }];
+    });
+  }
+
+  #isPending(plan: StoredPlan): boolean {
+    const { runs } = plan.shown;
+    const isGoing = runs.some((run) =>
+      isRunUnfinished({ ...run, state: runStateInLog(this.#options.replica, run) ?? run.state }),
+    );
+    const readiness = this.readiness(plan);
+    return isGoing || (readiness !== null && readiness.type !== 'missed');
+  }
+
+  #dependencyStatus({ plan: id, job, end }: StepDependency): DependencyStatus {
+    if (id === undefined) return this.#jobStatus(job ?? 0, `job ${job ?? ''}`, end);
+    const shown = this.#options.store.get(id)?.shown;
+    const run = shown?.runs[0];
+    const name = shown?.name ?? `Plan ${id}`;
+    if (shown === undefined) return { state: 'failed', name, job: null };
+    if (run === undefined || run.state === 'submitting') return { state: 'open', name, job: null };
+    if (run.job !== null) return this.#jobStatus(run.job, `${name} (job ${run.job})`, end, run.state === 'succeeded');
+    return { state: run.state === 'succeeded' ? 'succeeded' : 'failed', name, job: null };
+  }
+
+  /** A job that the log has forgotten is taken to have its recorded outcome or, if there is none, to have succeeded. */
+  #jobStatus(job: number, name: string, end: StepDependency['end'], succeeded = true): DependencyStatus {
+    const { replica, isDelivering } = this.#options;
+    const state =
+      runStateInLog(replica, { dueAt: 0, state: 'going', job, reason: '' }) ?? (succeeded ? 'succeeded' : 'failed');
+    if (state === 'going') return { state: 'open', name, job };
+    const readsResults = state === 'succeeded' || end === 'ended';
+    if (readsResults && isDelivering(jobId(job))) return { state: 'open', name, job, isDelivering: true };
+    return { state: state === 'succeeded' ? state : 'failed', name, job };
+  }
+}
+
+const definitionOf = ({ shown, submission }: StoredPlan): unknown => ({
+  name: shown.name,
+  text: shown.when.text,
+  after: shown.step?.after,
+  submission,
+});
+
+/** Replaces a dependency's step index with the plan id. */
+const withPlanId = ({ plan, ...link }: StepDependency, first: number): StepDependency =>
+  plan === undefined ? link : { ...link, plan: first + plan };

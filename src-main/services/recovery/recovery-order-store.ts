@@ -1,0 +1,187 @@
+import { join } from 'node:path';
+import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { compareText, nodeId, wallTime, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
+import { CoalescingFileWriter, readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+import { mergeRecovery, parseRecovery, type SignedOrder } from '../../swarm/recovery-order.ts';
+import { remainingRecoveryWaitMs, type AdminSets } from '../../swarm/recovery-approval.ts';
+import { parseJson } from '../common/node-record.ts';
+import { isRecord } from '../common/stream-messages.ts';
+
+const fileName = 'recovery.json';
+const fileBytesMax = 256 * 1_024;
+/** Each admin has at most one order, and a small swarm will not have more admins than this recovering at once. */
+const ordersMax = 8;
+/**
+ * The most that one clock reading may add to an order's age. A machine that is off all day still makes progress, but a
+ * clock jump alone does not end the delay.
+ */
+const gapMsMax = 20 * 3_600_000;
+
+export interface KnownOrder extends SignedOrder {
+  /** How long this machine has known the order. */
+  readonly knownMs: number;
+  /** How much longer the slowest other machine waits, as last reported; null if only a second admin can end the wait. */
+  readonly othersWaitMs: number | null;
+}
+
+export interface RecoveryOrderStoreOptions {
+  readonly home: string;
+  readonly membership: MembershipSet;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Called when an order is new here, or has more signatures than `before`. */
+  readonly onNews: (order: SignedOrder, before: SignedOrder | null) => void;
+}
+
+/**
+ * Stores on disk the recovery orders that wait for a second admin or for their delay. Each machine counts for itself
+ * how long it has known an order, and remembers who was an admin when the swarm last decided anything.
+ */
+export class RecoveryOrderStore {
+  readonly #options: RecoveryOrderStoreOptions;
+  readonly #file: CoalescingFileWriter;
+  readonly #unsubscribe: () => void;
+  readonly #orders = new Map<NodeId, KnownOrder>();
+  #settled: ReadonlySet<NodeId> | null = null;
+  /** The time up to which the orders' ages are counted. It uses the wall clock, since no other survives a restart. */
+  #countedTo: WallTime;
+  /** Whether the membership has changed since the admins were last recorded. */
+  #stale = true;
+
+  private constructor(options: RecoveryOrderStoreOptions) {
+    const { home, clock, logger, membership } = options;
+    this.#options = options;
+    this.#countedTo = clock.wall();
+    this.#file = new CoalescingFileWriter(
+      () => writeFileAtomically(join(home, fileName), `${this.#serialize()}\n`),
+      (failure: Failure) => logger.error('the orders to recover could not be saved', { ...failure }),
+    );
+    this.#unsubscribe = membership.onChange(() => (this.#stale = true));
+  }
+
+  /** Loads the orders from disk. A damaged file is ignored, so every order's delay starts again. */
+  static async open(options: RecoveryOrderStoreOptions): Promise<RecoveryOrderStore> {
+    const orders = new RecoveryOrderStore(options);
+    const read = await readSmallFile(join(options.home, fileName), fileBytesMax);
+    if (!read.ok) options.logger.warn('the orders to recover could not be read', { ...read.failure });
+    else if (read.value !== null) orders.#restore(parseJson(read.value.toString('utf8')));
+    return orders;
+  }
+
+  get admins(): AdminSets {
+    const now = new Set(this.#options.membership.members().flatMap(({ id, role }) => (role === 'admin' ? [id] : [])));
+    return { now, settled: this.#settled ?? now };
+  }
+
+  /** The orders, earliest first by the issue times that their admins signed. */
+  list(): readonly KnownOrder[] {
+    this.#accrueTime();
+    return [...this.#orders.values()]
+      .filter(({ order }) => this.#isAdmin(order.admin))
+      .sort(
+        (left, right) => left.order.issuedAt - right.order.issuedAt || compareText(left.order.admin, right.order.admin),
+      );
+  }
+
+  /**
+   * How much longer this machine must wait before it may promise the order; null if only a second admin can end the
+   * wait.
+   */
+  waitOf(known: KnownOrder): number | null {
+    return remainingRecoveryWaitMs(known, this.admins, known.knownMs);
+  }
+
+  /**
+   * Stores an order, or new signatures on one. Only each admin's latest order is retained. Fails as `parseRecovery`
+   * does, and with `not-authorised`, `precondition-failed` (there is a later order) or `limit-reached`.
+   */
+  add(value: unknown): Result<KnownOrder> {
+    const { membership } = this.#options;
+    const parsed = parseRecovery(membership.swarm, value);
+    if (!parsed.ok) return parsed;
+    const { order, record } = parsed.value;
+    if (!this.#isAdmin(order.admin))
+      return fail('not-authorised', 'The order to recover is signed by a machine that is no admin.');
+    this.#accrueTime();
+    const last = this.#orders.get(order.admin);
+    const held = last?.record.text === record.text ? last : null;
+    if (last !== undefined && held === null && last.order.issuedAt >= order.issuedAt)
+      return fail('precondition-failed', 'The same admin has given a later order since.', 'Run “skein recover” again.');
+    if (last === undefined && this.#orders.size >= ordersMax)
+      return fail('limit-reached', `${ordersMax} admins have asked for a new quorum already.`, 'Confirm one of them.');
+    const merged = mergeRecovery(held?.record ?? record, record, (id) => this.#isAdmin(id));
+    if (held !== null && JSON.stringify(merged) === JSON.stringify(held.record)) return ok(held);
+    const known = { order, record: merged, knownMs: held?.knownMs ?? 0, othersWaitMs: 0 };
+    this.#orders.set(order.admin, known);
+    this.#options.onNews(known, held);
+    return ok(known);
+  }
+
+  /** Records how much longer the slowest other machine reports that it waits. */
+  setOthersWait(admin: NodeId, othersWaitMs: number | null): void {
+    const known = this.#orders.get(admin);
+    if (known !== undefined) this.#orders.set(admin, { ...known, othersWaitMs });
+  }
+
+  /** Whether the swarm's next decision would clear orders or update the recorded admins. */
+  get awaitsDecision(): boolean {
+    return this.#stale || this.#orders.size > 0;
+  }
+
+  /** Called when the swarm has decided something. It has a majority, so all pending orders are dropped. */
+  decided(): void {
+    this.#stale = false;
+    this.#orders.clear();
+    this.#settled = this.admins.now;
+    void this.#file.changed();
+  }
+
+  /** Resolves when the current state is on disk, or the write has failed. */
+  save(): Promise<void> {
+    this.#accrueTime();
+    return this.#file.changed();
+  }
+
+  async stop(): Promise<void> {
+    this.#unsubscribe();
+    await this.#file.settled();
+  }
+
+  #isAdmin(id: NodeId): boolean {
+    return this.#options.membership.member(id)?.role === 'admin';
+  }
+
+  #accrueTime(): void {
+    const now = this.#options.clock.wall();
+    const passedMs = Math.min(Math.max(0, now - this.#countedTo), gapMsMax);
+    this.#countedTo = now;
+    for (const [admin, known] of this.#orders) this.#orders.set(admin, { ...known, knownMs: known.knownMs + passedMs });
+  }
+
+  #serialize(): string {
+    const orders = [...this.#orders.values()].map(({ record, knownMs }) => ({ record, knownMs }));
+    return JSON.stringify({
+      version: 1,
+      countedTo: this.#countedTo,
+      admins: this.#settled === null ? null : [...this.#settled],
+      orders,
+    });
+  }
+
+  #restore(stored: unknown): void {
+    if (!isRecord(stored) || stored['version'] !== 1) return;
+    const { countedTo, admins, orders } = stored;
+    if (typeof countedTo === 'number') this.#countedTo = wallTime(countedTo);
+    if (Array.isArray(admins))
+      this.#settled = new Set(admins.flatMap((id) => (typeof id === 'string' ? [nodeId(id)] : [])));
+    for (const one of Array.isArray(orders) ? (orders as readonly unknown[]) : []) {
+      if (!isRecord(one) || typeof one['knownMs'] !== 'number') continue;
+      const parsed = parseRecovery(this.#options.membership.swarm, one['record']);
+      if (!parsed.ok) continue;
+      this.#orders.set(parsed.value.order.admin, { ...parsed.value, knownMs: one['knownMs'], othersWaitMs: 0 });
+    }
+  }
+}

@@ -1,0 +1,31 @@
+import type { Clock } from '../../ports/clock.ts';
+import { updateTransferRate, type RateSample } from '../files/transfer/transfer-progress.ts';
+import type { TransferStore } from './transfer-store.ts';
+
+/** Publishes a transfer's progress and speed about twice a second. */
+export class ProgressMeter implements RateSample {
+  bytes = 0;
+  bytesPerSecond = 0;
+  rated: RateSample['rated'];
+  readonly #context: { readonly parcels: TransferStore; readonly clock: Clock };
+  readonly #id: number;
+
+  constructor(context: { readonly parcels: TransferStore; readonly clock: Clock }, id: number) {
+    this.#context = context;
+    this.#id = id;
+    this.rated = { at: context.clock.now(), bytes: 0 };
+  }
+
+  add(bytes: number): void {
+    this.setBytes(this.bytes + bytes);
+  }
+
+  setBytes(bytes: number): void {
+    const { parcels, clock } = this.#context;
+    const before = this.rated;
+    this.bytes = bytes;
+    updateTransferRate(this, clock.now());
+    const { bytesPerSecond } = this;
+    if (this.rated !== before) void parcels.change(this.#id, { arrived: bytes, bytesPerSecond });
+  }
+}

@@ -1,0 +1,298 @@
+import { FailureError, fail, toFailure, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
+import { nodeId, type ContentHash, type NodeId } from '../../../shared/domain/ids.ts';
+import type { Role } from '../../../shared/domain/member.ts';
+import {
+  isTransferFinished,
+  describeTransferContent,
+  needsUserAttention,
+} from '../../../shared/domain/user-transfer.ts';
+import { pieceBytes } from '../../core/machine/limits.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
+import type { Logger } from '../../ports/logger.ts';
+import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
+import { pause } from '../common/backoff.ts';
+import { KeyedMutex } from '../common/concurrency.ts';
+import { expireSoon } from '../common/retention-periods.ts';
+import { memberRemoved } from '../common/member-removal.ts';
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { StreamReader, writeMessage } from '../common/stream-messages.ts';
+import type { BlobExchange } from '../files/transfer/blob-exchange.ts';
+import { DiskReservations } from '../files/transfer/disk-reservations.ts';
+import { totalFileBytes, filesOf } from '../files/manifests/staged-entries.ts';
+import { placeDownloads, type PlacedDownloads } from './place-downloads.ts';
+import { readSentFileList, measureSentFiles, summarizeSentNames } from './file-list.ts';
+import { ProgressMeter } from './progress-meter.ts';
+import type { StoredTransfer, TransferStore } from './transfer-store.ts';
+import {
+  sentFileListBytesMax,
+  transferRequestBytesMax,
+  parseTransferRequest,
+  sendingService,
+  type TransferRequest,
+  type TransferStatus,
+} from './transfer-protocol.ts';
+import { withPosixModes } from '../files/manifests/windows-modes.ts';
+
+/** Limits on transfers that await a decision or are downloading: per sender, and in total. */
+const pendingPerSenderMax = 20;
+const pendingMax = 200;
+/** Timeout for fetching a transfer's file list. */
+const listTimeoutMs = 30_000;
+/** Interval between status messages to the sender while the status changes; `keepAliveMs` applies while it does not. */
+const statusIntervalMs = 250;
+const keepAliveMs = 10_000;
+
+export interface TransferInboxOptions {
+  readonly parcels: TransferStore;
+  readonly store: ContentStore;
+  readonly exchange: BlobExchange;
+  readonly streams: ByteStreams;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly roleOf: (node: NodeId) => Role | null;
+  readonly nameOf: (node: NodeId) => string;
+  readonly runsWindows: (node: NodeId) => boolean;
+  /** Whether the disk has space for `bytes` from other machines. */
+  readonly takes: (bytes: number) => Promise<boolean>;
+  /** Returns the blobs that the store must retain for jobs. */
+  readonly kept: () => Promise<RetainedBlobs>;
+}
+
+/**
+ * Receives the files and texts that users of other machines send. The local user accepts or declines each transfer, or
+ * always accepts from a sender.
+ */
+export class TransferInbox {
+  readonly #options: TransferInboxOptions;
+  readonly #senderLocks = new KeyedMutex();
+  readonly #reservations: DiskReservations;
+  /** The downloads in progress, by transfer id. */
+  readonly #downloads = new Map<number, AbortController>();
+  readonly #stopping = new AbortController();
+
+  constructor(options: TransferInboxOptions) {
+    this.#options = options;
+    this.#reservations = new DiskReservations(options);
+  }
+
+  start(): void {
+    this.#options.streams.handle(sendingService, (stream) => this.#serve(stream));
+    this.failFromRemovedMembers();
+  }
+
+  /** Ends unfinished transfers whose files can no longer be fetched. */
+  failFromRemovedMembers(): void {
+    const { parcels, roleOf } = this.#options;
+    for (const { id, incoming, state, machine } of parcels.list().map(({ shown }) => shown)) {
+      if (!incoming || isTransferFinished(state) || roleOf(nodeId(machine.id)) !== null) continue;
+      this.#downloads.get(id)?.abort();
+      void parcels.change(id, { state: 'failed', bytesPerSecond: 0, note: memberRemoved(machine.name).message });
+    }
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    for (const download of this.#downloads.values()) download.abort();
+  }
+
+  /** Describes each transfer that awaits the user's attention: “ada sends photo.jpg, 2.1 MiB”. */
+  waiting(): string[] {
+    const waiting = this.#options.parcels.list().filter(({ shown }) => needsUserAttention(shown));
+    return waiting.map(({ shown }) => {
+      const size = shown.text === null ? `, ${formatIecSize(shown.bytes)}` : '';
+      return `${shown.machine.name} sends ${describeTransferContent(shown)}${size}`;
+    });
+  }
+
+  /** Throws `not-found` if the transfer is no longer pending. */
+  async accept(id: number, always: boolean): Promise<void> {
+    const { parcels } = this.#options;
+    const { machine, state } = this.#requirePending(id).shown;
+    if (state === 'asked') await this.#markAccepted(id);
+    if (!always) return;
+    await parcels.trust(nodeId(machine.id), true);
+    for (const { shown } of parcels.list())
+      if (shown.incoming && shown.machine.id === machine.id && shown.state === 'asked')
+        await this.#markAccepted(shown.id);
+  }
+
+  /** Throws `not-found` if the transfer is no longer pending. */
+  async decline(id: number): Promise<void> {
+    await this.#finish(this.#requirePending(id).shown.id, 'declined');
+  }
+
+  #requirePending(id: number): StoredTransfer {
+    const transfer = this.#options.parcels.get(id);
+    if (transfer?.shown.incoming === true && !isTransferFinished(transfer.shown.state)) return transfer;
+    throw new FailureError(fail('not-found', `Nothing with the number ${id} waits here.`, 'See: skein inbox').failure);
+  }
+
+  async #finish(id: number, state: 'declined' | 'cancelled'): Promise<void> {
+    this.#downloads.get(id)?.abort();
+    await this.#options.parcels.change(id, { state, seen: true, bytesPerSecond: 0, note: '' });
+  }
+
+  async #serve(stream: ByteStream): Promise<void> {
+    const offer = parseTransferRequest(await new StreamReader(stream).message(transferRequestBytesMax));
+    try {
+      const { shown } = await this.#senderLocks.run(stream.peer, () => this.#findOrAdmit(stream.peer, offer));
+      await this.#streamStatus(stream, shown.id);
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      await writeMessage(stream, {
+        state: 'failed',
+        arrived: 0,
+        note: '',
+        failure: error.failure,
+      } satisfies TransferStatus);
+    }
+  }
+
+  /** Returns the transfer for a new or repeated request. Throws if the request is refused. */
+  async #findOrAdmit(from: NodeId, offer: TransferRequest): Promise<StoredTransfer> {
+    const { parcels } = this.#options;
+    const transfer = parcels.from(from, offer.key);
+    if (offer.type === 'withdrawn') {
+      if (transfer === null) throw new FailureError(fail('not-found', 'It is not known here.').failure);
+      if (!isTransferFinished(transfer.shown.state)) await this.#finish(transfer.shown.id, 'cancelled');
+      return transfer;
+    }
+    if (transfer !== null) return transfer;
+    const refusal = this.#refusal(from);
+    if (refusal !== null) throw new FailureError(refusal);
+    return this.#admit(from, offer);
+  }
+
+  #refusal(from: NodeId): Failure | null {
+    const { parcels, roleOf } = this.#options;
+    const role = roleOf(from);
+    if (role === null || role === 'observer')
+      return fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
+    const waiting = parcels.list().filter(({ shown }) => needsUserAttention(shown) || this.#downloads.has(shown.id));
+    if (waiting.length >= pendingMax)
+      return fail('limit-reached', 'Too many things wait there already.', 'Send it later.').failure;
+    if (waiting.filter(({ shown }) => shown.machine.id === from).length < pendingPerSenderMax) return null;
+    const message = `${pendingPerSenderMax} things from here wait there already.`;
+    return fail('limit-reached', message, 'Send it when somebody has looked at them.').failure;
+  }
+
+  async #admit(from: NodeId, offer: Exclude<TransferRequest, { type: 'withdrawn' }>): Promise<StoredTransfer> {
+    const { parcels, nameOf } = this.#options;
+    const common = { incoming: true, machine: { id: from, name: nameOf(from) }, seen: false };
+    if (offer.type === 'text') {
+      const content = { names: [], nameCount: 0, fileCount: 0, bytes: Buffer.byteLength(offer.text) };
+      return parcels.add({ ...common, ...content, text: offer.text, state: 'done' }, { key: offer.key, list: null });
+    }
+    const entries = await this.#fetchFileList(from, offer.list);
+    const content = { ...summarizeSentNames(entries), ...measureSentFiles(entries), text: null };
+    return parcels.add({ ...common, ...content, state: parcels.always.has(from) ? 'coming' : 'asked' }, offer);
+  }
+
+  async #fetchFileList(from: NodeId, list: ContentHash): Promise<ReturnType<typeof readSentFileList>> {
+    const { exchange, store } = this.#options;
+    const lengths = new Map([[list, sentFileListBytesMax]]);
+    const signal = AbortSignal.timeout(listTimeoutMs);
+    unwrapResult(await exchange.fetch([list], { sources: () => [from], signal, lengths }));
+    return readSentFileList(store, list);
+  }
+
+  /**
+   * Streams the transfer's status to the sender until it ends. An accepted transfer starts or resumes here, now that
+   * its sender is connected.
+   */
+  async #streamStatus(stream: ByteStream, id: number): Promise<void> {
+    const { parcels } = this.#options;
+    for (;;) {
+      const transfer = parcels.get(id);
+      if (transfer === null || this.#stopping.signal.aborted) return;
+      const { state, arrived, note } = transfer.shown;
+      if (state === 'coming') this.#startDownload(transfer);
+      await writeMessage(stream, { state, arrived, note: isTransferFinished(state) ? '' : note });
+      if (isTransferFinished(state)) return;
+      await this.#waitForChange(id, transfer);
+    }
+  }
+
+  /** Resolves when the transfer has changed, or after `keepAliveMs`. */
+  async #waitForChange(id: number, reported: StoredTransfer): Promise<void> {
+    const { parcels, clock } = this.#options;
+    await pause(clock, statusIntervalMs, this.#stopping.signal);
+    if (parcels.get(id) !== reported) return;
+    const changed = new AbortController();
+    const unsubscribe = parcels.onChange((other) => (other === id ? changed.abort() : undefined));
+    await pause(clock, keepAliveMs, AbortSignal.any([changed.signal, this.#stopping.signal]));
+    unsubscribe();
+  }
+
+  async #markAccepted(id: number): Promise<void> {
+    const { parcels } = this.#options;
+    await parcels.change(id, { state: 'coming', note: '' });
+    const transfer = parcels.get(id);
+    if (transfer !== null) this.#startDownload(transfer);
+  }
+
+  #startDownload({ shown: { id, machine }, key, list }: StoredTransfer): void {
+    if (this.#downloads.has(id) || this.#stopping.signal.aborted || list === null) return;
+    const download = new AbortController();
+    this.#downloads.set(id, download);
+    void this.#fetch(id, { from: nodeId(machine.id), key, list }, download.signal)
+      .catch((error: unknown) => this.#handleDownloadFailure(id, error, download.signal))
+      .finally(() => this.#downloads.delete(id));
+  }
+
+  async #fetch(
+    id: number,
+    { from, key, list }: { readonly from: NodeId; readonly key: string; readonly list: ContentHash },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { parcels, store, exchange, kept } = this.#options;
+    const entries = await this.#fetchFileList(from, list);
+    const files = filesOf(entries);
+    const hashes = files.map(({ hash }) => hash);
+    const lengths = new Map(files.map(({ hash, bytes }) => [hash, bytes]));
+    const progress = new ProgressMeter(this.#options, id);
+    const [small, large] = [store.hold(), store.hold()];
+    for (const { hash, bytes } of files) (bytes > pieceBytes ? large : small).keep([hash]);
+    try {
+      const placed = await this.#reservations.use(files, async (arrived): Promise<PlacedDownloads> => {
+        const count = (bytes: number): void => {
+          arrived(bytes);
+          progress.add(bytes);
+        };
+        unwrapResult(await exchange.fetch(hashes, { sources: () => [from], signal, lengths, arrived: count }));
+        const usable = this.#options.runsWindows(from) ? await withPosixModes(entries, store) : entries;
+        // A blob without holds can become the file without being copied.
+        large.release();
+        return placeDownloads(usable, { key, store, kept, signal });
+      });
+      if (placed === null) throw new FailureError(diskFullFailure(totalFileBytes(entries)));
+      const { paths, remarks } = placed;
+      const end = { arrived: totalFileBytes(entries), bytesPerSecond: 0, note: remarks.join(' ') };
+      await parcels.change(id, { state: 'done', paths: [...paths], ...end });
+      store.placed(hashes);
+      await expireSoon(store, hashes);
+    } finally {
+      small.release();
+      large.release();
+    }
+  }
+
+  /**
+   * If the sender is unreachable, the transfer resumes when it returns. After any other failure the user must accept it
+   * again.
+   */
+  async #handleDownloadFailure(id: number, error: unknown, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    const { parcels, logger } = this.#options;
+    const { code, message, hint = '' } = toFailure(error);
+    logger.warn('something that was sent could not be taken in', { id, reason: message });
+    const isAway = code === 'peer-unreachable' || code === 'timed-out' || code === 'cancelled';
+    const change = isAway ? { note: message } : { state: 'asked' as const, note: `${message} ${hint}`.trim() };
+    await parcels.change(id, { ...change, bytesPerSecond: 0 });
+  }
+}
+
+const diskFullFailure = (bytes: number): Failure =>
+  fail('disk-full', `The disk has no room for ${formatIecSize(bytes)} now.`, 'Free some space, then accept it again.')
+    .failure;

@@ -1,0 +1,319 @@
+import { randomUUID } from 'node:crypto';
+import { FailureError, fail, toFailure, type Failure } from '../../../shared/domain/failure.ts';
+import { nodeId, type ContentHash, type NodeId } from '../../../shared/domain/ids.ts';
+import type { Role } from '../../../shared/domain/member.ts';
+import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { stillBeingWrittenWarning } from '../../os/wait-for-writers.ts';
+import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
+import type { Logger } from '../../ports/logger.ts';
+import type { ByteStreams } from '../../ports/streams.ts';
+import { pause } from '../common/backoff.ts';
+import { expireSoon } from '../common/retention-periods.ts';
+import { memberRemoved } from '../common/member-removal.ts';
+import { breakOnAbort, StreamReader, writeMessage } from '../common/stream-messages.ts';
+import type { FileSelection } from '../files/inputs/file-selection.ts';
+import { filesOf } from '../files/manifests/staged-entries.ts';
+import { waitForEntriesToSettle, storeEntries } from '../files/inputs/store-entries.ts';
+import {
+  sentFilesMax,
+  readSentFileList,
+  measureSentFiles,
+  storeSentFileList,
+  summarizeSentNames,
+} from './file-list.ts';
+import { ProgressMeter } from './progress-meter.ts';
+import { isTransferExpired, type StoredTransfer, type TransferStore } from './transfer-store.ts';
+import {
+  parseTransferStatus,
+  sendingService,
+  transferStatusBytesMax,
+  transfersUnsupportedFailure,
+  type TransferRequest,
+  type TransferStatus,
+} from './transfer-protocol.ts';
+
+const openTimeoutMs = 5_000;
+/** Retry interval for a recipient that is offline. */
+const retryMs = 2_000;
+/** The most transfers that this machine may be sending at once. */
+const activeTransfersMax = 100;
+/** A connected machine that aborts the stream this many times without a response is assumed not to support transfers. */
+const abortedTriesMax = 3;
+const remarksMax = 20;
+
+export interface TransferOutboxOptions {
+  readonly self: NodeId;
+  readonly parcels: TransferStore;
+  readonly store: ContentStore;
+  readonly streams: ByteStreams;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly roleOf: (node: NodeId) => Role | null;
+  readonly nameOf: (node: NodeId) => string;
+  readonly isConnected: (node: NodeId) => boolean;
+  /** The swarm's feature level. */
+  readonly level: () => number;
+}
+
+/** The content of a transfer: a text, or files on this machine. */
+export type TransferPayload =
+  | { readonly type: 'text'; readonly text: string }
+  | {
+      readonly type: 'files';
+      readonly selection: FileSelection;
+      /**
+       * Set if the files are temporary copies that may be moved. Called to delete them once they are stored, or never
+       * will be.
+       */
+      readonly spare?: () => Promise<void>;
+    };
+
+/**
+ * The outcome of a transfer request: the recipient was unreachable (`away`), aborted without a response (`nothing`), or
+ * responded (`something`).
+ */
+type RequestOutcome = 'away' | 'nothing' | 'something';
+
+/** Sends files and texts to the users of other machines, and retains the files until they have arrived. */
+export class TransferOutbox {
+  readonly #options: TransferOutboxOptions;
+  readonly #stopping = new AbortController();
+  /** Aborts the operation currently running for each transfer, by id. */
+  readonly #work = new Map<number, AbortController>();
+
+  constructor(options: TransferOutboxOptions) {
+    this.#options = options;
+  }
+
+  /** Resumes the transfers that were in progress when the node stopped. */
+  start(): void {
+    for (const { shown, settled, list } of this.#options.parcels.list()) {
+      if (shown.incoming || settled) continue;
+      if (shown.text === null && list === null) this.#fail(shown.id, interrupted);
+      else void this.#deliver(shown.id);
+    }
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    for (const work of this.#work.values()) work.abort();
+  }
+
+  /** Throws a FailureError if nothing can be sent to `to` now. */
+  check(to: NodeId, mayWait: boolean): void {
+    const refusal = this.#refusal(to, mayWait);
+    if (refusal !== null) throw new FailureError(refusal);
+  }
+
+  /** Starts a transfer and returns its id. */
+  async send(to: NodeId, payload: TransferPayload): Promise<number> {
+    const { parcels, nameOf, isConnected } = this.#options;
+    const isText = payload.type === 'text';
+    const chosen = isText ? [] : payload.selection.entries;
+    const files = chosen.filter((entry) => entry.type === 'file');
+    const { shown } = await parcels.add(
+      {
+        incoming: false,
+        machine: { id: to, name: nameOf(to) },
+        text: isText ? payload.text : null,
+        ...summarizeSentNames(chosen),
+        fileCount: files.length,
+        bytes: isText ? Buffer.byteLength(payload.text) : files.reduce((sum, file) => sum + file.bytes, 0),
+        state: isText ? (isConnected(to) ? 'asked' : 'away') : 'reading',
+        seen: true,
+      },
+      { key: randomUUID(), list: null },
+    );
+    if (isText) void this.#deliver(shown.id);
+    else void this.#storeAndDeliver(shown.id, payload);
+    return shown.id;
+  }
+
+  /** Cancels a transfer, on the recipient too. */
+  async cancel(id: number): Promise<void> {
+    const { parcels } = this.#options;
+    const transfer = parcels.get(id);
+    if (transfer === null || isTransferFinished(transfer.shown.state)) return;
+    await parcels.change(id, { state: 'cancelled', settled: transfer.shown.state === 'reading' });
+    this.#work.get(id)?.abort();
+  }
+
+  #refusal(to: NodeId, mayWait: boolean): Failure | null {
+    const { self, parcels, roleOf, nameOf, isConnected } = this.#options;
+    if (to === self) return fail('bad-input', 'That is this machine.', 'Name another one.').failure;
+    const role = roleOf(self);
+    if (role === null || role === 'observer')
+      return fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
+    if (
+      parcels.list().filter(({ shown }) => !shown.incoming && !isTransferFinished(shown.state)).length >=
+      activeTransfersMax
+    )
+      return fail('limit-reached', `${activeTransfersMax} things are on their way already.`, 'Wait, or cancel some.')
+        .failure;
+    if (mayWait || isConnected(to)) return null;
+    const hint = 'Wait for it to come back: --wait, or “Send when it is back”.';
+    return fail('peer-unreachable', `${nameOf(to)} is away.`, hint).failure;
+  }
+
+  /** Adds the files to the store, then offers them to the recipient. */
+  async #storeAndDeliver(
+    id: number,
+    { selection, spare }: TransferPayload & { readonly type: 'files' },
+  ): Promise<void> {
+    const { parcels, store, level } = this.#options;
+    const hold = store.hold();
+    const reading = this.#newAbortController(id);
+    const meter = new ProgressMeter(this.#options, id);
+    try {
+      const options = {
+        hold,
+        signal: reading.signal,
+        level: level(),
+        filesMax: sentFilesMax,
+        mayMove: spare !== undefined,
+      };
+      const progress = (bytes: number): void => meter.add(bytes);
+      const unfinished = new Set<string>();
+      const onUnstableFile = (path: string): void => void unfinished.add(path);
+      const settled = options.mayMove
+        ? selection.entries
+        : await waitForEntriesToSettle(selection.entries, store.looks, onUnstableFile);
+      const entries = await storeEntries(settled, store, { ...options, progress, onUnstableFile });
+      const list = await storeSentFileList(entries, store, hold);
+      if (parcels.get(id)?.shown.state !== 'reading') return;
+      const remark = [...[...unfinished].map(stillBeingWrittenWarning), ...selection.remarks]
+        .slice(0, remarksMax)
+        .join(' ');
+      const offered = { state: 'asked' as const, note: remark, arrived: 0 };
+      await parcels.change(id, { ...measureSentFiles(entries), ...offered, remark, list: list.hash });
+      await spare?.();
+      await this.#deliver(id, hold);
+    } catch (error) {
+      if (!reading.signal.aborted) this.#fail(id, toFailure(error));
+    } finally {
+      hold.release();
+      await spare?.();
+    }
+  }
+
+  /** Runs until the recipient knows the transfer's outcome, holding its blobs in the store meanwhile. */
+  async #deliver(id: number, hold = this.#options.store.hold()): Promise<void> {
+    const { parcels, store, logger } = this.#options;
+    try {
+      const blobs = await this.#holdBlobs(parcels.get(id)?.list ?? null, hold);
+      await this.#untilSettled(id);
+      if (!this.#stopping.signal.aborted) await expireSoon(store, blobs);
+    } catch (error) {
+      logger.warn('something could not be sent', { id, reason: String(error) });
+      this.#fail(id, toFailure(error));
+    } finally {
+      this.#work.delete(id);
+      hold.release();
+    }
+  }
+
+  async #holdBlobs(list: ContentHash | null, hold: BlobPin): Promise<readonly ContentHash[]> {
+    if (list === null) return [];
+    hold.keep([list]);
+    const blobs = filesOf(await readSentFileList(this.#options.store, list)).map(({ hash }) => hash);
+    hold.keep(blobs);
+    return [...blobs, list];
+  }
+
+  /** Reconnects to the recipient whenever the stream breaks, until the transfer is settled. */
+  async #untilSettled(id: number): Promise<void> {
+    const { parcels, clock, roleOf } = this.#options;
+    let abortedTries = 0;
+    while (!this.#stopping.signal.aborted) {
+      const transfer = parcels.get(id);
+      if (transfer === null || transfer.settled) return;
+      const { machine } = transfer.shown;
+      if (roleOf(nodeId(machine.id)) === null) return this.#fail(id, memberRemoved(machine.name));
+      if (isTransferExpired(transfer, clock.wall())) return this.#fail(id, expired);
+      const attempt = this.#newAbortController(id);
+      const outcome = await this.#sendRequest(transfer, attempt.signal);
+      abortedTries = outcome === 'nothing' ? abortedTries + 1 : 0;
+      if (abortedTries === abortedTriesMax)
+        return this.#fail(id, transfersUnsupportedFailure(transfer.shown.machine.name));
+      if (outcome === 'away' && !isTransferFinished(parcels.get(id)?.shown.state ?? 'failed'))
+        await parcels.change(id, { state: 'away', bytesPerSecond: 0 });
+      if (parcels.get(id)?.settled !== true) await pause(clock, retryMs, attempt.signal);
+    }
+  }
+
+  /** Sends the transfer request and applies the recipient's status messages for as long as the stream lasts. */
+  async #sendRequest(transfer: StoredTransfer, signal: AbortSignal): Promise<RequestOutcome> {
+    const { id, machine } = transfer.shown;
+    const to = nodeId(machine.id);
+    const meter = new ProgressMeter(this.#options, id);
+    let outcome: RequestOutcome = 'away';
+    try {
+      const stream = await this.#options.streams.open(to, sendingService, { signal, timeoutMs: openTimeoutMs });
+      outcome = 'nothing';
+      const release = breakOnAbort(stream, signal);
+      try {
+        await writeMessage(stream, toRequest(transfer));
+        await stream.closeWrite();
+        const reader = new StreamReader(stream);
+        for (let status = await reader.message(transferStatusBytesMax); status !== null;) {
+          outcome = 'something';
+          await this.#applyStatus(id, parseTransferStatus(status), meter);
+          status = await reader.message(transferStatusBytesMax);
+        }
+      } finally {
+        release();
+      }
+    } catch (error) {
+      this.#options.logger.debug('the line about something sent broke', { to, reason: String(error) });
+    }
+    if (signal.aborted) return 'something';
+    return outcome === 'nothing' && !this.#options.isConnected(to) ? 'away' : outcome;
+  }
+
+  async #applyStatus(
+    id: number,
+    { state, arrived, failure, ...status }: TransferStatus,
+    meter: ProgressMeter,
+  ): Promise<void> {
+    const { parcels } = this.#options;
+    const transfer = parcels.get(id);
+    if (transfer === null) return;
+    if (failure !== undefined) return this.#fail(id, failure);
+    const { shown, remark } = transfer;
+    const note = `${remark} ${status.note}`.trim();
+    // The transfer was just cancelled here, and the recipient did not know that when it sent this status.
+    if (shown.state === 'cancelled' && !isTransferFinished(state)) return;
+    if (state === 'coming') meter.setBytes(arrived);
+    if (shown.state === state && shown.note === note && !isTransferFinished(state)) return;
+    await parcels.change(id, {
+      state,
+      note,
+      ...(isTransferFinished(state) ? { settled: true, arrived, bytesPerSecond: 0 } : {}),
+    });
+  }
+
+  #newAbortController(id: number): AbortController {
+    const work = new AbortController();
+    if (this.#stopping.signal.aborted) work.abort();
+    this.#work.set(id, work);
+    return work;
+  }
+
+  #fail(id: number, { message, hint }: Failure): void {
+    const { parcels } = this.#options;
+    const note = [message, hint ?? ''].join(' ').trim();
+    const ended = isTransferFinished(parcels.get(id)?.shown.state ?? 'failed');
+    void parcels.change(id, { settled: true, bytesPerSecond: 0, ...(ended ? {} : { state: 'failed', note }) });
+  }
+}
+
+function toRequest({ key, shown, list }: StoredTransfer): TransferRequest {
+  if (shown.state === 'cancelled') return { key, type: 'withdrawn' };
+  if (shown.text !== null) return { key, type: 'text', text: shown.text };
+  if (list === null) throw new FailureError(interrupted);
+  return { key, type: 'files', list };
+}
+
+const interrupted = fail('cancelled', 'Skein stopped while it read the files.', 'Send them again.').failure;
+const expired = fail('timed-out', 'Nobody there has taken it within a week.').failure;

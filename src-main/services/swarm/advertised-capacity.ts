@@ -1,0 +1,87 @@
+import { arch, platform, totalmem } from 'node:os';
+import {
+  acceptLimitsLevel,
+  hasLimits,
+  sharedCapacityLevel,
+  type AcceptLimits,
+} from '../../../shared/domain/accept-limits.ts';
+import { allowedCommandsLevel } from '../../../shared/domain/allowed-commands.ts';
+import type { WallTime } from '../../../shared/domain/ids.ts';
+import type { Role } from '../../../shared/domain/member.ts';
+import type { WakeOnLanInfo, WakeOnLanInterface } from '../../../shared/domain/wake-on-lan.ts';
+import type { Capacity } from '../../core/state-machine/command.ts';
+import type { DiskMonitor } from '../disk/disk-monitor.ts';
+import type { SharingMonitor } from './sharing-monitor.ts';
+import { effectivePolicy, type PolicyFile } from './owner-policy.ts';
+
+/** The state from which this machine's advertised capacity is derived. */
+export interface CapacitySources {
+  readonly policy: Pick<PolicyFile, 'current'>;
+  readonly lending: Pick<SharingMonitor, 'rest' | 'slotsHeld'>;
+  readonly disk: Pick<DiskMonitor, 'state'>;
+}
+
+/** This machine's role in the swarm, the feature level and the current time. */
+export interface CapacityContext {
+  readonly role: Role | undefined;
+  /** The swarm's feature level. */
+  readonly level: number;
+  readonly at: WallTime;
+}
+
+/** Only workers and admins run other members' tasks. */
+const runsTasks = (role: Role | undefined): boolean => role === 'worker' || role === 'admin';
+
+/**
+ * Returns the capacity that the owner offers, as far as the machine's role allows. If the owner requires approval but
+ * the swarm's feature level does not support that, accepts nobody, so that no assignment has to be refused.
+ */
+export function advertisedCapacity(
+  { policy, lending, disk }: CapacitySources,
+  { role, level, at }: CapacityContext,
+): Capacity {
+  const { slots, accepts, limits } = effectivePolicy(policy.current, at);
+  const isOpen = runsTasks(role) && lending.rest === null && (level >= acceptLimitsLevel || !limits.asks);
+  return {
+    // A full disk has no space for other members' files.
+    slots: disk.state === 'ready' && slots > 0 ? slots + lending.slotsHeld : 0,
+    os: platform(),
+    arch: arch(),
+    memoryBytes: totalmem(),
+    accepts: isOpen ? accepts : { from: 'nobody' },
+    ...advertisedLimits(limits, level),
+  };
+}
+
+/**
+ * Returns how others may wake this machine, and for whose work; null if its owner does not allow that or it has no
+ * Wake-on-LAN network card.
+ */
+export function advertisedWakeInfo(
+  { policy }: Pick<CapacitySources, 'policy'>,
+  { role, level, at }: CapacityContext,
+  cards: readonly WakeOnLanInterface[],
+): WakeOnLanInfo | null {
+  const { wakes, accepts, slots, limits, when } = effectivePolicy(policy.current, at);
+  const members = accepts.from === 'listed' ? accepts.members : [];
+  const isForSome = accepts.from === 'everyone' || members.length > 0;
+  if (!wakes || !runsTasks(role) || !isForSome || cards.length === 0) return null;
+  return { cards, slots, members, ...advertisedLimits(limits, level), hours: when.hours };
+}
+
+/**
+ * Returns the limits that all machines understand at this feature level; this machine still enforces all of them. A
+ * saved job advertised without its command matches nothing, so until the level rises others assign none of its tasks
+ * here.
+ */
+function advertisedLimits(
+  { saved, cores, memoryBytes, ...choice }: AcceptLimits,
+  level: number,
+): Pick<Capacity, 'limits'> {
+  const supported = {
+    ...choice,
+    ...(level < sharedCapacityLevel ? {} : { cores, memoryBytes }),
+    ...(level < allowedCommandsLevel ? {} : { saved }),
+  };
+  return level >= acceptLimitsLevel && hasLimits(supported) ? { limits: supported } : {};
+}

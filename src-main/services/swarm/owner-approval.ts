@@ -1,0 +1,120 @@
+import type { ConsentRequest } from '../../../shared/contract/peers.ts';
+import {
+  consentsMax,
+  findConsent,
+  parseLocalExecutable,
+  awaitingConsentReason,
+  type AcceptLimits,
+  type ConsentSubject,
+  type OwnerConsent,
+} from '../../../shared/domain/accept-limits.ts';
+import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { jobId, type WallTime, type NodeId } from '../../../shared/domain/ids.ts';
+import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import { describeUnmetDependencies } from '../../core/tasks/job-dependencies.ts';
+import { narrowJobToTask, executableNameOf, whyHeldBack, type Job } from '../../core/tasks/job.ts';
+import { whyIneligible } from '../../core/tasks/placement.ts';
+import type { MembershipSet } from '../../swarm/membership-set.ts';
+import { nodeRef } from '../common/name-resolution.ts';
+import type { JobManager } from '../jobs/job-manager.ts';
+import { workersFor } from '../jobs/views/jobs-view.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { OwnerPolicy } from './owner-policy.ts';
+
+/** The owner is not asked about a job that other machines pick up within this time. */
+const askDelayMs = 2_000;
+/** How much of a command is shown to the owner. */
+const commandCharsMax = 1_000;
+
+type Owner = Pick<OwnerPolicy, 'accepts' | 'limits'>;
+
+export interface QuestionDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: JobManager;
+}
+
+/** Lists the jobs that wait for the owner's approval, as one question per submitter and executable. */
+export function pendingApprovals(peer: QuestionDependencies, owner: Owner, now: WallTime): ConsentRequest[] {
+  if (!owner.limits.asks) return [];
+  const questions = new Map<string, ConsentRequest>();
+  for (const job of peer.replica.state().tasks.jobs()) {
+    if (now - job.submittedAt < askDelayMs || !awaitsApproval(peer, owner, job)) continue;
+    const program = executableNameOf(job.spec);
+    const key = `${job.submitter} ${program}`;
+    const known = questions.get(key);
+    const waiting = job.spec.eachMachine === true ? 1 : job.counts.waiting;
+    if (known === undefined)
+      questions.set(key, {
+        ...{ id: job.id, jobs: [job.id], name: job.spec.name, program, tasks: waiting, since: job.submittedAt },
+        machine: nodeRef(peer.membership, job.submitter),
+        command: quoteShellCommand(job.spec.argv).slice(0, commandCharsMax),
+      });
+    else {
+      known.jobs.push(job.id);
+      known.tasks += waiting;
+    }
+  }
+  return [...questions.values()];
+}
+
+/** Whether the owner's approval is all that keeps this machine from running the job's waiting tasks. */
+function awaitsApproval(peer: QuestionDependencies, { accepts, limits }: Owner, job: Job): boolean {
+  const { tasks } = peer.replica.state();
+  const localWorker = workersFor(peer, job).find(({ node }) => node === peer.self);
+  if (job.counts.waiting === 0 || localWorker === undefined) return false;
+  const own = job.spec.eachMachine === true ? (job.spec.among?.indexOf(peer.self) ?? -1) : null;
+  if (own !== null && tasks.task(job.id, own)?.state !== 'waiting') return false;
+  if (whyHeldBack(job) !== null || describeUnmetDependencies(tasks, job.spec) !== null) return false;
+  // Use the owner's current policy, even while the machine is unavailable: an owner who is at the machine can answer.
+  return (
+    whyIneligible(own === null ? job : narrowJobToTask(job, own), { ...localWorker, accepts, limits }) ===
+    awaitingConsentReason
+  );
+}
+
+export interface OwnerDecision {
+  /** The id of any job in the question. */
+  readonly job: number;
+  readonly yes: boolean;
+  /** Makes the answer permanent: for everything from the same submitter, or for this executable whoever submits it. */
+  readonly always?: Exclude<ConsentSubject, 'job'> | undefined;
+}
+
+/** Returns the accept limits with the owner's decision added. Throws `not-found` if the job is not waiting for approval. */
+export function applyOwnerDecision(
+  peer: QuestionDependencies,
+  owner: Owner,
+  decision: OwnerDecision,
+  now: WallTime,
+): AcceptLimits {
+  const { tasks } = peer.replica.state();
+  const job = tasks.job(jobId(decision.job));
+  const question = pendingApprovals(peer, owner, now).find(({ jobs }) => jobs.includes(decision.job));
+  const isKnown = question !== undefined || (job !== null && findConsent(owner.limits, job) !== null);
+  if (job === null || job.endedAt !== null || !owner.limits.asks || !isKnown)
+    throw new FailureError(
+      fail('not-found', `Job ${decision.job} does not wait for your word.`, 'See what does: skein accept').failure,
+    );
+  const newAnswers = toAnswers(decision, job, question?.jobs.flatMap((id) => tasks.job(jobId(id)) ?? []) ?? [job]);
+  const open = new Set<string>(tasks.jobs().flatMap(({ endedAt, manifest }) => (endedAt === null ? [manifest] : [])));
+  const isOpen = ({ about, value }: OwnerConsent): boolean => about !== 'job' || open.has(value);
+  const isOther = (old: OwnerConsent): boolean =>
+    !newAnswers.some(({ about, value }) => about === old.about && value === old.value);
+  const answers = [...owner.limits.answers.filter((old) => isOpen(old) && isOther(old)), ...newAnswers];
+  if (answers.length <= consentsMax) return { ...owner.limits, answers };
+  throw new FailureError(
+    fail(
+      'limit-reached',
+      `Up to ${consentsMax} answers are kept.`,
+      'Answer for good, with --always, or forget old answers: skein accept commands --ask-again',
+    ).failure,
+  );
+}
+
+function toAnswers({ yes, always }: OwnerDecision, job: Job, asked: readonly Job[]): readonly OwnerConsent[] {
+  if (always === undefined) return asked.map(({ manifest }) => ({ about: 'job', value: manifest, yes }));
+  const value = always === 'machine' ? job.submitter : unwrapResult(parseLocalExecutable(job.spec.argv[0] ?? ''));
+  return [{ about: always, value, yes }];
+}

@@ -1,0 +1,321 @@
+import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
+import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import { absences, type Absence } from '../../../shared/domain/member.ts';
+import type { Instant } from '../../core/machine/time.ts';
+import type { NodeEvent } from '../../core/node/messages.ts';
+import type { Command } from '../../core/state-machine/command.ts';
+import type { SwarmState } from '../../core/state-machine/state.ts';
+import type { Broadcast } from '../../ports/broadcast.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { parseJson } from '../common/node-record.ts';
+import type { PeerHints, ReplicaStatement } from '../common/peer-hints.ts';
+import { parseUnavailability } from '../common/unavailability.ts';
+import { isRecord } from '../common/stream-messages.ts';
+
+export const loadTopic = 'skein/load/1';
+/** Interval for sampling this machine's load and checking whether to publish it. */
+const sampleMs = 2_000;
+/**
+ * Every member verifies the signature of every report, so each machine publishes less often as the swarm grows. These
+ * are the intervals per connected machine: after a significant change, and when idle.
+ */
+const changedMsPerMachine = 500;
+const idleMsPerMachine = 4_000;
+/** The shortest idle interval, which applies in small swarms. */
+const idleMsMin = 12_000;
+/** A significant change is a tenth of all cores in load, or `significantSlotChange` new log entries. */
+const significantLoadChange = 0.1;
+const significantSlotChange = 20;
+/** Each machine adds a session renewal to the log this often even when idle; those entries do not count as a change. */
+const renewalMs = 2_500;
+/** Interval between round-trip measurements. Several machines are pinged at once only if they were never measured. */
+const pingMs = 20_000;
+const initialPingsMax = 3;
+/** A report is stale once its machine has been silent for this many idle intervals. */
+const staleAfterIntervals = 2.5;
+const messageBytesMax = 256;
+
+export interface PeerLoadReport {
+  /** Fraction of all cores in use, from 0 to 1. */
+  readonly load: number;
+  readonly running: number;
+  readonly heardAt: Instant;
+}
+
+export interface PeerHintsOptions {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly broadcast: Broadcast;
+  readonly connected: () => readonly NodeId[];
+  readonly isMember: (node: NodeId) => boolean;
+  readonly running: () => number;
+  /** Returns the fraction of all cores that was busy since the last call. */
+  readonly ownLoad: () => number;
+  /** This machine's committed slot and, in `sync`, its disk latency. Published for display on other machines. */
+  readonly committed: () => number;
+  readonly sync: () => { readonly p50Ms: number; readonly p99Ms: number } | null;
+  readonly ping: (node: NodeId) => Promise<number | null>;
+
+  readonly sessions: () => SwarmState['sessions'];
+  /** Called when the log shows that `node` has renewed its session. */
+  readonly renewed: (node: NodeId) => void;
+  /** Called with each sample from `ownLoad`. */
+  readonly looked: (load: number) => void;
+  /** Returns a digest of this machine's member list. */
+  readonly members: () => string;
+  readonly membersHeard: (node: NodeId, members: string) => void;
+}
+
+const isAbsence = (value: unknown): value is Absence => absences.some((absence) => absence === value);
+
+/** Best-effort information about other machines: load, round-trip times, and when they were last seen. */
+export class HintExchange implements PeerHints {
+  readonly #options: PeerHintsOptions;
+  readonly #loads = new Map<NodeId, PeerLoadReport>();
+  readonly #replicas = new Map<NodeId, Omit<ReplicaStatement, 'ageMs'> & { readonly heardAt: Instant }>();
+  /** Round-trip times, least recently measured first. */
+  readonly #roundTrips = new Map<NodeId, number | null>();
+  readonly #lastSeen = new Map<NodeId, number>();
+  readonly #absences = new Map<NodeId, Absence>();
+  #absence: Absence | null = null;
+  readonly #unavailability = new Map<NodeId, Unavailability>();
+  /** When this machine applied each session's latest renewal. */
+  readonly #renewals = new Map<SessionId, Instant>();
+  #cancelSample: (() => void) | null = null;
+  #published: Published | null = null;
+  #cancelPing: (() => void) | null = null;
+  #coordinatorLostAt: Instant | null;
+  #smoothedLoad = 0;
+  #coordinatorSince = { at: 0, reason: '' };
+
+  constructor(options: PeerHintsOptions) {
+    this.#options = options;
+    this.#coordinatorLostAt = options.clock.now();
+    options.broadcast.subscribe(loadTopic, (from, bytes) => this.#receive(from, bytes));
+  }
+
+  start(): void {
+    this.#sample();
+    this.#pingSome();
+  }
+
+  stop(): void {
+    this.#cancelSample?.();
+    this.#cancelPing?.();
+  }
+
+  load(node: NodeId): PeerLoadReport | null {
+    const report = this.#loads.get(node);
+    const staleMs = staleAfterIntervals * idleIntervalMs(this.#options.connected().length);
+    return report === undefined || this.#options.clock.now() - report.heardAt > staleMs ? null : report;
+  }
+
+  loadAgeMs(node: NodeId): number | null {
+    const report = this.#loads.get(node);
+    return report === undefined ? null : this.#options.clock.now() - report.heardAt;
+  }
+
+  /** Returns a machine's latest report about its replica, with the report's age; null if it never sent one. */
+  replica(node: NodeId): ReplicaStatement | null {
+    const report = this.#replicas.get(node);
+    if (report === undefined) return null;
+    return { slot: report.slot, sync: report.sync, ageMs: this.#options.clock.now() - report.heardAt };
+  }
+
+  roundTripMs(node: NodeId): number | null {
+    return this.#options.connected().includes(node) ? (this.#roundTrips.get(node) ?? null) : null;
+  }
+
+  /** Wall time at which the machine was last connected; null if not since this process started. */
+  lastSeen(node: NodeId): number | null {
+    return this.#lastSeen.get(node) ?? null;
+  }
+
+  /** Announces that this machine is going offline, and why; null announces that it is back. */
+  announceAbsence(absence: Absence | null): void {
+    this.#absence = absence;
+    if (this.#published !== null) this.#publish(this.#published);
+  }
+
+  /** Returns why a machine is offline, if it announced that. */
+  absenceOf(node: NodeId): Absence | null {
+    return this.#options.connected().includes(node) ? null : (this.#absences.get(node) ?? null);
+  }
+
+  /** Announces why this machine is unavailable for other members' tasks; null announces that it is available. */
+  announceUnavailability(rest: Unavailability | null): void {
+    this.#setUnavailability(this.#options.self, rest);
+    if (this.#published !== null) this.#publish(this.#published);
+  }
+
+  /** Returns why a machine is unavailable for other members' tasks, if it announced that. */
+  unavailabilityOf(node: NodeId): Unavailability | null {
+    return this.#unavailability.get(node) ?? null;
+  }
+
+  #setUnavailability(node: NodeId, rest: Unavailability | null): void {
+    if (rest === null) this.#unavailability.delete(node);
+    else this.#unavailability.set(node, rest);
+  }
+
+  markSeen(node: NodeId): void {
+    this.#lastSeen.set(node, this.#options.clock.wall());
+  }
+
+  onEvent(event: NodeEvent): void {
+    if (event.type === 'coordinator-changed') {
+      this.coordinatorHeard(event.coordinator !== null);
+      if (event.coordinator !== null) this.#coordinatorSince = { at: this.#options.clock.wall(), reason: event.reason };
+    }
+    if (event.type !== 'applied') return;
+    const { clock, sessions, renewed } = this.#options;
+    for (const { id, node } of renewedBy(event.request?.command, sessions())) {
+      this.#renewals.set(id, clock.now());
+      renewed(node);
+    }
+    for (const change of event.events) if (change.type === 'session-ended') this.#renewals.delete(change.session);
+  }
+
+  /** Since when this machine has known the current coordinator, and why that one was elected. */
+  coordinatorSince(): { readonly at: number; readonly reason: string } {
+    return this.#coordinatorSince;
+  }
+
+  /** Returns the time left on a session's lease, from the latest renewal seen here; null if none was seen. */
+  leaseLeftMs(session: SessionId, ttlMs: number): number | null {
+    const markSeen = this.#renewals.get(session);
+    return markSeen === undefined ? null : Math.max(0, ttlMs - (this.#options.clock.now() - markSeen));
+  }
+
+  coordinatorHeard(isHeard: boolean): void {
+    this.#coordinatorLostAt = isHeard ? null : (this.#coordinatorLostAt ?? this.#options.clock.now());
+  }
+
+  /** Returns 0 while there is a coordinator. */
+  coordinatorSilentMs(): number {
+    return this.#coordinatorLostAt === null ? 0 : this.#options.clock.now() - this.#coordinatorLostAt;
+  }
+
+  /** Samples this machine's load, and publishes a report if one is due. */
+  #sample(): void {
+    const { clock, connected, running, self, committed, members } = this.#options;
+    const load = this.#options.ownLoad();
+    this.#loads.set(self, { load, running: running(), heardAt: clock.now() });
+
+    this.#options.looked(load);
+    const listeners = connected().length;
+    // A report stands until the next one, so the longer the interval, the more the load is smoothed.
+    const weight = this.#published === null ? 1 : Math.min(1, sampleMs / (changedMsPerMachine * listeners));
+    this.#smoothedLoad += weight * (load - this.#smoothedLoad);
+    const now = {
+      load: this.#smoothedLoad,
+      running: running(),
+      slot: committed(),
+      members: members(),
+      listeners,
+      at: clock.now(),
+    };
+    if (this.#published === null || isDue(now, this.#published)) {
+      this.#published = now;
+      this.#publish(now);
+    }
+    this.#cancelSample = clock.setTimer(sampleMs, () => this.#sample());
+  }
+
+  #publish({ load, running, slot, members }: Published): void {
+    const sync = roundedSync(this.#options.sync());
+    const away = this.#absence === null ? {} : { away: this.#absence };
+    const rest = this.unavailabilityOf(this.#options.self);
+    const rests = rest === null ? {} : { rests: rest };
+    const report = { load: Math.round(load * 100) / 100, running, slot, members, ...away, ...rests, ...sync };
+    this.#options.broadcast.publish(loadTopic, Buffer.from(JSON.stringify(report)));
+  }
+
+  #receive(from: NodeId, bytes: Uint8Array): void {
+    const { clock, isMember, membersHeard } = this.#options;
+    if (bytes.length > messageBytesMax || !isMember(from)) return;
+    const message = parseJson(Buffer.from(bytes).toString('utf8'));
+    if (!isRecord(message) || typeof message['load'] !== 'number' || typeof message['running'] !== 'number') return;
+    this.markSeen(from);
+    const load = Math.min(1, Math.max(0, message['load']));
+    this.#loads.set(from, { load, running: Math.max(0, Math.floor(message['running'])), heardAt: clock.now() });
+
+    const { slot, sync50, sync99, members, away } = message;
+    if (isAbsence(away)) this.#absences.set(from, away);
+    else this.#absences.delete(from);
+    this.#setUnavailability(from, parseUnavailability(message['rests']));
+    // Machines on older versions do not send `members`.
+    if (typeof members === 'string') membersHeard(from, members);
+    if (typeof slot !== 'number' || !Number.isSafeInteger(slot) || slot < 0) return;
+    const timed = typeof sync50 === 'number' && typeof sync99 === 'number' && sync50 >= 0 && sync99 >= 0;
+    this.#replicas.set(from, {
+      slot,
+      sync: timed ? { p50Ms: sync50, p99Ms: sync99 } : null,
+      heardAt: clock.now(),
+    });
+  }
+
+  #pingSome(): void {
+    const { clock, connected } = this.#options;
+    const online = connected();
+    for (const node of online) this.markSeen(node);
+    const unknown = online.filter((node) => !this.#roundTrips.has(node));
+    const known = [...this.#roundTrips.keys()].filter((node) => online.includes(node));
+    for (const node of unknown.length > 0 ? unknown.slice(0, initialPingsMax) : known.slice(0, 1)) this.#measure(node);
+    this.#cancelPing = clock.setTimer(pingMs, () => this.#pingSome());
+  }
+
+  #measure(node: NodeId): void {
+    const before = this.#roundTrips.get(node) ?? null;
+    this.#roundTrips.delete(node);
+    this.#roundTrips.set(node, before);
+    void this.#options.ping(node).then((rttMs) => {
+      if (rttMs !== null) this.#roundTrips.set(node, rttMs);
+    });
+  }
+}
+
+/** Returns the sessions that a command renewed, judging by the current sessions, which may be a few entries newer. */
+function renewedBy(
+  command: Command | undefined,
+  sessions: SwarmState['sessions'],
+): readonly { readonly id: SessionId; readonly node: NodeId }[] {
+  if (command?.type === 'sessions-renewed')
+    return sessions.list().filter(({ renewal }, position) => renewal > 0 && renewal === command.renewals[position]);
+  if (command?.type !== 'session-opened' && command?.type !== 'session-renewed') return [];
+  const session = sessions.get(command.session);
+  return session === null ? [] : [session];
+}
+
+/** The last published report, with the number of connected machines and the time. */
+interface Published {
+  readonly load: number;
+  readonly running: number;
+  readonly slot: number;
+  readonly members: string;
+  readonly listeners: number;
+  readonly at: Instant;
+}
+
+const idleIntervalMs = (listeners: number): number => Math.max(idleMsMin, idleMsPerMachine * listeners);
+
+const isDue = (now: Published, last: Published): boolean => {
+  const pauseMs = now.at - last.at;
+  return (
+    pauseMs >= idleIntervalMs(now.listeners) ||
+    (pauseMs >= changedMsPerMachine * now.listeners && hasChangedSignificantly(now, last))
+  );
+};
+
+const hasChangedSignificantly = (now: Published, last: Published): boolean =>
+  Math.abs(now.load - last.load) >= significantLoadChange ||
+  now.running !== last.running ||
+  now.members !== last.members ||
+  now.slot - last.slot >= significantSlotChange + ((now.at - last.at) * now.listeners) / renewalMs ||
+  now.listeners > last.listeners;
+
+const roundToHundredths = (ms: number): number => Math.round(ms * 100) / 100;
+
+function roundedSync(sync: { readonly p50Ms: number; readonly p99Ms: number } | null): object {
+  return sync === null ? {} : { sync50: roundToHundredths(sync.p50Ms), sync99: roundToHundredths(sync.p99Ms) };
+}

@@ -1,0 +1,65 @@
+import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
+import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
+import type { TopicPost } from '../../core/topics/topic-order-buffer.ts';
+
+export type TopicHistoryItem =
+  | {
+      readonly type: 'post';
+      readonly sender: NodeId;
+      readonly at: WallTime;
+      readonly order: TopicOrder;
+      readonly number: number;
+      readonly body: string;
+      /** The post as received, for machines that missed it; null if it is in the log or is unordered. */
+      readonly post: TopicPost | null;
+    }
+  | { readonly type: 'missed'; readonly sender: NodeId; readonly count: number };
+
+const itemsMax = 1_000;
+const charsMax = 1_024 * 1_024;
+
+/** A bounded buffer of a topic's latest items, in the order in which this machine delivered them. */
+export class TopicHistory {
+  #items: TopicHistoryItem[] = [];
+  #chars = 0;
+  /** Position of the oldest item still in the buffer; positions are consecutive. */
+  #first = 0;
+
+  get end(): number {
+    return this.#first + this.#items.length;
+  }
+
+  get items(): readonly TopicHistoryItem[] {
+    return this.#items;
+  }
+
+  add(item: TopicHistoryItem): void {
+    this.#items.push(item);
+    this.#chars += lengthOf(item);
+    while (this.#items.length > itemsMax || this.#chars > charsMax) {
+      const oldest = this.#items.shift();
+      if (oldest === undefined) return;
+      this.#chars -= lengthOf(oldest);
+      this.#first += 1;
+    }
+  }
+
+  /** Returns the items from this position on, and how many of them have already been dropped. */
+  from(number: number): { readonly items: readonly TopicHistoryItem[]; readonly gone: number } {
+    return { items: this.#items.slice(Math.max(0, number - this.#first)), gone: Math.max(0, this.#first - number) };
+  }
+
+  /** Returns the position of the first post whose own sequence number is at least `number`. */
+  positionOfPost(number: number): number {
+    const found = this.#items.findIndex((item) => item.type === 'post' && item.number >= number);
+    return found < 0 ? this.end : this.#first + found;
+  }
+
+  /** Returns the position of the first post sent at or after `at`. */
+  positionAtTime(at: number): number {
+    const found = this.#items.findIndex((item) => item.type === 'post' && item.at >= at);
+    return found < 0 ? this.end : this.#first + found;
+  }
+}
+
+const lengthOf = (item: TopicHistoryItem): number => (item.type === 'post' ? item.body.length : 0);

@@ -1,0 +1,89 @@
+import { createHash } from 'node:crypto';
+import { base32 } from 'multiformats/bases/base32';
+import { fail, ok } from '../../shared/domain/failure.ts';
+import type { Failure, Result } from '../../shared/domain/failure.ts';
+import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+
+/**
+ * What a link tells the machine that joins with it. The shorter it is, the easier its code is to scan: all else the inviter
+ * says itself, over a channel that has proved its key.
+ */
+export interface InvitationLink {
+  readonly inviter: NodeId;
+  /** Where the inviter listens for pairing, without its id. */
+  readonly addresses: readonly string[];
+  /** 128 bits in hex. Whoever has them before they are used may ask to join: they are a secret for minutes. */
+  readonly secret: string;
+  /** A link has it in whole seconds. */
+  readonly expiresAt: WallTime;
+  /** Named by older links only. */
+  readonly swarm?: SwarmId;
+}
+
+const prefix = 'skein://join/';
+const linkCharsMax = 4_096;
+const checksumBytes = 4;
+
+/**
+ * All bytes that may appear inside a JSON string. The payload is wrapped as `["…"]`, so that versions that know only
+ * the older JSON links report a newer version instead of a damaged link.
+ */
+const quotable = Uint8Array.from({ length: 256 }, (_, byte) => byte).filter(
+  (byte) => byte >= 0x20 && byte !== 0x22 && byte !== 0x5c,
+);
+const base = BigInt(quotable.length);
+
+/**
+ * Encodes bytes, of which the first must not be 0, as a link. Uses base32 so that the link survives email and changes
+ * of case.
+ */
+export function encodeInvitationLink(bytes: Uint8Array): string {
+  const digits: number[] = [];
+  for (let rest = BigInt(`0x${Buffer.from(bytes).toString('hex')}`); rest > 0n; rest /= base)
+    digits.unshift(quotable[Number(rest % base)] ?? 0);
+  const content = Buffer.concat([Buffer.from('["'), Uint8Array.from(digits), Buffer.from('"]')]);
+  return prefix + base32.baseEncode(Buffer.concat([content, checksumOf(content)]));
+}
+
+/** Verifies a link's checksum and returns its payload. */
+export function decodeLinkPayload(link: string): Result<Buffer> {
+  const text = link.trim().toLowerCase();
+  if (text.length > linkCharsMax || !text.startsWith(prefix))
+    return malformedInvitation('it does not begin with skein://join/ or is too long');
+  let bytes;
+  try {
+    bytes = Buffer.from(base32.baseDecode(text.slice(prefix.length).replace(/\/$/, '')));
+  } catch {
+    return malformedInvitation('it holds characters that no invitation has, or is cut short');
+  }
+  const content = bytes.subarray(0, -checksumBytes);
+  const isIntact = checksumOf(content).equals(bytes.subarray(-checksumBytes));
+  return isIntact ? ok(content) : malformedInvitation('it is cut short or mistyped');
+}
+
+/**
+ * Returns the bytes that were passed to `encodeInvitationLink`; null for the payload of an older link, or an invalid
+ * one.
+ */
+export function unquoteLinkPayload(content: Buffer): Buffer | null {
+  const digits = Array.from(content.subarray(2, -2), (byte) => quotable.indexOf(byte));
+  if (content.toString('latin1', 0, 2) !== '["' || digits.includes(-1)) return null;
+  const hex = digits.reduce((value, digit) => value * base + BigInt(digit), 0n).toString(16);
+  return Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, 'hex');
+}
+
+const checksumOf = (content: Uint8Array): Buffer =>
+  createHash('sha256').update('skein-invitation-1').update(content).digest().subarray(0, checksumBytes);
+
+export const newerInvitationFailure: { ok: false; failure: Failure } = fail(
+  'unsupported-version',
+  'The invitation was made by a newer program.',
+  'Update Skein on this machine, then use the link again.',
+);
+
+export const malformedInvitation = (why: string): { ok: false; failure: Failure } =>
+  fail(
+    'invitation-malformed',
+    `This is not a whole invitation: ${why}.`,
+    'Copy the whole link again, or ask for a new invitation.',
+  );

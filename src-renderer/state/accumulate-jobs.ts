@@ -1,0 +1,20 @@
+import type { Job, JobChanges } from '../../shared/contract/tasks.ts';
+import type { Frame } from './live-view.svelte.ts';
+
+/**
+ * Turns a stream of job changes into the whole list after each change, newest first. Unchanged jobs keep their object
+ * identity.
+ */
+export async function* accumulateJobs(
+  changes: AsyncIterable<Frame<JobChanges>>,
+): AsyncGenerator<Frame<{ jobs: readonly Job[] }>> {
+  const jobsById = new Map<number, Job>();
+  for await (const { view, ...frame } of changes) {
+    for (const id of view.gone) jobsById.delete(id);
+    for (const job of view.jobs) jobsById.set(job.id, job);
+    const jobs = [...jobsById.values()].sort(
+      (left, right) => right.submittedAt - left.submittedAt || right.id - left.id,
+    );
+    yield { ...frame, view: { jobs } };
+  }
+}

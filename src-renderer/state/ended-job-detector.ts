@@ -1,0 +1,46 @@
+import type { Job } from '../../shared/contract/tasks.ts';
+import { t, translated } from '../../shared/language/words.ts';
+
+/** Shorter jobs cause no notification, since the user is probably still watching. */
+const notifyAfterMs = 30_000;
+
+export interface JobEndNotification {
+  readonly title: string;
+  readonly body: string;
+  /** The job's id; null if the notification is about several jobs. */
+  readonly job: number | null;
+}
+
+/** Detects when this machine's jobs have ended and their results have arrived. */
+export class EndedJobDetector {
+  /** The jobs that were running at the last check; null before the first. */
+  #open: ReadonlySet<number> | null = null;
+
+  /** The notification for jobs that ended since the last call; usually null. */
+  look(jobs: readonly Job[], self: string): JobEndNotification | null {
+    const before = this.#open;
+    const open = new Set<number>();
+    const ended: Job[] = [];
+    for (const job of jobs) {
+      if (!isOver(job)) {
+        if (job.submitter.id === self) open.add(job.id);
+      } else if (before?.has(job.id) === true && (job.endedAt ?? 0) - job.submittedAt >= notifyAfterMs) ended.push(job);
+    }
+    this.#open = open;
+    const [only] = ended;
+    if (only === undefined) return null;
+    if (ended.length === 1) return { title: titleOf(only), body: bodyOf(only), job: only.id };
+    return { title: t`${ended.length} jobs have ended`, body: ended.map(({ name }) => name).join(', '), job: null };
+  }
+}
+
+const isOver = ({ endedAt, delivery }: Job): boolean => endedAt !== null && (delivery?.pending ?? 0) === 0;
+
+function titleOf({ name, state, counts, taskCount }: Job): string {
+  if (state === 'succeeded') return t`“${name}” is done`;
+  if (state === 'cancelled') return t`“${name}” was cancelled`;
+  return taskCount === 1 ? t`“${name}” failed` : t`“${name}” has ended: ${counts.failed} of ${taskCount} tasks failed`;
+}
+
+const bodyOf = ({ delivery, reason }: Job): string =>
+  delivery !== null && delivery.delivered > 0 ? t`The results are in ${delivery.folder}.` : translated(reason);

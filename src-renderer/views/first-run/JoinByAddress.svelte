@@ -1,0 +1,50 @@
+<script lang="ts">
+  import { useApp } from '../../state/app.svelte.ts';
+  import { t } from '../../../shared/language/words.ts';
+
+  /** Contacts a machine by address, for networks where automatic discovery does not work. */
+  const app = useApp();
+  let host = $state('');
+  let busy = $state(false);
+
+  async function meet(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    busy = true;
+    await app.notices.attempt(() => app.client.swarm.meetAt({ host: host.trim() }));
+    busy = false;
+  }
+</script>
+
+<form onsubmit={(event) => void meet(event)}>
+  <label class="hint" for="meet-host"
+    >{t`Not in the list? Type the address or name of a machine that is in a swarm:`}</label
+  >
+  <div class="flex min-w-0 gap-2">
+    <input
+      id="meet-host"
+      class="field"
+      bind:value={host}
+      placeholder="192.168.1.20"
+      maxlength="253"
+      autocomplete="off"
+      spellcheck="false"
+    />
+    <button type="submit" class="button" disabled={busy || host.trim() === ''}>{busy ? t`Asking…` : t`Ask it`}</button>
+  </div>
+</form>
+
+<style>
+  form {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: space-between;
+    gap: 6px 16px;
+    padding-top: 10px;
+    border-block-start: 1px solid var(--line);
+  }
+  input {
+    width: 190px;
+    min-width: 0;
+  }
+</style>

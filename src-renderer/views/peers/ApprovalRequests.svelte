@@ -1,0 +1,94 @@
+<script lang="ts">
+  import Hand from '@lucide/svelte/icons/hand';
+  import type { ConsentRequest } from '../../../shared/contract/peers.ts';
+  import { parseLocalExecutable } from '../../../shared/domain/accept-limits.ts';
+  import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { formatCount } from '../../format/bytes.ts';
+  import { t } from '../../../shared/language/words.ts';
+
+  /** Shows other members' jobs that wait for the owner's approval, on every page, until they are answered or gone. */
+  const app = useApp();
+  type About = 'job' | 'machine' | 'program';
+  const shownMax = 3;
+  const questions = $derived(app.overview.view?.questions ?? []);
+  const more = $derived(questions.length - shownMax);
+  let about = $state<Record<number, About>>({});
+  let answering = $state(0);
+  const told = new Set<string>();
+
+  $effect(() => {
+    for (const { machine, program, command } of questions) {
+      const key = `${machine.id} ${program}`;
+      if (told.has(key)) continue;
+      told.add(key);
+      app.news.tell('questions', t`${machine.name} wants to run ${program} here`, command);
+    }
+  });
+
+  async function answer({ id, machine, program }: ConsentRequest, yes: boolean): Promise<void> {
+    const chosen = about[id] ?? 'job';
+    answering = id;
+    const always = chosen === 'job' ? {} : { always: chosen };
+    const policy = await app.notices.attempt(() => app.client.policy.answer({ job: id, yes, ...always }));
+    answering = 0;
+    if (policy === null) return;
+    const what = { job: t`Job ${id}`, machine: t`Whatever ${machine.name} submits`, program }[chosen];
+    app.notices.good(`${what} ${yes ? t`may run here` : t`does not run here`}.`);
+  }
+</script>
+
+<div class="asks" aria-live="polite">
+  {#each questions.slice(0, shownMax) as question (question.id)}
+    {@const { id, machine, program, command, jobs, tasks } = question}
+    <section class="ask" aria-label={t`${machine.name} wants to run ${program} here`}>
+      <Hand size={17} />
+      <div class="ask-about">
+        <p>
+          <strong>{machine.name}</strong>
+          {t`wants to run`} <strong>{program}</strong>
+          {t`here: job ${id}`}{jobs.length > 1 ? t` and ${jobs.length - 1} more` : ''}, {formatCount(tasks, 'task')}
+        </p>
+        <code title={command}>{command}</code>
+        {#if about[id] === 'program' && isCommandLauncher(program)}<p>
+            {t`${program} can start any other program: whoever may use it can do here whatever you can.`}
+          </p>{/if}
+      </div>
+      <div class="flex flex-wrap items-center gap-2">
+        <select
+          class="field"
+          aria-label={t`What the answer is about`}
+          value={about[id] ?? 'job'}
+          onchange={(event) => (about[id] = event.currentTarget.value as About)}
+        >
+          <option value="job">{t`Only this time`}</option>
+          <option value="machine">{t`Always, for ${machine.name}`}</option>
+          {#if parseLocalExecutable(program).ok}<option value="program">{t`Always, for ${program}`}</option>{/if}
+        </select>
+        <button type="button" class="button" disabled={answering === id} onclick={() => void answer(question, false)}
+          >{t`No`}</button
+        >
+        <button
+          type="button"
+          class="button button-primary"
+          disabled={answering === id}
+          onclick={() => void answer(question, true)}>{t`Yes`}</button
+        >
+      </div>
+    </section>
+  {/each}
+  {#if more > 0}<p class="ask">{t`And ${more} more.`}</p>{/if}
+</div>
+
+<style>
+  code {
+    display: block;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    color: var(--text-soft);
+  }
+  select {
+    width: auto;
+  }
+</style>

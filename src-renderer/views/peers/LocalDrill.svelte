@@ -1,0 +1,50 @@
+<script lang="ts">
+  import Unplug from '@lucide/svelte/icons/unplug';
+  import type { DrillsView } from '../../../shared/contract/outage-drills.ts';
+  import { formatAge } from '../../format/time.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { LiveView } from '../../state/live-view.svelte.ts';
+  import { t } from '../../../shared/language/words.ts';
+
+  /** Tells the user that this machine is disconnected for an outage drill, which somebody else may have started. */
+  const app = useApp();
+  const outages = new LiveView<DrillsView>();
+  $effect(() => app.followHere(outages, (client, signal) => client.outages.watch(undefined, { signal })));
+  let busy = $state(false);
+  const own = $derived(outages.view?.own ?? null);
+  const leftMs = $derived((own?.leftMs ?? 0) - Math.max(0, app.clock.elapsedMs - outages.receivedAtMs));
+  const selfId = $derived(app.overview.view?.self.id);
+  const isAskedHere = $derived(own?.by.id === selfId);
+
+  let told = 0;
+  $effect(() => {
+    const latest = outages.view?.outages.find(({ machine, state }) => state === 'out' && machine.id === selfId);
+    if (own === null || isAskedHere || latest === undefined || latest.beganAt === told) return;
+    told = latest.beganAt;
+    app.news.tell(
+      'plug',
+      t`${own.by.name} has pulled the plug of this machine, to try it out`,
+      t`It comes back by itself in ${formatAge(latest.forMs)}.`,
+    );
+  });
+
+  async function plugIn(): Promise<void> {
+    busy = true;
+    await app.notices.attempt(() => app.client.outages.end());
+    busy = false;
+  }
+</script>
+
+{#if own}
+  <section class="ask" aria-label={t`The plug of this machine`}>
+    <Unplug size={17} />
+    <div class="ask-about">
+      <p role="status">
+        <strong>{t`The plug of this machine is pulled, to try it out.`}</strong>
+        {isAskedHere ? '' : t`${own.by.name} asked for it.`}
+      </p>
+      <p>{t`The others miss it. It comes back by itself in ${formatAge(leftMs)}.`}</p>
+    </div>
+    <button type="button" class="button" disabled={busy} onclick={() => void plugIn()}>{t`Plug it in again`}</button>
+  </section>
+{/if}

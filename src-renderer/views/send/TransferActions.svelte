@@ -1,0 +1,82 @@
+<script lang="ts">
+  import X from '@lucide/svelte/icons/x';
+  import type { UserTransfer } from '../../../shared/contract/sending.ts';
+  import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
+  import CopyButton from '../../components/CopyButton.svelte';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { formatTransferContent } from './format-transfer.ts';
+  import { t } from '../../../shared/language/words.ts';
+
+  /**
+   * The buttons for a transfer, on the Send page and in the banner. With `closes`, the close button only dismisses the
+   * banner.
+   */
+  const { parcel, closes = false }: { parcel: UserTransfer; closes?: boolean } = $props();
+  const app = useApp();
+  const { id } = $derived(parcel);
+  const named = $derived(formatTransferContent(parcel));
+  const what = $derived(
+    parcel.incoming ? t`${named} from ${parcel.machine.name}` : t`${named} to ${parcel.machine.name}`,
+  );
+  let busy = $state(false);
+
+  async function act(work: () => Promise<unknown>): Promise<void> {
+    busy = true;
+    await app.notices.attempt(work);
+    busy = false;
+  }
+</script>
+
+<div class="actions">
+  {#if parcel.incoming && parcel.state === 'asked'}
+    <button
+      type="button"
+      class="button button-small"
+      disabled={busy}
+      onclick={() => void act(() => app.client.sending.decline({ id }))}>{t`Decline`}</button
+    >
+    <button
+      type="button"
+      class="button button-small"
+      disabled={busy}
+      title={t`And whatever else ${parcel.machine.name} sends, without a question`}
+      onclick={() => void act(() => app.client.sending.accept({ id, always: true }))}
+      >{t`Always accept from ${parcel.machine.name}`}</button
+    >
+    <button
+      type="button"
+      class="button button-primary button-small"
+      disabled={busy}
+      onclick={() => void act(() => app.client.sending.accept({ id }))}>{t`Accept`}</button
+    >
+  {:else if !isTransferFinished(parcel.state)}
+    <button
+      type="button"
+      class="button button-small"
+      disabled={busy}
+      aria-label={t`Cancel ${what}`}
+      onclick={() =>
+        void act(() => (parcel.incoming ? app.client.sending.decline({ id }) : app.client.sending.cancel({ id })))}
+      >{t`Cancel`}</button
+    >
+  {:else}
+    {#if parcel.text !== null}<CopyButton text={parcel.text} label={t`Copy the text`} caption={t`Copy`} />{/if}
+    <button
+      type="button"
+      class="button button-quiet button-icon button-small"
+      disabled={busy}
+      aria-label={closes ? t`Close the note about ${what}` : t`Remove ${what} from the list`}
+      onclick={() => void act(() => (closes ? app.client.sending.see({ id }) : app.client.sending.forget({ id })))}
+      ><X size={14} /></button
+    >
+  {/if}
+</div>
+
+<style>
+  .actions {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 8px;
+    margin-inline-start: auto;
+  }
+</style>

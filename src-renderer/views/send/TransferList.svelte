@@ -1,0 +1,94 @@
+<script lang="ts">
+  import ArrowDownLeft from '@lucide/svelte/icons/arrow-down-left';
+  import ArrowUpRight from '@lucide/svelte/icons/arrow-up-right';
+  import Meter from '../../components/Meter.svelte';
+  import { formatBytes } from '../../format/bytes.ts';
+  import { formatAgo } from '../../format/time.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import TransferActions from './TransferActions.svelte';
+  import { formatTransferContent, isUnseenTransfer, formatTransferState } from './format-transfer.ts';
+  import { t, translated } from '../../../shared/language/words.ts';
+
+  /** Lists recent and ongoing transfers, both sent and received. */
+  const app = useApp();
+  const shownMax = 50;
+  /** Unseen incoming transfers are left out, because the banner shows them. */
+  const parcels = $derived(
+    (app.sending.view?.parcels ?? []).filter((parcel) => !isUnseenTransfer(parcel)).slice(0, shownMax),
+  );
+</script>
+
+{#if parcels.length > 0}
+  <section class="card" aria-labelledby="lately-title">
+    <div class="card-head"><h2 id="lately-title">{t`Lately`}</h2></div>
+    <ul>
+      {#each parcels as parcel (parcel.id)}
+        <li>
+          {#if parcel.incoming}<ArrowDownLeft size={17} />{:else}<ArrowUpRight size={17} />{/if}
+          <div class="about">
+            <p>
+              <strong class:text={parcel.text !== null}>{parcel.text ?? formatTransferContent(parcel)}</strong>
+              <span class="hint"
+                >{parcel.incoming ? t`from` : t`to`}
+                {parcel.machine.name}{parcel.text === null ? `, ${formatBytes(parcel.bytes)}` : ''}, {formatAgo(
+                  parcel.at,
+                  app.clock.wallTime,
+                )}</span
+              >
+            </p>
+            <p class="state" class:bad={parcel.state === 'failed'}>
+              {#if parcel.state === 'coming'}<Meter
+                  share={parcel.arrived / Math.max(1, parcel.bytes)}
+                  widthPx={120}
+                />{/if}
+              {formatTransferState(parcel)}
+            </p>
+            {#if parcel.note !== ''}<p class="hint">{translated(parcel.note)}</p>{/if}
+          </div>
+          <TransferActions {parcel} />
+        </li>
+      {/each}
+    </ul>
+  </section>
+{/if}
+
+<style>
+  li {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 8px 12px;
+    padding: 10px 16px;
+  }
+  li + li {
+    border-block-start: 1px solid var(--line);
+  }
+  li > :global(svg) {
+    flex: none;
+    color: var(--text-faint);
+  }
+  .about {
+    flex: 1 1 260px;
+    min-width: 0;
+    overflow-wrap: anywhere;
+  }
+  .text {
+    display: -webkit-box;
+    overflow: hidden;
+    font-weight: 450;
+    white-space: pre-wrap;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
+  }
+  .state {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 2px 10px;
+    color: var(--text-soft);
+  }
+  .bad {
+    color: var(--bad-ink);
+  }
+</style>

@@ -1,0 +1,39 @@
+<script lang="ts">
+  import type { StandingConsent } from '../../../shared/contract/peers.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { t } from '../../../shared/language/words.ts';
+
+  /** Lists the owner's permanent approvals and refusals, each with a button to revoke it. */
+  let { answers = $bindable() }: { answers: readonly StandingConsent[] } = $props();
+  const app = useApp();
+
+  async function askAgain(answer: StandingConsent): Promise<void> {
+    const left = answers.filter((each) => each !== answer).map(({ about, value }) => ({ about, value }));
+    const policy = await app.notices.attempt(() => app.client.policy.set({ answers: left }));
+    if (policy !== null) answers = policy.answers ?? [];
+  }
+</script>
+
+{#if answers.length > 0}
+  <ul aria-label={t`Answered for good`}>
+    {#each answers as answer (`${answer.about} ${answer.value}`)}
+      <li>
+        <span>{answer.yes ? t`Always yes to` : t`Always no to`} <strong>{answer.name}</strong></span>
+        <button type="button" class="button button-small" onclick={() => void askAgain(answer)}>{t`Ask again`}</button>
+      </li>
+    {/each}
+  </ul>
+{/if}
+
+<style>
+  ul {
+    display: grid;
+    gap: 6px;
+  }
+  li {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 4px 12px;
+  }
+</style>

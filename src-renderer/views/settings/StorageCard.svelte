@@ -1,0 +1,148 @@
+<script lang="ts">
+  import { failureOf } from '../../../shared/contract/client.ts';
+  import type { DiskUsageDetail } from '../../../shared/contract/disk.ts';
+  import type { Failure } from '../../../shared/domain/failure.ts';
+  import FailureCard from '../../components/FailureCard.svelte';
+  import Meter from '../../components/Meter.svelte';
+  import Skeleton from '../../components/Skeleton.svelte';
+  import { formatBytes } from '../../format/bytes.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { t, translated } from '../../../shared/language/words.ts';
+
+  const app = useApp();
+  const gibibyte = 1_024 ** 3;
+  let kept = $state.raw<DiskUsageDetail | null>(null);
+  /** The owner's stored limit in bytes; null if the limit is automatic. */
+  let stored = $state<number | null>(null);
+  let own = $state(false);
+  let gibibytes = $state<number | null>(null);
+  let busy = $state(false);
+  let failure = $state.raw<Failure | null>(null);
+  const fits = $derived(!own || (gibibytes !== null && gibibytes >= 0 && gibibytes <= 1_000_000));
+  const keepBytes = $derived(own ? Math.round((gibibytes ?? 0) * gibibyte) : null);
+  const changed = $derived(keepBytes !== stored);
+
+  $effect(() => {
+    if (app.line.state === 'open' && kept === null) void load();
+  });
+
+  async function load(): Promise<void> {
+    try {
+      take((await app.client.policy.get()).keepBytes);
+      kept = await app.client.disk.kept();
+      failure = null;
+    } catch (error) {
+      failure = failureOf(error);
+    }
+  }
+
+  function take(limit: number | null): void {
+    stored = limit;
+    own = limit !== null;
+    gibibytes = limit === null ? null : limit / gibibyte;
+  }
+
+  function choose(mine: boolean): void {
+    own = mine;
+    // The current automatic limit is the best initial value.
+    if (mine) gibibytes ??= Math.max(1, Math.round((kept?.limitBytes ?? 0) / gibibyte));
+  }
+
+  async function save(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    if (!fits) return;
+    busy = true;
+    await app.notices.attempt(async () => {
+      take((await app.client.policy.set({ keepBytes })).keepBytes);
+      kept = await app.client.disk.kept();
+    });
+    busy = false;
+  }
+
+  async function free(): Promise<void> {
+    busy = true;
+    const left = await app.notices.attempt(() => app.client.disk.free());
+    if (left !== null) {
+      kept = left;
+      app.notices.good(t`${formatBytes(left.freedBytes)} freed.`);
+    }
+    busy = false;
+  }
+</script>
+
+<section class="card" aria-labelledby="kept-title">
+  <div class="card-head"><h2 id="kept-title">{t`Files kept on this machine`}</h2></div>
+  <div class="card-body grid gap-4">
+    {#if failure}<FailureCard title={t`What is kept could not be read`} {failure} onretry={() => void load()} />
+    {:else if kept === null}<Skeleton rows={2} />
+    {:else}
+      <p class="hint">
+        {t`Inputs and results stay for a while, so that the next run starts sooner. What nobody uses goes by itself.`}
+      </p>
+      <div class="grid gap-2">
+        <div class="flex flex-wrap items-center gap-3">
+          <span><strong>{formatBytes(kept.bytes)}</strong> {t`of at most ${formatBytes(kept.limitBytes)}`}</span>
+          <Meter
+            share={kept.bytes / Math.max(1, kept.limitBytes)}
+            tone={kept.bytes > kept.limitBytes ? 'warn' : 'accent'}
+            widthPx={160}
+          />
+          <button
+            type="button"
+            class="button free"
+            disabled={busy || kept.freeableBytes === 0}
+            onclick={() => void free()}
+            >{kept.freeableBytes === 0 ? t`Nothing to free` : t`Free ${formatBytes(kept.freeableBytes)}`}</button
+          >
+        </div>
+        {#if kept.stays.length > 0}
+          <ul class="stays">
+            {#each kept.stays as sentence (sentence)}<li>{translated(sentence)}</li>{/each}
+          </ul>
+        {/if}
+        <p class="hint path">{t`In`} <code>{kept.folder}</code></p>
+      </div>
+      <form onsubmit={(event) => void save(event)}>
+        <span class="label" id="limit-label">{t`Limit`}</span>
+        <div class="flex flex-wrap items-center gap-3">
+          <div class="segments" role="group" aria-labelledby="limit-label">
+            <button type="button" aria-pressed={!own} onclick={() => choose(false)}>{t`Automatic`}</button>
+            <button type="button" aria-pressed={own} onclick={() => choose(true)}>{t`My own`}</button>
+          </div>
+          {#if own}
+            <label class="flex items-center gap-2"
+              ><input
+                type="number"
+                class="field size"
+                min="0"
+                max="1000000"
+                step="any"
+                aria-label={t`Limit in GiB`}
+                bind:value={gibibytes}
+                aria-invalid={!fits}
+              />GiB</label
+            >
+          {:else}<span class="hint">{t`A quarter of the free space, and never more than 20 GiB.`}</span>{/if}
+          {#if changed}<button type="submit" class="button button-primary" disabled={busy || !fits}
+              >{busy ? t`Saving…` : t`Save`}</button
+            >{/if}
+        </div>
+      </form>
+    {/if}
+  </div>
+</section>
+
+<style>
+  .free {
+    margin-inline-start: auto;
+  }
+  .stays {
+    color: var(--text-soft);
+  }
+  .path {
+    overflow-wrap: anywhere;
+  }
+  .size {
+    width: 96px;
+  }
+</style>

@@ -1,0 +1,39 @@
+<script lang="ts">
+  import Pause from '@lucide/svelte/icons/pause';
+  import Play from '@lucide/svelte/icons/play';
+  import type { Job } from '../../../shared/contract/tasks.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { t } from '../../../shared/language/words.ts';
+
+  /** Controls for an unfinished job: its priority, and whether it is held. */
+  const { job }: { job: Job } = $props();
+  const app = useApp();
+  const selector = $derived(String(job.id));
+  const priorities = { high: t`Before others`, normal: t`In turn`, low: t`After others` } as const;
+
+  const arrange = (wish: { held?: boolean; priority?: keyof typeof priorities }): unknown =>
+    app.notices.attempt(() => app.client.tasks.arrange({ selector, ...wish }));
+  const isPriority = (word: string): word is keyof typeof priorities => word in priorities;
+</script>
+
+<select
+  class="field turn"
+  aria-label={t`Its place among other jobs`}
+  value={job.priority ?? 'normal'}
+  onchange={({ currentTarget: { value } }) => isPriority(value) && void arrange({ priority: value })}
+>
+  {#each Object.entries(priorities) as [word, text] (word)}<option value={word}>{text}</option>{/each}
+</select>
+<button
+  type="button"
+  class="button"
+  title={job.held === true ? undefined : t`Nothing more of it begins; what runs goes on`}
+  onclick={() => void arrange({ held: job.held !== true })}
+  >{#if job.held === true}<Play size={15} />{t`Let it go on`}{:else}<Pause size={15} />{t`Hold`}{/if}</button
+>
+
+<style>
+  .turn {
+    width: auto;
+  }
+</style>

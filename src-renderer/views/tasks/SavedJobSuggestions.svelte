@@ -1,0 +1,54 @@
+<script lang="ts">
+  import type { SavedJob } from '../../../shared/contract/job-files.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { suggestSavedJobs } from './suggest-saved-jobs.ts';
+  import { t, translated } from '../../../shared/language/words.ts';
+
+  /** `names` are the names of the files that the user dropped or picked. */
+  const { names }: { names: readonly string[] } = $props();
+  const app = useApp();
+  let saved = $state.raw<readonly SavedJob[]>([]);
+  const fitting = $derived(suggestSavedJobs(saved, names));
+  const isAsked = $derived(names.length > 0);
+
+  $effect(() => {
+    const { client } = app.line;
+    if (client === null || !isAsked) return;
+    // Errors are ignored, since the suggestions are optional.
+    client.jobFiles.saved().then(
+      ({ jobs }) => (saved = jobs),
+      () => undefined,
+    );
+  });
+
+  function use({ name }: SavedJob): void {
+    app.savedJobFiles = app.draft.passFiles();
+    app.router.go('tasks', 'saved', { job: name });
+  }
+</script>
+
+{#if fitting.length > 0}
+  <div class="offers" role="group" aria-labelledby="offers-title">
+    <span class="hint" id="offers-title">{t`Saved jobs for such files:`}</span>
+    {#each fitting as job (job.name)}<button
+        type="button"
+        class="button button-small"
+        title={job.by === null ? translated(job.about) : job.about}
+        onclick={() => use(job)}>{t`Use “${job.name}”`}</button
+      >{/each}
+  </div>
+{/if}
+
+<style>
+  .offers {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 8px 10px;
+  }
+  button {
+    max-width: 100%;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
+</style>

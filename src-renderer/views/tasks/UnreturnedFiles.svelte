@@ -1,0 +1,62 @@
+<script lang="ts">
+  import type { Job } from '../../../shared/contract/tasks.ts';
+  import { formatNameSummary } from '../../format/names.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { pollUncollectedFiles, type UncollectedFiles } from '../../state/uncollected-files.ts';
+  import { t } from '../../../shared/language/words.ts';
+
+  const { job }: { job: Job } = $props();
+  const app = useApp();
+  const selector = $derived(String(job.id));
+  let unasked = $state.raw<UncollectedFiles | null>(null);
+
+  $effect(() => {
+    const [client, abort] = [app.line.client, new AbortController()];
+    if (client !== null)
+      pollUncollectedFiles(client, selector, abort.signal).then(
+        (found) => (unasked = found),
+        () => undefined,
+      );
+    return () => abort.abort();
+  });
+
+  /** Opens the submit form with this job and the given output patterns, so that the user can review it before it runs. */
+  async function askFor(patterns: readonly string[]): Promise<void> {
+    const asked = await app.notices.attempt(() => app.client.tasks.asked({ selector }));
+    if (asked?.submission == null) return;
+    // `firstOnly` is reset so that a trial becomes the whole job.
+    app.draft.fill({ ...asked.submission, firstOnly: false, noOutput: false, outputs: [...patterns] });
+    app.router.go('tasks', 'new');
+  }
+</script>
+
+{#if unasked !== null}
+  {@const { files, patterns } = unasked}
+  <div class="caution unasked">
+    <p>
+      {t`This job was not asked to bring files back. It made or changed`}
+      <strong>{formatNameSummary(files)}</strong>{t`, and that went
+      with the folders of its tasks.`}
+    </p>
+    <button type="button" class="button button-small" onclick={() => void askFor(patterns)}
+      >{t`Run again and bring back ${formatNameSummary(patterns)}…`}</button
+    >
+  </div>
+{/if}
+
+<style>
+  .unasked {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 8px 16px;
+  }
+  .unasked p {
+    flex: 1 1 320px;
+    overflow-wrap: anywhere;
+  }
+  .unasked button {
+    max-width: 100%;
+    white-space: normal;
+  }
+</style>

@@ -1,0 +1,81 @@
+import type { Plan } from '../../../shared/contract/plans.ts';
+import type { Job } from '../../../shared/contract/tasks.ts';
+import { decodeJobDependency } from '../../../shared/domain/job-dependencies.ts';
+
+/** An entry in a chain of dependent jobs: a job, or a workflow step that has no job yet. */
+export interface JobChainLink {
+  /** A job's id (`81`) or a plan's (`plan 12`). */
+  readonly key: string;
+  readonly name: string;
+  readonly job: Job | null;
+  /** Why the step has no job yet. */
+  readonly waits: string;
+  /** The length of the longest chain of dependencies before this entry. */
+  readonly depth: number;
+}
+
+interface GraphNode extends Omit<JobChainLink, 'depth'> {
+  readonly before: readonly string[];
+}
+
+/** Stops collecting a chain beyond this size. */
+const linksMax = 100;
+
+/**
+ * All jobs and steps connected to a job by dependencies, each listed below what it depends on. Only the job itself if
+ * there are none.
+ */
+export function buildJobChain(job: Job, jobs: readonly Job[], plans: readonly Plan[]): readonly JobChainLink[] {
+  const planned = plans.flatMap((plan) => planNodes(plan, plans));
+  // There may be thousands of jobs that change ten times a second, but few have dependencies, so filter first.
+  const follows = ({ after = [] }: Job): boolean => after.length > 0;
+  const followed = new Set([...jobs.filter(follows).map(jobNode), ...planned].flatMap(({ before }) => before));
+  const linked = jobs.filter((each) => each.id === job.id || follows(each) || followed.has(String(each.id)));
+  const known = new Map([...linked.map(jobNode), ...planned].map((one) => [one.key, one]));
+  const after = new Map<string, string[]>();
+  for (const { key, before } of known.values())
+    for (const other of before) after.set(other, [...(after.get(other) ?? []), key]);
+  const own = new Set([String(job.id)]);
+  for (const key of own) {
+    if (own.size > linksMax) break;
+    for (const other of [...(known.get(key)?.before ?? []), ...(after.get(key) ?? [])])
+      if (known.has(other)) own.add(other);
+  }
+  const depths = new Map<string, number>();
+  const depthOf = (key: string): number => {
+    const depth = depths.get(key);
+    if (depth !== undefined) return depth;
+    depths.set(key, 0);
+    const before = (known.get(key)?.before ?? []).filter((other) => own.has(other)).map(depthOf);
+    depths.set(key, Math.max(-1, ...before) + 1);
+    return depths.get(key) ?? 0;
+  };
+  const shown: JobChainLink[] = [];
+  const show = (key: string): void => {
+    const one = known.get(key);
+    if (one === undefined || shown.some((link) => link.key === key)) return;
+    shown.push({ ...one, depth: depthOf(key) });
+    // Each entry is listed below its deepest dependency.
+    for (const next of after.get(key) ?? []) if (own.has(next) && depthOf(next) === depthOf(key) + 1) show(next);
+  };
+  for (const key of [...own].filter((each) => depthOf(each) === 0)) show(key);
+  return shown;
+}
+
+const jobNode = (job: Job): GraphNode => ({
+  ...{ key: String(job.id), name: job.name === '' ? job.command : job.name, job, waits: '' },
+  before: (job.after ?? []).flatMap((text) => decodeJobDependency(text)?.job ?? []).map(String),
+});
+
+/** A step that already has a job yields nothing, because the job represents it. */
+function planNodes(plan: Plan, plans: readonly Plan[]): readonly GraphNode[] {
+  const { id, name, command, step } = plan;
+  if (step === undefined || plan.runs.some((run) => run.job !== null)) return [];
+  const keyOf = (other: number): string => {
+    const run = plans.find((each) => each.id === other)?.runs.find((each) => each.job !== null);
+    return run === undefined ? `plan ${other}` : String(run.job);
+  };
+  const before = step.after.map(({ plan: other, job }) => (other === undefined ? String(job) : keyOf(other)));
+  const waits = step.waits === '' ? (plan.runs[0]?.reason ?? '') : step.waits;
+  return [{ key: `plan ${id}`, name: name === '' ? command : name, job: null, waits, before }];
+}

@@ -1,0 +1,31 @@
+import { mount } from 'svelte';
+import { createFakeClient } from '../../../src-renderer/api/fake-transport.ts';
+import { initWindowLanguage } from '../../../src-renderer/language/language-preference.ts';
+import { t } from '../../../shared/language/words.ts';
+import '../../../src-renderer/styles/base.css';
+import { fail, ok } from '../../../shared/domain/failure.ts';
+import { demoHandlers } from '../../renderer/fake/demo-handlers.ts';
+import type { RecoveryVariant, ActivityVariant, DemoVariant } from '../../renderer/fake/demo-swarm.ts';
+
+/** Mounts the real UI on demo data. `?variant=` selects the data, and `down` simulates a node that is not running. */
+const variant = new URLSearchParams(window.location.search).get('variant') ?? 'full';
+const target = document.getElementById('app');
+if (target === null) throw new Error('The page has no element with the id "app".');
+
+const never = new Promise<string>(() => undefined);
+const connect = async () =>
+  variant === 'down'
+    ? fail(
+        'not-running',
+        t`The Skein process on this machine does not answer.`,
+        t`See whether it runs with “skein status”.`,
+      )
+    : ok({
+        client: createFakeClient(demoHandlers(variant as DemoVariant | RecoveryVariant | ActivityVariant)),
+        ended: never,
+        close: () => undefined,
+      });
+
+await initWindowLanguage(window);
+const { default: Root } = await import('../../../src-renderer/App.svelte');
+mount(Root, { target, props: { connect } });

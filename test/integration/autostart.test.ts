@@ -1,0 +1,33 @@
+import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { NodeProcess } from '../../scripts/swarm/node-process.ts';
+
+it.skipIf(process.platform !== 'linux')(
+  'the API switches autostart on and off without restarting the running node',
+  async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'skein-startup-'));
+    const unit = join(folder, 'systemd', 'user', 'skein.service');
+    // A fake systemctl that always succeeds, except that `is-enabled` checks whether the unit file exists.
+    await writeFile(join(folder, 'systemctl'), `#!/bin/sh\n[ "$2" != is-enabled ] || [ -e '${unit}' ]\n`);
+    await chmod(join(folder, 'systemctl'), 0o700);
+    const environment = { XDG_CONFIG_HOME: folder, PATH: `${folder}:${process.env['PATH'] ?? ''}` };
+    const node = new NodeProcess({ name: 'ada', home: join(folder, 'home'), environment });
+    try {
+      await node.start();
+      const { pid } = node;
+      expect(await node.api.startup.get()).toEqual({ on: false });
+      expect(await node.api.startup.set({ on: true })).toEqual({ on: true });
+      expect(await readFile(unit, 'utf8')).toContain(`"--home" "${node.home}"`);
+      expect(await node.api.startup.set({ on: false })).toEqual({ on: false });
+      await writeFile(join(folder, 'systemctl'), '#!/bin/sh\necho no manager here >&2\nexit 1\n');
+      await expect(node.api.startup.set({ on: true })).rejects.toThrow('no manager here');
+      expect([node.running, node.pid]).toEqual([true, pid]);
+    } finally {
+      await node.stop();
+      await rm(folder, { recursive: true, force: true, maxRetries: 5 });
+    }
+  },
+  60_000,
+);

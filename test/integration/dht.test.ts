@@ -1,0 +1,67 @@
+import { randomBytes } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, expect, it } from 'vitest';
+import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
+import { until } from '../../scripts/swarm/node-process.ts';
+import { computeFileContentHash } from '../../src-main/hosts/cli/file-content-hash.ts';
+
+const waitMs = 30_000;
+let swarm: LocalSwarm | null = null;
+afterEach(() => swarm?.dispose(), 30_000);
+
+it('a record stays readable while its owner is offline, the newest value wins, and its replicas can be listed', async () => {
+  swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada', 'ben', 'cleo'] });
+  const [ada, ben, cleo] = swarm.nodes;
+  if (ada === undefined || ben === undefined || cleo === undefined) throw new Error('three machines were asked for');
+  await cleo.api.table.put({ name: 'menu', value: 'soup' });
+  await cleo.api.table.put({ name: 'menu', value: 'pie' });
+  await ada.api.table.put({ name: 'menu', value: 'salad' });
+  const values = async (): Promise<string[]> =>
+    (await ben.api.table.get({ name: 'menu' })).records.map(({ owner, value }) => `${owner.name}: ${value}`);
+  expect(await values()).toEqual(['ada: salad', 'cleo: pie']);
+  const { keyHash, machines } = await ben.api.table.place({ name: 'menu', of: 'cleo' });
+  expect(keyHash).toMatch(/^[0-9a-f]{64}$/);
+  expect(machines.map(({ name }) => name).toSorted()).toEqual(['ada', 'ben', 'cleo']);
+  const { keyHash: sameHash, steps } = await ben.api.table.lookup({ key: 'menu', of: 'cleo' });
+  expect(sameHash).toBe(keyHash);
+  expect(steps.map(({ machine }) => machine.name).toSorted()).toEqual(['ada', 'cleo']);
+  expect(steps.every(({ tookMs }) => tookMs !== null && tookMs > 0)).toBe(true);
+  const known = (await ben.api.table.known()).machines.map(({ name }) => name);
+  expect(known.toSorted()).toEqual(['ada', 'cleo']);
+  // Fill the record quota with values of the maximum size, using the character that takes the most space on disk.
+  const largest = '\u0001'.repeat(4_096);
+  for (let index = 1; index <= 15; index++) await cleo.api.table.put({ name: `note ${index}`, value: largest });
+  expect(await cleo.api.table.remove({ name: 'note 1' })).toEqual({ removed: true, published: true });
+  expect((await ben.api.table.get({ name: 'note 1' })).records).toEqual([]);
+  await cleo.api.table.put({ name: 'another', value: 'я'.repeat(2_048) });
+  await expect(cleo.api.table.put({ name: 'another', value: 'я'.repeat(3_000) })).rejects.toThrow('6000 bytes');
+  const film = join(cleo.home, 'film');
+  await writeFile(film, randomBytes(5_000_000));
+  const job = { argv: [process.execPath, '-e', ''], cwd: cleo.home, inputs: ['film'], on: 'ben' };
+  await cleo.api.tasks.submit(job);
+  const hash = await computeFileContentHash(film);
+  await until('both machines that have the film to be known', waitMs, async () => {
+    const { machines: holders } = await ada.api.table.find({ hash });
+    return holders.length === 2 ? holders : null;
+  });
+  await cleo.stop();
+  await until('the note to be found without its machine', waitMs, async () =>
+    (await ben.api.table.get({ name: 'menu', of: 'cleo' })).records[0]?.value === 'pie' ? true : null,
+  );
+  expect((await ben.api.table.get({ name: 'another' })).records).toMatchObject([{ value: 'я'.repeat(2_048) }]);
+  await Promise.all([ada.stop(), ben.stop()]);
+  await cleo.start();
+  const { records } = await cleo.api.table.own();
+  expect(records).toHaveLength(16);
+  expect(records[0]).toMatchObject({ name: 'menu', value: 'pie' });
+  await expect(cleo.api.table.put({ name: 'menu', value: 'cake' })).rejects.toThrow('No other machine has stored');
+  expect(await cleo.api.table.remove({ name: 'menu' })).toEqual({ removed: true, published: false });
+}, 120_000);
+
+it('works on a single machine', async () => {
+  swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada'] });
+  const [ada] = swarm.nodes;
+  await ada?.api.table.put({ name: 'menu', value: 'soup' });
+  expect((await ada?.api.table.get({ name: 'menu' }))?.records).toMatchObject([{ value: 'soup' }]);
+}, 60_000);

@@ -1,0 +1,147 @@
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { ok } from '../../shared/domain/failure.ts';
+import type { Result } from '../../shared/domain/failure.ts';
+import { wallTime } from '../../shared/domain/ids.ts';
+import type { NodeId } from '../../shared/domain/ids.ts';
+import { createIdentity } from '../../src-main/adapters/libp2p/identity.ts';
+import { NearbyPairing } from '../../src-main/adapters/libp2p/nearby-pairing.ts';
+import { PairingRequests } from '../../src-main/services/swarm/pairing-requests.ts';
+import type { MembershipSet } from '../../src-main/swarm/membership-set.ts';
+import { foundSwarm } from '../../src-main/swarm/membership-file.ts';
+import { must, quiet } from './libp2p-swarm.ts';
+
+/** A machine under test, with the pairing requests that its user would see. */
+interface Machine {
+  readonly id: NodeId;
+  readonly near: NearbyPairing;
+  readonly requests: PairingRequests;
+  membership: MembershipSet | null;
+}
+
+let desk: Machine;
+let laptop: Machine;
+
+async function machine(name: string, inSwarm: boolean): Promise<Machine> {
+  const identity = await createIdentity();
+  const founded = foundSwarm(identity, { name: 'Home', founderName: name, now: wallTime(1_000) });
+  const requests = new PairingRequests(() => undefined);
+  const made: Machine = {
+    id: identity.id,
+    requests,
+    membership: inSwarm ? must(founded) : null,
+    near: new NearbyPairing({
+      identity,
+      name,
+      os: 'linux x64',
+      listenHost: '127.0.0.1',
+      membership: () => made.membership,
+      memberAddresses: () => [],
+      confirm: (request, signal) => requests.confirm(request, signal),
+      enter: async ({ membership }) => {
+        made.membership = membership;
+        return ok(null);
+      },
+      changed: () => undefined,
+      logger: quiet,
+    }),
+  };
+  must(await made.near.start(0));
+  return made;
+}
+
+beforeEach(async () => {
+  [desk, laptop] = await Promise.all([machine('desk', true), machine('laptop', false)]);
+  desk.near.receiveTexts(laptop.near.texts());
+  laptop.near.receiveTexts(desk.near.texts());
+});
+afterEach(async () => {
+  await Promise.all([desk.near.stop(), laptop.near.stop()]);
+});
+
+const decide = async (at: Machine, says: boolean): Promise<Result<null>> => {
+  await expect.poll(() => at.requests.list()).toHaveLength(1);
+  return at.requests.decide(at.requests.list()[0]?.id ?? '', says);
+};
+const codeOf = (result: Result<unknown>): string => (result.ok ? 'done' : result.failure.code);
+
+test('machines discover each other, with the name of the swarm that each is an admin of', () => {
+  expect(desk.near.list()).toEqual([{ id: laptop.id, name: 'laptop', os: 'linux x64', swarm: null }]);
+  expect(laptop.near.list()).toEqual([{ id: desk.id, name: 'desk', os: 'linux x64', swarm: 'Home' }]);
+});
+
+test.each(['desk', 'laptop'])(
+  'started on %s, both screens show the same words, and approval on both admits the machine',
+  async (first) => {
+    const [from, to] = first === 'desk' ? [desk, laptop] : [laptop, desk];
+    const shown = must(await from.near.meet(to.id));
+    await expect.poll(() => to.requests.list()).toHaveLength(1);
+    const [atDesk] = desk.requests.list();
+    const [atLaptop] = laptop.requests.list();
+    expect(from.requests.list()[0]?.id).toBe(shown);
+    expect(atDesk?.words).toHaveLength(4);
+    expect(atLaptop?.words).toEqual(atDesk?.words);
+    expect([atDesk?.name, atDesk?.swarm, atLaptop?.name, atLaptop?.swarm]).toEqual([
+      'laptop',
+      undefined,
+      'desk',
+      'Home',
+    ]);
+
+    const admitted = decide(desk, true);
+    await expect.poll(() => desk.requests.list()[0]?.agreed).toBe(true);
+    expect(desk.membership?.isMember(laptop.id)).toBe(false);
+    expect([codeOf(await decide(laptop, true)), codeOf(await admitted)]).toEqual(['done', 'done']);
+    expect(laptop.membership?.encode()).toBe(desk.membership?.encode());
+    expect(desk.membership?.member(laptop.id)).toMatchObject({ name: 'laptop', role: 'worker' });
+    expect([desk, laptop].flatMap(({ near, requests }) => [...near.list(), ...requests.list()])).toEqual([]);
+  },
+);
+
+test('a denial on either side admits nobody, and the other side is notified', async () => {
+  must(await laptop.near.meet(desk.id));
+  const waiting = decide(laptop, true);
+  await decide(desk, false);
+  expect(codeOf(await waiting)).toBe('invitation-denied');
+  await expect.poll(() => laptop.requests.list()).toEqual([]);
+
+  must(await desk.near.meet(laptop.id));
+  const admitting = decide(desk, true);
+  await decide(laptop, false);
+  expect(codeOf(await admitting)).toBe('peer-unreachable');
+  expect([laptop.membership, desk.membership?.members().length]).toEqual([null, 1]);
+});
+
+test('started on both sides at once, pairing gives one request with one set of words', async () => {
+  const [here, there] = await Promise.all([desk.near.meet(laptop.id), laptop.near.meet(desk.id)]);
+  expect([codeOf(here), codeOf(there)]).toEqual(['done', 'done']);
+  expect(desk.requests.list().map(({ words }) => words)).toEqual(laptop.requests.list().map(({ words }) => words));
+  expect(desk.requests.list()).toHaveLength(1);
+});
+
+test('an undiscovered machine can be paired by its address', async () => {
+  const port = Number(/\/tcp\/(\d+)/.exec(desk.near.texts().join())?.[1]);
+  const tablet = await machine('tablet', false);
+  must(await tablet.near.meetAt(`127.0.0.1:${port}`));
+  await expect.poll(() => desk.requests.list()).toHaveLength(1);
+  expect(tablet.requests.list()[0]).toMatchObject({ swarm: 'Home', words: desk.requests.list()[0]?.words });
+  await tablet.near.stop();
+  expect(codeOf(await laptop.near.meetAt('localhost:1'))).toBe('peer-unreachable');
+  expect(codeOf(await laptop.near.meetAt('the desk'))).toBe('bad-input');
+});
+
+test('a member that is not an admin cannot pair, and does not announce itself', async () => {
+  const other = await machine('attic', false);
+  other.membership = desk.membership;
+  expect([other.near.texts(), other.near.list()]).toEqual([[], []]);
+  laptop.near.receiveTexts(desk.near.texts());
+  expect(codeOf(await other.near.meet(laptop.id))).toBe('not-found');
+  await other.near.stop();
+  await other.near.stop();
+});
+
+test('pairing with a stopped machine fails with a message for the user', async () => {
+  await desk.near.stop();
+  expect(await laptop.near.meet(desk.id)).toMatchObject({
+    failure: { code: 'peer-unreachable', message: 'desk does not answer, or has gone.' },
+  });
+});

@@ -1,0 +1,113 @@
+import { execFileSync } from 'node:child_process';
+import { chmod, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { eventually, ClusterProcesses, overviewOf } from '../e2e/cluster/node-processes.ts';
+
+/**
+ * A home written by Skein 0.1 (commit a38c5e9): the only machine of a swarm, with a value, an owner's policy and three
+ * jobs. One job had delivered results to a folder that is named in its submission record.
+ */
+const home = join(import.meta.dirname, '../fixtures/home-format-1.tar.gz');
+const originalResultsFolder = '/tmp/oldhome/out';
+
+let processes: ClusterProcesses;
+beforeEach(async () => {
+  processes = await ClusterProcesses.create();
+});
+afterEach(() => processes.dispose());
+
+/** Rewrites the submission records to use `folder` for results, and marks the results as not yet delivered. */
+async function undeliver(submissions: string, folder: string): Promise<void> {
+  for (const name of await readdir(submissions)) {
+    const path = join(submissions, name);
+    const text = await readFile(path, 'utf8');
+    await writeFile(path, text.replace(originalResultsFolder, folder).replaceAll(/^delivered .*\n/gm, ''));
+  }
+}
+
+it('a home of format 1 opens with its swarm, values, jobs, output and results', async () => {
+  execFileSync('tar', ['-xzf', home, '-C', processes.folder]);
+  await rename(join(processes.folder, 'home'), join(processes.folder, 'ada'));
+  const results = join(processes.folder, 'results');
+  await undeliver(join(processes.folder, 'ada', 'submissions'), results);
+  await chmod(join(processes.folder, 'ada'), 0o755);
+  const ada = await processes.start('ada');
+  const { client } = ada.connection;
+  const view = await eventually('the swarm works', 30_000, async () => {
+    const seen = await overviewOf(ada);
+    return seen.state === 'alone' ? seen : null;
+  });
+  expect([view.swarm?.name, view.self.name]).toEqual(['first', 'ada']);
+  expect((await client.policy.get()).accepts).toEqual({ from: 'everyone' });
+  expect((await client.kv.get({ key: 'colour' })).entry?.value).toBe('blue');
+
+  const jobs = (await client.tasks.list()).view.jobs.map(({ name, state, taskCount }) => [name, state, taskCount]);
+  expect(jobs.sort()).toEqual([
+    ['fails', 'failed', 1],
+    ['lines', 'succeeded', 2],
+    ['sizes', 'succeeded', 2],
+  ]);
+  expect((await client.tasks.readLog({ selector: '2.1', stream: 'stdout' })).text).toBe('two words\n');
+  await eventually('the results are placed', 30_000, async () =>
+    (await stat(join(results, 'a.txt.size')).catch(() => null)) === null ? null : true,
+  );
+  expect(await readFile(join(results, 'a.txt.size'), 'utf8')).toBe('6 a.txt\n');
+
+  for (const folder of ['.', 'attempts', 'submissions', 'content'])
+    expect([folder, (await stat(join(processes.folder, 'ada', folder))).mode & 0o077]).toEqual([folder, 0]);
+
+  // The job's original inputs are still stored, so it can be retried.
+  await client.tasks.retry({ selector: '3' });
+  const again = await eventually('it runs again', 30_000, async () => {
+    const [task] = (await client.tasks.show({ selector: '3' })).view.tasks;
+    return task?.attempts[1]?.endedAt === undefined || task.attempts[1].endedAt === null ? null : task;
+  });
+  expect(again.attempts[1]?.exitCode).toBe(3);
+  expect((await client.tasks.readLog({ selector: '3', stream: 'stdout' })).text).toBe('alpha\n');
+}, 90_000);
+
+/**
+ * Unpacks a home of release 3e81837d with its user's folder, whose path is stored as `@WORK@`. The machine is the only
+ * member and is paused. For each assignment mode it has three jobs of two tasks: one finished, one waiting, and one
+ * whose second task was running when the node stopped.
+ */
+async function unpackSecondRelease(folder: string): Promise<string> {
+  execFileSync('tar', ['-xzf', join(import.meta.dirname, '../fixtures/home-3e81837d.tar.gz'), '-C', folder]);
+  const work = join(folder, 'work');
+  for (const part of ['submissions', 'plans']) {
+    for (const name of await readdir(join(folder, 'ada', part))) {
+      const path = join(folder, 'ada', part, name);
+      await writeFile(path, (await readFile(path, 'utf8')).replaceAll('@WORK@', JSON.stringify(work).slice(1, -1)));
+    }
+  }
+  return work;
+}
+
+it('a home of release 3e81837d opens with its plan, values, queue and mail, and its jobs finish', async () => {
+  const work = await unpackSecondRelease(processes.folder);
+  const { client } = (await processes.start('ada')).connection;
+  const poll = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
+  const jobs = async () => (await client.tasks.list()).view.jobs;
+  const names = ['finished', 'interrupted', 'waiting'].flatMap((stage) =>
+    ['balanced', 'coordinator', 'decentralized'].map((assign) => `${stage}-${assign}`),
+  );
+  const progress = async () => (await jobs()).map(({ name, counts }) => [name, counts.succeeded]).sort();
+  await poll(progress).toEqual(names.map((name, index) => [name, 2 - Math.floor(index / 3)]));
+
+  await client.policy.resume();
+  await poll(progress).toEqual(names.map((name) => [name, 2]));
+  for (const { id, name, state } of await jobs()) {
+    expect(state, name).toBe('succeeded');
+    await poll(() => readdir(join(work, name))).toEqual(['a.out', 'b.out']);
+    expect(await readFile(join(work, name, 'a.out'), 'utf8'), name).toBe('header\nalpha\n');
+    expect(await readFile(join(work, name, 'b.out'), 'utf8'), name).toBe('header\nbeta\n');
+    expect((await client.tasks.show({ selector: String(id) })).view.tasks[0]?.attempts, name).toHaveLength(1);
+  }
+
+  expect((await client.kv.get({ key: 'colour' })).entry?.value).toBe('green');
+  expect((await client.queues.show({ queue: 'chores' })).messages).toMatchObject([{ body: 'dishes' }]);
+  expect((await client.mail.show({ box: 'notes' })).messages).toMatchObject([{ body: 'hello' }]);
+  await client.plans.now({ selector: 'nightly' });
+  await poll(() => readFile(join(work, 'planned', 'copy'), 'utf8')).toBe('header\n');
+}, 90_000);

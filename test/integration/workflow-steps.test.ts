@@ -1,0 +1,268 @@
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
+import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
+import type { PlanRun } from '../../shared/contract/plans.ts';
+import type { Submission } from '../../shared/contract/tasks.ts';
+import { fileDefaults } from '../../shared/domain/job-fields.ts';
+
+const waitMs = 60_000;
+let swarm: LocalSwarm;
+let node: NodeProcess;
+beforeAll(async () => {
+  swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada'] });
+  node = swarm.nodes[0] ?? expect.unreachable('a machine');
+}, 60_000);
+afterAll(() => swarm.dispose(), 30_000);
+
+/** Creates a working folder with `files`, and returns helpers that submit jobs from it as the CLI would. */
+async function folderWith(files: Record<string, string>) {
+  const cwd = await mkdtemp(join(node.home, 'work-'));
+  const write = async (more: Record<string, string>): Promise<void> => {
+    for (const [name, text] of Object.entries(more)) {
+      await mkdir(dirname(join(cwd, name)), { recursive: true });
+      await writeFile(join(cwd, name), text);
+    }
+  };
+  await write(files);
+  const start = (asked: Omit<Submission, 'cwd'>) => node.api.tasks.submit({ ...fileDefaults, ...asked, cwd });
+  return {
+    cwd,
+    write,
+    start,
+    read: (name: string) => readFile(join(cwd, name), 'utf8'),
+    remove: (name: string) => rm(join(cwd, name)),
+    names: async () => (await readdir(cwd)).sort(),
+    submit: async (asked: Omit<Submission, 'cwd'>) => {
+      const submitted = await start(asked);
+      await ended(submitted.job);
+      return submitted;
+    },
+    /** Runs the workflow steps given as YAML, and returns each step's run with its final state. */
+    steps: async (text: string): Promise<PlanRun[]> => {
+      const read = await node.api.jobFiles.read({ text: `steps:${text}`, folder: cwd, name: `${cwd}.yaml` });
+      const steps = read.steps.map((step) => ({ ...step, submission: { ...step.submission, ...fileDefaults } }));
+      const { plans } = await node.api.plans.follow({ name: read.name, steps });
+      const runs: PlanRun[] = [];
+      for (const { id } of plans) {
+        const run = await until(`plan ${id}`, waitMs, async () => {
+          const [last] = (await node.api.plans.show({ selector: String(id) })).plan.runs;
+          return last === undefined || last.state === 'submitting' ? null : last;
+        });
+        runs.push(run.job === null ? run : { ...run, state: await ended(run.job) });
+      }
+      return runs;
+    },
+  };
+}
+
+const ended = (id: number): Promise<'succeeded' | 'failed'> =>
+  until(`job ${id}`, waitMs, async () => {
+    const { job } = (await node.api.tasks.show({ selector: String(id) })).view;
+    if (job.endedAt === null || (job.delivery?.pending ?? 0) > 0) return null;
+    return job.state === 'succeeded' ? job.state : 'failed';
+  });
+
+const sh = (script: string): string[] => ['sh', '-c', script];
+const eachFile = (glob: string) => ({ type: 'files' as const, globs: [glob] });
+
+describe.concurrent('a step', { timeout: 120_000 }, () => {
+  it('gets the results of earlier steps however it selects the file, and older files are preserved', async () => {
+    const folder = await folderWith({ 'site/page.txt': 'old', 'site/logo.txt': 'logo', 'list.txt': 'old\n' });
+    await folder.steps(`
+  write: { command: "sh -c 'mkdir site; printf new > site/page.txt; echo new > list.txt'", output: [site/page.txt, list.txt] }
+  file: { after: write, input: site/page.txt, command: "sh -c 'cat site/* > file'" }
+  folder: { after: write, input: site, command: "sh -c 'cat site/* > folder'" }
+  glob: { after: write, input: 'site/p*', command: "sh -c 'cat site/* > glob'" }
+  each: { after: write, each-file: 'site/p*', command: "sh -c 'cat {file} > each-{stem}'" }
+  line: { after: write, each-line: list.txt, command: "sh -c 'printf {line} > line'" }
+  gathered: { gather: write, input: site, command: "sh -c 'cat site/* > gathered'" }
+  inline: { after: write, each-line: [x], command: "sh -c 'printf {line} > inline'" }
+  named: { after: file, command: cp site/page.txt named }`);
+    const names = ['file', 'folder', 'glob', 'each-page', 'line', 'gathered', 'named', 'site/page.txt', 'inline'];
+    const texts = await Promise.all(names.map(folder.read));
+    expect(texts).toEqual(['new', 'logonew', 'new', 'new', 'new', 'logonew', 'new', 'old', 'x']);
+  });
+
+  it.each([
+    ['after', "input: whole, output: 'piece-*'"],
+    ['gather', "input: whole, output: 'piece-*'"],
+    ['after', "input: ., output: 'piece-*'"],
+    ['after', 'input: whole'],
+  ])('ignores leftovers of the previous run (%s; %s)', async (link, files) => {
+    const folder = await folderWith({ whole: '1\n2\n3\n' });
+    const text = `
+  cut: { command: split -l 1 whole piece-, ${files} }
+  work: { ${link}: cut, each-file: 'piece-*', command: 'cp {file} done-{name}', output: 'done-{name}' }
+  join: { after: work, input: 'done-*', command: "sh -c 'cat done-* > all'", output: all }`;
+    await folder.steps(text);
+    await folder.write({ whole: '1\n5\n' });
+    const [, work] = await folder.steps(text);
+    expect(await folder.read('all')).toBe('1\n5\n');
+    expect(work?.warnings).toEqual(['Not used as input, because it is left from an earlier run: piece-ac.']);
+  });
+
+  it('is refused when the previous step did not create a file that it needs', async () => {
+    const folder = await folderWith({ 'page.txt': 'old' });
+    const [, publish] = await folder.steps(`
+  write: { command: 'false', output: page.txt }
+  publish: { after: 'write:ended', input: page.txt, command: cat page.txt }`);
+    expect(publish).toMatchObject({ state: 'refused', reason: expect.stringContaining('did not make page.txt') });
+  });
+
+  it('gathers in natural order, and does not treat its previous result as an input', async () => {
+    const folder = await folderWith({ '10.txt': 'c', '2.txt': 'b', '1.txt': 'a' });
+    const text = `
+  copy: { each-file: '*.txt', command: 'cp {file} {stem}.part', output: '{stem}.part' }
+  join: { gather: copy, command: "sh -c 'cat {results} > all.txt'", output: all.txt }`;
+    await folder.steps(text);
+    await folder.steps(text);
+    expect(await folder.read('all.txt')).toBe('abc');
+  });
+
+  it('that is a job submitted after another gets its results, or is refused while they are pending', async () => {
+    const folder = await folderWith({ 'page.txt': 'old' });
+    const gate = join(folder.cwd, 'gate');
+    const { job } = await folder.start({
+      argv: sh(`until [ -e ${gate} ]; do sleep 0.1; done; printf new > page.txt`),
+      outputs: ['page.txt'],
+    });
+    const publish = { argv: ['cp', 'page.txt', 'published'], after: [String(job)] };
+    await expect(folder.start(publish)).rejects.toThrow(`Job ${job} may still replace page.txt`);
+    const unrelated = { argv: ['true'], after: [String(job)] };
+    const between = await folder.start(unrelated);
+    expect((await folder.start(unrelated)).warnings?.join()).toContain(`Job ${between.job} already waits`);
+    await folder.write({ gate: '' });
+    await ended(job);
+    await folder.submit({ ...publish, after: [String(between.job)] });
+    expect(await folder.read('published')).toBe('new');
+  });
+});
+
+describe.concurrent('new-only', { timeout: 120_000 }, () => {
+  it.each([
+    ['names of their own', "command: 'cp {file} {stem}.part', output: '{stem}.part'"],
+    ['one name', "command: 'cp {file} part', output: part"],
+    ['no pattern', "command: 'cp {file} {stem}.part'"],
+  ])('gives a gathering step one result for each current input (%s)', async (_, command) => {
+    const folder = await folderWith({ 'a.txt': 'a', 'b.txt': 'b' });
+    const run = async (): Promise<[number | undefined, string]> => {
+      await rm(join(folder.cwd, 'all'), { force: true });
+      const [parts] = await folder.steps(`
+  parts: { each-file: '*.txt', new-only: true, ${command} }
+  join: { gather: parts, command: "sh -c 'cat {results} > all'", output: all }`);
+      const shown = parts?.job ? await node.api.tasks.show({ selector: String(parts.job) }) : null;
+      return [shown?.view.job.taskCount, await folder.read('all')];
+    };
+    expect(await run()).toEqual([2, 'ab']);
+    await folder.write({ 'c.txt': 'c', 'a.txt': 'AA' });
+    expect(await run()).toEqual([2, 'AAbc']);
+    await folder.remove('b.txt');
+    expect(await run()).toEqual([undefined, 'AAc']);
+  });
+
+  it('recreates a result that was deleted or replaced, or whose input has changed back', async () => {
+    const folder = await folderWith({ 'a.jpg': 'a', 'b.jpg': 'b' });
+    const shrink = (size: string) => ({
+      argv: sh(`(cat {file}; printf ${size}) > {stem}-small.jpg`),
+      ...{ each: eachFile('*.jpg'), outputs: ['{stem}-small.jpg'], newOnly: true },
+    });
+    const count = async (size = '8'): Promise<number> => (await folder.submit(shrink(size))).taskCount;
+    expect(await count()).toBe(2);
+    await expect(count()).rejects.toThrow('Nothing is new: all 2 tasks');
+    await folder.remove('b-small.jpg');
+    expect(await count()).toBe(1);
+    for (const text of ['other', 'a']) {
+      await folder.write({ 'a.jpg': text });
+      expect([await count(), await folder.read('a-small.jpg')]).toEqual([1, `${text}8`]);
+    }
+    expect([await count('4'), await count('8'), await folder.read('b-small.jpg')]).toEqual([2, 2, 'b8']);
+    await folder.write({ 'a-small.jpg': 'retouched' });
+    await expect(count()).rejects.toThrow('Nothing is new: all 2 tasks');
+  });
+
+  it('skips a file that the job changed in place, but reruns when a file named in the command changes', async () => {
+    const folder = await folderWith({ 'a.txt': 'a', 'a.note': '1' });
+    const append = {
+      argv: sh('cat {stem}.note >> {file}'),
+      each: eachFile('*.txt'),
+      outputs: ['{file}'],
+      newOnly: true,
+    };
+    await folder.submit(append);
+    await expect(folder.submit(append)).rejects.toThrow('Nothing is new');
+    await folder.write({ 'a.note': '22' });
+    await folder.submit(append);
+    expect(await folder.read('a.txt')).toBe('a122');
+  });
+
+  it('is not needed to keep a schedule from processing its own results', async () => {
+    const folder = await folderWith({ 'a.jpg': 'a' });
+    const submission = {
+      argv: ['cp', '{file}', '{stem}-copy.jpg'],
+      each: eachFile('*.jpg'),
+      cwd: folder.cwd,
+      ...fileDefaults,
+    };
+    const when = { type: 'every' as const, text: 'day at 02:00', timeZone: 'UTC' };
+    const { plan } = await node.api.plans.add({ submission, when });
+    for (let run = 0; run < 2; run++) await ended((await node.api.plans.now({ selector: String(plan.id) })).job);
+    expect(await folder.names()).toEqual(['a-copy.jpg', 'a.jpg']);
+  });
+});
+
+describe.concurrent('a command that is run again', { timeout: 120_000 }, () => {
+  // Like ffmpeg, it refuses to write a file that exists.
+  const convert = (from: string, to: string) => sh(`test ! -e ${to} && cp ${from} ${to}`);
+
+  it('is not sent its own earlier output, unless that was edited or is an explicit input', async () => {
+    const folder = await folderWith({ 'a.mov': '1' });
+    const asked = { argv: convert('a.mov', 'a.mp4') };
+    await folder.submit(asked);
+    await folder.write({ 'a.mov': '22' });
+    expect((await folder.submit(asked)).warnings).toEqual([
+      'Sending 2 B that the command names: a.mov.',
+      'Not sent, because an earlier run made it: a.mp4. If the command reads it: --input a.mp4',
+    ]);
+    expect(await folder.read('a.mp4')).toBe('22');
+    expect((await folder.submit({ ...asked, inputs: ['a.mp4'] })).inputBytes).toBe(4);
+    await folder.write({ 'a.mp4': '333' });
+    expect((await folder.submit(asked)).inputBytes).toBe(5);
+  });
+
+  it('is sent a result that was made for another row', async () => {
+    const folder = await folderWith({ a: 'text' });
+    for (const row of ['a,b', 'a,b', 'b,c']) {
+      const each = { type: 'rows' as const, text: `from,to\n${row}\n` };
+      const { job } = await folder.start({ argv: convert('{from}', '{to}'), each });
+      expect(await ended(job)).toBe('succeeded');
+    }
+    expect(await folder.read('c')).toBe('text');
+  });
+
+  it('warns when its pattern matches its own results, which new-only excludes', async () => {
+    const folder = await folderWith({ 'a.txt': 'a' });
+    const asked = { argv: convert('{file}', '{stem}-2.txt'), each: eachFile('*.txt') };
+    await folder.submit(asked);
+    await expect(folder.start({ ...asked, newOnly: true })).rejects.toThrow('its one task has succeeded');
+    expect((await folder.submit(asked)).warnings).toEqual([
+      'Results of an earlier run get tasks too: a-2.txt. To leave them out: --new-only',
+    ]);
+  });
+});
+
+it('a retry names the inputs of failed tasks that have changed since', async () => {
+  const folder = await folderWith({ 'good.txt': 'yes', 'bad.txt': 'no', 'lib/one': '1' });
+  const { job } = await folder.submit({ argv: ['grep', 'yes', '{file}'], each: eachFile('*.txt'), inputs: ['lib'] });
+  const retry = async () => {
+    const { changedInputs } = await node.api.tasks.retry({ selector: String(job) });
+    await ended(job);
+    return changedInputs;
+  };
+  await folder.write({ 'good.txt': 'yes!', 'bad.txt': 'no' });
+  expect(await retry()).toBeUndefined();
+  await folder.write({ 'bad.txt': 'yes', 'lib/two': '2' });
+  await folder.remove('lib/one');
+  expect(await retry()).toEqual({ paths: ['lib/two', 'bad.txt', 'lib/one'], count: 3 });
+}, 120_000);

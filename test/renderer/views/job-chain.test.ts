@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import type { Plan } from '../../../shared/contract/plans.ts';
+import { buildJobChain } from '../../../src-renderer/views/tasks/job-chain.ts';
+import { demoJobs } from '../fake/demo-swarm.ts';
+
+it('lists only the jobs and steps of one dependency chain, each below its dependency', () => {
+  const [some = expect.unreachable('a job')] = demoJobs('full', 0);
+  const job = (id: number, after: string[] = []) => ({ ...some, id, name: `job ${id}`, after });
+  const step = (id: number, waits: string, after: NonNullable<Plan['step']>['after'], run: number | null): Plan => ({
+    ...{ id, name: `step ${id}`, command: 'true', folder: '/', when: { type: 'after', text: '' }, nextAt: null },
+    ...{ state: 'active', missed: 'run', overlap: false, step: { group: 1, after, waits } },
+    runs: run === null ? [] : [{ dueAt: 0, state: 'going', job: run, reason: '' }],
+  });
+  const jobs = [job(7), job(5, ['3:succeeded', '4:ended']), job(4, ['3:succeeded']), job(3), job(2)];
+  const plans = [step(1, '', [], 3), step(2, 'It waits.', [{ plan: 1, end: 'succeeded' }], null)];
+  const shown = (id: number) =>
+    buildJobChain(job(id), jobs, plans).map(({ key, depth, waits }) => [key, depth, waits].join(' ').trim());
+  expect(shown(4)).toEqual(['3 0', '4 1', '5 2', 'plan 2 1 It waits.']);
+  expect(shown(5)).toEqual(shown(4));
+  expect(shown(7)).toEqual(['7 0']);
+});

@@ -1,0 +1,49 @@
+import { describe, expect, it } from 'vitest';
+import * as z from 'zod/mini';
+import { formatFieldPath } from '../../../shared/contract/input-errors.ts';
+import { validationMessage } from '../../../src-main/api/validation-messages.ts';
+
+const schema = z.object({
+  name: z.string().check(z.minLength(1), z.maxLength(5)),
+  slots: z.optional(z.number().check(z.gte(0), z.lte(8))),
+  names: z.optional(z.array(z.string()).check(z.maxLength(2))),
+  waitMs: z.optional(z.number().check(z.gte(100))),
+  role: z.optional(z.enum(['admin', 'worker'])),
+});
+
+function complaint(input: unknown): string {
+  const { error } = schema.safeParse(input, { error: validationMessage });
+  const [issue] = error?.issues ?? [];
+  return issue === undefined ? '' : `${formatFieldPath(issue.path)}: ${issue.message}`;
+}
+
+describe('validation messages for invalid input', () => {
+  it.each([
+    [{ name: '' }, 'name: must not be empty'],
+    [{ name: 'a longer one' }, 'name: must have at most 5 characters'],
+    [{}, 'name: is missing'],
+    [{ name: 7 }, 'name: must be a string'],
+    [{ name: 'a', slots: 9 }, 'slots: must be at most 8'],
+    [{ name: 'a', slots: -1 }, 'slots: must be at least 0'],
+    [{ name: 'a', names: ['1', '2', '3'] }, 'names: must have at most 2 entries'],
+    [{ name: 'a', role: 'king' }, 'role: must be one of: admin, worker'],
+    [{ name: 'a', waitMs: 0 }, 'wait: must be at least 0.1 seconds'],
+    [{ name: 'a' }, ''],
+  ])('%j: %s', (input, words) => {
+    expect(complaint(input)).toBe(words);
+  });
+});
+
+describe('the display name of an input field', () => {
+  it.each([
+    [['each', 'lines', 2], 'line 3'],
+    [['argv', 0], 'program'],
+    [['argv', 2], 'argument 2'],
+    [['timeoutMs'], 'timeout'],
+    [['outputFolder'], 'output folder'],
+    [['env', 'HOME'], 'variable HOME'],
+    [[], 'input'],
+  ])('%j is called %s', (path, words) => {
+    expect(formatFieldPath(path)).toBe(words);
+  });
+});

@@ -1,0 +1,58 @@
+import { expect, it } from 'vitest';
+import { contentHash, lockName, sessionId } from '../../../shared/domain/ids.ts';
+import { ActivityFeed } from '../../../src-main/services/swarm/activity-feed.ts';
+import { LocalReplica, ManualClock, plainJob } from './fakes.ts';
+
+const session = sessionId('self#aa.1');
+const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
+
+const activityOf = (replica: LocalReplica): ActivityFeed =>
+  new ActivityFeed(
+    new ManualClock(),
+    (node) => node,
+    (job) => replica.state().tasks.job(job),
+  );
+
+it('lists only the latest grant of each lock, so that a busy lock does not crowd out other events', () => {
+  const replica = new LocalReplica();
+  const activity = activityOf(replica);
+  replica.onEvent((event) => activity.onEvent(event));
+  replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity });
+  const take = (name: string, owner: string): void => {
+    const claim = { name: lockName(name), session, owner };
+    replica.apply({ type: 'lock-requested', ...claim, label: '', wait: true });
+    replica.apply({ type: 'lock-abandoned', ...claim });
+  };
+  take('rare', 'first');
+  for (let use = 0; use < 300; use++) take('busy', `use ${use}`);
+  expect(activity.entries().map(({ text }) => text)).toEqual([
+    'Lock busy granted to self with token 602',
+    'Lock rare granted to self with token 2',
+    'self is here',
+  ]);
+});
+
+it('refers to jobs by name and reports how each ended', () => {
+  const replica = new LocalReplica();
+  const activity = activityOf(replica);
+  replica.onEvent((event) => activity.onEvent(event));
+  replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity });
+  const submission = { submitter: replica.self, spec: plainJob, taskCount: 2, manifest: contentHash('00') };
+  const accepted = replica.apply({ type: 'job-submitted', ...submission });
+  if (accepted.type !== 'job-accepted') throw new Error('the job was refused');
+  for (const [index, exitCode] of [1, 0].entries()) {
+    const task = { job: accepted.job, index, attempt: 1 };
+    const assignment = { ...task, node: replica.self, session, reason: '' };
+    replica.apply({ type: 'tasks-assigned', assignments: [assignment] });
+    const token = replica.state().tasks.task(task.job, index)?.attempts[0]?.token;
+    if (token === undefined) throw new Error('the task was not assigned');
+    const result = { ...task, token, outcome: { type: 'exited', exitCode } as const, outputs: null };
+    replica.apply({ type: 'attempts-finished', session, results: [result] });
+  }
+  expect(activity.entries().map(({ text }) => text)).toEqual([
+    `“${plainJob.name}” has ended: failed, 1 of 2 tasks done`,
+    `Task 1.0 of “${plainJob.name}” on self: failed`,
+    `self submitted “${plainJob.name}”`,
+    'self is here',
+  ]);
+});

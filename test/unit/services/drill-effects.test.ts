@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import {
+  previewDrillEffects,
+  type OutageEffectsDependencies,
+} from '../../../src-main/services/drills/drill-preview.ts';
+import { Log, machine } from '../core/state-machine/harness.ts';
+
+/** Fakes the peer of anna with the given voters, of which the first is the coordinator. */
+function fakePeer(log: Log, voters: readonly string[], away: readonly string[] = []): OutageEffectsDependencies {
+  const others = ['berta', 'clara'].map((name) => ({
+    id: machine(name),
+    connected: !away.includes(name),
+    addresses: [],
+  }));
+  const seats = voters.map((name) => ({ node: machine(name), incarnation: 'i', rank: 1 }));
+  const peer = {
+    self: machine('anna'),
+    membership: { member: (id: string) => ({ name: id }) },
+    network: { peers: () => others },
+    replica: { state: () => log.state, status: () => ({ config: { voters: seats }, coordinator: seats[0]?.node }) },
+  };
+  return peer as unknown as OutageEffectsDependencies;
+}
+
+it('warns when too few voters would be left, and predicts a new coordinator only if there is a quorum', () => {
+  const log = new Log();
+  const berta = machine('berta');
+  expect(previewDrillEffects(fakePeer(log, ['berta', 'anna', 'clara']), berta)).toEqual({
+    stops: null,
+    effects: ['berta coordinates: another machine takes over within seconds.'],
+  });
+  const alone = previewDrillEffects(fakePeer(log, ['berta']), berta);
+  expect(alone.effects).toEqual([]);
+  expect(alone.stops).toContain('0 of 1 voters would be left, and 1 must agree');
+  expect(previewDrillEffects(fakePeer(log, ['anna', 'berta', 'clara'], ['clara']), berta).stops).toContain(
+    '1 of 3 voters',
+  );
+  expect(previewDrillEffects(fakePeer(log, ['anna']), berta)).toEqual({ stops: null, effects: [] });
+});
+
+it('lists the tasks and locks of the machine, with the time until others take them over', () => {
+  const log = new Log();
+  log.open('berta');
+  log.submit(2);
+  log.assignAll();
+  log.lock('deploy', 'berta');
+  expect(previewDrillEffects(fakePeer(log, ['anna']), machine('berta')).effects).toEqual([
+    'Tasks that run there now: 2. They keep running, and others start them too after 30 s at the earliest.',
+    'Locks that it holds: “deploy”. Others may have them after about 35 s.',
+  ]);
+  // Without a quorum, the tasks and locks cannot be reassigned.
+  expect(previewDrillEffects(fakePeer(log, ['berta']), machine('berta')).effects).toEqual([
+    expect.stringContaining('They keep running'),
+    'Locks that it holds: “deploy”.',
+  ]);
+});

@@ -1,0 +1,504 @@
+import { existsSync } from 'node:fs';
+import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
+import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
+import { nodeId, sessionId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
+import type { AttemptOutcome, StagedEntry, TaskItem } from '../../../shared/domain/task.ts';
+import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
+import type { ContentStore } from '../../../src-main/ports/content-store.ts';
+import { recordReceivedResults } from '../../../src-main/services/files/results/result-uploader.ts';
+import {
+  ResultDelivery,
+  type ResultDeliveryOptions,
+} from '../../../src-main/services/files/results/result-delivery.ts';
+import { KeyedMutex } from '../../../src-main/services/common/concurrency.ts';
+import { ResultFolder } from '../../../src-main/services/files/results/result-folder.ts';
+import { encodeManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
+import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { JobResults } from '../../../src-main/services/files/results/job-results.ts';
+import { wholeFile } from '../../../src-main/services/files/results/results-reader.ts';
+import { RemoteResults } from '../../../src-main/services/files/results/remote-results.ts';
+import { serializeEntries, stagedFile } from '../../../src-main/services/files/manifests/staged-entries.ts';
+import {
+  SubmissionRecords,
+  type SubmissionRecord,
+} from '../../../src-main/services/files/results/submission-records.ts';
+import { StreamSwitch } from './paired-streams.ts';
+import { LocalReplica, ManualClock, plainJob, settled, silentLogger, nothingRetained } from './fakes.ts';
+
+const session = sessionId('self#aa.1');
+const good: AttemptOutcome = { type: 'exited', exitCode: 0 };
+const bad: AttemptOutcome = { type: 'exited', exitCode: 1 };
+
+describe('results', () => {
+  let root: string;
+  let folder: string;
+  let store: ContentStore;
+  let records: SubmissionRecords;
+  let replica: LocalReplica;
+  let delivery: ResultDelivery;
+  let submissions = 0;
+
+  beforeEach(async () => {
+    root = await mkdtemp(join(tmpdir(), 'skein-results-'));
+    folder = join(root, 'out');
+    await mkdir(folder);
+    store = unwrapResult(await openContentStore(join(root, 'store')));
+    records = new SubmissionRecords(join(root, 'submissions'));
+    replica = new LocalReplica();
+    const capacity = { slots: 4, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
+    replica.apply({ type: 'session-opened', session, node: replica.self, name: 'w', ttlMs: 1_000, capacity });
+    delivery = deliveryOf();
+    delivery.start();
+  });
+
+  const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery =>
+    new ResultDelivery({
+      manifests: new ManifestStore(store),
+      self: replica.self,
+      replica,
+      store,
+      records,
+      clock: systemClock,
+      logger: silentLogger,
+      changed: () => undefined,
+      keptBesides: nothingRetained,
+      inHandMax: 4,
+      forgotten: async () => undefined,
+      ...other,
+    });
+
+  function restart(other?: Partial<ResultDeliveryOptions>): void {
+    records = new SubmissionRecords(join(root, 'submissions'));
+    delivery = deliveryOf(other);
+    delivery.start();
+  }
+
+  afterEach(async () => {
+    await delivery.stop();
+    await rm(root, { recursive: true, force: true });
+  });
+
+  const file = async (path: string, text: string): Promise<StagedEntry> =>
+    stagedFile({ path, mode: 0o640, modifiedMs: 5_000 }, unwrapResult(await store.putBytes(Buffer.from(text))));
+
+  interface DeliverOptions extends Partial<SubmissionRecord> {
+    readonly items?: readonly TaskItem[];
+    /** A task count above the number of finished tasks makes this a large job over a range of numbers. */
+    readonly taskCount?: number;
+    /** How many delivered results to wait for; all by default. */
+    readonly delivered?: number;
+    readonly outcome?: AttemptOutcome;
+    /** The output list that the worker reports in the log, in place of the one that the submitter accepted. */
+    readonly reported?: readonly StagedEntry[];
+  }
+
+  /** Submits a job whose tasks finish with `outputs`, and resolves once those are in the result folder. */
+  async function deliver(outputs: readonly (readonly StagedEntry[])[], asked: DeliverOptions = {}): Promise<JobId> {
+    const {
+      items,
+      taskCount = outputs.length,
+      delivered = outputs.length,
+      outcome = good,
+      reported,
+      ...record
+    } = asked;
+    const about =
+      taskCount > outputs.length
+        ? { items: [], long: { type: 'range', from: 0, step: 1, count: taskCount } as const }
+        : { items: items ?? outputs.map((_, index) => ({ index, inputs: [] })) };
+    const document = encodeManifest({ version: 1, submission: String(submissions++), shared: [], ...about }, null);
+    const manifest = unwrapResult(await store.putBytes(document)).hash;
+    await records.write(manifest, { folder, perTask: false, named: true, overwrite: false, ...record });
+    const spec = { type: 'job-submitted', submitter: replica.self, spec: plainJob, manifest } as const;
+    const accepted = replica.apply({ ...spec, taskCount });
+    if (accepted.type !== 'job-accepted') throw new Error('the job was refused');
+    const { job } = accepted;
+    for (const [index, entries] of outputs.entries()) {
+      const assignment = { job, index, attempt: 1, node: replica.self, session, reason: 'test' };
+      replica.apply({ type: 'tasks-assigned', assignments: [assignment] });
+      const token = replica.state().tasks.task(job, index)?.attempts[0]?.token;
+      if (token === undefined) throw new Error('the attempt was not assigned');
+      const key = { job, index, attempt: 1, token };
+      const brought = await recordReceivedResults(
+        { store, records, replica: new LocalReplica() },
+        { manifest, key, spec: plainJob, submitter: replica.self },
+        { entries, remarks: [] },
+        store.hold(),
+      );
+      const list = reported === undefined ? null : JSON.stringify(serializeEntries(reported));
+      const said =
+        list === null ? brought : { ...brought, manifest: unwrapResult(await store.putBytes(Buffer.from(list))).hash };
+      const result = { ...key, outcome, outputs: outcome === good ? said : null };
+      replica.apply({ type: 'attempts-finished', session, results: [result] });
+    }
+    await until(() => delivery.stateOf(job)?.delivered === delivered);
+    return job;
+  }
+
+  async function until(isSo: () => boolean): Promise<void> {
+    const deadline = performance.now() + 20_000;
+    while (!isSo()) {
+      if (performance.now() > deadline) throw new Error(`it never came to this: ${String(isSo)}`);
+      await settled();
+    }
+  }
+
+  const readResult = (path: string): Promise<string> => readFile(join(folder, path), 'utf8');
+
+  it('that wait for disk space are reported on their job', async () => {
+    const job = await deliver([[await file('a.txt', 'a')]]);
+    delivery.waits(job, 'no room');
+    expect(delivery.stateOf(job)?.error).toBe('no room');
+    delivery.waits(job, '');
+    expect(delivery.stateOf(job)?.error).toBe('');
+  });
+
+  it('replace unchanged inputs, and keep files that the user wrote meanwhile', async () => {
+    const inputs = [await file('a.txt', 'sent'), await file('b.txt', 'sent')];
+    await writeFile(join(folder, 'a.txt'), 'sent');
+    await writeFile(join(folder, 'b.txt'), 'edited');
+    await writeFile(join(folder, 'c.txt'), 'mine');
+    const outputs = [await file('a.txt', 'made'), await file('b.txt', 'made'), await file('c.txt', 'made')];
+    const job = await deliver([outputs], { items: [{ index: 0, inputs }] });
+    expect(await Promise.all(['a.txt', 'b.txt', 'c.txt'].map(readResult))).toEqual(['made', 'edited', 'mine']);
+    expect(await readResult(`b (from job ${job}).txt`)).toBe('made');
+    expect(await readResult(`c (from job ${job}).txt`)).toBe('made');
+    expect(delivery.stateOf(job)?.remarks).toEqual([
+      `b.txt was there and is kept; the result is b (from job ${job}).txt.`,
+      `c.txt was there and is kept; the result is c (from job ${job}).txt.`,
+    ]);
+    expect(await stat(join(folder, 'a.txt'))).toMatchObject({ mode: 0o100_640, mtimeMs: 5_000 });
+  });
+
+  it('of an earlier job are renamed after that job to make way for those of the next', async () => {
+    const first = await deliver([[await file('r.txt', 'one')]]);
+    const second = await deliver([[await file('r.txt', 'two')]]);
+    expect([await readResult('r.txt'), await readResult(`r (from job ${first}).txt`)]).toEqual(['two', 'one']);
+    await writeFile(join(folder, 'r.txt'), 'annotated');
+    const third = await deliver([[await file('r.txt', 'six')]]);
+    expect([await readResult('r.txt'), await readResult(`r (from job ${third}).txt`)]).toEqual(['annotated', 'six']);
+    await deliver([[await file('r.txt', 'four')]], { overwrite: true });
+    expect(await readResult('r.txt')).toBe('four');
+    expect(delivery.stateOf(second)?.remarks).toHaveLength(1);
+  });
+
+  it('are still recognised after their blobs have been evicted from the store', async () => {
+    const [one, two] = ['1'.repeat(5_000_000), '2'.repeat(5_000_000)];
+    const first = await deliver([[await file('r.bin', one)]]);
+    await store.prune(Number.MAX_SAFE_INTEGER, nothingRetained, ({ bytes }) => bytes > 1_000_000);
+    await deliver([[await file('r.bin', two)]]);
+    expect([await readResult('r.bin'), await readResult(`r (from job ${first}).bin`)]).toEqual([two, one]);
+
+    const shared = await file('s.txt', 'xxone');
+    const second = await deliver([[shared.type === 'file' ? { ...shared, at: 2, bytes: 3 } : shared]]);
+    await store.prune(Number.MAX_SAFE_INTEGER, nothingRetained, ({ bytes }) => bytes === 5);
+    await deliver([[await file('s.txt', 'two')]]);
+    expect([await readResult('s.txt'), await readResult(`s (from job ${second}).txt`)]).toEqual(['two', 'one']);
+  });
+
+  it('of a large job are placed like others, and listed only in the submission record', async () => {
+    const long = { taskCount: 100_001, listsResults: true };
+    const first = await deliver([[await file('a', 'one')], [await file('b', 'two')]], long);
+    const second = await deliver([[await file('a', 'new')]], long);
+    expect([await readResult('a'), await readResult('b'), await readResult(`a (from task ${first}.0)`)]).toEqual([
+      'new',
+      'two',
+      'one',
+    ]);
+    const lists: string[] = [];
+    for await (const { hash } of store.contents())
+      if (Buffer.from(unwrapResult(await store.read(hash, 1_000))).includes('"path"')) lists.push(hash);
+    expect(lists).toEqual([]);
+
+    await deliver([[await file('r', '0')], [await file('r', '1')]], { ...long, perTask: true });
+    expect([await readResult('0/r'), await readResult('1/r')]).toEqual(['0', '1']);
+    const job = replica.state().tasks.job(second);
+    const parts = { self: replica.self, replica, store, delivery, submissions: records };
+    const results = job === null ? null : await JobResults.of(parts, job);
+    expect(await results?.page(0)).toMatchObject({ files: [{ name: 'a', state: 'there' }], next: null });
+  });
+
+  it('of a job with many tasks are listed in the record when they are few, also after a restart', async () => {
+    const many = await Promise.all(Array.from({ length: 9 }, (_, at) => file(`${at}.txt`, 'x')));
+    const id = await deliver([[await file('a', 'one')], many], { listsFew: true });
+    expect(await readdir(folder)).toHaveLength(10);
+    const job = replica.state().tasks.job(id);
+    if (job === null) throw new Error('the job is gone');
+    const submissions = new SubmissionRecords(join(root, 'submissions'));
+    expect(await submissions.read(job.manifest)).toMatchObject({ listsFew: true });
+    const lists = await Promise.all(['0#1', '1#1'].map((name) => submissions.listOf(job.manifest, name)));
+    expect(lists).toMatchObject([[{ path: 'a' }], expect.stringMatching(/^[0-9a-f]{64}$/)]);
+    const results = await JobResults.of({ self: replica.self, replica, store, delivery, submissions }, job);
+    expect((await results?.page(0))?.files).toHaveLength(10);
+  });
+
+  it('that could not be placed are delivered after a restart, even if too many to try at once', async () => {
+    const blocked = join(root, 'blocked');
+    await writeFile(blocked, 'in the way');
+    const entries = await Promise.all(Array.from({ length: 12 }, (_, at) => file(`${at}.txt`, 'x')));
+    const long = { taskCount: 100_001, listsResults: true, folder: blocked, delivered: 0 };
+    const job = await deliver(
+      entries.map((entry) => [entry]),
+      long,
+    );
+    expect(delivery.stateOf(job)).toMatchObject({ delivered: 0, pending: 12 });
+    expect(delivery.stateOf(job)?.error).toContain('something else than a folder is there');
+    await delivery.stop();
+    await rm(blocked);
+    restart();
+    await until(() => delivery.stateOf(job)?.pending === 0 && delivery.stateOf(job)?.delivered === 12);
+    expect(await readdir(blocked)).toHaveLength(12);
+    expect(delivery.stateOf(job)?.error).toBe('');
+  });
+
+  it('are complete and recorded when the node stops, and queued ones are delivered after it starts', async () => {
+    const blocked = join(root, 'blocked');
+    await writeFile(blocked, 'in the way');
+    const entries = await Promise.all(Array.from({ length: 40 }, (_, at) => file(`${at}.txt`, 'x')));
+    const job = await deliver(
+      entries.map((entry) => [entry]),
+      { folder: blocked, delivered: 0 },
+    );
+    await delivery.stop();
+    await rm(blocked);
+    restart({ inHandMax: entries.length });
+    await until(() => existsSync(blocked));
+    await delivery.stop();
+    const placed = await readdir(blocked);
+    expect(placed.filter((name) => !/^\d+\.txt$/.test(name))).toEqual([]);
+    expect(placed).toHaveLength(delivery.stateOf(job)?.delivered ?? -1);
+    expect(placed.length).toBeLessThan(entries.length);
+
+    restart({ inHandMax: entries.length });
+    await until(() => delivery.stateOf(job)?.delivered === entries.length);
+    expect(await readdir(blocked)).toHaveLength(entries.length);
+  });
+
+  it('delay a stop by three seconds when the disk hangs, and are delivered after the next start', async () => {
+    const [clock, warn] = [new ManualClock(), vi.fn()];
+    await delivery.stop();
+    restart({ clock, logger: { ...silentLogger, warn } });
+    const noting = vi.spyOn(records, 'recordDelivered').mockReturnValue(new Promise(() => undefined));
+    const job = await deliver([[await file('a.txt', 'x')]], { delivered: 0 });
+    await until(() => noting.mock.calls.length > 0);
+    const stopped = vi.fn();
+    void delivery.stop().then(stopped);
+    await clock.advance(2_999);
+    expect(stopped).not.toHaveBeenCalled();
+    await clock.advance(1);
+    expect(stopped).toHaveBeenCalled();
+    expect(warn.mock.calls).toEqual([['stopped while results were being placed', { waitedMs: 3_000 }]]);
+
+    restart();
+    await until(() => delivery.stateOf(job)?.delivered === 1);
+    expect(await readdir(folder)).toEqual(['a.txt']);
+  });
+
+  it('that would collide go into folders named after their tasks', async () => {
+    const items = ['x/a.txt', 'x/b.txt'].map((path, index) => ({ index, file: path, inputs: [] }));
+    const outputs = [[await file('sum', '1')], [await file('sum', '2')]];
+    await deliver(outputs, { perTask: true, items });
+    expect([await readResult('a/sum'), await readResult('b/sum')]).toEqual(['1', '2']);
+    await deliver([[await file('a/sum', '3')], [await file('a/sum', '4')]], { perTask: true, items });
+    expect([await readResult('a/a/sum'), await readResult('b/a/sum')]).toEqual(['3', '4']);
+    await deliver(outputs, { perTask: true, named: false, items });
+    expect([await readResult('0/sum'), await readResult('1/sum')]).toEqual(['1', '2']);
+  });
+
+  it('are limited to what the job asked for, whatever the worker reports in the log', async () => {
+    const reported = [await file('a.txt', 'made'), await file('.bashrc', 'strange')];
+    await deliver([[await file('a.txt', 'made')]], { reported });
+    expect(await readdir(folder)).toEqual(['a.txt']);
+  });
+
+  it('of a failed task go into a folder marked as failed', async () => {
+    const job = await deliver([[await file('part', 'half')]], { outcome: bad });
+    expect(await readdir(folder)).toEqual([`job ${job} (failed)`]);
+    expect(await readResult(`job ${job} (failed)/part`)).toBe('half');
+  });
+
+  it('keep symlinks and folders, and are never written through an existing symlink', async () => {
+    await mkdir(join(root, 'elsewhere'));
+    await writeFile(join(root, 'elsewhere', 'mine'), 'mine');
+    await mkdir(join(folder, 'inner'));
+    await symlink('../elsewhere', join(folder, 'way'));
+    await symlink('inner', join(folder, 'near'));
+    await symlink('../elsewhere/mine', join(folder, 'file'));
+    const outputs: StagedEntry[] = [
+      { type: 'folder', path: 'd', mode: 0o500, modifiedMs: 9_000 },
+      await file('d/f', 'in'),
+      { type: 'link', path: 'd/up', target: '../d/f' },
+      { type: 'link', path: 'd/out', target: '../../elsewhere' },
+      await file('way/f', 'kept in'),
+      await file('near/f', 'kept out'),
+      await file('file', 'theirs'),
+      { type: 'link', path: 'sly', target: 'd/../..' },
+    ];
+    const job = await deliver([outputs]);
+    expect(await readdir(join(root, 'elsewhere'))).toEqual(['mine']);
+    expect(await readdir(join(folder, 'inner'))).toEqual([]);
+    expect(await readResult(`way (from job ${job})/f`)).toBe('kept in');
+    expect(await readResult(`near (from job ${job})/f`)).toBe('kept out');
+    expect([await readResult('file'), await readResult(`file (from job ${job})`)]).toEqual(['mine', 'theirs']);
+    expect(delivery.stateOf(job)?.remarks).toContain(`near is in the way; the results are in near (from job ${job}).`);
+    await deliver([[await file('file', 'new')]], { overwrite: true });
+    expect([await readResult('file'), await readFile(join(root, 'elsewhere', 'mine'), 'utf8')]).toEqual([
+      'new',
+      'mine',
+    ]);
+    expect(await readResult('d/up')).toBe('in');
+    expect(await readdir(folder)).not.toContain('sly');
+    expect(await readdir(join(folder, 'd'))).toEqual(['f', 'up']);
+    expect(await stat(join(folder, 'd'))).toMatchObject({ mode: 0o40_500, mtimeMs: 9_000 });
+    await chmod(join(folder, 'd'), 0o700);
+  });
+
+  it('are served to other members as delivered, file by file or as one archive with their exact names', async () => {
+    const streams = new StreamSwitch();
+    const parts = { self: replica.self, replica, store, delivery, submissions: records };
+    const shared = (node: NodeId): RemoteResults =>
+      new RemoteResults({ ...parts, streams: streams.of(node), logger: silentLogger, nameOf: () => 'studio' });
+    shared(replica.self);
+    const odd = nameFromBytes(Buffer.from([0x66, 0xe4, 0x2e, 0x74]));
+    const id = await deliver([
+      [
+        await file('in/long', 'x'.repeat(70_000)),
+        await file(odd, 'odd'),
+        await file('mine', 'old'),
+        await file('gone', 'gone'),
+        { type: 'link', path: 'in/way', target: 'long' },
+        { type: 'folder', path: 'empty', mode: 0o750, modifiedMs: null },
+      ],
+    ]);
+    await writeFile(join(folder, 'mine'), 'private now');
+    await rm(join(folder, 'gone'));
+    const job = replica.state().tasks.job(id);
+    if (job === null) throw new Error('the job is gone');
+    const reader = shared(nodeId('guest')).readerOf(job);
+
+    const { files } = await reader.page(0);
+    expect(files.map(({ name, place, state }) => [name, place, state])).toEqual([
+      ['in/long', '', 'there'],
+      ['f\uFFFD.t', '', 'there'],
+      ['mine', '', 'changed'],
+      ['gone', '', 'gone'],
+    ]);
+    const { name, bytes, chunks } = await reader.open({ task: 0, path: odd }, { offset: 1, bytesMax: 9 });
+    expect([name, bytes, (await buffer(chunks)).toString()]).toEqual(['f\uFFFD.t', 3, 'dd']);
+    await expect(reader.open({ task: 0, path: 'mine' }, wholeFile)).rejects.toThrow('on studio');
+
+    const archive = await buffer(await reader.archive());
+    expect(namesIn(archive)).toEqual([
+      ['in/long', 0o100_640],
+      ['f\xE4.t', 0o100_640],
+      ['in/way', 0o120_777],
+      ['empty/', 0o40_750],
+      ['Not in this archive.txt', 0o100_644],
+    ]);
+    expect(archive.includes('mine: changed since it came\ngone: moved or removed since it came\n')).toBe(true);
+    expect(archive.includes('private now')).toBe(false);
+  });
+
+  const firstResults = {
+    ...{ isUnnamed: false, submittedAt: Infinity, umask: 0o022 },
+    sent: async () => new Map(),
+    broughtBy: async () => null,
+  };
+
+  it('that no pattern named never become configuration files in the home folder of the user', async () => {
+    vi.stubEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME', folder);
+    const results = new ResultFolder(folder, {
+      ...{ store, turns: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'linux', kept: nothingRetained },
+      ...{ ...firstResults, isUnnamed: true },
+    });
+    const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
+    await results.place(await Promise.all(paths.map((path) => file(path, path))), null);
+    vi.unstubAllEnvs();
+    const names = ['.profile (from job 7)', '.ssh (from job 7)', 'Library (from job 7)', 'plain', 'sub'];
+    expect((await readdir(folder)).sort()).toEqual(names);
+    expect(await readResult('sub/.done')).toBe('sub/.done');
+  });
+
+  it('are placed in bulk around existing files, even when one has the fallback name of another', async () => {
+    const names = [...Array.from({ length: 99 }, (_, at) => String(at)), '5 (from job 7)'].sort();
+    const { hash } = unwrapResult(await store.putBytes(Buffer.from(names.map((name) => name.padEnd(20)).join(''))));
+    const common = { type: 'file', hash, bytes: 20, mode: 0o644, modifiedMs: null } as const;
+    await writeFile(join(folder, '5'), 'mine');
+    const results = new ResultFolder(folder, {
+      ...{ store, turns: new KeyedMutex(), from: 'job 7', overwrite: false, platform: 'linux', kept: nothingRetained },
+      ...firstResults,
+    });
+    await results.place(
+      names.map((path, at) => ({ ...common, path, at: 20 * at })),
+      null,
+    );
+    const other = '5 (from job 7, 2)';
+    expect((await readdir(folder)).sort()).toEqual([...names, other].sort());
+    expect([await readResult('5'), (await readResult(other)).trim()]).toEqual(['mine', '5']);
+    for (const name of names) if (name !== '5') expect((await readResult(name)).trim()).toBe(name);
+  });
+
+  // Root can write anywhere, and Windows has no read-only folders.
+  it.skipIf(process.platform === 'win32' || process.getuid?.() === 0)(
+    'go next to a folder that an earlier job made read-only',
+    async () => {
+      const entries: StagedEntry[] = [
+        { type: 'folder', path: 'cache', mode: 0o555, modifiedMs: null },
+        await file('cache/one', 'one'),
+      ];
+      const place = async (from: string) => {
+        const results = new ResultFolder(folder, {
+          ...{ store, turns: new KeyedMutex(), from, overwrite: false, platform: 'linux', kept: nothingRetained },
+          ...firstResults,
+        });
+        await results.place(entries, null);
+        return results.remarks;
+      };
+      expect(await place('job 1')).toEqual([]);
+      expect(await place('job 2')).toEqual(['cache is in the way; the results are in cache (from job 2).']);
+      expect(await readResult('cache (from job 2)/one')).toBe('one');
+      for (const name of await readdir(folder)) await chmod(join(folder, name), 0o700);
+    },
+  );
+
+  it('get unique names that are valid on Windows, and the same names when placed again', async () => {
+    const entries: StagedEntry[] = [
+      { type: 'folder', path: 'aux', mode: 0o755, modifiedMs: null },
+      await file('aux/a:b', 'one'),
+      await file('aux/a?b', 'two'),
+      await file('nul.txt', 'three'),
+      { type: 'link', path: 'to', target: 'aux/a:b' },
+      { type: 'link', path: 'out', target: 'C:/Windows' },
+    ];
+    for (let time = 0; time < 2; time++) {
+      const windows = new ResultFolder(folder, {
+        ...{ store, turns: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'win32', kept: nothingRetained },
+        ...firstResults,
+      });
+      await windows.place(entries, null);
+      expect(windows.remarks).toContain('nul.txt is called _nul.txt here.');
+      expect(windows.remarks).toContain('out is a link out of its folder and was left out.');
+      expect((await readdir(folder)).sort()).toEqual(['_aux', '_nul.txt', 'to']);
+      expect((await readdir(join(folder, '_aux'))).sort()).toEqual(['a_b', 'a_b (from job 7)']);
+      expect([await readResult('to'), await readResult('_aux/a_b (from job 7)')]).toEqual(['one', 'two']);
+    }
+  });
+});
+
+/** Names and modes in the central directory of a ZIP file (APPNOTE 4.3.12), each byte of a name as one character. */
+function namesIn(archive: Buffer): [string, number][] {
+  const names: [string, number][] = [];
+  const end = archive.length - 22;
+  for (let at = archive.readUInt32LE(end + 16); at < end; at += 46 + archive.readUInt16LE(at + 28))
+    names.push([
+      archive.toString('latin1', at + 46, at + 46 + archive.readUInt16LE(at + 28)),
+      archive.readUInt16LE(at + 40),
+    ]);
+  return names;
+}

@@ -1,0 +1,104 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
+import { nodeId } from '../../../shared/domain/ids.ts';
+import type { JobManifest } from '../../../shared/domain/task.ts';
+import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
+import { sharedListsLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import type { ContentStore } from '../../../src-main/ports/content-store.ts';
+import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
+import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { filesOf, stagedFile } from '../../../src-main/services/files/manifests/staged-entries.ts';
+import { emptyTable, silentLogger } from './fakes.ts';
+import { StreamSwitch } from './paired-streams.ts';
+
+const [ada, ben] = [nodeId('ada'), nodeId('ben')];
+
+describe('jobs that share many files', () => {
+  let root: string;
+  let store: ContentStore;
+  let network: StreamSwitch;
+  beforeEach(async () => {
+    root = await mkdtemp(join(tmpdir(), 'skein-manifests-'));
+    network = new StreamSwitch();
+    store = await machine(ada);
+  });
+  afterEach(() => rm(root, { recursive: true, force: true }));
+
+  const exchanges = new Map<string, BlobExchange>();
+  async function machine(self: typeof ada): Promise<ContentStore> {
+    const opened = unwrapResult(await openContentStore(join(root, self)));
+    const ends = {
+      store: opened,
+      lines: network.bulkConnectionsOf(self),
+      streams: network.of(self),
+      clock: systemClock,
+    };
+    const state = { level: () => sharedListsLevel, jobs: () => [], logger: silentLogger, ...emptyTable };
+    exchanges.set(self, new BlobExchange({ ...ends, ...state }));
+    return opened;
+  }
+
+  async function jobOver(count: number, submission: string): Promise<JobManifest> {
+    const content = unwrapResult(await store.putBytes(Buffer.from('the same in all')));
+    const fileAt = (_: unknown, at: number) => stagedFile({ path: `in/${at}`, mode: 0o644, modifiedMs: at }, content);
+    return { version: 1, submission, shared: Array.from({ length: count }, fileAt), items: [{ index: 0, inputs: [] }] };
+  }
+  const staging = (owner: typeof ada | null = null, level = sharedListsLevel) => ({ hold: store.hold(), level, owner });
+
+  it('share one file list, which a machine fetches once', async () => {
+    const manifests = new ManifestStore(store);
+    const one = await manifests.write(await jobOver(600, 'one'), staging());
+    const two = await manifests.write(await jobOver(600, 'two'), staging());
+    const { sharedIn } = (await manifests.read(one)) ?? expect.unreachable('it was written');
+    expect(sharedIn).toBeDefined();
+    expect((await manifests.read(two))?.sharedIn).toBe(sharedIn);
+
+    const theirs = new ManifestStore(await machine(ben));
+    const get = (hash: typeof one) =>
+      theirs.fetch(hash, exchanges.get(ben) ?? expect.unreachable('it is there'), {
+        sources: () => [ada],
+        signal: new AbortController().signal,
+      });
+    const [first, again] = [await get(one), await get(two)];
+    expect(first).toMatchObject(await jobOver(600, 'one'));
+    expect(again.submission).toBe('two');
+    expect(again.shared).toBe(first.shared);
+  });
+
+  it('are fetched and parsed once for all tasks that start together', async () => {
+    const hash = await new ManifestStore(store).write(await jobOver(10, 'one'), staging());
+    const theirs = new ManifestStore(await machine(ben));
+    const exchange = exchanges.get(ben) ?? expect.unreachable('it is there');
+    const options = { sources: () => [ada], signal: new AbortController().signal };
+    const fetched = await Promise.all(Array.from({ length: 20 }, () => theirs.fetch(hash, exchange, options)));
+    expect(new Set(fetched).size).toBe(1);
+  });
+
+  it('cannot be rerun once the file list has been evicted', async () => {
+    const manifests = new ManifestStore(store);
+    const { hold, ...options } = staging();
+    const hash = await manifests.write(await jobOver(600, 'one'), { hold, ...options });
+    expect(await manifests.hasFilesOf(hash)).toBe(true);
+    hold.release();
+    const [file] = filesOf((await jobOver(1, '')).shared);
+    const needed = new Set([hash, file?.hash ?? hash]);
+    await store.prune(1_000_000, async () => ({ needed, useful: new Set() }));
+    expect([...(await store.missing(needed))]).toEqual([]);
+    expect(await manifests.hasFilesOf(hash)).toBe(false);
+  });
+
+  it.each([
+    ['is short', 10, null, sharedListsLevel],
+    ['is private', 600, ada, sharedListsLevel],
+    ['goes to an older machine', 600, null, sharedListsLevel - 1],
+  ])('keep the list inline in the manifest when it %s', async (_why, count, owner, level) => {
+    const manifests = new ManifestStore(store);
+    const hash = await manifests.write(await jobOver(count, 'one'), staging(owner, level));
+    const read = await new ManifestStore(store).read(hash);
+    expect([read?.sharedIn, read?.shared.length]).toEqual([undefined, count]);
+  });
+});

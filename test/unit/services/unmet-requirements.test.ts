@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import { nodeId } from '../../../shared/domain/ids.ts';
+import { executableRequirements } from '../../../shared/domain/job-requirements.ts';
+import {
+  findMissingExecutable,
+  probeRequiredExecutables,
+} from '../../../src-main/services/jobs/run/required-executables.ts';
+import { unmetRequirementsAmong } from '../../../src-main/services/jobs/views/unmet-requirements.ts';
+import { plainJob } from './fakes.ts';
+
+const machine = (name: string, isHere: boolean, lacks: readonly string[] | null) => ({ name, isHere, lacks });
+
+it('distinguishes a job that can never run from one that waits for an offline machine, and names the closest match', () => {
+  const ada = machine('ada', true, ['has no graphics card', 'has 8 of 32 GiB memory']);
+  const ben = machine('ben', true, ['has no graphics card']);
+  expect(unmetRequirementsAmong([ada, ben])).toEqual({
+    words: 'no machine has what it needs; ben comes closest, but has no graphics card',
+    isHopeless: true,
+  });
+  expect(unmetRequirementsAmong([ada, machine('cleo', false, [])])).toEqual({
+    words: 'cleo has what it needs, and is away',
+    isHopeless: false,
+  });
+  expect(unmetRequirementsAmong([ada, machine('new', false, null)])).toMatchObject({ isHopeless: false });
+  expect(unmetRequirementsAmong([ada, machine('cleo', true, [])])).toBeNull();
+  expect(unmetRequirementsAmong([])).toMatchObject({ isHopeless: true });
+});
+
+it('a machine has the executables of a job only if their versions match the requirements', async () => {
+  const needs = ['gpu', 'ffmpeg>=6', 'sox'];
+  const programs = { hasProgram: async () => true, versionOf: async () => '5.1.2' };
+  expect(await findMissingExecutable({ ...plainJob, needs }, programs)).toBe(
+    'ffmpeg 5.1.2 is here, and the job needs >=6',
+  );
+  expect(await findMissingExecutable({ ...plainJob, needs: ['ffmpeg>=5'] }, programs)).toBeNull();
+
+  const [ada, ben, cleo, silent] = ['ada', 'ben', 'cleo', 'silent'].map(nodeId);
+  const nodes = [ada, ben, cleo, silent].filter((node) => node !== undefined);
+  const answers = await probeRequiredExecutables(
+    {
+      ask: async () => new Map(nodes.filter((node) => node !== silent).map((node) => [node, node !== ben])),
+      askVersions: async () =>
+        new Map(nodes.map((node) => [node, { has: true, version: node === ada ? '6.1' : node === cleo ? null : '7' }])),
+    },
+    executableRequirements(needs),
+    nodes,
+  );
+  expect([...answers]).toEqual([
+    ['ada', true],
+    ['ben', false],
+    ['cleo', false],
+  ]);
+});

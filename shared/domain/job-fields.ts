@@ -20,70 +20,70 @@ export interface JobField {
  * takes its flags and help from this table, and the window its limits and the equivalent command that it shows.
  */
 export const jobFields = {
-  name: { flag: '--name <name>', help: 'what the job is called', kind: { type: 'text' } },
+  name: { flag: '--name <name>', help: 'name of the job', kind: { type: 'text' } },
   env: {
     flag: '--env <K=V>',
-    help: 'set a variable for the program (K alone passes on yours); may be repeated',
+    help: 'set an environment variable (K alone passes on your value); repeatable',
     kind: { type: 'variables' },
   },
-  cwd: { flag: '--cwd <dir>', help: 'folder that relative paths are read against', kind: { type: 'folder' } },
+  cwd: { flag: '--cwd <dir>', help: 'folder that relative paths are resolved against', kind: { type: 'folder' } },
   inputs: {
     flag: '--input <path...>',
-    help: 'file or folder that every task needs, under the same path; one from outside of this folder under its own name, /data/a.csv as a.csv; may be repeated',
+    help: 'file or folder to send to every task. It keeps its path, except that one outside this folder keeps only its name (/data/a.csv becomes a.csv); repeatable',
     kind: { type: 'texts' },
   },
   exclude: {
     flag: '--exclude <pattern>',
-    help: 'leave these out of folders and globs, written as in .gitignore; may be repeated. A .skeinignore file does the same',
+    help: 'skip matching files in folders and globs, in .gitignore syntax; repeatable. A .skeinignore file works the same way',
     kind: { type: 'texts' },
   },
-  gitignore: { flag: '--gitignore', help: 'leave out what git ignores, and .git', kind: { type: 'switch' } },
+  gitignore: { flag: '--gitignore', help: 'skip .git and the files that git ignores', kind: { type: 'switch' } },
   outputs: {
     flag: '--output <glob...>',
-    help: 'bring back only these files, instead of all that a task created; relative to the task’s folder; may hold placeholders; may be repeated. An input that the program changed takes the place of yours, unless you have changed that meanwhile',
+    help: 'return only these files instead of all files that a task created. Relative to the task’s folder; placeholders allowed; repeatable. A modified input replaces your copy unless you also changed it',
     kind: { type: 'texts' },
   },
-  noOutput: { flag: '--no-output', help: 'bring back no files', kind: { type: 'switch' } },
-  outputFolder: { flag: '--into <dir>', help: 'where outputs go on this machine', kind: { type: 'folder' } },
+  noOutput: { flag: '--no-output', help: 'do not return any files', kind: { type: 'switch' } },
+  outputFolder: { flag: '--into <dir>', help: 'folder on this machine to save outputs in', kind: { type: 'folder' } },
   overwrite: {
     flag: '--overwrite',
-    help: 'let outputs take the place of whatever lies there',
+    help: 'let outputs replace existing files',
     kind: { type: 'switch' },
   },
   newOnly: {
     flag: '--new-only',
-    help: 'leave out what succeeded before on this machine’s behalf with the same command, over files that are as they were',
+    help: 'skip tasks that already succeeded for this machine with the same command and unchanged files',
     kind: { type: 'switch' },
   },
   firstOnly: {
     flag: '--first-only',
-    help: 'run only the first file, line or number, to try the command',
+    help: 'run only the first file, line or number, to test the command',
     kind: { type: 'switch' },
   },
   resultsTo: {
     flag: '--results-to <queue>',
-    help: 'put a message into this queue for each task that is over: its element, its exit code and where its results lie, as JSON',
+    help: 'send a JSON message to this queue for each finished task, with its element, exit code and result location',
     kind: { type: 'text' },
   },
   after: {
     flag: '--after <job>',
-    help: 'begin when this job has succeeded; 81:ended however it ends, 81:failed only if it did not succeed; may be repeated',
+    help: 'start after this job succeeds (81:ended for any outcome, 81:failed only if it does not succeed); repeatable',
     kind: { type: 'texts' },
   },
   gather: {
     flag: '--gather <job>',
-    help: 'begin when this job has succeeded, with its results among the inputs, under the names with which they came back; {results} stands for all of them; may be repeated',
+    help: 'start after this job succeeds and use its results as inputs, under the names they were returned with; {results} expands to all of them; repeatable',
     kind: { type: 'texts' },
   },
   lock: { flag: '--lock <name>', help: 'run only while holding this lock', kind: { type: 'text' } },
   retries: {
     flag: '--retries <n>',
-    help: 'run a failed task again up to n times',
+    help: 'retry a failed task up to n times',
     kind: { type: 'count', least: 0, most: 100, usual: 0 },
   },
   stopAfter: {
     flag: '--stop-after <what>',
-    help: 'cancel what is left after so much: 3 failures, 10% (of the tasks failed), first success',
+    help: 'cancel the remaining tasks after, for example, “3 failures”, “10%” (of tasks failed) or “first success”',
     kind: { type: 'text' },
   },
   timeoutMs: {
@@ -93,22 +93,22 @@ export const jobFields = {
   },
   on: {
     flag: '--on <machine>',
-    help: 'run on this machine only; may be repeated: on one of these; all: once on every machine',
+    help: 'run only on this machine; repeat to allow several; “all” runs once on every machine',
     kind: { type: 'machines' },
   },
   needs: {
     flag: '--needs <what>',
-    help: 'run only where this is: gpu, ram>=8G, cores>=4, disk>=50G, os=linux, arch=arm64, tag:studio, ffmpeg>=6; several with commas',
+    help: 'run only on machines that meet these comma-separated requirements: gpu, ram>=8G, cores>=4, disk>=50G, os=linux, arch=arm64, tag:studio, ffmpeg>=6',
     kind: { type: 'text' },
   },
   notOn: {
     flag: '--not-on <machine>',
-    help: 'never run on this machine; may be repeated',
+    help: 'never run on this machine; repeatable',
     kind: { type: 'machines' },
   },
   prefer: {
     flag: '--prefer <machine>',
-    help: 'run here while there is room: a machine, or what it has, such as tag:studio or gpu; may be repeated',
+    help: 'prefer a machine, or an attribute such as tag:studio or gpu, while it has capacity; repeatable',
     kind: { type: 'machines' },
   },
   policy: {
@@ -118,47 +118,47 @@ export const jobFields = {
   },
   assign: {
     flag: '--assign <way>',
-    help: 'who chooses the machine of each task; coordinator: the coordinator, or this machine while there is none; decentralized: each machine takes those nearest to it; balanced: this machine',
+    help: 'who assigns tasks to machines: the coordinator (or this machine while there is none), each machine for itself (decentralized), or this machine (balanced)',
     kind: { type: 'choice', words: ['coordinator', ...assigners], usual: 'coordinator' },
   },
   timeoutUsual: {
     flag: '--timeout-usual <n>',
-    help: 'stop a task that takes n times as long as usual, once five of the same job have succeeded',
+    help: 'stop a task that takes n times longer than is typical for the job, once five of its tasks have succeeded',
     kind: { type: 'count', least: 2, most: 1_000 },
   },
   once: {
     flag: '--once',
-    help: 'never begin a task a second time by itself, not even when its machine was lost: for what must not happen twice',
+    help: 'never restart a task automatically, even if its machine is lost; for work that must not run twice',
     kind: { type: 'switch' },
   },
   atOnce: {
     flag: '--at-once <n>',
-    help: 'run only so many of its tasks at the same time, on all machines together',
+    help: 'maximum number of the job’s tasks that run at the same time, across all machines',
     kind: { type: 'count', least: 1, most: 1_000_000 },
   },
   memoryBytes: {
     flag: '--memory <size>',
-    help: 'memory that a task takes, such as 4G: it runs where so much is left, and is ended when it takes more',
+    help: 'memory to reserve for each task, such as 4G; a task that uses more is killed',
     kind: { type: 'size' },
   },
   cores: {
     flag: '--cores <n>',
-    help: 'cores that a task uses: it runs where so many are left, and its program is told',
+    help: 'CPU cores to reserve for each task; the number is passed on to the program',
     kind: { type: 'count', least: 1, most: 1_024 },
   },
   slots: {
     flag: '--slots <n>',
-    help: 'how many tasks each of them counts for, where the owner of a machine lets only so many run at once',
+    help: 'number of a machine’s task slots that each task occupies',
     kind: { type: 'count', least: 1, most: 256, usual: 1 },
   },
   priority: {
     flag: '--priority <priority>',
-    help: 'place its tasks before those of other jobs or after them',
+    help: 'scheduling priority relative to other jobs',
     kind: { type: 'choice', words: ['high', 'normal', 'low'], usual: 'normal' },
   },
   private: {
     flag: '--private',
-    help: 'let only this machine and those that run it read its files and output; its command is seen by all',
+    help: 'let only this machine and the machines that run the job read its files and output; all members can still see the command',
     kind: { type: 'switch' },
   },
 } as const satisfies Readonly<Record<string, JobField>>;

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { ActionFactory } from './command-action.ts';
+import { groupCommands } from './help-groups.ts';
 
 type AddCommands = (program: Command, run: ActionFactory) => void;
 
@@ -8,7 +9,7 @@ interface CommandGroup {
   load(): Promise<AddCommands>;
 }
 
-/** All commands, in the order in which the help lists them. */
+/** All commands, by the module that defines them. Their order in the help is set in `help-groups.ts`. */
 const groups: readonly CommandGroup[] = [
   { names: ['run'], load: async () => (await import('./commands/run-command.ts')).addRunCommand },
   {
@@ -17,7 +18,7 @@ const groups: readonly CommandGroup[] = [
   },
   { names: ['fetch'], load: async () => (await import('./commands/fetch-command.ts')).addFetchCommand },
   {
-    names: ['plans', 'plan'],
+    names: ['plans', 'schedules', 'plan'],
     load: async () => (await import('./commands/plan-commands.ts')).addPlanCommands,
   },
   {
@@ -95,4 +96,5 @@ export async function addCommands(program: Command, run: ActionFactory, name: st
   const group = groups.find(({ names }) => name !== undefined && names.includes(name) && !needAll.includes(name));
   const adds = await Promise.all((group === undefined ? groups : [group]).map(({ load }) => load()));
   for (const add of adds) add(program, run);
+  groupCommands(program);
 }

@@ -5,28 +5,31 @@ export function addEachFlags(command: Command): Command {
   return command
     .option(
       '--each-file <glob...>',
-      'one task per file; {file} stands for it, as it is called in the task’s folder, or {} in a command without {file} {name} {stem} {ext}; {noext} or {.} is the file without its extension, {unique} the same but a-jpg and a-png where two files would share it, {dir} its folder. A command without any of them gets the file as its last argument',
+      'one task per file. Placeholders: {file} is its path in the task’s folder (so is {} if the command has no {file}, {name}, {stem} or {ext}); {noext} or {.} drops the extension; {unique} does too, but gives a-jpg and a-png if names would collide; {dir} is its folder. Without a placeholder, the file is the last argument',
     )
     .option(
       '--each-line <file>',
-      'one task per line of a file, “-” for standard input; {} or {line} stands for it, with its spaces, else it is the last argument. As in GNU Parallel an empty line counts, but not at the end',
+      'one task per line of a file (“-” for standard input). {} or {line} is the whole line; without a placeholder it is the last argument. As in GNU Parallel, empty lines count, except at the end',
     )
     .option(
       '--each-row <file>',
-      'one task per row of a table, “-” for standard input: CSV, TSV or JSON Lines; {column} stands for a cell, by the name of its column or its number from 1',
+      'one task per row of a CSV, TSV or JSON Lines file (“-” for standard input); {column} is a cell, by column name or number (from 1)',
     )
-    .option('--no-header', 'the first row of that table is data too; its columns are {1}, {2} and so on')
+    .option('--no-header', 'with --each-row: treat the first row as data; the columns are {1}, {2} and so on')
     .option(
       '--each-message <queue>',
-      'one task per message that waits in a queue, which is its standard input; {} stands for its first line. It is done when the task has succeeded, and goes back if not',
+      'one task per message in a queue, passed on standard input; {} is its first line. If the task does not succeed, the message returns to the queue',
     )
     .option(
       '--each-machine',
-      'once on every machine that may run it, or on each that --on names; {machine} stands for its name. Who is away has its turn when it is back',
+      'one task on every eligible machine, or on each one given with --on; {machine} is its name. Offline machines run it when they return',
     )
     .option(
       '--array <numbers>',
-      'one task per number, such as 1-100, 001-100, 1-100:2 or 1,3,5; {} or {index} stands for it',
+      'one task per number, such as 1-100, 001-100, 1-100:2 or 1,3,5; {} or {index} is the number',
     )
-    .option('--encoding <name>', 'how the list is written where it is neither UTF-8 nor marked, such as windows-1252');
+    .option(
+      '--encoding <name>',
+      'encoding of a list that is not UTF-8 and has no byte order mark, such as windows-1252',
+    );
 }

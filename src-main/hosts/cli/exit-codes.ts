@@ -64,13 +64,15 @@ export const exitCodesHelp = `Exit codes
    10  the awaited task failed
    11  the awaited task was cancelled
    12  the awaited task was lost
-  125  run only: the swarm could not run it, or could not bring all of its output
+  125  run only: the swarm could not run the command or return all of its output
   126  run only: the program cannot be executed
-  127  run only: there is no such program
+  127  run only: the program was not found
   130  interrupted
-  141  run only: whoever read its output left, as “head” does; it was cancelled
+  141  run only: the output pipe was closed, as by “head”; the job was cancelled
 
-“skein run” otherwise passes on the exit code of its program, as does “skein lock NAME -- CMD”: its 5 also says that
-the lock was lost, for instance because it could not be renewed in time, and that the program was ended before.
-“skein submit” answers 0 once the job is accepted; with --wait, and for “skein wait”, 10 to 12 say how it ended.
+Otherwise “skein run” and “skein lock NAME -- CMD” exit with the command’s exit
+code. “skein lock” also exits with 5 if the lock was lost, for example because it
+could not be renewed in time; the command is stopped first.
+“skein submit” exits with 0 once the job is accepted. With --wait, and for
+“skein wait”, codes 10 to 12 report the outcome.
 `;

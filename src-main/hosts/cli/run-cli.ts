@@ -1,4 +1,4 @@
-import { Command, CommanderError, Option } from 'commander';
+import { Command, CommanderError, Help, Option } from 'commander';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { homeFolder } from '../home-folder.ts';
 import {
@@ -23,6 +23,8 @@ interface GlobalFlags {
   readonly format?: string;
   readonly headers?: boolean;
 }
+
+const helpWidthMax = 100;
 
 /** Runs one CLI invocation and returns its exit code. Never throws. */
 export async function runCli(world: CliEnvironment): Promise<number> {
@@ -78,11 +80,14 @@ function createProgram(world: CliEnvironment): Command {
   program
     .description('Share work across the machines you already own.')
     .usage('COMMAND [options]')
-    .option('--home <dir>', 'the node’s folder (or SKEIN_HOME)')
-    .option('--json', 'print JSON: one document, or one a line')
-    .addOption(new Option('-o, --format <format>', 'how to print').choices([...outputFormats]))
-    .option('--no-headers', 'tables without their first line')
+    .option('--home <dir>', 'the node’s data folder (or set SKEIN_HOME)')
+    .option('--json', 'print JSON (one document per line for streams)')
+    .addOption(new Option('-o, --format <format>', 'output format').choices([...outputFormats]))
+    .option('--no-headers', 'omit table headers')
     .helpCommand(false)
+    .helpOption('-h, --help', 'show help')
+    .configureHelp({ subcommandTerm })
+    .addHelpText('after', '\nRun “skein COMMAND --help” for a command’s arguments and options.')
     .showHelpAfterError(false)
     .exitOverride()
     .configureOutput({
@@ -90,7 +95,7 @@ function createProgram(world: CliEnvironment): Command {
       writeErr: (text) => void world.stderr.write(text),
       // Suppress commander's own error output; `printFailure` prints all errors, as text or JSON.
       outputError: () => undefined,
-      getOutHelpWidth: () => world.stdout.columns ?? 80,
+      getOutHelpWidth: () => Math.min(world.stdout.columns ?? 80, helpWidthMax),
       getOutHasColors: () => false,
       getErrHasColors: () => false,
     });
@@ -100,6 +105,12 @@ function createProgram(world: CliEnvironment): Command {
     program.outputHelp();
   });
   return program;
+}
+
+/** The top-level help lists names only, so that each command fits on one line. */
+function subcommandTerm(command: Command): string {
+  const isTopLevel = command.parent?.parent === null;
+  return isTopLevel ? [command.name(), ...command.aliases()].join(', ') : new Help().subcommandTerm(command);
 }
 
 /** Copies the parent's commander settings to all subcommands, which do not inherit them automatically. */

@@ -36,11 +36,11 @@ export function addTaskFlags(command: Command): Command {
     if (repeatableKinds.has(kind.type)) command.option(flag, help, collect);
     // Commander would otherwise treat --no-output as the negation of --output.
     else if (kind.type === 'switch') command.addOption(Object.assign(new Option(flag, help), { negate: false }));
-    else command.option(flag, kind.type === 'choice' ? `${help}: ${kind.words.join(', ')}` : help);
+    else command.option(flag, kind.type === 'choice' ? `${help} (one of: ${kind.words.join(', ')})` : help);
   }
   return command
-    .option('--dry-run', 'list the tasks, their commands and the files to be sent; submit nothing')
-    .option('-n, --no-stdin', 'do not pass on standard input');
+    .option('--dry-run', 'list the tasks, their commands and the files to send, without submitting anything')
+    .option('-n, --no-stdin', 'do not forward standard input');
 }
 
 /** Whether standard input is forwarded to the tasks. It is not if a list or job file is read from it. */

@@ -13,8 +13,7 @@ const holdRenewalMs = 20_000;
 const unreachableTimeoutMs = 30_000;
 
 /** Included in the help of every command that deals with task output. */
-export const outputRetentionHelp =
-  'Of each output stream 64 MiB are kept for later: with more, its beginning (24 MiB) and its end.';
+export const outputRetentionHelp = 'Each output stream is stored up to 64 MiB: the first 24 MiB and the end.';
 
 export interface LogRequest {
   readonly selector: string;

@@ -21,18 +21,18 @@ export interface NodeOptions {
   readonly json: boolean;
 }
 
-export const nodeUsage = `usage: node process of Skein, normally started by “skein daemon start”
-  --home DIR           folder with the identity and everything the node keeps
-  --name NAME          what this machine is called in the swarm
-  --port N             port for other machines (default: the last one, or 41731, or the next free one)
+export const nodeUsage = `The Skein node process, normally started by “skein daemon start”. Options:
+  --home DIR           folder for the node’s identity and data
+  --name NAME          name of this machine in the swarm
+  --port N             port for other machines (default: the last one used, 41731, or the next free)
   --listen ADDRESS     address to listen on for other machines (default: all)
-  --web-port N         port of the web server on 127.0.0.1 (default: the last one, or any free one)
-  --ui DIR             folder of the built user interface
-  --no-mdns            do not look for machines nearby
-  --slots N            tasks to run at the same time
-  --session-ttl-ms N   how long others wait for this machine before its locks and tasks are given away
+  --web-port N         port of the web interface on 127.0.0.1 (default: the last one, or any free)
+  --ui DIR             folder that contains the built user interface
+  --no-mdns            do not discover machines on the local network
+  --slots N            number of tasks to run at the same time
+  --session-ttl-ms N   time offline after which this machine’s locks and tasks are reassigned
   --log-level LEVEL    ${logLevels.join(', ')}
-  --json               the ready line as JSON`;
+  --json               print the ready message as JSON`;
 
 /** Reads the flags of a node process. Throws `bad-input`, naming the flag. */
 export function parseNodeOptions(

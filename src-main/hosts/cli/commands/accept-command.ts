@@ -42,54 +42,63 @@ type Policy = Awaited<ReturnType<SkeinClient['policy']['get']>>;
 type Accepts = Policy['accepts'];
 
 const acceptHelp = `
-Examples
-  skein accept commands --from everyone            any command of any member
-  skein accept commands --only ffmpeg,lame         nothing but these programs; --only any lifts it
-  skein accept commands --only saved:thumbs        nothing but this saved job, with the command that it has now
-  skein accept commands --ask                      you say yes or no to each job first; --no-ask lifts it
-  skein accept commands --cores 4 --memory 8G      no more of this machine, all together; “all” lifts it
-  skein accept                                     what waits for your word
-  skein accept 81                                  yes to job 81
-  skein accept 81 --always                         and to whatever its machine submits from now on
-  skein refuse 81 --always-program                 no to its program, whoever asks
+Examples:
+  skein accept commands --from everyone        run any command for any member
+  skein accept commands --only ffmpeg,lame     run only these programs
+  skein accept commands --only saved:thumbs    run only this saved job, as it is now
+  skein accept commands --ask                  ask for approval before each job
+  skein accept commands --cores 4 --memory 8G  limit what others can use in total
+  skein accept                                 list jobs waiting for approval
+  skein accept 81                              approve job 81
+  skein accept 81 --always                     also approve future jobs from its machine
+  skein refuse 81 --always-program             always refuse its program
 
---when takes, with commas between them, any of:
-  on mains       not on battery
-  nobody here    not while somebody uses keyboard, mouse or a terminal, nor for five minutes after
-  22:00-07:00    hours; also “mon-fri 18:00-08:00” and “weekends”. Of several, any will do
-  always
-Your own jobs run at any time. Whatever runs for others when its time is over stands still, and after five minutes goes
-to another machine as soon as one has room.
+--when takes a comma-separated list of conditions:
+  on mains     not on battery
+  nobody here  no keyboard, mouse or terminal activity for five minutes
+  22:00-07:00  a time range, such as “mon-fri 18:00-08:00” or “weekends”;
+               with several ranges, one must match
+  always       no conditions
+
+Your own jobs run at any time. When the conditions are no longer met, other
+members’ tasks are suspended. After five minutes they move to another machine
+as soon as one has capacity.
 `;
 
 /** Adds `skein accept` and `skein refuse`, which set what this machine runs for others and answer approval requests. */
 export function addAcceptCommand(program: Command, run: ActionFactory): void {
   program
     .command('accept')
-    .argument('[what]', 'commands, nothing, or the number of a job that waits for your word')
-    .description('what this machine runs for others')
-    .option('--from <who...>', 'everyone, or names of machines')
-    .option('--only <program...>', 'nothing but these programs, and saved jobs as saved:NAME, or “any”')
-    .option('--ask', 'ask me first')
-    .option('--no-ask', 'do not ask')
-    .option('--ask-again', 'and forget what I answered for good')
-    .option('--wake', 'others may wake this machine when work waits for it')
-    .option('--no-wake', 'let it sleep')
-    .option('--cores <n>', 'others get so many cores of this machine, all together, or “all”')
-    .option('--memory <size>', 'and so much memory, such as 8G, or “all”')
-    .option('--network <size>', 'files come and go with so much a second at most, yours too, or “all”')
-    .option('--slots <n>', 'tasks to run at the same time')
-    .option('--when <terms>', 'only then, such as “on mains, nobody here, 22:00-07:00”, or “always”')
-    .option('--always', 'with a job: also whatever its machine submits from now on')
-    .option('--always-program', 'with a job: also its program from now on, whoever asks')
+    .argument('[what]', '“commands”, “nothing”, or the id of a job waiting for approval')
+    .description('choose what this machine runs for others')
+    .option('--from <who...>', '“everyone”, or machine names')
+    .option(
+      '--only <program...>',
+      'allow only these programs or saved jobs (saved:NAME); “any” removes the restriction',
+    )
+    .option('--ask', 'ask for approval before running a job')
+    .option('--no-ask', 'run jobs without asking')
+    .option('--ask-again', 'forget the answers given with --always and --always-program')
+    .option('--wake', 'let other members wake this machine when work is waiting for it')
+    .option('--no-wake', 'do not let other members wake this machine')
+    .option('--cores <n>', 'total CPU cores that other members can use, or “all”')
+    .option('--memory <size>', 'total memory that other members can use, such as 8G, or “all”')
+    .option('--network <size>', 'limit file transfers, including your own, to this size per second; “all” for no limit')
+    .option('--slots <n>', 'number of tasks to run at the same time')
+    .option(
+      '--when <terms>',
+      'run others’ tasks only under these conditions, such as “on mains, nobody here, 22:00-07:00”, or “always”',
+    )
+    .option('--always', 'with a job id: also approve future jobs from the same machine')
+    .option('--always-program', 'with a job id: also approve future jobs that run the same program')
     .addHelpText('after', acceptHelp)
     .action(run((context, flags: AcceptFlags, what?: string) => accept(context, flags, what)));
   program
     .command('refuse')
-    .argument('<job>', 'from skein accept')
-    .description('do not run a job of another machine here')
-    .option('--always', 'nor whatever its machine submits from now on')
-    .option('--always-program', 'nor its program from now on, whoever asks')
+    .argument('<job>', 'job id, from skein accept')
+    .description('refuse to run another member’s job here')
+    .option('--always', 'also refuse future jobs from the same machine')
+    .option('--always-program', 'also refuse future jobs that run the same program')
     .action(run((context, flags: AnswerFlags, job: string) => answerRequest(context, flags, job, false)));
 }
 

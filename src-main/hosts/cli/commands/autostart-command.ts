@@ -10,14 +10,14 @@ import { waitUntilReady, waitUntilStopped } from '../node-process.ts';
 
 /** Adds `skein service`, which controls whether Skein starts when the user logs in. */
 export function addAutostartCommand(program: Command, run: ActionFactory): void {
-  const service = program.command('service').description('have Skein start when you log in');
+  const service = program.command('service').description('start Skein automatically at login');
   service
     .command('on')
-    .description('start it at each login, and now; after an update, the new program takes over from the old one')
-    .option('--next-login', 'begin with the next login, and leave what runs now as it is')
+    .description('start Skein now and at every login; after an update, this replaces the running version')
+    .option('--next-login', 'start at the next login and leave the running node alone')
     .action(run((context, flags: { nextLogin?: boolean }) => on(context, flags.nextLogin === true)));
-  service.command('off').description('do not start it at login; it runs on until then').action(run(off));
-  service.command('status').description('on or off').action(run(status));
+  service.command('off').description('stop starting Skein at login; a running node keeps running').action(run(off));
+  service.command('status').description('show whether Skein starts at login').action(run(status));
 }
 
 async function on(context: CliContext, atNextLogin: boolean): Promise<number> {

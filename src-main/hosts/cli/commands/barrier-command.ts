@@ -23,10 +23,10 @@ const nameCharsMax = 200;
 export function addBarrierCommand(lock: Command, run: ActionFactory): void {
   lock
     .command('barrier')
-    .argument('<name>', 'which barrier')
-    .description('wait until --parties have come; with a command, run it and wait until all have ended theirs')
+    .argument('<name>', 'barrier name')
+    .description('wait until --parties participants arrive; with a command, run it and wait until all have finished')
     .usage('NAME --parties N [-- COMMAND…]')
-    .requiredOption('--parties <n>', 'how many must come; all must say the same number')
+    .requiredOption('--parties <n>', 'number of participants; all must use the same number')
     .action(
       run((context, flags: BarrierFlags, name: string) =>
         runBarrier(context, { ...flags, ...lock.opts<Pick<BarrierFlags, 'timeout'>>() }, name),

@@ -13,21 +13,21 @@ const eventsShown = 8;
 
 /** Adds `skein consensus`, which shows ballots, voters and the replicated log for inspection and troubleshooting. */
 export function addConsensusCommands(program: Command, run: ActionFactory): void {
-  const group = program.command('consensus').description('how the machines agree: ballot, voters, log');
+  const group = program.command('consensus').description('inspect the consensus protocol and its log');
   group
     .command('status')
-    .description('ballot, configuration, what may fail, and who coordinated why')
+    .description('show the ballot, configuration, fault tolerance and coordinator history')
     .action(run(status));
   group
     .command('members')
     .alias('ls')
-    .description('voters and learners: how far each is, and how fast its disk is')
+    .description('list voters and learners with their log position and disk latency')
     .action(run(members));
   group
     .command('log')
-    .description('the latest entries that took effect here')
-    .option('-n, --last <n>', 'how many (default 50)')
-    .option('-f, --follow', 'go on as they come')
+    .description('show the latest entries applied on this machine')
+    .option('-n, --last <n>', 'number of entries (default: 50)')
+    .option('-f, --follow', 'keep printing new entries')
     .action(
       run((context, flags: { last?: string; follow?: boolean }) =>
         flags.follow === true ? followLog(context) : log(context, flags.last),

@@ -19,27 +19,30 @@ interface NodeFlags {
 
 /** Adds `skein daemon`, which manages this machine's node process. */
 export function addDaemonCommands(program: Command, run: ActionFactory): void {
-  const daemon = program.command('daemon').description('the node process of this machine');
-  addNodeFlags(daemon.command('start').description('start it in the background')).action(
+  const daemon = program.command('daemon').description('start, stop or check this machine’s node');
+  addNodeFlags(daemon.command('start').description('start the node in the background')).action(
     run((context, flags: NodeFlags) => start(context, flags)),
   );
-  addNodeFlags(daemon.command('run').description('run it here until Ctrl+C')).action(
+  addNodeFlags(daemon.command('run').description('run the node in the foreground until Ctrl+C')).action(
     run((context, flags: NodeFlags) => runNode(context, nodeArguments(context, flags))),
   );
-  daemon.command('stop').description('stop it').action(run(stop));
-  daemon.command('status').description('whether it runs, and where its window is').action(run(status));
-  daemon.command('open').description('open its window in the browser').action(run(open));
+  daemon.command('stop').description('stop the node').action(run(stop));
+  daemon.command('status').description('show whether the node is running, and its web address').action(run(status));
+  daemon.command('open').description('open the web interface in a browser').action(run(open));
 }
 
 function addNodeFlags(command: Command): Command {
   return command
-    .option('--name <name>', 'what this machine is called in the swarm')
-    .option('--port <n>', 'port for other machines (default: the last one, or 41731)')
+    .option('--name <name>', 'name of this machine in the swarm')
+    .option('--port <n>', 'port for other machines (default: the last one used, or 41731)')
     .option('--listen <address>', 'address to listen on for other machines')
-    .option('--web-port <n>', 'port of the web server on this machine')
-    .option('--no-mdns', 'do not look for machines nearby')
-    .option('--slots <n>', 'tasks to run at the same time')
-    .option('--session-ttl-ms <n>', 'how long others wait for this machine before its locks and tasks are given away')
+    .option('--web-port <n>', 'port of the local web interface')
+    .option('--no-mdns', 'do not discover machines on the local network')
+    .option('--slots <n>', 'number of tasks to run at the same time')
+    .option(
+      '--session-ttl-ms <n>',
+      'how long this machine can be unreachable before its locks and tasks are reassigned',
+    )
     .option('--log-level <level>', 'debug, info, warn, error');
 }
 

@@ -9,43 +9,44 @@ import { exitCodes } from '../exit-codes.ts';
 import { readStdin } from '../standard-input.ts';
 import { formatTimeAgo, formatTimeSpan } from '../format.ts';
 
-const traceHelp = 'also which machines are asked on the way to its key, and what they know';
+const traceHelp = 'show which machines are queried during the lookup, and their answers';
 
 /** Adds `skein dht`, for small records in the distributed hash table, which needs no majority. */
 export function addDhtCommands(program: Command, run: ActionFactory): void {
-  const dht = program.command('dht').description('small notes of each machine, kept by those closest to their keys');
+  const dht = program.command('dht').description('store small records in the distributed hash table');
   dht
     .command('put')
-    .argument('<name>')
+    .argument('<name>', 'record name')
     .argument('<value>', 'up to 4,096 bytes; “-” reads it from standard input')
-    .description('publish a note of this machine')
+    .description('publish a record from this machine')
     .action(run(put));
   dht
     .command('get')
-    .argument('<name>')
-    .option('--of <machine>', 'only its note; otherwise the newest of all')
+    .argument('<name>', 'record name')
+    .option('--of <machine>', 'get this machine’s record (default: the newest from any machine)')
     .option('--trace', traceHelp)
-    .description('print a note')
+    .description('print a record')
     .action(run(get));
-  dht.command('list').alias('ls').description('notes of this machine').action(run(list));
-  dht.command('rm').argument('<name>').description('remove a note of this machine').action(run(remove));
+  dht.command('list').alias('ls').description('list the records published by this machine').action(run(list));
+  dht
+    .command('rm')
+    .argument('<name>', 'record name')
+    .description('remove a record published by this machine')
+    .action(run(remove));
   dht
     .command('closest')
-    .argument('<name>')
-    .option('--of <machine>', 'whose note; this machine’s by default')
+    .argument('<name>', 'record name')
+    .option('--of <machine>', 'machine that published the record (default: this one)')
     .option('--trace', traceHelp)
-    .description('which machines keep it, the closest to its key first')
+    .description('list the machines that store a record, closest to its key first')
     .action(run(closest));
   dht
     .command('find')
-    .argument('<content>', 'a file, or the hash of a content')
+    .argument('<content>', 'a file, or a content hash')
     .option('--trace', traceHelp)
-    .description('machines that have the bytes of a large file, the nearest first')
+    .description('list the machines that have a large file, nearest first')
     .action(run(find));
-  dht
-    .command('table')
-    .description('machines with which the lookups of this one begin, the closest to it first')
-    .action(run(showRoutingTable));
+  dht.command('table').description('show this machine’s routing table, closest first').action(run(showRoutingTable));
 }
 
 interface TraceFlags {

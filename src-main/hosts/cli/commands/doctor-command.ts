@@ -23,9 +23,10 @@ interface DoctorFlags {
 export function addDoctorCommand(program: Command, run: ActionFactory): void {
   program
     .command('doctor')
-    .description('why machines do not see or reach each other; exit code 1 when something is in the way')
-    .option('--new-key', 'on a copy of another machine: make this one a machine of its own, which joins anew')
-    .option('-y, --yes', 'with --new-key: do not ask')
+    .description('diagnose why machines cannot find or reach each other (exit code 1 if there is a problem)')
+    .summary('diagnose network problems')
+    .option('--new-key', 'give a cloned machine its own identity; it must then join again')
+    .option('-y, --yes', 'with --new-key: do not ask for confirmation')
     .action(
       run((context, flags: DoctorFlags) => (flags.newKey === true ? renewKey(context, flags) : diagnose(context))),
     );

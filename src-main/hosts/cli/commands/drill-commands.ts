@@ -18,16 +18,16 @@ interface UnplugFlags {
 export function addDrillCommands(peer: Command, run: ActionFactory): void {
   peer
     .command('unplug')
-    .argument('<machine>', 'name or id')
-    .description('try out what happens when a machine is lost: as if its network cable was out, for a while')
+    .argument('<machine>', 'machine name or id')
+    .description('simulate a failure by disconnecting a machine for a while')
     .option(
       '--for <time>',
-      `${formatTimeSpan(drillMsMin)} to ${formatTimeSpan(drillMsMax)}; then it comes back by itself`,
+      `how long to disconnect it, from ${formatTimeSpan(drillMsMin)} to ${formatTimeSpan(drillMsMax)}`,
       '1m',
     )
-    .option('-y, --yes', 'do not ask, also where nothing new can be decided meanwhile')
+    .option('-y, --yes', 'do not ask for confirmation, even if the swarm would lose its majority')
     .action(run((context, flags: UnplugFlags, machine: string) => unplug(context, flags, machine)));
-  peer.command('plug').description('plug this machine in again, before its time is over').action(run(plug));
+  peer.command('plug').description('reconnect this machine early after skein peer unplug').action(run(plug));
 }
 
 async function unplug(context: CliContext, flags: UnplugFlags, machine: string): Promise<number> {

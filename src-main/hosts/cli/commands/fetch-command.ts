@@ -8,14 +8,16 @@ import { reportResultFiles, waitForJob } from '../wait-for-job.ts';
 import { formatBinarySize } from '../format.ts';
 
 const help = `
-Without --output, the files that a task creates come back by themselves up to ${formatBinarySize(createdFilesLimits.bytes)} and
-${createdFilesLimits.fileCount} files. Larger results stay on the machine that made them for ${deferredDays} days.`;
+Without --output, the files that a task creates are returned automatically, up
+to ${formatBinarySize(createdFilesLimits.bytes)} and ${createdFilesLimits.fileCount} files. Larger results stay on the machine that
+produced them for ${deferredDays} days.`;
 
 export function addFetchCommand(program: Command, run: ActionFactory): void {
   program
     .command('fetch')
-    .argument('<job>')
-    .description('bring back large results that stayed on the machines that made them')
+    .argument('<job>', 'job id')
+    .description('download large results from the machines that produced them')
+    .summary('download a job’s large results')
     .addHelpText('after', help)
     .action(run((context, _flags, selector: string) => fetchResults(context, selector)));
 }

@@ -9,14 +9,16 @@ import { ownPackage } from '../own-package.ts';
 export function addHelpCommands(program: Command, run: ActionFactory): void {
   program
     .command('help')
-    .argument('[topic...]', 'a command, or exit-codes')
-    .description('help about a command; skein help exit-codes lists the exit codes')
+    .argument('[topic...]', 'a command, or “exit-codes”')
+    .description('show help for a command; skein help exit-codes lists the exit codes')
+    .summary('show help for a command')
     .action(run((context, _flags, topic: string[]) => help(context, program, topic)));
-  program.command('version').description('the version of this program').action(run(version));
+  program.command('version').description('print the version').action(run(version));
   program
     .command('completion')
-    .argument('<shell>', 'bash')
-    .description('print a completion script: source <(skein completion bash)')
+    .argument('<shell>', 'shell to generate the script for; only bash is supported')
+    .description('print a shell completion script; load it with: source <(skein completion bash)')
+    .summary('print a shell completion script')
     .action(run((context, _flags, shell: string) => completion(context, program, shell)));
 }
 

@@ -18,33 +18,31 @@ const requestPollMs = 500;
 export function addInvitationCommands(program: Command, run: ActionFactory): void {
   program
     .command('invite')
-    .argument('[machine]', 'one that skein nearby shows, or its address: it needs no link')
-    .description('make an invitation and print its link, or let in a machine nearby')
-    .option('--role <role>', `what the new machine may do: ${roles.join(', ')}`)
-    .option('--machines <n>', 'how many machines can use it (default 1)')
-    .option('--ttl <duration>', 'how long it can be used (default 10m)')
-    .option('-y, --yes', 'admit whoever brings the link, without asking')
-    .option('--qr', 'show the link as a code to scan, too')
+    .argument('[machine]', 'name or address of a nearby machine to invite without a link (see skein nearby)')
+    .description('create an invitation and print its link, or invite a nearby machine')
+    .summary('invite a machine to the swarm')
+    .option('--role <role>', `role of the new machine: ${roles.join(', ')}`)
+    .option('--machines <n>', 'number of machines that can use the invitation (default: 1)')
+    .option('--ttl <duration>', 'how long the invitation is valid (default: 10m)')
+    .option('-y, --yes', 'admit anyone who has the link, without asking')
+    .option('--qr', 'also show the link as a QR code')
     .action(
       run((context, flags: InviteFlags, machine?: string) =>
         machine === undefined ? invite(context, flags) : inviteNearby(context, machine),
       ),
     );
-  program
-    .command('invitations')
-    .description('invitations of this machine, and how many have used them')
-    .action(run(invitations));
+  program.command('invitations').description('list this machine’s open invitations').action(run(invitations));
   program
     .command('uninvite')
-    .argument('<id>', 'from skein invitations')
-    .description('take an invitation back')
+    .argument('<id>', 'invitation id, from skein invitations')
+    .description('revoke an invitation')
     .action(run((context, _flags, id: string) => uninvite(context, id)));
-  program.command('requests').description('machines that ask to be let in').action(run(requests));
+  program.command('requests').description('list pending join requests').action(run(requests));
   for (const verb of ['approve', 'deny'] as const) {
     program
       .command(verb)
-      .argument('<id>', 'from skein requests')
-      .description(verb === 'approve' ? 'let a machine in' : 'turn a machine away')
+      .argument('<id>', 'request id, from skein requests')
+      .description(verb === 'approve' ? 'approve a join request' : 'deny a join request')
       .action(run((context, _flags, id: string) => decideJoinRequest(context, id, verb === 'approve')));
   }
 }

@@ -12,19 +12,20 @@ type JobChange = Omit<Parameters<SkeinClient['tasks']['arrange']>[0], 'selector'
 export function addJobControlCommands(program: Command, run: ActionFactory): void {
   program
     .command('hold')
-    .argument('<job>')
-    .description('begin no more tasks of a job for now; those that run go on')
+    .argument('<job>', 'job id')
+    .description('stop starting a job’s tasks; running tasks continue')
+    .summary('stop starting a job’s tasks')
     .action(run((context, _flags: object, job: string) => changeJob(context, job, { held: true })));
   program
     .command('release')
-    .argument('<job>')
-    .description('let a job go on that was held')
+    .argument('<job>', 'job id')
+    .description('resume a job that is on hold')
     .action(run((context, _flags: object, job: string) => changeJob(context, job, { held: false })));
   program
     .command('priority')
-    .argument('<job>')
-    .argument(`<${priorities.join('|')}>`)
-    .description('place its waiting tasks before those of other jobs or after them')
+    .argument('<job>', 'job id')
+    .argument(`<${priorities.join('|')}>`, 'new priority')
+    .description('change a job’s priority')
     .action(
       run((context, _flags: object, job: string, word: string) =>
         changeJob(context, job, { priority: parsePriority(word) }),

@@ -8,15 +8,16 @@ import { formatBinarySize } from '../format.ts';
 export function addKeepCommand(program: Command, run: ActionFactory): void {
   program
     .command('keep')
-    .argument('[size...]', 'such as 20G, 500 MB or 1.5 GiB; auto leaves it to this machine')
-    .option('--free', 'remove at once what nothing needs')
-    .description('how much of its files work may leave on this machine')
+    .argument('[size...]', 'disk limit, such as 20G, 500 MB or 1.5 GiB, or “auto”')
+    .option('--free', 'delete unused cached files now')
+    .description('show or limit the disk space for cached files')
     .addHelpText('after', help)
     .action(run((context, flags: { free?: boolean }, size: string[]) => keep(context, flags, size.join(' '))));
 }
 
 const help = `
-Inputs and results stay for a while, so that the next run starts sooner, and go by themselves when nobody uses them.
+Inputs and results are cached so that later runs start faster. Unused files are
+deleted automatically.
 `;
 
 async function keep(context: CliContext, flags: { free?: boolean }, size: string): Promise<number> {

@@ -25,55 +25,55 @@ interface Provenance {
 
 /** Adds `skein kv`, the swarm's replicated key-value store for small values. */
 export function addKvCommands(program: Command, run: ActionFactory): void {
-  const kv = program.command('kv').description('small values that the whole swarm agrees on');
-  const stale = ['--stale-ok', 'this machine’s own copy, at once'] as const;
+  const kv = program.command('kv').description('use the swarm’s consistent key-value store');
+  const stale = ['--stale-ok', 'read this machine’s local copy, which is fast but may be stale'] as const;
   kv.command('get')
-    .argument('<key>')
+    .argument('<key>', 'key to read')
     .description('print a value')
     .option(...stale)
     .action(run(get));
   kv.command('put')
-    .argument('<key>')
-    .argument('<value>', '“-” reads it from standard input')
+    .argument('<key>', 'key to write')
+    .argument('<value>', 'value to store; “-” reads it from standard input')
     .description('store a value')
-    .option('--with-session', 'it goes when this machine’s node stops or is lost')
+    .option('--with-session', 'delete the key when this machine’s node stops or is lost')
     .action(run(put));
   kv.command('cas')
-    .argument('<key>')
-    .argument('<value>', '“-” reads it from standard input')
-    .description('store a value only if the key is as expected (exit code 6 otherwise)')
-    .option('--revision <n>', 'it has this revision')
-    .option('--expect <value>', 'it has this value')
-    .option('--absent', 'there is no such key')
-    .option('--with-session', 'it goes when this machine’s node stops or is lost')
+    .argument('<key>', 'key to write')
+    .argument('<value>', 'value to store; “-” reads it from standard input')
+    .description('compare and swap: store a value only if the key is as expected (otherwise exit code 6)')
+    .option('--revision <n>', 'expect this revision')
+    .option('--expect <value>', 'expect this value')
+    .option('--absent', 'expect the key not to exist')
+    .option('--with-session', 'delete the key when this machine’s node stops or is lost')
     .action(run(compareAndSet));
   kv.command('delete')
     .alias('rm')
-    .argument('<key>')
+    .argument('<key>', 'key to delete')
     .description('delete a key')
-    .option('--revision <n>', 'only while it has this revision')
+    .option('--revision <n>', 'delete only if the key has this revision')
     .action(run(remove));
   kv.command('range')
     .alias('ls')
-    .argument('[prefix]', 'keys that begin with this')
+    .argument('[prefix]', 'only keys with this prefix')
     .description('list keys in order')
-    .option('--from <key>', 'from this key on')
-    .option('--to <key>', 'up to this key, without it')
-    .option('--limit <n>', 'at most so many', '100')
-    .option('--keys-only', 'without the values')
+    .option('--from <key>', 'first key of the range')
+    .option('--to <key>', 'end of the range (exclusive)')
+    .option('--limit <n>', 'maximum number of keys', '100')
+    .option('--keys-only', 'omit the values')
     .option(...stale)
     .action(run(range));
   kv.command('txn')
-    .argument('[file]', 'JSON with compares, thenOperations and elseOperations; standard input by default')
-    .description('change several keys together, or none (exit code 6 when a comparison does not hold)')
+    .argument('[file]', 'JSON file with compares, thenOperations and elseOperations (default: standard input)')
+    .description('change several keys atomically (exit code 6 if a comparison fails)')
     .action(run(transact));
   kv.command('watch')
-    .argument('[prefix]', 'keys that begin with this')
+    .argument('[prefix]', 'only keys with this prefix')
     .description('print every change as it happens')
-    .option('--key <key>', 'this key only')
-    .option('--from-revision <n>', 'every change from there on, none missing')
+    .option('--key <key>', 'watch only this key')
+    .option('--from-revision <n>', 'replay all changes starting at this revision')
     .action(run(watchKeys));
-  kv.command('usage').description('how full the store is').action(run(showUsage));
+  kv.command('usage').description('show how full the store is').action(run(showUsage));
 }
 
 async function get(context: CliContext, flags: { readonly staleOk?: boolean }, key: string): Promise<number> {

@@ -24,8 +24,9 @@ interface HoldFlags {
 const tokenMax = Number.MAX_SAFE_INTEGER;
 
 const exitCodeHelp = `
-The answer is the exit code of the command, or 5 when the lock was lost, for instance because it could not be renewed in
-time. The command was ended then, before anybody else could have the lock.`;
+Exits with the command’s exit code, or with 5 if the lock was lost, for example
+because it could not be renewed in time. In that case the command is stopped
+before anyone else can acquire the lock.`;
 
 /** Adds `skein lock`: running a command under a lock, inspecting locks and releasing them. */
 export function addLockCommands(program: Command, run: ActionFactory): void {
@@ -35,23 +36,25 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
   );
   const lock = program
     .command('lock')
-    .description('work under a lock: skein lock NAME -- COMMAND…')
+    .description('run a command while holding a swarm-wide lock')
     .usage('NAME [options] -- COMMAND… | list | show | history | release | force | latch | barrier')
     .addHelpText('after', exitCodeHelp);
-  addHoldFlags(lock.argument('[name]', 'which lock')).action(hold);
+  addHoldFlags(lock.argument('[name]', 'lock name')).action(hold);
   addHoldFlags(
     lock
       .command('acquire')
       .alias('hold')
-      .argument('<name>', 'which lock')
-      .description('the same, for any name; with --until-released and no command, keep it until “lock release”')
+      .argument('<name>', 'lock name')
+      .description(
+        'run a command under a lock of any name; with --until-released and no command, hold the lock until “lock release”',
+      )
       .usage('NAME [options] -- COMMAND…'),
   ).action(hold);
   addHoldFlags(
     lock
       .command('try')
-      .argument('<name>', 'which lock')
-      .description('the same, but fail at once (exit code 6) when it is not to be had')
+      .argument('<name>', 'lock name')
+      .description('like acquire, but fail immediately (exit code 6) if the lock is not available')
       .usage('NAME [options] -- COMMAND…'),
   ).action(
     run((context, _flags: object, name: string) => holdLock(context, { ...lock.opts<HoldFlags>(), try: true }, name)),
@@ -59,8 +62,8 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
   addHoldFlags(
     lock
       .command('latch')
-      .argument('<name>', 'which latch')
-      .description('keep one copy of a command running in the swarm: whoever loses the lock waits for it again')
+      .argument('<name>', 'latch name')
+      .description('keep one copy of a command running in the swarm; a machine that loses the lock waits for it again')
       .usage('NAME [options] -- COMMAND…'),
   ).action(run((context, _flags: object, name: string) => latch(context, lock.opts<HoldFlags>(), name)));
   addBarrierCommand(lock, run);
@@ -71,38 +74,38 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
 function addReleaseCommands(lock: Command, run: ActionFactory): void {
   lock
     .command('release')
-    .argument('<names...>', 'which locks')
-    .description('give back what “acquire --until-released” took on this machine')
-    .option('--force', 'it is not yours: needs --token and --reason')
-    .option('--token <n>', 'the token it is held with now')
-    .option('--reason <text>', 'why, for others to read')
+    .argument('<names...>', 'lock names')
+    .description('release locks that this machine took with “acquire --until-released”')
+    .option('--force', 'release another holder’s lock; requires --token and --reason')
+    .option('--token <n>', 'the current holder’s fencing token')
+    .option('--reason <text>', 'reason, visible to other members')
     .action(run((context, flags: ReleaseFlags, names: string[]) => release(context, flags, names)));
   lock
     .command('force')
-    .argument('<name>', 'which lock')
-    .description('take a lock from its holder')
-    .requiredOption('--token <n>', 'the token it is held with now')
-    .requiredOption('--reason <text>', 'why, for others to read')
+    .argument('<name>', 'lock name')
+    .description('forcibly release a lock')
+    .requiredOption('--token <n>', 'the current holder’s fencing token')
+    .requiredOption('--reason <text>', 'reason, visible to other members')
     .action(run((context, flags: ReleaseFlags, name: string) => release(context, { ...flags, force: true }, [name])));
   lock
     .command('downgrade')
-    .argument('[name]', 'which lock; the one this command runs under by default')
-    .description('go on as a reader: others may read along')
-    .option('--token <n>', 'its token; that of the surrounding “skein lock” by default')
+    .argument('[name]', 'lock name (default: the lock that this command runs under)')
+    .description('turn an exclusive lock into a shared one')
+    .option('--token <n>', 'fencing token (default: that of the enclosing “skein lock”)')
     .action(run(downgrade));
 }
 
 function addHoldFlags(command: Command): Command {
   return command
-    .option('--no-wait', 'fail at once when somebody else holds it')
-    .option('--try', 'the same')
-    .option('--timeout <duration>', 'wait this long at most')
-    .option('--label <text>', 'shown to others; the command by default')
-    .option('--shared', 'together with other readers')
-    .option('--slots <n>', 'as one of at most so many; all who use it must say the same number')
-    .option('--also <names...>', 'these locks too: all together or none')
-    .option('--delay <duration>', 'nobody gets it for so long after it was lost (15 s by default)')
-    .option('--until-released', 'keep it beyond this machine’s session, until it is released or taken by force');
+    .option('--no-wait', 'fail immediately if the lock is held')
+    .option('--try', 'same as --no-wait')
+    .option('--timeout <duration>', 'maximum time to wait')
+    .option('--label <text>', 'label shown to others (default: the command)')
+    .option('--shared', 'take a shared (read) lock')
+    .option('--slots <n>', 'use the lock as a semaphore with n permits; all users must give the same number')
+    .option('--also <names...>', 'also acquire these locks, all or none')
+    .option('--delay <duration>', 'how long the lock stays unavailable after it is lost (default: 15s)')
+    .option('--until-released', 'hold the lock beyond this machine’s session, until it is released or forced');
 }
 
 async function holdLock(context: CliContext, flags: HoldFlags, name: string | undefined): Promise<number> {

@@ -10,8 +10,16 @@ import { formatTimeAgo, formatTimeSpan } from '../format.ts';
 /** Adds the read-only lock commands `list`, `show` and `history`. */
 export function addLockViewCommands(lock: Command, run: ActionFactory): void {
   lock.command('list').alias('ls').description('list locks').action(run(list));
-  lock.command('show').argument('<name>').description('holders, line and latest holders of one lock').action(run(show));
-  lock.command('history').argument('<name>').description('who held it, newest first').action(run(history));
+  lock
+    .command('show')
+    .argument('<name>', 'lock name')
+    .description('show a lock’s holders, wait queue and recent holders')
+    .action(run(show));
+  lock
+    .command('history')
+    .argument('<name>', 'lock name')
+    .description('list a lock’s past holders, newest first')
+    .action(run(history));
 }
 
 async function list(context: CliContext): Promise<number> {

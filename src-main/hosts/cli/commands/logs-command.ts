@@ -25,14 +25,14 @@ interface LogFlags {
 export function addLogsCommand(program: Command, run: ActionFactory): void {
   program
     .command('logs')
-    .argument('<id>', 'job or task: 81, 81.3, last')
-    .description('the output of a task, or of all tasks of a job')
-    .option('-f, --follow', 'go on until it has ended')
-    .option('--stderr', 'standard error instead of standard output')
-    .option('--attempt <n>', 'an earlier attempt')
-    .option('--failed', 'only of tasks that failed')
-    .option('--raw', 'do not mark each line with its task: skein logs 81 --raw > all.txt')
-    .addHelpText('after', `\nTasks come in their order, one after the other. ${outputRetentionHelp}`)
+    .argument('<id>', 'job or task id, such as 81, 81.3 or last')
+    .description('print the output of a job or task')
+    .option('-f, --follow', 'keep printing output until it finishes')
+    .option('--stderr', 'print standard error instead of standard output')
+    .option('--attempt <n>', 'print the output of an earlier attempt')
+    .option('--failed', 'only failed tasks')
+    .option('--raw', 'do not prefix each line with its task')
+    .addHelpText('after', `\nTasks are printed in order, one after another.\n${outputRetentionHelp}`)
     .action(run((context, flags: LogFlags, id: string) => logs(context, flags, id)));
 }
 

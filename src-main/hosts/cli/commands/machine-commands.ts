@@ -16,10 +16,10 @@ import { formatTimeAgo, formatBinarySize, formatTimeSpan } from '../format.ts';
 export function addPeerShow(peer: Command, run: ActionFactory): void {
   peer
     .command('show')
-    .argument('<machine>', 'name or id')
-    .argument('[program...]', 'programs to ask it for, such as ffmpeg')
-    .description('what a machine can do: its system, processor, memory, disk, graphics cards, tags and programs')
-    .option('--load [time]', 'how busy it was instead, for so long: 1h unless told otherwise, at most 24h')
+    .argument('<machine>', 'machine name or id')
+    .argument('[program...]', 'programs to check for, such as ffmpeg')
+    .description('show a machine’s system, CPU, memory, disk, GPUs, tags and programs')
+    .option('--load [time]', 'show its load history for this period instead (default: 1h, at most 24h)')
     .action(
       run((context, flags: { load?: string | true }, machine: string, programs: string[]) =>
         flags.load === undefined ? show(context, machine, programs) : load(context, machine, parseLoadSpan(flags.load)),
@@ -30,17 +30,18 @@ export function addPeerShow(peer: Command, run: ActionFactory): void {
 export function addWakeCommand(program: Command, run: ActionFactory): void {
   program
     .command('wake')
-    .argument('<machine>', 'name or id')
-    .description('wake a machine that sleeps, if its owner allows that')
+    .argument('<machine>', 'machine name or id')
+    .description('wake a sleeping machine, if its owner allows it')
+    .summary('wake a sleeping machine')
     .action(run((context, _flags, machine: string) => wake(context, machine)));
 }
 
 export function addTagCommand(program: Command, run: ActionFactory): void {
   program
     .command('tag')
-    .argument('[tag...]', 'words such as studio')
-    .option('--remove', 'take these away')
-    .description('give this machine tags, by which jobs can ask for it')
+    .argument('[tag...]', 'tags to add, such as studio')
+    .option('--remove', 'remove these tags instead')
+    .description('tag this machine so that jobs can select it')
     .action(run((context, flags: { remove?: boolean }, tags: string[]) => tag(context, tags, flags.remove === true)));
 }
 

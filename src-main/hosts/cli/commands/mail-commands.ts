@@ -22,54 +22,64 @@ const retryMs = 1_000;
 const retryMsMax = 60_000;
 
 const sendHelp = `
-Exit code 0: it is on the disk of that machine. 8: it cannot be now; it waits here, for up to a week, and goes by itself.
+Exit code 0 means that the message is stored on the other machine. Exit code 8
+means that it cannot be delivered yet: it stays in the outbox for up to a week
+and is sent automatically.
 
-Examples
+Examples:
   skein mail send laptop orders 'two coffees'
   ./report.sh | skein mail send laptop reports --wait
   tail -f door.log | skein mail send laptop door --each-line
 `;
 
 const readHelp = `
-Prints the messages that wait, one line each, after the name of the machine that sent them; those are gone then. A command gets each
-on its standard input, and only exit code 0 takes it away. SKEIN_MAILBOX, SKEIN_FROM and SKEIN_MESSAGE tell it where it is.
+Prints each waiting message on one line after its sender’s name, then deletes it.
+With a command, each message is passed on standard input and is deleted only if
+the command exits with 0. The command also gets SKEIN_MAILBOX, SKEIN_FROM and
+SKEIN_MESSAGE.
 
-Examples
+Examples:
   skein mail read orders
   skein mail read orders --follow -- ./brew.sh
 `;
 
 /** Adds `skein mail`, for durable messages addressed to a mailbox on one machine. */
 export function addMailCommands(program: Command, run: ActionFactory): void {
-  const mail = program
-    .command('mail')
-    .description('messages for a program of one machine, which keeps them until read');
+  const mail = program.command('mail').description('send messages to a mailbox on one machine');
   mail
     .command('send')
-    .argument('<machine>', 'name or id')
-    .argument('<box>', 'the first message makes it')
-    .argument('[text]', 'standard input by default', '-')
-    .description('send a message, and know that it is there')
-    .option('--each-line', 'each line is a message, sent as soon as it is read')
-    .option('--wait', 'until it has arrived, also while that machine is away')
+    .argument('<machine>', 'machine name or id')
+    .argument('<box>', 'mailbox name; created by the first message')
+    .argument('[text]', 'message text; “-” reads it from standard input', '-')
+    .description('send a message and confirm its delivery')
+    .option('--each-line', 'send each line as a separate message as soon as it is read')
+    .option('--wait', 'wait until the message is delivered, even if the machine is offline')
     .addHelpText('after', sendHelp)
     .action(run(send));
   mail
     .command('read')
-    .argument('<box>')
-    .description('read what waits in a box of this machine')
+    .argument('<box>', 'mailbox name')
+    .description('read the messages in a mailbox on this machine')
     .usage('BOX [options] [-- COMMAND…]')
-    .option('--follow', 'and what comes, until Ctrl+C')
+    .option('--follow', 'keep reading new messages until Ctrl+C')
     .addHelpText('after', readHelp)
     .action(run(read));
-  mail.command('list').alias('ls').description('boxes of this machine in which something waits').action(run(list));
-  mail.command('peek').argument('<box>').description('print the next message and leave it there').action(run(peek));
-  mail.command('clear').argument('<box>').description('take away all messages of a box').action(run(clear));
-  mail.command('outbox').description('messages that other machines do not have yet').action(run(outbox));
+  mail.command('list').alias('ls').description('list this machine’s mailboxes that contain messages').action(run(list));
+  mail
+    .command('peek')
+    .argument('<box>', 'mailbox name')
+    .description('print the next message without removing it')
+    .action(run(peek));
+  mail
+    .command('clear')
+    .argument('<box>', 'mailbox name')
+    .description('delete all messages in a mailbox')
+    .action(run(clear));
+  mail.command('outbox').description('list messages that have not been delivered yet').action(run(outbox));
   mail
     .command('withdraw')
-    .argument('<number>', 'from skein mail outbox')
-    .description('take back a message that still waits here')
+    .argument('<number>', 'message number, from skein mail outbox')
+    .description('cancel an undelivered message')
     .action(run(withdraw));
 }
 

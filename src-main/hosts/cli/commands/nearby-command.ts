@@ -15,10 +15,7 @@ const discoveryTimeoutMs = 10_000;
 const discoveryPollMs = 250;
 
 export function addNearbyCommand(program: Command, run: ActionFactory): void {
-  program
-    .command('nearby')
-    .description('machines in this network that could join, or let this one in')
-    .action(run(nearby));
+  program.command('nearby').description('list machines on this network to invite or join').action(run(nearby));
 }
 
 async function nearby(context: CliContext): Promise<number> {

@@ -11,7 +11,8 @@ import { hasDesktop, openInWindow } from '../open-browser.ts';
 export function addOpenCommand(program: Command, run: ActionFactory): void {
   program
     .command('open')
-    .description('open the pages in a window of their own, or in the browser; starts Skein here')
+    .description('open Skein in its own window or in the browser, starting the node if needed')
+    .summary('open the Skein window')
     .action(run(open));
 }
 

@@ -14,13 +14,13 @@ import { addDrillCommands } from './drill-commands.ts';
 
 /** Adds `skein peer` and the commands that control what this machine does for other members. */
 export function addPeerCommands(program: Command, run: ActionFactory): void {
-  const peer = program.command('peer').description('the machines of the swarm');
+  const peer = program.command('peer').description('list and manage the swarm’s machines');
   peer.command('list').alias('ls').description('list machines').action(run(list));
   addPeerShow(peer, run);
   peer
     .command('ping')
-    .argument('<machine>', 'name or id')
-    .description('how long an answer takes')
+    .argument('<machine>', 'machine name or id')
+    .description('measure the round-trip time to a machine')
     .action(run((context, _flags, machine: string) => ping(context, machine)));
   peer
     .command('connect')
@@ -29,15 +29,15 @@ export function addPeerCommands(program: Command, run: ActionFactory): void {
     .action(run((context, _flags, address: string) => connect(context, address)));
   peer
     .command('revoke')
-    .argument('<machine>', 'name or id')
-    .description('sign that a machine no longer belongs')
-    .requiredOption('--reason <text>', 'why, for others to read')
+    .argument('<machine>', 'machine name or id')
+    .description('remove a machine from the swarm')
+    .requiredOption('--reason <text>', 'reason, visible to other members')
     .action(run((context, flags: { reason: string }, machine: string) => revoke(context, machine, flags.reason)));
   peer
     .command('pin')
-    .argument('<machine>', 'name or id')
+    .argument('<machine>', 'machine name or id')
     .argument('<what>', coordinationPins.join(', '))
-    .description('say which machine decides for all: the one that is always on')
+    .description('set whether a machine should be the coordinator')
     .addHelpText('after', pinHelp)
     .action(run((context, _flags, machine: string, what: string) => pin(context, machine, what)));
   addDrillCommands(peer, run);
@@ -46,16 +46,20 @@ export function addPeerCommands(program: Command, run: ActionFactory): void {
   addWakeCommand(program, run);
   program
     .command('pause')
-    .argument('[duration...]', 'such as 15m, 2h or “until 18:00”; without it, until skein resume')
-    .description('take no new tasks on this machine; those that run go on')
+    .argument('[duration...]', 'such as 15m, 2h or “until 18:00” (default: until skein resume)')
+    .description('stop taking new tasks on this machine; running tasks continue')
+    .summary('stop taking new tasks on this machine')
     .action(run((context, _flags, words: string[]) => pause(context, words.join(' '))));
-  program.command('resume').description('take tasks on this machine again').action(run(resume));
+  program.command('resume').description('start taking tasks on this machine again').action(run(resume));
 }
 
 const pinHelp = `
-  home-base         it decides whenever it can, alone when too few others are awake: for a machine that is always on
-  never-coordinate  it decides only when nobody else is there: for a machine that sleeps much or has a slow disk
-  none              as everybody has seen it come and go
+Settings:
+  home-base         coordinates whenever it is online, even if too few other
+                    machines are; for a machine that is always on
+  never-coordinate  coordinates only if no other machine can; for a machine
+                    that often sleeps or has a slow disk
+  none              chosen automatically, based on its uptime
 `;
 
 const pinMessages: Readonly<Record<CoordinationPin, string>> = {

@@ -22,21 +22,26 @@ export function addPlanFlags(command: Command): Command {
 export function addPlanCommands(program: Command, run: ActionFactory): void {
   program
     .command('plans')
-    .description('jobs that this machine submits at their time, and how they went')
+    .alias('schedules')
+    .description('list this machine’s schedules and workflow steps, with their last runs')
+    .summary('list schedules and workflow steps')
     .action(run(list));
-  const plan = program.command('plan').description('a job that runs again and again: skein submit --every makes one');
+  const plan = program
+    .command('plan')
+    .description('manage a schedule or workflow step; create a schedule with skein submit --every')
+    .summary('manage a schedule or workflow step');
   const add = (verb: string, description: string): Command =>
-    plan.command(verb).argument('<plan>', 'its number or name, from skein plans').description(description);
-  add('show', 'its command, when it runs, and its last runs').action(
+    plan.command(verb).argument('<plan>', 'plan id or name, from skein plans').description(description);
+  add('show', 'show a plan’s command, schedule and recent runs').action(
     run((context, _flags, selector: string) => show(context, selector)),
   );
-  add('now', 'submit its job at once, and print the number of that').action(
+  add('now', 'submit the plan’s job now and print the job id').action(
     run((context, _flags, selector: string) => runNow(context, selector)),
   );
   for (const [verb, description] of [
-    ['pause', 'leave out its runs until skein plan resume'],
-    ['resume', 'go on with its next time'],
-    ['remove', 'forget it; what runs already goes on'],
+    ['pause', 'skip runs until skein plan resume'],
+    ['resume', 'resume a paused plan at its next scheduled time'],
+    ['remove', 'delete a plan; running jobs continue'],
   ] as const)
     add(verb, description).action(run((context, _flags, selector: string) => change(context, verb, selector)));
 }

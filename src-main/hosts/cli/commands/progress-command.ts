@@ -8,8 +8,8 @@ export function addProgressCommand(program: Command, run: ActionFactory): void {
   program
     .command('progress')
     .argument('<percent>', 'from 0 to 100')
-    .argument('[text...]', 'what it is at')
-    .description('say in a task how far it is')
+    .argument('[text...]', 'description of the current step')
+    .description('report progress from inside a task')
     .addHelpText('after', help)
     .action(
       run((context, _flags, percent: string, text: string[]) => reportProgress(context, percent, text.join(' '))),
@@ -17,8 +17,10 @@ export function addProgressCommand(program: Command, run: ActionFactory): void {
 }
 
 const help = `
-It stands on the page of the job and in “skein show”, and tells how much time is left. Where there is no skein, write the
-same into the file that SKEIN_PROGRESS names: echo "42 frame 420 of 1000" > "$SKEIN_PROGRESS"
+Progress appears on the job’s page and in “skein show”, and is used to estimate
+the remaining time. If skein is not available to the task, write to the file
+named by SKEIN_PROGRESS instead:
+  echo "42 frame 420 of 1000" > "$SKEIN_PROGRESS"
 `;
 
 /** Writes to the task's progress file. No connection is needed, because the node running the task reads that file. */

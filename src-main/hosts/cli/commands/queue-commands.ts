@@ -29,57 +29,62 @@ interface PutFlags {
 }
 
 const takeHelp = `
-Without a command, the next message goes to standard output and is done.
+With a command, each message is passed on standard input, and exit code 0 marks
+it as done. Without one, the next message is printed and marked as done.
 
-Examples
-  skein queue take photos -- convert - -resize 800 small.jpg   each message on standard input; exit code 0 means done
-  skein queue take mails --jobs 4 --until-empty -- ./send.sh   four at a time, until nothing is left
+Examples:
+  skein queue take photos -- convert - -resize 800 small.jpg
+  skein queue take mails --jobs 4 --until-empty -- ./send.sh
 `;
 
 /** Adds `skein queue`, for work queues whose messages are retained until a consumer has processed them. */
 export function addQueueCommands(program: Command, run: ActionFactory): void {
-  const queue = program.command('queue').description('messages that wait until a program has dealt with them');
-  queue.command('list').alias('ls').description('queues, and how full they are').action(run(list));
+  const queue = program.command('queue').description('distribute messages to workers through queues');
+  queue.command('list').alias('ls').description('list queues and their message counts').action(run(list));
   queue
     .command('put')
-    .argument('<name>', 'the first message makes the queue')
-    .argument('[text]', 'standard input by default', '-')
+    .argument('<name>', 'queue name; created by the first message')
+    .argument('[text]', 'message text; “-” reads it from standard input', '-')
     .description('add a message')
-    .option('--each-line', 'each line is a message, added as soon as it is read')
-    .option('--file <path>', 'a file is the message, up to 1 GiB of anything; standard input may be as large')
-    .option('--priority <n>', '0 to 9; the higher one goes first')
-    .option('--key <text>', 'a second message with the same key is passed over')
-    .option('--delay <duration>', 'nobody gets it before')
-    .option('--retries <n>', 'further tries after a failure', '5')
+    .option('--each-line', 'add each line as a separate message as soon as it is read')
+    .option('--file <path>', 'use a file as the message (any content, up to 1 GiB, as for standard input)')
+    .option('--priority <n>', '0 to 9; higher priorities are delivered first')
+    .option('--key <text>', 'deduplication key; later messages with the same key are ignored')
+    .option('--delay <duration>', 'do not deliver the message until this time has passed')
+    .option('--retries <n>', 'number of retries after a failure', '5')
     .action(run(put));
   queue
     .command('take')
-    .argument('<name>')
+    .argument('<name>', 'queue name')
     .description('run a command for each message, on any number of machines, until Ctrl+C')
     .usage('NAME [options] [-- COMMAND…]')
-    .option('--jobs <n>', 'so many at a time', '1')
-    .option('--until-empty', 'end when nothing is left')
-    .option('--timeout <duration>', 'end a command that takes longer; its message has failed then')
+    .option('--jobs <n>', 'number of messages to process at the same time', '1')
+    .option('--until-empty', 'exit when the queue is empty')
+    .option('--timeout <duration>', 'stop a command that takes longer than this, and fail its message')
     .addHelpText('after', takeHelp)
     .action(run(takeFromQueue));
   queue
     .command('show')
-    .argument('<name>')
-    .description('messages of a queue, those that failed first')
-    .option('--limit <n>', 'at most so many of each state', '20')
+    .argument('<name>', 'queue name')
+    .description('list a queue’s messages, failed ones first')
+    .option('--limit <n>', 'maximum number of messages per state', '20')
     .action(run(show));
-  queue.command('peek').argument('<name>').description('print the next message and leave it there').action(run(peek));
+  queue
+    .command('peek')
+    .argument('<name>', 'queue name')
+    .description('print the next message without removing it')
+    .action(run(peek));
   queue
     .command('retry')
-    .argument('<name>')
-    .argument('[id...]', 'all by default')
-    .description('give failed messages another turn')
+    .argument('<name>', 'queue name')
+    .argument('[id...]', 'message ids (default: all failed messages)')
+    .description('retry failed messages')
     .action(run(retry));
   queue
     .command('purge')
-    .argument('<name>')
-    .description('take away all messages that nobody has')
-    .option('--failed', 'only those that failed')
+    .argument('<name>', 'queue name')
+    .description('delete all messages that are not being processed')
+    .option('--failed', 'delete only failed messages')
     .action(run(purge));
 }
 

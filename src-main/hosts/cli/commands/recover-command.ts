@@ -29,21 +29,22 @@ type RecoveryPlan = Awaited<ReturnType<SkeinClient['swarm']['recoverPlan']>>;
 export function addRecoverCommand(program: Command, run: ActionFactory): void {
   const recover = program
     .command('recover')
-    .description('go on without voters that are gone for good: a new quorum, forced by an admin')
-    .option('--abandon <name...>', 'the voters to give up; without it, only shows what would happen')
-    .option('-y, --yes', 'do not ask: the names given are confirmation enough')
-    .option('--no-wait', 'fail at once (exit code 6) when a second admin must confirm it first')
-    .option('--timeout <duration>', 'wait this long at most for a second admin', '10m')
+    .description('restore a swarm whose voters are permanently lost, by forcing a new quorum (admins only)')
+    .summary('restore a swarm that has lost its majority')
+    .option('--abandon <name...>', 'voters to give up on; without this flag, only show what would happen')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .option('--no-wait', 'fail immediately (exit code 6) if a second admin must confirm')
+    .option('--timeout <duration>', 'maximum time to wait for a second admin', '10m')
     .action(run((context, flags: RecoverFlags) => recoverSwarm(context, flags)));
   recover
     .command('object')
     .alias('withdraw')
-    .description('stop a new quorum that another admin has asked for, or take back your own')
+    .description('block another admin’s recovery request, or withdraw your own')
     .action(run(objectToRecovery));
   recover
     .command('review')
-    .description('requests this machine had that the swarm went on without')
-    .option('--done', 'all of them have been looked through: keep them no longer')
+    .description('list this machine’s requests that were dropped by a recovery')
+    .option('--done', 'mark them all as reviewed and delete them')
     .action(run((context, flags: ReviewFlags) => review(context, flags)));
 }
 

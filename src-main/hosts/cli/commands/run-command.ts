@@ -6,6 +6,7 @@ import { exitCodeOf, exitCodes } from '../exit-codes.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { outputRetentionHelp } from '../task-output-reader.ts';
 import { printFailure } from '../failure-output.ts';
+import { groupJobFlags } from '../help-groups.ts';
 import {
   addTaskFlags,
   passesInput,
@@ -15,20 +16,32 @@ import {
 } from '../submission-flags.ts';
 
 const inputHelp = `
-What is piped into it reaches the program as it comes:
-  tail -f log | skein run -- grep error
-In a loop that reads a pipe itself, give -n, or the program gets the rest of the loop’s lines, as with ssh.
-A file (“< list”) is passed on, too, and stays whole for the loop around the command.
+Standard input is streamed to the command. In a shell loop that reads from a
+pipe, use -n, as with ssh, or the command consumes the loop’s remaining lines.
+A redirected file (“< list”) is also passed on, but is not consumed.
 
-All of its output comes here: where more is written than is taken, the program waits. ${outputRetentionHelp}`;
+All output is streamed here; the command blocks if it is not read fast enough.
+${outputRetentionHelp}`;
 
 export function addRunCommand(program: Command, run: ActionFactory): void {
-  addTaskFlags(
-    program.command('run').description('run one command in the swarm, with its output here and its exit code'),
+  const command = addTaskFlags(
+    program
+      .command('run')
+      .description(
+        `run a command in the swarm, show its output here and exit with its exit code
+
+Examples:
+  skein run -- echo hello
+  skein run --on desk -- uname -a
+  skein run --needs gpu --input data -- python train.py
+  tail -f log | skein run -- grep error`,
+      )
+      .summary('run a command in the swarm and show its output'),
   )
     .usage('[options] -- COMMAND…')
     .addHelpText('after', inputHelp)
     .action(run((context, flags: SubmissionFlags) => runCommand(context, flags)));
+  groupJobFlags(command);
 }
 
 async function runCommand(context: CliContext, flags: SubmissionFlags): Promise<number> {

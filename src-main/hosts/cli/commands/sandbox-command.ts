@@ -10,17 +10,17 @@ interface SandboxFlags {
 export function addSandboxCommand(program: Command, run: ActionFactory): void {
   program
     .command('sandbox')
-    .argument('[on|off]')
-    .description('keep the work of others away from your files on this machine')
-    .option('--network', 'let it use the network')
-    .option('--no-network', 'keep it from the network; so it is unless you say otherwise')
+    .argument('[on|off]', 'turn the sandbox on or off; omit to test it and show its status')
+    .description('isolate other members’ tasks from your files')
+    .option('--network', 'allow network access in the sandbox')
+    .option('--no-network', 'block network access in the sandbox (default)')
     .addHelpText('after', help)
     .action(run((context, flags: SandboxFlags, setting?: string) => sandbox(context, flags, setting)));
 }
 
 const help = `
-Inside, a program reads what the system has for everybody, and writes to the folder of its task alone. Your own jobs are not kept in.
-Linux only, with bubblewrap. Without a word: how it stands, tried out anew.
+A sandboxed task can read shared system files and write only to its own task
+folder. Your own jobs are not sandboxed. Requires Linux and bubblewrap.
 `;
 
 async function sandbox(context: CliContext, { network }: SandboxFlags, setting?: string): Promise<number> {

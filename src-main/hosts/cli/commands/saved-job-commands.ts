@@ -17,22 +17,24 @@ interface SaveFlags {
 export function addSavedJobCommands(program: Command, run: ActionFactory): void {
   program
     .command('save')
-    .argument('<file>', 'a job or steps in YAML or JSON, “-” for standard input')
-    .description('keep a job under a name, for all machines')
-    .option('--as <name>', 'its name, otherwise that of the file')
-    .option('--replace', 'also where another machine has saved one under that name')
+    .argument('<file>', 'job or workflow file in YAML or JSON; “-” for standard input')
+    .description('save a job under a name for all machines')
+    .option('--as <name>', 'name to save it under (default: the file name)')
+    .option('--replace', 'replace a job that another machine saved under this name')
     .action(run((context, flags: SaveFlags, file: string) => save(context, flags, file)));
   program
     .command('saved')
-    .argument('[name]', 'print the text of this one')
-    .description('jobs that wait to be filled in: skein submit --saved NAME FIELD=VALUE')
+    .argument('[name]', 'print the saved job with this name')
+    .description('list saved jobs; run one with skein submit --saved NAME FIELD=VALUE')
+    .summary('list saved jobs')
     .action(
       run((context, _flags, name: string | undefined) => (name === undefined ? list(context) : show(context, name))),
     );
   program
     .command('unsave')
-    .argument('<name>')
-    .description('forget a saved job; what runs goes on')
+    .argument('<name>', 'name of the saved job')
+    .description('delete a saved job; running jobs continue')
+    .summary('delete a saved job')
     .action(run((context, _flags, name: string) => forget(context, name)));
 }
 

@@ -38,16 +38,17 @@ interface CallFlags extends RoutingFlags {
 }
 
 const serveHelp = `
-Examples
-  skein serve resize -- convert - -resize 800 -     each call is a run: request in, answer out
-  skein serve wiki --http 8080                      calls, and ports, to a web server of this machine
-  skein serve db --tcp 5432 --for laptop            connections to a database, from one machine only
+Examples:
+  skein serve resize -- convert - -resize 800 -  run the command for each call
+  skein serve wiki --http 8080                   share a local web server
+  skein serve db --tcp 5432 --for laptop         share a database with one machine
 `;
 
 const callHelp = `
-The answer is the exit code of a command behind “skein serve NAME -- CMD”; otherwise 0, or 1 for an HTTP error.
+If the service is a command (skein serve NAME -- CMD), exits with that command’s
+exit code. Otherwise exits with 0, or with 1 on an HTTP error.
 
-Examples
+Examples:
   skein call resize < photo.jpg > small.jpg
   skein call wiki /search?q=boat
 `;
@@ -58,46 +59,47 @@ export function addServiceCommands(program: Command, run: ActionFactory): void {
     ...(before ?? []),
     value,
   ];
-  program.command('services').description('what programs offer to this swarm, and where').action(run(list));
+  program.command('services').description('list the services available in the swarm').action(run(list));
   program
     .command('serve')
-    .argument('<name>', 'what others call it')
-    .description('offer a command or a local server to the other machines, until Ctrl+C')
+    .argument('<name>', 'service name')
+    .description('share a command or a local server with the other machines until Ctrl+C')
+    .summary('share a command or local server as a service')
     .usage('NAME [options] -- COMMAND… | NAME --http PORT | NAME --tcp PORT')
-    .option('--http <port>', 'a web server of this machine: PORT, localhost:PORT or its URL')
-    .option('--tcp <port>', 'any other server of this machine: a database, SSH, a game')
-    .option('--check <path>', 'leave it out while a GET of this path does not answer 2xx or 3xx')
-    .option('--for <machine...>', 'only these machines may call; may be repeated', collect)
-    .option('--repeatable', 'a call that broke off may be made again elsewhere')
-    .option(
-      '--slots <n>',
-      'runs of the command at a time, further calls wait; as many as there are processors by default',
-    )
-    .option('--release <text>', 'version of the program, for people')
-    .option('--tag <text>', 'for people; may be repeated', collect)
+    .option('--http <port>', 'share a local web server: PORT, localhost:PORT or a URL')
+    .option('--tcp <port>', 'share any local TCP server, such as a database or SSH')
+    .option('--check <path>', 'health check: take no calls unless a GET of this path returns 2xx or 3xx')
+    .option('--for <machine...>', 'allow calls only from these machines; repeatable', collect)
+    .option('--repeatable', 'allow an interrupted call to be retried on another instance')
+    .option('--slots <n>', 'maximum concurrent runs of the command; further calls wait (default: number of CPUs)')
+    .option('--release <text>', 'version to show in the service list')
+    .option('--tag <text>', 'tag to show in the service list; repeatable', collect)
     .addHelpText('after', serveHelp)
     .action(run(serve));
-  addRoutingFlags(
-    program.command('call').argument('<name>', 'which service').argument('[path]', 'what to ask for', '/'),
-  )
-    .description('ask a service: standard input is the request, the answer goes to standard output')
-    .option('--timeout <duration>', 'give up after this long, waiting for a free slot included')
-    .option('--method <method>', 'POST where there is an input, else GET')
-    .option('--header <line>', 'such as “accept: text/plain”; may be repeated', collect)
-    .option('-n, --no-stdin', 'do not pass on standard input')
+  addRoutingFlags(program.command('call').argument('<name>', 'service name').argument('[path]', 'request path', '/'))
+    .description('send standard input to a service and print the response')
+    .summary('send a request to a service')
+    .option('--timeout <duration>', 'give up after this long, including time spent waiting for a free slot')
+    .option('--method <method>', 'HTTP method (default: POST if there is input, otherwise GET)')
+    .option('--header <line>', 'HTTP header, such as “accept: text/plain”; repeatable', collect)
+    .option('-n, --no-stdin', 'do not forward standard input')
     .addHelpText('after', callHelp)
     .action(run(call));
   addRoutingFlags(
-    program.command('forward').argument('<name>', 'which service').argument('[port]', 'of this machine; any free one'),
+    program
+      .command('forward')
+      .argument('<name>', 'service name')
+      .argument('[port]', 'local port (default: any free port)'),
   )
-    .description('open a port on this machine that leads to a service, until Ctrl+C')
+    .description('forward a local port to a service until Ctrl+C')
+    .summary('forward a local port to a service')
     .action(run(forward));
 }
 
 const addRoutingFlags = (command: Command): Command =>
   command
-    .option('--on <machine>', 'use the one there')
-    .option('--policy <policy>', `how one of several is chosen: ${balancePolicies.join(', ')}`);
+    .option('--on <machine>', 'use the instance on this machine')
+    .option('--policy <policy>', `load balancing policy: ${balancePolicies.join(', ')}`);
 
 async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();

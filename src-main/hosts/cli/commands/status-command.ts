@@ -16,8 +16,8 @@ const requestsMax = 3;
 export function addStatusCommand(program: Command, run: ActionFactory): void {
   program
     .command('status')
-    .description('this machine and the swarm in ten lines')
-    .option('-w, --watch', 'go on showing it')
+    .description('show the status of this machine and the swarm')
+    .option('-w, --watch', 'keep updating the status')
     .action(run((context, flags: { watch?: boolean }) => (flags.watch === true ? watch(context) : once(context))));
 }
 

@@ -7,7 +7,7 @@ import { exitCodes } from '../exit-codes.ts';
 export function addStayAwakeCommand(program: Command, run: ActionFactory): void {
   program
     .command('stay-awake')
-    .addArgument(new Argument('[setting]', 'omit it to see the current one').choices(['on', 'off']))
+    .addArgument(new Argument('[setting]', 'omit to show the current setting').choices(['on', 'off']))
     .description('keep this machine awake while it works')
     .action(run((context, _flags: object, setting?: string) => stayAwake(context, setting)));
 }

@@ -10,18 +10,23 @@ import type { ActionFactory } from '../command-action.ts';
 export function addSwarmCommands(program: Command, run: ActionFactory): void {
   program
     .command('init')
-    .argument('<name>', 'what the swarm is called')
-    .description('found a swarm with this machine as its first; starts Skein here')
+    .argument('<name>', 'swarm name')
+    .description('create a new swarm with this machine as its first member, starting the node if needed')
+    .summary('create a new swarm')
     .action(run((context, _flags, name: string) => init(context, name)));
   program
     .command('join')
-    .argument('[link]', 'skein://join/…, or the name or address of a machine; without it, the only one nearby')
-    .description('join a swarm; starts Skein here')
+    .argument(
+      '[link]',
+      'invitation link (skein://join/…), or a machine’s name or address (default: the only machine nearby)',
+    )
+    .description('join an existing swarm, starting the node if needed')
+    .summary('join an existing swarm')
     .action(run((context, _flags, link?: string) => join(context, link)));
   program
     .command('leave')
     .description('leave the swarm')
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .action(run((context, flags: LeaveFlags) => leave(context, flags)));
 }
 

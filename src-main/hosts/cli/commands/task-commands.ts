@@ -23,6 +23,7 @@ import { toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { stdinUnsupportedMessage, withInputFile } from '../standard-input.ts';
 import { formatTable } from '../format-table.ts';
+import { groupJobFlags } from '../help-groups.ts';
 import { reportJobOutcome, resultRemarks, waitForJob } from '../wait-for-job.ts';
 import { addLogsCommand } from './logs-command.ts';
 import { addPlanFlags, scheduleJob } from './plan-commands.ts';
@@ -40,56 +41,73 @@ interface ShowFlags {
 
 /** Adds the commands that submit, inspect and control jobs. */
 export function addTaskCommands(program: Command, run: ActionFactory): void {
-  addPlanFlags(addEachFlags(addTaskFlags(program.command('submit').description('submit a job and print its id'))))
-    .option('--wait', 'wait for its end; 10 to 12 say how it ended')
-    .option('-f, --file <file>', 'take the job from a file in YAML or JSON, “-” for standard input; flags win over it')
-    .option('--saved <name>', 'take the job that the swarm keeps under this name: skein saved')
-    .option('-y, --yes', 'run what another machine has saved without asking')
-    .argument('[field=value...]', 'values for the fields of such a job or file, such as size=800')
+  const submitCommand = program
+    .command('submit')
+    .description(
+      `submit a job and print its id
+
+Examples:
+  skein submit --each-file '*.wav' -- lame {} {stem}.mp3
+  skein submit --array 1-100 --wait -- ./render.sh {}
+  skein submit --every 'day at 02:00' -- ./backup.sh
+  skein submit -f job.yaml size=800`,
+    )
+    .summary('submit a job and print its id');
+  addPlanFlags(addEachFlags(addTaskFlags(submitCommand)))
+    .option('--wait', 'wait for the job to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
+    .option(
+      '-f, --file <file>',
+      'read the job from a YAML or JSON file (“-” for standard input); flags override the file',
+    )
+    .option('--saved <name>', 'run a saved job (see skein saved)')
+    .option('-y, --yes', 'run a job saved by another machine without asking for confirmation')
+    .argument('[field=value...]', 'values for the fields of a job file or saved job, such as size=800')
     .usage('[options] -- COMMAND…')
     .addHelpText(
       'after',
-      `\nWhat is piped into it, up to its end, is what every task reads as its standard input.\n${outputRetentionHelp}`,
+      `\nPiped input is read to the end and given to every task as its standard input.\n${outputRetentionHelp}`,
     )
     .action(run((context, flags: SubmissionFlags & WaitFlags, words: string[]) => submit(context, flags, words)));
+  groupJobFlags(submitCommand);
   program.command('ps').alias('ls').description('list jobs').action(run(listJobs));
   program
     .command('show')
-    .argument('<id>', 'job or task: 81, 81.3, last')
-    .description('a job with its tasks and attempts')
+    .argument('<id>', 'job or task id, such as 81, 81.3 or last')
+    .description('show a job’s tasks and attempts')
     .option('--offset <n>', 'first task to show')
-    .option('--limit <n>', 'how many tasks to show')
-    .option('--as-file', 'print it as a text for skein submit -f')
+    .option('--limit <n>', 'number of tasks to show')
+    .option('--as-file', 'print the job as a job file for skein submit -f')
     .action(run((context, flags: ShowFlags, id: string) => show(context, flags, id)));
   addLogsCommand(program, run);
   program
     .command('cancel')
-    .argument('<id>', 'job or task')
-    .description('stop a job or a task')
-    .option('--reason <text>', 'why, for others to read')
+    .argument('<id>', 'job or task id')
+    .description('cancel a job or task')
+    .option('--reason <text>', 'reason, visible to other members')
     .action(run((context, flags: { reason?: string }, id: string) => cancel(context, flags, id)));
   program
     .command('again')
-    .argument('<job>')
-    .description('submit a job once more as it was, with the files as they are now')
-    .option('--new-only', 'leave out what succeeded before and has not changed since')
-    .option(jobFields.memoryBytes.flag, 'give each task so much memory this time')
-    .option('--wait', 'return when all is over, with its exit code')
+    .argument('<job>', 'job id')
+    .description('resubmit a job with the current files')
+    .option('--new-only', 'skip tasks that already succeeded and whose files are unchanged')
+    .option(jobFields.memoryBytes.flag, 'memory to reserve for each task this time')
+    .option('--wait', 'wait for the job to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
     .action(run(again));
   program
     .command('retry')
-    .argument('<id>', 'job or task')
-    .description('run failed tasks again')
+    .argument('<id>', 'job or task id')
+    .description('retry failed tasks')
     .action(run((context, _flags, id: string) => retry(context, id)));
   program
     .command('explain')
-    .argument('<id>', 'job or task, or a step from skein plans by its name')
-    .description('why it waits, or why it ran where it ran')
+    .argument('<id>', 'job or task id, or the name of a step from skein plans')
+    .description('explain why a job is waiting or where it ran')
     .action(run((context, _flags, id: string) => explain(context, id)));
   program
     .command('wait')
-    .argument('<id>', 'job or task')
-    .description('wait for its end; 10 to 12 say how it ended')
+    .argument('<id>', 'job or task id')
+    .description('wait for a job or task to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
+    .summary('wait for a job or task to finish')
     .option('--timeout <duration>', 'give up after this long (exit code 8)')
     .action(run((context, flags: { timeout?: string }, id: string) => wait(context, flags.timeout, id)));
 }

@@ -16,29 +16,29 @@ import { formatTimeAgo } from '../format.ts';
 const bodyBytesMax = 12_000;
 
 const help = `
-Orders
+Ordering guarantees:
 ${topicOrders.map((order) => `  ${order.padEnd(8)}${topicOrderLabels[order]}${order === 'total' ? ', which needs a majority' : ''}`).join('\n')}
 `;
 
 /** Adds `skein topic`, for publishing and subscribing to text messages. */
 export function addTopicCommands(program: Command, run: ActionFactory): void {
-  const topic = program.command('topic').description('tell something to whoever listens, on any machine');
-  topic.command('list').alias('ls').description('topics with news lately').action(run(list));
+  const topic = program.command('topic').description('publish and subscribe to topics');
+  topic.command('list').alias('ls').description('list recently active topics').action(run(list));
   topic
     .command('pub')
-    .argument('<name>')
-    .argument('[text]', 'standard input by default', '-')
-    .description('tell it to all that listen')
-    .option('--each-line', 'each line is a post, published as soon as it is read')
-    .option('--order <order>', `what they may rely on: ${topicOrders.join(', ')}`, 'sender')
+    .argument('<name>', 'topic name')
+    .argument('[text]', 'message text; “-” reads it from standard input', '-')
+    .description('publish a message to all subscribers')
+    .option('--each-line', 'publish each line as a separate message as soon as it is read')
+    .option('--order <order>', `ordering guarantee: ${topicOrders.join(', ')}`, 'sender')
     .addHelpText('after', help)
     .action(run(publish));
   topic
     .command('sub')
-    .argument('<name>')
-    .description('print what is told, one line each, until Ctrl+C')
-    .option('--since <duration>', 'also what came before, as far as it is kept')
-    .option('--from <number>', 'also posts from this number on; --json shows the numbers')
+    .argument('<name>', 'topic name')
+    .description('print messages, one per line, until Ctrl+C')
+    .option('--since <duration>', 'also print retained messages from this long ago')
+    .option('--from <number>', 'also print messages starting at this number (--json shows the numbers)')
     .action(run(subscribe));
 }
 

@@ -23,51 +23,56 @@ interface SendFlags {
 }
 
 const sendHelp = `
-The person there is asked, and finds the files in the folder for downloads. A text is shown to them, to be copied.
+The recipient is asked to accept. Files are saved in their downloads folder, and
+text is shown for them to copy.
 
-Examples
+Examples:
   skein send laptop photo.jpg notes/
   skein send laptop --text 'the code is 4711'
   pg_dump shop | skein send laptop - --name shop.sql
 `;
 
 const inboxHelp = `
-Without a number, accept and decline mean the one thing that waits.
+If only one transfer is waiting, accept and decline do not need its number.
 `;
 
 /** Adds `skein send` and `skein inbox`, which transfer files and text to the users of other machines. */
 export function addTransferCommands(program: Command, run: ActionFactory): void {
   program
     .command('send')
-    .argument('<machine>', 'name or id')
-    .argument('[file...]', 'files and folders; - for standard input')
-    .option('--text <text>', 'a text instead of files')
-    .option('--name <name>', 'what a single file is called there')
-    .option('--wait', 'also while that machine is away')
-    .description('send files or a text to the person at another machine')
+    .argument('<machine>', 'machine name or id')
+    .argument('[file...]', 'files or folders; “-” for standard input')
+    .option('--text <text>', 'send text instead of files')
+    .option('--name <name>', 'name to give a single file on the other machine')
+    .option('--wait', 'keep waiting even if the machine is offline')
+    .description('send files or text to another machine’s user')
     .addHelpText('after', sendHelp)
     .action(run((context, flags: SendFlags, to: string, files: string[]) => send(context, flags, to, files)));
   const inbox = program
     .command('inbox')
-    .description('what other machines send to you')
+    .description('list, accept or decline incoming files and text')
     .addHelpText('after', inboxHelp)
     .action(run((context) => list(context)));
   inbox
     .command('accept')
-    .argument('[number]', 'from skein inbox')
-    .option('--always', 'and whatever its sender sends from now on')
-    .description('take it: prints where the files lie, or the text')
+    .argument('[number]', 'transfer number, from skein inbox')
+    .option('--always', 'also accept future transfers from this sender')
+    .description('accept a transfer and print the file locations or the text')
     .action(run((context, flags: { always?: boolean }, id?: string) => accept(context, flags.always === true, id)));
   inbox
     .command('decline')
-    .argument('[number]', 'from skein inbox')
-    .description('turn it down')
+    .argument('[number]', 'transfer number, from skein inbox')
+    .description('decline a transfer')
     .action(run((context, _flags, id?: string) => decline(context, id)));
   for (const verb of ['always', 'ask'] as const)
     inbox
       .command(verb)
-      .argument('<machine>', 'name or id')
-      .description(verb === 'always' ? 'take its files without a question' : 'ask again before its files are taken')
+      .argument('<machine>', 'machine name or id')
+      .description(
+        verb === 'always'
+          ? 'accept files from a machine without asking'
+          : 'ask again before accepting files from a machine',
+      )
       .action(run((context, _flags, machine: string) => trust(context, machine, verb === 'always')));
 }
 

@@ -1,0 +1,60 @@
+import type { Command, Option } from 'commander';
+
+/** Headings of the help, each with its space-separated entries, in display order. */
+type HelpGroups = Readonly<Record<string, string>>;
+
+const commandGroups: HelpGroups = {
+  'Get started:': 'init invite join status open',
+  'Run jobs:': 'run submit ps show logs wait cancel retry again explain fetch',
+  'Manage jobs:': 'hold release priority plans plan save saved unsave progress',
+  'Send files:': 'send inbox',
+  'Manage the swarm:': 'peer nearby requests approve deny invitations uninvite wake leave',
+  'Configure this machine:': 'accept refuse pause resume tag sandbox keep stay-awake daemon service',
+  'Share services:': 'serve services call forward',
+  'Coordinate programs:': 'lock kv queue topic mail dht',
+  'Troubleshoot:': 'doctor consensus recover',
+  'Other commands:': 'help version completion',
+};
+
+const jobFlagGroups: HelpGroups = {
+  'General:': '--name --wait --dry-run --env --cwd --no-stdin --private',
+  'Many tasks:':
+    '--each-file --each-line --each-row --array --each-machine --each-message --no-header --encoding --first-only --new-only',
+  'Input files:': '--input --exclude --gitignore',
+  'Results:': '--output --no-output --into --overwrite --results-to',
+  'Where to run:': '--on --not-on --needs --prefer --policy --assign',
+  'Resources:': '--cores --memory --slots --at-once --priority',
+  'Failures and time limits:': '--retries --timeout --timeout-usual --stop-after --once',
+  'When to run:': '--after --gather --lock --every --at --missed --overlap',
+  'Job files:': '--file --saved --yes',
+};
+
+/** Groups the top-level commands by purpose, common ones first. */
+export function groupCommands(program: Command): void {
+  arrange(program.commands, commandGroups, (command) => command.name());
+}
+
+/** Groups the flags of `run` or `submit`. Call it after all flags have been added. */
+export function groupJobFlags(command: Command): void {
+  arrange(command.options, jobFlagGroups, (option) => option.long ?? '');
+}
+
+/** Items that are in no group come last, under commander's default heading. */
+function arrange<Item extends Command | Option>(
+  items: readonly Item[],
+  groups: HelpGroups,
+  nameOf: (item: Item) => string,
+): void {
+  const entries = Object.entries(groups).flatMap(([heading, names]) =>
+    names.split(' ').map((name) => ({ heading, name })),
+  );
+  const positions = new Map<Item, number>();
+  for (const item of items) {
+    const position = entries.findIndex(({ name }) => name === nameOf(item));
+    const entry = entries[position];
+    if (entry !== undefined) item.helpGroup(entry.heading);
+    positions.set(item, entry === undefined ? entries.length : position);
+  }
+  // Commander lists items in registration order and has no API to change that order.
+  (items as Item[]).sort((a, b) => (positions.get(a) ?? 0) - (positions.get(b) ?? 0));
+}

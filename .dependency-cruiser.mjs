@@ -1,6 +1,6 @@
 /**
- * Who may import whom (ARCHITECTURE.md, "Rooms, and who may import whom"), as rules. Each room names what it may use;
- * everything else is refused, and a file in no room is refused too.
+ * Who may import whom (ARCHITECTURE.md, "Modules"), as rules. Each module names what it may use;
+ * everything else is refused, and a file in no module is refused too.
  */
 const domain = ['^shared/domain/', '^shared/assert\\.ts$'];
 const contract = ['^shared/contract/'];
@@ -17,8 +17,8 @@ const libp2pFamily = npm(
   '@types/multicast-dns',
 );
 
-/** Room → [the room's own files, what else it may import]. Files of one room may import each other. */
-const rooms = {
+/** Module → [the module's own files, what else it may import]. Files of one module may import each other. */
+const modules = {
   'shared-domain': ['^shared/(domain/|assert\\.ts$)', []],
   'shared-language': ['^shared/language/', []],
   'shared-contract': [
@@ -139,7 +139,7 @@ const rooms = {
 };
 
 /** The folders of services, lowest first, and which of the earlier ones each may import. Type imports count too. */
-const serviceRooms = {
+const serviceFolders = {
   common: [],
   replica: ['common'],
   locks: ['common', 'replica'],
@@ -177,54 +177,54 @@ const serviceRooms = {
   ],
 };
 
-for (const [index, [room, may]] of Object.entries(serviceRooms).entries()) {
-  const later = may.find((other) => !Object.keys(serviceRooms).slice(0, index).includes(other));
+for (const [index, [folder, may]] of Object.entries(serviceFolders).entries()) {
+  const later = may.find((other) => !Object.keys(serviceFolders).slice(0, index).includes(other));
   if (later !== undefined)
-    throw new Error(`serviceRooms: ${room} may not import ${later}, which is not listed before it`);
+    throw new Error(`serviceFolders: ${folder} may not import ${later}, which is not listed before it`);
 }
 
-/** Types that every room may name: ports hold nothing but types, and may name the words of core. */
-const typeRooms = { ports: ['^src-main/ports/', [...domain, '^src-main/core/']] };
+/** Types that every module may name: ports hold nothing but types, and may name the types of core. */
+const typeModules = { ports: ['^src-main/ports/', [...domain, '^src-main/core/']] };
 
-/** Rooms that may use Node's own modules, and which; core, shared and the pages have none. */
+/** Modules that may use Node's own modules, and which; core, shared and the pages have none. */
 const noNode = [
   'shared-domain',
   'shared-contract',
   'preload',
-  ...Object.keys(rooms).filter((room) => /^(core|renderer)-/.test(room)),
+  ...Object.keys(modules).filter((folder) => /^(core|renderer)-/.test(folder)),
 ];
 
-const fence = ([room, [own, may]]) => ({
-  name: `room-${room}`,
+const importRule = ([folder, [own, may]]) => ({
+  name: `module-${folder}`,
   severity: 'error',
-  comment: `${room} may import only what its row of the table names`,
+  comment: `${folder} may import only what its row of the table names`,
   from: { path: own },
   to: { pathNot: [own, ...may], dependencyTypesNot: ['core'] },
 });
 
-const serviceFence = ([room, may]) => ({
-  name: `services-${room}`,
+const serviceRule = ([folder, may]) => ({
+  name: `services-${folder}`,
   severity: 'error',
-  comment: `services/${room} may use only the rooms below it that its row names`,
-  from: { path: `^src-main/services/${room}/` },
+  comment: `services/${folder} may use only the modules below it that its row names`,
+  from: { path: `^src-main/services/${folder}/` },
   to: {
     path: '^src-main/services/',
-    pathNot: `^src-main/services/(${[room, ...may].join('|')})/`,
+    pathNot: `^src-main/services/(${[folder, ...may].join('|')})/`,
   },
 });
 
 export default {
   forbidden: [
-    ...Object.entries(rooms).map(fence),
-    ...Object.entries(serviceRooms).map(serviceFence),
+    ...Object.entries(modules).map(importRule),
+    ...Object.entries(serviceFolders).map(serviceRule),
     {
-      name: 'every-service-has-a-room',
+      name: 'every-service-has-a-module',
       severity: 'error',
-      comment: 'a new folder of services needs a row in serviceRooms; only what puts them together lies outside',
+      comment: 'a new folder of services needs a row in serviceFolders; only what puts them together lies outside',
       from: {
         path: '^src-main/services/',
         pathNot: [
-          `^src-main/services/(${Object.keys(serviceRooms).join('|')})/`,
+          `^src-main/services/(${Object.keys(serviceFolders).join('|')})/`,
           '/services/(services|peer-lifecycle|running-peer)\\.ts$',
         ],
       },
@@ -234,17 +234,17 @@ export default {
       name: 'running-peer-only-in-composition',
       severity: 'error',
       comment: 'a service declares the dependencies it uses; only the composition code sees the whole peer',
-      from: { pathNot: ['^src-main/services/(services|peer-lifecycle)\\.ts$', rooms.compose[0]] },
+      from: { pathNot: ['^src-main/services/(services|peer-lifecycle)\\.ts$', modules.compose[0]] },
       to: { path: '^src-main/services/running-peer\\.ts$' },
     },
     {
-      ...fence(Object.entries(typeRooms)[0]),
-      comment: 'ports hold types over the words of core and nothing else',
+      ...importRule(Object.entries(typeModules)[0]),
+      comment: 'ports hold types over the types of core and nothing else',
     },
     {
       name: 'ports-are-types',
       severity: 'error',
-      comment: 'a port is a promise, not a thing: it imports types only',
+      comment: 'a port is only an interface, so it imports only types',
       from: { path: '^src-main/ports/' },
       to: { dependencyTypesNot: ['type-only'] },
     },
@@ -252,11 +252,11 @@ export default {
       name: 'protocols-without-node',
       severity: 'error',
       comment: 'shared, core and the pages run where there is no Node',
-      from: { path: noNode.filter((room) => room !== 'renderer-entry').map((room) => rooms[room][0]) },
+      from: { path: noNode.filter((folder) => folder !== 'renderer-entry').map((folder) => modules[folder][0]) },
       to: { dependencyTypes: ['core'] },
     },
     {
-      name: 'child-processes-in-one-room',
+      name: 'child-processes-in-one-module',
       severity: 'error',
       comment: 'programs start in adapters/process; the desktop host and the command line start only the node process',
       from: {
@@ -279,23 +279,23 @@ export default {
     },
     { name: 'no-unresolved', severity: 'error', from: {}, to: { couldNotResolve: true } },
     {
-      name: 'every-file-has-a-room',
+      name: 'every-file-has-a-module',
       severity: 'error',
       comment: 'a new folder fails until someone decides what it is for: add it to the table first',
       from: {
         path: '^(shared|src-main|src-renderer)/',
-        pathNot: [...Object.values(rooms), ...Object.values(typeRooms)].map(([own]) => own),
+        pathNot: [...Object.values(modules), ...Object.values(typeModules)].map(([own]) => own),
       },
       to: {},
     },
     {
       // A file that imports nothing has no import to judge, so it is judged as an orphan.
-      name: 'every-lonely-file-has-a-room',
+      name: 'every-orphan-has-a-module',
       severity: 'error',
       from: {
         orphan: true,
         path: '^(shared|src-main|src-renderer)/',
-        pathNot: [...Object.values(rooms), ...Object.values(typeRooms)].map(([own]) => own),
+        pathNot: [...Object.values(modules), ...Object.values(typeModules)].map(([own]) => own),
       },
       to: {},
     },

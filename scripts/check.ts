@@ -6,7 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { runNodeTool, type ToolResult } from './run-tool.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const stepMsMax = 8 * 60_000;
+/** Generous, because CI runs the checks at the lowest priority beside the tests. */
+const stepMsMax = 40 * 60_000;
 /** Output is truncated, because one mistake can make the compiler print thousands of lines. */
 const linesShownMax = 60;
 
@@ -81,7 +82,7 @@ for (const { name } of steps) {
   if (output !== undefined) process.stdout.write(`\n--- ${name}\n${firstLines(output)}\n`);
 }
 process.stdout.write(
-  failed.size === 0 ? 'check: all fences hold\n' : `\ncheck: ${failed.size} of ${steps.length} steps failed\n`,
+  failed.size === 0 ? 'check: all steps passed\n' : `\ncheck: ${failed.size} of ${steps.length} steps failed\n`,
 );
 process.exitCode = failed.size === 0 ? 0 : 1;
 

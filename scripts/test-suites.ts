@@ -10,6 +10,15 @@ import { modelToolsMissing } from './spin.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
+// Tests start hundreds of nodes from the sources, and each would strip types and compile the same modules again.
+process.env['NODE_COMPILE_CACHE'] ??= join(root, '.cache', 'compiled');
+
+export const minuteMs = 60_000;
+
+/** Names of projects in `vitest.config.ts`. */
+export const unitProjects = ['node', 'heavy', 'renderer'];
+export const integrationProjects = ['integration', 'slow-integration'];
+
 export interface TestCounts {
   readonly passed: number;
   readonly failed: number;
@@ -122,34 +131,27 @@ const failureLine = (file: string, test: string, message = ''): string =>
   `${relative(root, file)}: ${test}: ${message.split('\n')[0] ?? ''}`;
 
 interface ScriptRun {
-  readonly words: string;
+  readonly title: string;
   readonly args: readonly string[];
 }
 
-const oneTest = (words: string, passed: boolean): TestCounts =>
-  passed ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0, failures: [words] };
+const oneTest = (title: string, passed: boolean): TestCounts =>
+  passed ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0, failures: [title] };
 
 /** Runs a script and counts it as one test, which passes if the exit code is 0. */
-async function runScript(of: string, { words, args }: ScriptRun, timeoutMs: number): Promise<TestCounts> {
-  process.stdout.write(`\n${of}: ${words}\n`);
+async function runScript(of: string, { title, args }: ScriptRun, timeoutMs: number): Promise<TestCounts> {
+  process.stdout.write(`\n${of}: ${title}\n`);
   const { exitCode } = await runNode(args, { inherit: true, timeoutMs });
-  return oneTest(`${of}: ${words}`, exitCode === 0);
+  return oneTest(`${of}: ${title}`, exitCode === 0);
 }
 
-/** Runs seeds 1 to `seeds` and the regression seeds in parallel processes, because each process uses one core. */
-export async function runSimulator(seeds: number, timeoutMs: number): Promise<TestCounts> {
-  const file = join('test', 'simulator', 'simulate.ts');
-  const half = Math.ceil(seeds / 2);
-  const slices = [
-    { words: `seeds 1 to ${half}`, args: [file, '--seeds', String(half)] },
-    {
-      words: `seeds ${half + 1} to ${seeds}`,
-      args: [file, '--from', String(half + 1), '--seeds', String(seeds - half)],
-    },
-    { words: 'seeds that once found something', args: [file, '--found'] },
-  ];
-  return sumTestCounts(await Promise.all(slices.map((slice) => runScript('simulator', slice, timeoutMs))));
-}
+/** One call of the simulator counts as one test. */
+export const runSimulator = (args: readonly string[], timeoutMs: number): Promise<TestCounts> =>
+  runScript(
+    'simulator',
+    { title: args.join(' '), args: [join('test', 'simulator', 'simulate.ts'), ...args] },
+    timeoutMs,
+  );
 
 /**
  * Runs the install test and a short version of each long-running test with real node processes, so that they still work
@@ -167,13 +169,13 @@ export async function runLongRuns(timeoutMs: number): Promise<TestCounts> {
     '300',
   ];
   const slices = [
-    { words: '4 kills', args: [join('scripts', 'test-crash.ts'), '--kills', '4', '--seed', '4'] },
-    { words: '4 struck holders of a lock', args: [join('scripts', 'test-guard.ts'), '--rounds', '4', '--seed', '4'] },
-    { words: '20 s of faults', args: [join('scripts', 'test-chaos.ts'), '--minutes', '0.33', '--seed', '5'] },
-    { words: 'installations', args: [join('scripts', 'test-install.ts')] },
-    { words: 'four rows', args: [join('scripts', 'bench.ts'), 'coordination', '--no-rivals', ...bench] },
+    { title: '4 kills', args: [join('scripts', 'test-crash.ts'), '--kills', '4', '--seed', '4'] },
+    { title: '4 faults in lock holders', args: [join('scripts', 'test-guard.ts'), '--rounds', '4', '--seed', '4'] },
+    { title: '20 s of faults', args: [join('scripts', 'test-chaos.ts'), '--minutes', '0.33', '--seed', '5'] },
+    { title: 'installations', args: [join('scripts', 'test-install.ts')] },
+    { title: '4 benchmark rows', args: [join('scripts', 'bench.ts'), 'coordination', '--no-rivals', ...bench] },
     ...(whyNoLan() === null
-      ? [{ words: 'a household', args: [join('scripts', 'bench.ts'), 'household', '--quick'] }]
+      ? [{ title: 'a household', args: [join('scripts', 'bench.ts'), 'household', '--quick'] }]
       : []),
   ];
   const results: TestCounts[] = [];

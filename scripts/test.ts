@@ -1,35 +1,26 @@
-/** `npm test`: runs every test that can run on this machine and prints a one-line summary. */
-import { provideExamplePrograms } from './example-tools.ts';
+/** `npm test`: the unit tests, the main integration tests and a few simulator seeds. `npm test -- NAME` runs matching files of any tier. */
 import {
+  integrationProjects,
+  minuteMs,
   reportTestRun,
   runEndToEnd,
-  runLongRuns,
-  runModels,
   runSimulator,
   runVitest,
   sumTestCounts,
-  type TestCounts,
+  unitProjects,
 } from './test-suites.ts';
 
-const minuteMs = 60_000;
 const args = process.argv.slice(2);
-const results: TestCounts[] = [];
 
-if (args.length > 0) {
-  // A file or a filter was named: only vitest understands those.
-  results.push(
-    args.some((arg) => arg.includes('e2e'))
-      ? await runEndToEnd(12 * minuteMs, args)
-      : await runVitest(['node', 'renderer', 'integration'], { timeoutMs: 10 * minuteMs, args }),
+if (args.some((arg) => arg.includes('e2e'))) reportTestRun(await runEndToEnd(12 * minuteMs, args));
+else if (args.length > 0)
+  reportTestRun(await runVitest([...unitProjects, ...integrationProjects], { timeoutMs: 20 * minuteMs, args }));
+else
+  reportTestRun(
+    sumTestCounts([
+      // One after the other, so that the timeouts of integration tests are not used up waiting for a processor.
+      await runVitest(unitProjects, { timeoutMs: 15 * minuteMs }),
+      await runVitest(['integration'], { timeoutMs: 20 * minuteMs }),
+      await runSimulator(['--seeds', '5'], 5 * minuteMs),
+    ]),
   );
-} else {
-  provideExamplePrograms({ blender: false });
-  // Integration tests run separately, so that their timeouts are not used up waiting for cores.
-  results.push(await runVitest(['node', 'renderer'], { timeoutMs: 10 * minuteMs }));
-  results.push(await runVitest(['integration'], { timeoutMs: 20 * minuteMs }));
-  results.push(await runSimulator(100, 10 * minuteMs));
-  results.push(await runModels(4 * minuteMs));
-  results.push(await runEndToEnd(20 * minuteMs));
-  results.push(await runLongRuns(5 * minuteMs));
-}
-reportTestRun(sumTestCounts(results));

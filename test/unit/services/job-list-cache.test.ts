@@ -15,7 +15,14 @@ const jobsInAll = 700;
 
 describe('the job list cached by a window', () => {
   const replica = new LocalReplica();
-  const unknown = { of: () => null, endOf: () => null, format: () => '', stateOf: () => null, awaited: () => [] };
+  const unknown = {
+    of: () => null,
+    progressOf: () => null,
+    endOf: () => null,
+    format: () => '',
+    stateOf: () => null,
+    awaited: () => [],
+  };
   // The parts of a peer that the job view needs.
   const peer = {
     ...{ replica, jobs: jobsOver(replica), membership: { member: () => ({ name: 'me' }) } },

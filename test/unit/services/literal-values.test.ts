@@ -94,7 +94,7 @@ describe('a table without a header', () => {
 
 describe('a swarm with older workers', () => {
   const check = async (job: Job, level = 32): Promise<void> => {
-    const levels = { level, programOf: () => ({ name: 'attic', supports: level }) };
+    const levels = { level, versionOf: () => ({ name: 'attic', supports: level }) };
     checkOlderWorkers(await plan(job), { state: { levels }, members: new Set(['n1']) } as unknown as LevelView);
   };
 

@@ -32,7 +32,8 @@ export const scheduleKeys: ReadonlyMap<string, Kind> = new Map([
   ['overlap', 'switch'],
 ]);
 
-const allKeys = [
+/** Every top-level key of a job file. */
+export const allKeys = [
   'command',
   'steps',
   'fields',

@@ -31,7 +31,7 @@ it('messages for an offline machine are queued without a majority, arrive in ord
   expect((await mail(ada, 'send', 'ben', 'orders', 'one'))[0]).toBe(0);
   await ben.kill();
   const [code, , said] = await mail(ada, 'send', 'ben', 'orders', 'two');
-  expect([code, said]).toEqual([8, expect.stringMatching(/^ben is away\. The message waits here/)]);
+  expect([code, said]).toEqual([8, expect.stringMatching(/^ben is away\. The message stays in the outbox/)]);
   await ada.kill();
   await ada.start();
   const patient = mail(ada, 'send', 'ben', 'orders', 'three', '--wait');

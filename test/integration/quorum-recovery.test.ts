@@ -65,10 +65,10 @@ it('two admins force a new quorum with the same command, and neither can alone',
 
   const waiting = Promise.withResolvers<void>();
   const first = skein(one, [...command, '--timeout', '60s'], (text) => {
-    if (text.includes('Waiting for 1 min at most')) waiting.resolve();
+    if (text.includes('Waiting up to 1 min')) waiting.resolve();
   });
   await waiting.promise;
-  const begun = { code: 0, err: expect.stringContaining('The swarm goes on in epoch 1') as string };
+  const begun = { code: 0, err: expect.stringContaining('The swarm continues in epoch 1') as string };
   expect(await skein(other, command)).toEqual(begun);
   expect(await first).toEqual(begun);
   await other.api.kv.put({ key: 'k', value: 'after' });

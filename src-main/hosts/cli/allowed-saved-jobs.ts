@@ -17,10 +17,10 @@ export const describeAllowedSavedJobs = (
     }),
     ...(state === 'changed'
       ? [
-          `“${name}” has changed since you allowed it. As it is now (skein saved ${quoteShellArgument(name)}) it does not run here. To allow that: skein accept commands --only ${quoteShellArgument(only.join(','))}`,
+          `“${name}” has changed since you allowed it. Its current version (skein saved ${quoteShellArgument(name)}) does not run here. To allow it: skein accept commands --only ${quoteShellArgument(only.join(','))}`,
         ]
       : []),
-    ...(state === 'gone' ? [`“${name}” is saved no more. Its command still runs here.`] : []),
+    ...(state === 'gone' ? [`“${name}” is no longer saved. Its command is still allowed here.`] : []),
   ]);
 
 /** Warns about allowed saved jobs whose command can launch arbitrary code supplied with a job. */
@@ -29,6 +29,6 @@ export const launcherWarnings = (saved: readonly AllowedSavedJob[]): readonly st
     const starters = [...new Set(commands.flatMap(({ starter }) => starter ?? []))];
     if (starters.length === 0) return [];
     return [
-      `“${name}” starts ${starters.join(' and ')}, which may run what comes with a job: whoever submits it can then do here whatever you can.`,
+      `“${name}” starts ${starters.join(' and ')}, which can run files sent with a job, so anyone who submits it has your permissions on this machine.`,
     ];
   });

@@ -30,13 +30,14 @@ export async function runAttached(context: CliContext, submission: Submission): 
       detach.abort();
       return;
     }
-    context.note(`Cancelling job ${id}. Press Ctrl+C again to leave it alone.`);
+    context.note(`Cancelling job ${id}. Press Ctrl+C again to exit without waiting.`);
     cancel('Ctrl+C').catch((error: unknown) => {
       context.note(`Job ${id} could not be cancelled: ${context.failureOf(error).message}`);
     });
   });
   const onInputError = (error: unknown): void => {
-    if (!detach.signal.aborted) context.note(`skein: standard input broke off: ${context.failureOf(error).message}`);
+    if (!detach.signal.aborted)
+      context.note(`skein: standard input was interrupted: ${context.failureOf(error).message}`);
   };
   const unhookReader = context.world.onReaderGone(() => {
     // Ignore errors: if the job has finished or the node is gone, there is nothing to cancel.
@@ -74,7 +75,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
   } catch (error) {
     if (!detach.signal.aborted) throw error;
     if (readerGoneCancel !== null) return exitCodes.runUnread;
-    context.note(`Left job ${id} alone. See it again: skein logs ${id} --follow`);
+    context.note(`Detached from job ${id}. To follow it again: skein logs ${id} --follow`);
     return exitCodes.interrupted;
   } finally {
     notice.update('');

@@ -30,8 +30,8 @@ export function createAutostart(home: string, env: Environment): Autostart {
   if (process.platform === 'win32') return runKey(home, env);
   throw new FailureError({
     code: 'not-found',
-    message: `Skein does not know how ${process.platform} starts programs at login`,
-    hint: 'Have it run this at login: skein daemon start',
+    message: `starting at login is not supported on ${process.platform}`,
+    hint: 'Configure your system to run this at login: skein daemon start',
   });
 }
 
@@ -147,7 +147,7 @@ function runKey(home: string, env: Environment): Autostart {
   return {
     isOn: () => runTool('query', ...value) === null,
     async turnOn() {
-      if (line.length > runKeyCharsMax) throwIfFailed(`Windows starts no command line as long as this one: ${line}`);
+      if (line.length > runKeyCharsMax) throwIfFailed(`the command line is too long for Windows: ${line}`);
       throwIfFailed(runTool('add', ...value, '/t', 'REG_SZ', '/d', line, '/f'));
     },
     async turnOff() {
@@ -182,7 +182,7 @@ function throwIfFailed(error: string | null): void {
   if (error === null) return;
   throw new FailureError({
     code: 'internal',
-    message: `the system did not take it: ${error}`,
-    hint: 'Without its help, have this run at login: skein daemon start',
+    message: `could not register Skein to start at login: ${error}`,
+    hint: 'Instead, configure your system to run this at login: skein daemon start',
   });
 }

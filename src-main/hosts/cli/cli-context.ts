@@ -148,7 +148,10 @@ export function warnIfStale(context: CliContext, frame: ViewFrame<unknown>): voi
   const { consistency, ageMs } = frame.provenance;
   if (consistency !== 'stale') return;
   context.note(
-    context.paint('warn', `No coordinator is heard: this is the last known state, ${Math.round(ageMs / 1_000)} s old.`),
+    context.paint(
+      'warn',
+      `The coordinator is unreachable: this is the last known state, ${Math.round(ageMs / 1_000)} s old.`,
+    ),
   );
 }
 

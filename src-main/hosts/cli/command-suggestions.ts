@@ -34,7 +34,7 @@ const commandsForSynonym = (word: string): readonly string[] =>
 /** Returns a "Did you mean …?" hint for an unknown command, or a pointer to the help. */
 export function suggestCommand(parent: Command, word: string): string {
   const known = parent.parent === null ? commandsForSynonym(word.toLowerCase()) : [];
-  if (known.length > 0) return `Here it is called: ${known.join(', or ')}`;
+  if (known.length > 0) return `In Skein, use: ${known.join(', or ')}`;
   const names = parent.commands.flatMap((command) => [command.name(), ...command.aliases()]);
   const best = findClosestWord(names, word);
   return best === null ? 'See: skein help' : `Did you mean “${best}”?`;

@@ -14,12 +14,12 @@ export async function decideJoinRequest(context: CliContext, id: string, admit: 
   const { client } = await context.node();
   const { swarm, name = '' } = (await client.swarm.requests()).find((request) => request.id === id) ?? {};
   const waiting = setTimeout(
-    () => context.note(`Waiting for a yes at “${name}”, too: in its window, or with skein requests…`),
+    () => context.note(`Waiting for approval on “${name}” too, in its window or with skein requests…`),
     waitNoticeAfterMs,
   );
   const { decided } = await client.swarm.decide({ id, admit }).finally(() => clearTimeout(waiting));
   if (context.outJson('Decision', { id, admit, decided })) return exitCodes.done;
-  if (!admit) context.note('Turned away.');
+  if (!admit) context.note('Request denied.');
   else if (swarm === undefined) context.note('Admitted.');
   else {
     context.note(`Joined the swarm “${swarm}”.`);
@@ -39,10 +39,10 @@ export async function promptSharingPolicy(context: CliContext, client: SkeinClie
     );
     return;
   }
-  const question = `May everybody in “${swarm}” run commands on this machine, with your rights? [y/N] `;
+  const question = `Allow everyone in “${swarm}” to run commands on this machine with your permissions? [y/N] `;
   const from = isYes(await promptUser(context, question)) ? 'everyone' : 'nobody';
   await client.policy.set({ accepts: { from } });
   context.note(
-    `${from === 'everyone' ? 'It works for them now.' : 'It runs only your own work.'} To change it: skein accept`,
+    `${from === 'everyone' ? 'This machine now runs other members’ jobs.' : 'This machine runs only your own jobs.'} To change it: skein accept`,
   );
 }

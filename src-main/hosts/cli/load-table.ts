@@ -18,7 +18,7 @@ export interface LoadSpan {
 export function parseLoadSpan(input: string | true): LoadSpan {
   const minutes = Math.ceil((input === true ? 3_600_000 : parseDuration(input, 'the time to look back')) / 60_000);
   if (minutes < 1 || minutes > loadMinutesMax)
-    throw usage('machines remember how busy they were for a day', 'Give a time such as 1h or 24h.');
+    throw usage('load history is only kept for one day', 'Give a time such as 1h or 24h.');
   return { minutes, step: minutesPerRowChoices.find((each) => minutes / each <= rowsMax) ?? 60 };
 }
 
@@ -39,10 +39,9 @@ export function showLoad(context: CliContext, { name, state, told: history }: Ma
       ];
     });
     context.table(['FROM', 'PROCESSORS', '', 'MEMORY', 'TASKS'], rows);
-    if (cores.includes(null)) context.note('— it slept, was off, or ran no Skein.');
+    if (cores.includes(null)) context.note('— means that the machine was asleep, off or not running Skein.');
   }
-  const before =
-    history === null ? '' : ` This is what it said ${formatTimeAgo(history.lastAt, context.world.wall())}.`;
+  const before = history === null ? '' : ` This data is from ${formatTimeAgo(history.lastAt, context.world.wall())}.`;
   if (state === 'away') context.note(`${name} is away.${before}`);
   if (state === 'silent') context.note(`${name} did not answer in time.${before}`);
   if (state === 'older') context.note(`${name} runs an earlier version of Skein, which keeps no record of its load.`);

@@ -29,13 +29,13 @@ export function parseLocalAddress(flag: '--http' | '--tcp', input: string): Loca
       'only plain HTTP can be called',
       'Offer any other server with --tcp PORT, and reach it with skein forward.',
     );
-  if (port === undefined && scheme !== 'http') throw refuse('it names no port', 'Give PORT or localhost:PORT.');
+  if (port === undefined && scheme !== 'http') throw refuse('the port is missing', 'Give PORT or localhost:PORT.');
   if (!hosts.has(name))
     throw refuse(
       'only servers on localhost can be offered',
       'Run skein serve on the machine of that server, and give PORT.',
     );
-  if (path.length > 1) throw refuse('a server is offered as a whole', 'Leave out the path: callers give it.');
+  if (path.length > 1) throw refuse('a path is not allowed', 'Remove the path; callers provide it.');
   const host = hosts.get(name);
   return { port: parsePort(port ?? '80'), ...(host === undefined ? {} : { host }) };
 }

@@ -31,8 +31,8 @@ export async function connectToNode(home: string): Promise<NodeConnection> {
     channel.close();
     throw new FailureError({
       code: 'unsupported-version',
-      message: `the node speaks version ${channel.contract} of the contract, this command line version ${contractVersion}`,
-      hint: 'Bring both to the same release, then restart the node: skein daemon stop, skein daemon start',
+      message: `the node uses API version ${channel.contract}, but this command line uses version ${contractVersion}`,
+      hint: 'Update both to the same release, then restart the node: skein daemon stop, skein daemon start',
     });
   }
   return {
@@ -47,7 +47,7 @@ export async function connectToNode(home: string): Promise<NodeConnection> {
       if (failure.code !== 'not-running' || !lost.signal.aborted) return failure;
       return {
         code: 'not-running',
-        message: 'the node stopped while it was asked',
+        message: 'the node stopped before it answered',
         hint: 'See what happened: skein daemon status; start it again: skein daemon start',
       };
     },

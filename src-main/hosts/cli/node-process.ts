@@ -27,7 +27,7 @@ export function nodeEntryPoint(): string {
   if (found === undefined) {
     throw new FailureError({
       code: 'not-found',
-      message: `the program of the node is not where it should be: ${candidates[1] ?? ''}`,
+      message: `the node executable is missing: ${candidates[1] ?? ''}`,
       hint: 'Install Skein again.',
     });
   }
@@ -136,7 +136,7 @@ async function startFailure(problem: string, logPath: string, logStart: number):
   if (tail === '' && (await isFull(dirname(logPath)))) {
     return new FailureError({
       code: 'limit-reached',
-      message: `the node did not start: there is no room left on the disk of ${dirname(logPath)}, not even for its log`,
+      message: `the node did not start: no space is left on the disk of ${dirname(logPath)}, not even for its log`,
       hint: 'Free some space and try again.',
     });
   }
@@ -163,7 +163,7 @@ export async function waitUntilStopped(home: string, pid: number): Promise<void>
   throw new FailureError({
     code: 'timed-out',
     message: `the node (process ${pid}) did not stop within ${stopTimeoutMs / 1_000} s`,
-    hint: 'See its log, or end that process.',
+    hint: 'Check its log, or kill that process.',
   });
 }
 

@@ -17,7 +17,7 @@ export async function promptUser({ world }: CliContext, question: string): Promi
 
 /** Throws a usage failure if the session is not interactive; `scriptHint` names the flags to use in a script. */
 export function requireTerminal(context: CliContext, scriptHint: string): void {
-  if (!canPrompt(context)) throw usage('this must be confirmed and there is nobody to ask', scriptHint);
+  if (!canPrompt(context)) throw usage('confirmation is required, but there is no terminal to ask on', scriptHint);
 }
 
 export const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer);

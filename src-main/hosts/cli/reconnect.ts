@@ -51,7 +51,9 @@ export function followUntilInterrupted(
 
 /** Waits for the node to come back. Returns null if `signal` aborts first. */
 async function reconnect(context: Context, signal: AbortSignal): Promise<NodeConnection | null> {
-  context.note('The node has stopped. Waiting for it to start again (skein daemon start). Ctrl+C ends the wait.');
+  context.note(
+    'The node has stopped. Waiting for it to start again (skein daemon start). Press Ctrl+C to stop waiting.',
+  );
   while (await pause(signal)) {
     try {
       const node = await context.node();

@@ -41,7 +41,7 @@ export async function resolveRequestedJobs(
 ): Promise<RequestedJobs> {
   const source = await loadSource(context, flags);
   if (source === null && parseFieldValues(args).length > 0)
-    throw usage('values are for the fields of a file or a saved job', 'Name it: --saved NAME, or -f FILE');
+    throw usage('field values need a job file or a saved job', 'Add --saved NAME or -f FILE.');
   const read =
     source === null ? null : await readSource(context, flags, source, Object.fromEntries(parseFieldValues(args)));
   const { name, steps, later } = read ?? {
@@ -54,7 +54,7 @@ export async function resolveRequestedJobs(
   const hasTime = flags.every !== undefined || flags.at !== undefined;
   const isFollowing = isWorkflow(steps);
   if (hasTime && first.name !== '')
-    throw usage('several steps cannot run at a time that is said', 'They begin now, one after the other.');
+    throw usage('a workflow with several steps cannot be scheduled', 'Its steps start now and run in order.');
   // `--overlap` also applies to workflows, so it must not be parsed as a schedule flag here.
   return {
     name,
@@ -71,7 +71,7 @@ const parseFieldValues = (args: readonly string[]): readonly (readonly [string, 
     const at = arg.indexOf('=');
     if (at < 1)
       throw usage(
-        `“${arg}” stands where values of fields do`,
+        `“${arg}” is not of the form FIELD=VALUE`,
         'Put a command after “--”, such as: skein submit -- echo hello',
       );
     return [arg.slice(0, at), arg.slice(at + 1)];
@@ -108,7 +108,7 @@ async function confirmSavedJob(context: CliContext, name: string, isConfirmed: b
   if (by === null || by.id === view.self?.id || isConfirmed) return text;
   context.note(`${by.name} saved this:\n\n${text}`);
   requireTerminal(context, 'Add --yes to run it as it is, or keep your own copy: skein saved NAME > FILE');
-  if (!isYes(await promptUser(context, 'Run it in your name? [y/N] ')))
+  if (!isYes(await promptUser(context, 'Run it as your job? [y/N] ')))
     throw usage('nothing was submitted', 'See others: skein saved');
   return text;
 }
@@ -128,11 +128,14 @@ async function readSource(
   const isOne = read.steps.length === 1;
   const own = ['name', 'after', 'gather'].find((field) => field in overrides);
   if (own !== undefined && !isOne)
-    throw usage(`${name} has several steps, and a flag says “${own}” for all of them`, 'Say it in the file.');
+    throw usage(
+      `${name} has several steps, so “${own}” cannot be set for all of them with a flag`,
+      'Set it in the file.',
+    );
   // In a workflow, an `--each-*` flag applies to the first step that iterates over the same kind of element.
   const first = read.steps.find(({ submission }) => isOne || submission.each?.type === each?.type);
   if (each !== undefined && first === undefined)
-    throw usage(`no step of ${name} has such elements`, 'Say it in the file.');
+    throw usage(`no step of ${name} uses this kind of --each or --array option`, 'Set it in the file.');
   const steps = read.steps.map((step) => {
     const flagged = each === undefined || step !== first ? overrides : { ...overrides, each, list: undefined };
     const named = isOne && flags.saved !== undefined ? { name, ...step.submission } : step.submission;

@@ -46,13 +46,13 @@ export class RpcLink implements ClientLink<ClientContext> {
     transport.onMessage((message) => this.#onMessage(message));
     transport.onClose(() => {
       this.#closed = true;
-      for (const call of this.#pending.values()) call.broken(new Error('the line to the node closed'));
+      for (const call of this.#pending.values()) call.broken(new Error('the connection to the node closed'));
       this.#pending.clear();
     });
   }
 
   call(path: readonly string[], input: unknown, { signal }: { readonly signal?: AbortSignal | undefined }) {
-    if (this.#closed) return Promise.reject(new Error('the line to the node is closed'));
+    if (this.#closed) return Promise.reject(new Error('the connection to the node is closed'));
     if (signal?.aborted === true) return Promise.reject(abortError(signal));
     const { isPatient = true, framesMax = Infinity, onBusy } = this.#options;
     const id = ++this.#lastId;
@@ -128,15 +128,15 @@ export class RpcLink implements ClientLink<ClientContext> {
 
 const tooSlow: Failure = {
   code: 'limit-reached',
-  message: 'the frames of this subscription came faster than they were read',
-  hint: 'Subscribe again, and read on while you work.',
+  message: 'the events of this subscription arrived faster than they were read',
+  hint: 'Subscribe again, and keep reading while you process events.',
 };
 
 const toRpcError = (failure: Failure): Error =>
   new ORPCError('FAILURE', { defined: true, message: failure.message, data: failure });
 
 const abortError = (signal: AbortSignal | undefined): Error =>
-  signal?.reason instanceof Error ? signal.reason : new Error('the call was given up');
+  signal?.reason instanceof Error ? signal.reason : new Error('the call was cancelled');
 
 /** Buffers a subscription's frames for its reader. Ending it early cancels the call and waits for the final frame. */
 class FrameQueue implements AsyncGenerator<unknown, undefined, undefined> {

@@ -11,7 +11,7 @@ const stopGraceMs = 2_000;
  * this timeout is considered hung.
  */
 const lossReportTimeoutMs = 4_000;
-const lostEarly = 'it could no longer be relied on when the program was to begin';
+const lostEarly = 'its lease was no longer valid when the command was about to start';
 const nodeHangs = 'the node does not answer, so the lease could not be renewed in time';
 /** How long to wait for the node to acknowledge the process's exit. A hung node receives the report later. */
 const exitReportTimeoutMs = 1_000;
@@ -124,7 +124,7 @@ async function registerProcess(context: CliContext, { name, token, group }: Held
     context.note(
       context.paint(
         'warn',
-        `The node could not put “${name}” in charge of process ${group.pid}; it will only be stopped from here.`,
+        `The node could not attach process ${group.pid} to “${name}”; only this command can stop it if the lock is lost.`,
       ),
     );
 }
@@ -205,6 +205,6 @@ async function watchForLoss(events: HoldEvents): Promise<string> {
 function reportLockLost(context: CliContext, { name, onLost }: HoldRequest, reason: string): number {
   onLost?.();
   context.note(`skein: the lock “${name}” is lost: ${reason}`);
-  context.note('  What ran under it was stopped. See who holds it now: skein lock list');
+  context.note('  The command was stopped. See who holds the lock now: skein lock list');
   return exitCodes.unavailable;
 }

@@ -92,10 +92,10 @@ async function readFailure(response: IncomingMessage): Promise<Failure> {
   return hint === undefined ? { code, message } : { code, message, hint };
 }
 
-const interrupted = (): FailureError => new FailureError({ code: 'cancelled', message: 'the call was given up' });
+const interrupted = (): FailureError => new FailureError({ code: 'cancelled', message: 'the call was cancelled' });
 
 const truncatedResponse: Failure = {
   code: 'peer-unreachable',
-  message: 'the answer broke off before its end',
+  message: 'the response was cut off',
   hint: 'See who offers the service now: skein services',
 };

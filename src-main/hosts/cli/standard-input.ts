@@ -129,7 +129,7 @@ export async function withInputFile<Value>(
   if (input === null || (isFromNode && !(await hasData(input)))) return work(undefined);
   const folder = await mkdtemp(join(tmpdir(), 'skein-stdin-'));
   const timer = setTimeout(
-    () => context.note('Reading standard input, which every task will get. To leave it alone: skein submit -n'),
+    () => context.note('Reading standard input, which every task will get. To skip this: skein submit -n'),
     readingNoticeAfterMs,
   );
   try {

@@ -64,13 +64,13 @@ export function commandArgv({ command: argv }: CliContext): string[] | null {
   if (argv === null || argv.length === 0) return null;
   if (argv.length > argvLengthMax)
     throw usage(
-      `the command has ${argv.length} words, more than ${argvLengthMax}`,
-      'Write them into a file: --each-line FILE makes a task of each, --input FILE sends it along',
+      `the command has ${argv.length} arguments, more than ${argvLengthMax}`,
+      'Put them in a file: --each-line FILE creates a task for each line, and --input FILE sends the file',
     );
   const nonUtf8 = argv.find(hasRawBytes);
   if (nonUtf8 !== undefined)
     throw usage(
-      `the name ${readableName(nonUtf8)} is no text, and commands are`,
+      `the name ${readableName(nonUtf8)} is not valid UTF-8, so it cannot be part of a command`,
       'Name the file with --each-file and put {} in its place: skein submit --each-file FILE -- cat {}',
     );
   return [...argv];

@@ -47,7 +47,7 @@ export async function reportHandover(context: CliContext, job: number): Promise<
   const { client } = await context.node();
   for (const until = performance.now() + handoverMs; ; await new Promise((resolve) => setTimeout(resolve, 25))) {
     const { handover, reason, hint } = (await client.tasks.show({ selector: String(job), limit: 1 })).view.job;
-    if (hint !== undefined) return context.note(`It waits: ${reason}. ${hint}`);
+    if (hint !== undefined) return context.note(`The job is waiting: ${reason}. ${hint}`);
     if (handover === undefined) return;
     if (handover.state !== 'copying' || handover.bytesLeft !== undefined || performance.now() > until)
       return context.note(handover.words);

@@ -19,18 +19,22 @@ export async function submitWorkflow(
   if (passesInput(flags))
     await withInputFile(context, async (stdin) => {
       if (stdin !== undefined)
-        throw usage('a job that follows others gets nothing of this standard input', 'Send a file along: --input FILE');
+        throw usage(
+          'a job that depends on other jobs cannot read this standard input',
+          'Send a file instead: --input FILE',
+        );
     });
   const { client } = await context.node();
   const steps = [first, ...others].map(({ after, ...step }) => ({ ...step, after: [...after] }));
   const { plans, warnings, going } = await client.plans.follow({ name, steps, overlap: flags.overlap === true });
   for (const warning of warnings) context.note(context.paint('warn', warning));
-  if (going) context.note('These are going already, and none begins twice. To begin them once more: --overlap');
+  if (going)
+    context.note('These steps are already in progress and were not started again. To start them anyway: --overlap');
   if (flags.wait === true) return waitForSteps(context, plans, warnings);
   if (context.outJson('Plans', { plans, warnings, going })) return exitCodes.done;
   context.out(plans.map(({ id }) => id).join(' '));
   for (const plan of plans) context.note(`${nameOf(plan)}: ${describePlanTrigger(plan.when)}`);
-  context.note('Each begins when its turn comes, while Skein runs on this machine. Next: skein plans');
+  context.note('Each step starts when it is ready, while Skein runs on this machine. Next: skein plans');
   return exitCodes.done;
 }
 
@@ -86,7 +90,7 @@ async function waitForStepRun(context: CliContext, { id }: Plan): Promise<PlanRu
     line.show('');
     stop.abort();
   }
-  throw usage('the node stopped while it was waited for', 'Start it again, and see: skein plans');
+  throw usage('the node stopped while this command was waiting', 'Start it again, and see: skein plans');
 }
 
 const nameOf = ({ name, command }: Plan): string => (name === '' ? command : name);

@@ -116,7 +116,7 @@ const bytesOf = (chunk: LogChunk): Uint8Array =>
 const unreachableError = ({ selector, attempt, stream }: LogRequest): FailureError =>
   new FailureError({
     code: 'peer-unreachable',
-    message: `the ${stream} of job ${selector}, attempt ${attempt ?? 1}, is on a machine that cannot be asked`,
+    message: `the ${stream} of job ${selector}, attempt ${attempt ?? 1}, is on a machine that cannot be reached`,
     hint: `Try again when it is back: skein logs ${selector}`,
   });
 

@@ -68,7 +68,7 @@ export function openTextChannel(
     socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`no answer within ${connectTimeoutMs} ms`)));
     // Once the channel is open, errors are reported by its closing.
     socket.on('error', reject);
-    void closed.then(() => reject(new Error('the node closed the line')));
+    void closed.then(() => reject(new Error('the node closed the connection')));
     socket.write(`${upgradeRequest.join(' ')}\r\n\r\n`);
   });
 }

@@ -46,13 +46,13 @@ export async function waitForJob(
   if (timeoutMs !== null && stop.signal.aborted) {
     throw new FailureError({
       code: 'timed-out',
-      message: `job ${selector} was not over after ${formatTimeSpan(timeoutMs)}`,
-      hint: `It goes on. See it with: skein show ${selector}; wait again with: skein wait ${selector}`,
+      message: `job ${selector} did not finish within ${formatTimeSpan(timeoutMs)}`,
+      hint: `The job continues. See it with: skein show ${selector}; wait again with: skein wait ${selector}`,
     });
   }
   throw new FailureError({
     code: 'not-running',
-    message: 'the node stopped while it was waited for',
+    message: 'the node stopped while this command was waiting',
     hint: 'Start it again: skein daemon start',
   });
 }
@@ -75,8 +75,7 @@ export function reportJobOutcome(context: CliContext, { job }: JobDetail): void 
   context.note(
     `Job ${job.id}: ${counts.succeeded} of ${formatCountOf(job.taskCount, 'task')} succeeded${failed}${cancelled}${took}${where}.`,
   );
-  if ((delivery?.delivered ?? 0) === 0 && counts.succeeded > 0)
-    context.note(`What ${job.taskCount === 1 ? 'it' : 'they'} wrote: skein logs ${job.id}`);
+  if ((delivery?.delivered ?? 0) === 0 && counts.succeeded > 0) context.note(`Output: skein logs ${job.id}`);
   reportResultFiles(context, job);
   if (counts.failed > 0 && job.state !== 'succeeded')
     context.note(`See why: skein show ${job.id}; run them again: skein retry ${job.id}`);
@@ -88,7 +87,7 @@ export function reportResultFiles(context: CliContext, job: Job): void {
   if (delivery === null) return;
   if (delivery.delivered > 0) context.note(`Outputs are in ${delivery.folder}.`);
   for (const remark of resultRemarks(job)) context.note(remark);
-  if (delivery.error !== '') context.note(`Outputs are not all there: ${delivery.error}`);
+  if (delivery.error !== '') context.note(`Some outputs are missing: ${delivery.error}`);
 }
 
 /** Remarks about results that were renamed or are still on other machines. */

@@ -28,14 +28,15 @@ const namesOf = (admins: RecoveryOrderView['couldConfirm'], reachable: boolean):
 export function describePendingRecovery({ couldConfirm, objectedBy, waitMs }: RecoveryOrderView): string[] {
   if (waitMs === 0) return ['It can be carried out now.'];
   const objectors = objectedBy.map(({ name }) => name).join(' and ');
-  if (waitMs === null) return [`${objectors} objected: it will not happen. Whoever still wants it asks anew.`];
+  if (waitMs === null)
+    return [`${objectors} objected, so the recovery is blocked. A new quorum now needs a new request.`];
   const here = namesOf(couldConfirm, true);
   const away = namesOf(couldConfirm, false);
   const second =
     here !== ''
       ? `A second admin must confirm it. Next: run “skein recover” on ${here}, or open the Consensus screen there.`
       : away !== ''
-        ? `A second admin must confirm it. ${away} could, and cannot be reached now: wake it if you can.`
+        ? `A second admin must confirm it. ${away} could, but is unreachable: turn it on if you can.`
         : 'No second admin is left who could confirm it.';
   return [second, `Without one it can be carried out in ${formatTimeSpan(waitMs)}: run the same command again then.`];
 }
@@ -83,7 +84,7 @@ function resultOf(
     return { type: 'opened', opened: { epoch: config.epoch, from: config.firstSlot, voters } };
   }
   const present = recoveries.find((one) => isSameOrder(one, order));
-  if (present === undefined) return { type: 'over', why: 'It was taken back, or replaced by another one.' };
+  if (present === undefined) return { type: 'over', why: 'The request was withdrawn or replaced by another one.' };
   const [objector] = present.objectedBy;
   return objector === undefined ? null : { type: 'over', why: `${objector.name} objected.` };
 }

@@ -52,7 +52,7 @@ it('skein accept shows the command of an allowed saved job, and warns when it ha
   expect(set).toHaveBeenCalledWith({ only, anew: [{ name: 'my thumbs' }] }, expect.anything());
   expect(err).toContain('Only: “my thumbs” and lame.');
   expect(err).toContain('“my thumbs” is this command: sh -c x {width}\nOthers fill in: {width} a number.');
-  expect(err).toContain('“my thumbs” starts sh, which may run what comes with a job');
+  expect(err).toContain('“my thumbs” starts sh, which can run files sent with a job');
   const { out } = await cli.skein(['accept']);
   expect(out).toContain('“my thumbs” has changed since you allowed it');
   expect(out).toContain("skein accept commands --only 'saved:my thumbs,lame'");
@@ -67,7 +67,7 @@ it('skein accept lists jobs awaiting approval, which the owner accepts or refuse
   });
   const words = 'job 81 and 1 more: berta wants to run 12 tasks here: ffmpeg -i {file}';
   expect((await cli.skein(['accept'])).out).toContain(words);
-  expect((await cli.skein(['status'])).out).toContain(`Waits for your word: ${words}\n  skein accept 81`);
+  expect((await cli.skein(['status'])).out).toContain(`Waiting for your approval: ${words}\n  skein accept 81`);
   await cli.skein(['accept', '81']);
   await cli.skein(['accept', '81', '--always']);
   await cli.skein(['refuse', '81', '--always-program']);

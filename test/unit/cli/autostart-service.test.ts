@@ -48,7 +48,10 @@ it.skipIf(process.platform !== 'linux')(
   async () => {
     const nowhere = { XDG_CONFIG_HOME: folder, PATH: cli.home };
     const { code, err } = await cli.start(['service', 'on'], undefined, nowhere).result;
-    expect([code, err]).toEqual([1, expect.stringMatching(/did not take it: systemctl .*\n.*skein daemon start/)]);
+    expect([code, err]).toEqual([
+      1,
+      expect.stringMatching(/could not register Skein to start at login: systemctl .*\n.*skein daemon start/),
+    ]);
   },
 );
 

@@ -38,7 +38,7 @@ describe('skein lock barrier', () => {
   it('starts no command until all parties have arrived, passes on exit codes and leaves no keys behind', async () => {
     const replica = await start();
     const first = meet(2, 'process.exit(3)', '--timeout', '30d');
-    await expect.poll(() => first.err(), { timeout: 10_000 }).toContain('1 of 2 have come');
+    await expect.poll(() => first.err(), { timeout: 10_000 }).toContain('1 of 2 have arrived');
     const second = meet(2, 'process.exit(0)');
     expect([(await first.result).code, (await second.result).code]).toEqual([3, 0]);
     expect(replica.state().kv.size).toBe(0);

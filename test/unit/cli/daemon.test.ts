@@ -32,6 +32,6 @@ it('skein init starts the node if none is running', { timeout: 4 * promptlyMs },
     await rm(home, { recursive: true, force: true });
   });
   const { stderr } = await skein('init', 'first');
-  expect(stderr).toMatch(/Started the node .*\nFounded the swarm “first”/s);
+  expect(stderr).toMatch(/Started the node .*\nCreated the swarm “first”/s);
   expect((await skein('run', '--', 'echo', 'hello')).stdout).toBe('hello\n');
 });

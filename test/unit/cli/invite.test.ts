@@ -23,7 +23,7 @@ const inviting = (...addresses: string[]) => ({
     invite: async () => ({ link: 'skein://join/a', expiresAt: noon + 600_000, role: 'worker' as const, addresses }),
   },
 });
-const warning = 'Only programs on this machine can use it';
+const warning = 'The link only works on this machine';
 
 it('skein invite warns when no other machine could use the link', async () => {
   cli = await cliHarness(inviting('/ip4/127.0.0.1/tcp/4101', '/ip6/::1/tcp/4101'));

@@ -16,7 +16,7 @@ it('parses sizes in common notations', async () => {
   const sizes = ['20G', '20 GiB', '500 MB', '1.5 GiB', '1,5 GB', '2tb', '64k', '0'].map(parseSizeArgument);
   expect(sizes).toEqual([20 * gibibyte, 20 * gibibyte, 500_000_000, 1.5 * gibibyte, 1.5e9, 2e12, 65_536, 0]);
   for (const odd of ['20', 'G', '1,500 MB', '-1G', '1 GBB', 'auto'])
-    expect(() => parseSizeArgument(odd), odd).toThrow(/is no size/);
+    expect(() => parseSizeArgument(odd), odd).toThrow(/is not a valid size/);
 });
 
 it('skein keep sets the storage limit, resets it to automatic, and shows the usage', async () => {
@@ -32,7 +32,7 @@ it('skein keep sets the storage limit, resets it to automatic, and shows the usa
   });
   const { out, err } = await cli.skein(['keep', '500', 'MB']);
   expect(out).toBe('3.2 GiB of at most 20.0 GiB in /kept\n1.1 GiB are needed by 2 unfinished jobs.\n');
-  expect(err).toContain('8.8 KiB can go at once: skein keep --free');
+  expect(err).toContain('8.8 KiB can be freed now: skein keep --free');
   await cli.skein(['keep', 'auto']);
   await cli.skein(['keep']);
   expect(set.mock.calls.map(([input]) => input)).toEqual([{ keepBytes: 500_000_000 }, { keepBytes: null }]);
@@ -49,5 +49,5 @@ it('skein status shows the size and location of retained files, and why they exc
   cli = await cliHarness({ swarm: { overview: async () => framed({ ...overview, kept: above }) } });
   const { out } = await cli.skein(['status']);
   expect(out).toContain('/home/anna/skein, files kept: 3.2 GiB of at most 1.0 GiB');
-  expect(out).toContain('More files are kept than they may be: 3.2 GiB are in use right now.');
+  expect(out).toContain('Cached files exceed the disk limit: 3.2 GiB are in use right now.');
 });

@@ -167,7 +167,7 @@ describe('skein lock show', () => {
     expect(code).toBe(0);
     expect(out).toContain('held by berta (exclusive) with token 55');
     expect(out).toMatch(/^1\. anna \(exclusive\) waits for .*: make$/m);
-    expect(out).toContain('berta keeps 3 places ready for its programs');
+    expect(out).toContain('berta reserves 3 places for its clients');
   });
 });
 

@@ -45,7 +45,7 @@ it('skein peer show --load shows the load history of a machine, or why it is una
   const { out, err } = await cli.skein(['peer', 'show', 'anna', '--load', '24h']);
   expect(out).toMatch(/FROM +PROCESSORS +MEMORY +TASKS\n\S+ +—/);
   expect(out).toMatch(/50 % +▇{10} +2\.0 GiB +3\n/);
-  expect(err).toContain('slept, was off');
+  expect(err).toContain('was asleep, off');
   const { out: json } = await cli.skein(['peer', 'show', 'anna', '--load', '-o', 'json']);
   expect(JSON.parse(json)).toMatchObject({
     kind: 'Load',

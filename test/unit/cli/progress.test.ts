@@ -13,6 +13,9 @@ it('skein progress writes to the progress file that the worker polls, and report
   const tell = (...words: string[]) => cli.start(['progress', ...words], undefined, { SKEIN_PROGRESS: path }).result;
   expect(await tell('42%', 'frame 420', 'of\n1000')).toEqual({ code: 0, out: '', err: '' });
   expect(await readFile(path, 'utf8')).toBe('42 frame 420 of 1000\n');
-  expect(await tell('101')).toMatchObject({ code: exitCodes.usage, err: expect.stringContaining('is no percentage') });
-  expect((await cli.skein(['progress', '42'])).err).toContain('this is no task of Skein');
+  expect(await tell('101')).toMatchObject({
+    code: exitCodes.usage,
+    err: expect.stringContaining('is not a percentage'),
+  });
+  expect((await cli.skein(['progress', '42'])).err).toContain('not running inside a Skein task');
 });

@@ -11,7 +11,7 @@ it('skein sandbox turns the sandbox on, reports when it is unavailable, and chan
   cli = await cliHarness({ sandbox: { get: async () => ({ on: true, network: false, flaw }), set } });
   expect((await cli.skein(['sandbox', 'on', '--network'])).out).toContain('in a sandbox, with the network');
   expect(set).toHaveBeenCalledWith({ on: true, network: true }, expect.anything());
-  expect((await cli.skein(['sandbox'])).out).toContain('nothing of others runs here. It needs bubblewrap.');
+  expect((await cli.skein(['sandbox'])).out).toContain('other members’ tasks cannot run here. It needs bubblewrap.');
   expect((await cli.skein(['sandbox', 'maybe'])).code).toBe(exitCodes.usage);
   expect(set).toHaveBeenCalledTimes(1);
 });

@@ -56,6 +56,6 @@ it.each([
 it.each([
   ['nas:8080', 'only servers on localhost'],
   ['https://localhost:8443', 'only plain HTTP'],
-  ['http://localhost:8080/wiki', 'as a whole'],
-  ['localhost:', 'no port'],
+  ['http://localhost:8080/wiki', 'a path is not allowed'],
+  ['localhost:', 'the port is missing'],
 ])('--http %s is refused', (typed, reason) => expect(() => parseLocalAddress('--http', typed)).toThrow(reason));

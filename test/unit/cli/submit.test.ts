@@ -265,8 +265,8 @@ describe('submitting jobs', () => {
   });
 
   it.each([
-    ['holds a name that is no text', ['cat', 'caf\udce9'], 'the name caf\ufffd is no text', '--each-file'],
-    ['has too many words', Array.from({ length: 1_025 }, () => 'x'), '1025 words, more than 1024', '--each-line'],
+    ['contains a name that is not UTF-8', ['cat', 'caf\udce9'], 'the name caf\ufffd is not valid UTF-8', '--each-file'],
+    ['has too many words', Array.from({ length: 1_025 }, () => 'x'), '1025 arguments, more than 1024', '--each-line'],
   ])('refuses a command that %s, and says what to do instead', async (_what, command, problem, advice) => {
     const { code, err } = await cli.skein(['submit', '--', ...command]);
     expect([code, submitted]).toEqual([2, null]);

@@ -11,7 +11,7 @@ it('skein peer unplug prints the expected effects, the timeline and the result o
   cli = await cliHarness({ outages: { begin } });
   const { code, out, err } = await cli.skein(['peer', 'unplug', 'anna', '--for', '30s']);
   expect(begin.mock.calls[0]?.[0]).toEqual({ machine: anna.id, forMs: 30_000 });
-  expect(err).toMatch(/another machine takes over.*\n.*out for 30 s/);
+  expect(err).toMatch(/another machine takes over.*\n.*unplugged for 30 s/);
   expect(out).toBe(
     '   6.2 s  anna notices that berta is silent\n  61.0 s  berta is back\nAll 24 tasks are done, each once: nothing was lost.\n',
   );

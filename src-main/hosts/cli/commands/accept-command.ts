@@ -106,7 +106,7 @@ async function accept(context: CliContext, flags: AcceptFlags, what: string | un
   if (what === undefined && Object.keys(flags).length === 0) return showPolicy(context);
   if (what !== undefined && /^\d+$/.test(what)) return answerRequest(context, flags, what, true);
   if (flags.always === true || flags.alwaysProgram === true)
-    throw usage('which job?', 'Say its number: skein accept 81 --always. See them: skein accept');
+    throw usage('a job id is required', 'For example: skein accept 81 --always. To list waiting jobs: skein accept');
   const slots = parseIntegerOption('--slots', flags.slots, 0, 1_024);
   const { client } = await context.node();
   const { when, wake, only, ask, askAgain, cores, memory, network } = flags;
@@ -138,14 +138,15 @@ async function accept(context: CliContext, flags: AcceptFlags, what: string | un
   });
   if (context.outJson('Policy', policy)) return exitCodes.done;
   context.note(await formatPolicy(client, policy));
-  if (flags.wake === true) context.note('Wake-on-LAN has to be switched on in its BIOS and in its system, too.');
+  if (flags.wake === true)
+    context.note('Wake-on-LAN must also be enabled in this machine’s BIOS and operating system.');
   if (choices !== undefined) {
     for (const line of describeAllowedSavedJobs(policy.saved ?? [], policy.only ?? [])) context.note(line);
     for (const line of launcherWarnings(policy.saved ?? [])) context.note(line);
     await warnAboutPrograms(context, policy.only ?? []);
   }
   if (keepsFrom && policy.accepts.from === 'nobody')
-    context.note('Say whose, too: skein accept commands --from everyone');
+    context.note('Also choose whose commands to run: skein accept commands --from everyone');
   return exitCodes.done;
 }
 
@@ -159,8 +160,9 @@ async function showPolicy(context: CliContext): Promise<number> {
   for (const line of describeAllowedSavedJobs(policy.saved ?? [], policy.only ?? [])) context.out(line);
   for (const { name, yes } of policy.answers ?? []) context.out(`Always ${yes ? 'yes' : 'no'}: ${name}`);
   for (const question of questions) context.out(formatApprovalRequest(question));
-  if (questions.length > 0) context.note('Say: skein accept JOB, or skein refuse JOB. For good: --always');
-  else if (policy.asks === true) context.note('Nothing waits for your word.');
+  if (questions.length > 0)
+    context.note('Run skein accept JOB or skein refuse JOB. Add --always to remember the answer.');
+  else if (policy.asks === true) context.note('No jobs are waiting for approval.');
   return exitCodes.done;
 }
 
@@ -175,7 +177,7 @@ async function answerRequest(
 ): Promise<number> {
   const job = parseIntegerOption('the job', input, 1, Number.MAX_SAFE_INTEGER) ?? 0;
   if (always === true && alwaysProgram === true)
-    throw usage('--always and --always-program do not go together', 'Say one after the other.');
+    throw usage('--always and --always-program cannot be used together', 'Run the command once with each.');
   const about = always === true ? 'machine' : alwaysProgram === true ? 'program' : undefined;
   const { client } = await context.node();
   const policy = await client.policy.answer({ job, yes, ...(about === undefined ? {} : { always: about }) });
@@ -193,12 +195,12 @@ async function warnAboutPrograms(context: CliContext, programs: readonly string[
   const starters = programs.filter(isCommandLauncher);
   if (starters.length > 0)
     context.note(
-      `${starters.join(' and ')} can start any other program: whoever may use ${starters.length === 1 ? 'it' : 'them'} can do here whatever you can.`,
+      `${starters.join(' and ')} can start any other program, so anyone allowed to use ${starters.length === 1 ? 'it' : 'them'} has your permissions on this machine.`,
     );
   const { client } = await context.node();
   const { on, flaw } = await client.sandbox.get();
   if (!on && flaw === null)
-    context.note('What runs for others can read and write your files. To keep it from them: skein sandbox on');
+    context.note('Other members’ tasks can read and write your files. To prevent that: skein sandbox on');
 }
 
 /** Parses a resource limit; "all" gives null, meaning unlimited. */
@@ -215,7 +217,8 @@ const sizeParser =
 
 const parseAllowList = (input: readonly string[]): string[] => {
   const choices = input.flatMap((each) => each.split(',')).filter((each) => each.trim() !== '');
-  if (choices.length === 0) throw usage('--only what?', 'Name programs, such as --only ffmpeg, or --only any.');
+  if (choices.length === 0)
+    throw usage('--only needs at least one program', 'Name programs, such as --only ffmpeg, or --only any.');
   return choices.some((each) => each.trim().toLowerCase() === 'any') ? [] : choices;
 };
 
@@ -248,11 +251,11 @@ async function resolveAccepts(client: SkeinClient, what: string, from: readonly 
   if (what === 'nothing') return { from: 'nobody' };
   if (what !== 'commands')
     throw usage(
-      what === '' ? 'accept what?' : `“${what}” cannot be accepted`,
-      'Say: skein accept commands --from everyone, or skein accept nothing',
+      what === '' ? '“commands” or “nothing” is required' : `“${what}” cannot be accepted`,
+      'Use: skein accept commands --from everyone, or skein accept nothing',
     );
   if (from.length === 0)
-    throw usage('whose commands?', 'Say: skein accept commands --from everyone, or name machines after --from');
+    throw usage('--from is required', 'Use: skein accept commands --from everyone, or name machines after --from');
   if (from.includes('everyone')) return { from: 'everyone' };
   return { from: 'listed', members: await Promise.all(from.map((machine) => resolveMachineId(client, machine))) };
 }

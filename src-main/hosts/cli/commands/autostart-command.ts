@@ -36,10 +36,10 @@ async function on(context: CliContext, atNextLogin: boolean): Promise<number> {
   if (problem !== null)
     throw new FailureError({
       code: 'internal',
-      message: `Skein will start at login, but does not run now: ${problem}`,
-      hint: 'To see why, say: skein daemon run',
+      message: `Skein will start at login, but is not running now: ${problem}`,
+      hint: 'To see why, run: skein daemon run',
     });
-  return report(context, true, `Skein runs, and starts when you log in. ${service.describeLimitation()}`.trim());
+  return report(context, true, `Skein is running and starts when you log in. ${service.describeLimitation()}`.trim());
 }
 
 async function off(context: CliContext): Promise<number> {

@@ -110,7 +110,7 @@ class Barrier {
         });
       }
       this.#round = await this.#openRevision();
-      if (this.#round === null) this.#context.note(`${total} of ${parties} have come.`);
+      if (this.#round === null) this.#context.note(`${total} of ${parties} have arrived.`);
       return this.#round !== null;
     });
   }
@@ -138,7 +138,7 @@ class Barrier {
     const { client } = await this.#context.node();
     await client.kv.delete({ key: this.#ownKey }).catch((error: unknown) => {
       this.#context.note(
-        `skein: ${this.#context.failureOf(error).message}; the node’s end removes it from the barrier`,
+        `skein: ${this.#context.failureOf(error).message}; this participant leaves the barrier when the node stops`,
       );
     });
   }
@@ -155,12 +155,12 @@ class Barrier {
     for await (const _frame of await client.kv.watch({ prefix }, { signal: this.#signal })) {
       if (await condition()) return;
     }
-    throw new FailureError({ code: 'cancelled', message: 'Waiting at the barrier was given up.' });
+    throw new FailureError({ code: 'cancelled', message: 'Stopped waiting at the barrier.' });
   }
 }
 
 const timeoutFailure = (name: string, parties: number) => ({
   code: 'timed-out' as const,
-  message: `Not all of ${parties} came to the barrier ${name} in time.`,
-  hint: `See who is there: skein kv range barrier/${name}/`,
+  message: `Timed out waiting for ${parties} participants at the barrier ${name}.`,
+  hint: `See who has arrived: skein kv range barrier/${name}/`,
 });

@@ -97,7 +97,7 @@ async function members(context: CliContext): Promise<number> {
     headers: ['NAME', 'PART', 'REACHED', 'LOG TO', 'BEHIND', 'DISK P50', 'DISK P99', 'RTT', 'RANK', 'PIN', 'SEAT'],
     rows: replicas.map((replica) => replicaRow(context, replica)),
     names: replicas.map((replica) => replica.node.name),
-    empty: 'Nobody keeps a log here yet.',
+    empty: 'There is no consensus log yet.',
   });
   return exitCodes.done;
 }
@@ -128,7 +128,7 @@ async function log(context: CliContext, last: string | undefined): Promise<numbe
     headers: ['SLOT', 'WHEN', 'BY', 'COMMAND', 'ABOUT', 'ANSWER'],
     rows: entries.map((entry) => entryRow(context, entry)),
     names: entries.map((entry) => String(entry.slot)),
-    empty: 'Nothing has taken effect since this node started.',
+    empty: 'No entries have been applied since this node started.',
   });
   return exitCodes.done;
 }

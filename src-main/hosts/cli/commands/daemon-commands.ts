@@ -68,7 +68,7 @@ async function start(context: CliContext, flags: NodeFlags): Promise<number> {
   const { client } = await context.node();
   const { swarm } = (await client.swarm.overview()).view;
   const next = swarm === null ? 'Next: skein init NAME, or skein join' : `It is in the swarm “${swarm.name}”.`;
-  context.note(`The node runs as process ${started.pid} on ${context.home}. ${next}`);
+  context.note(`The node is running as process ${started.pid} on ${context.home}. ${next}`);
   return exitCodes.done;
 }
 

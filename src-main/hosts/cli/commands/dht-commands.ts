@@ -70,7 +70,7 @@ async function traceLookup(
 
 function printTrace(context: CliContext, { lookup }: { readonly lookup?: Lookup }): void {
   if (lookup === undefined) return;
-  if (lookup.steps.length === 0) context.note('Nobody was asked: this machine knows no other.');
+  if (lookup.steps.length === 0) context.note('No machines were queried: this machine does not know any others.');
   for (const { machine, atMs, tookMs, told } of lookup.steps) {
     const knew = told.length === 0 ? 'nobody closer' : told.map(({ name }) => name).join(', ');
     const answer = tookMs === null ? 'no answer' : `answered in ${formatTimeSpan(tookMs)}, knew ${knew}`;
@@ -82,7 +82,7 @@ async function put(context: CliContext, _flags: object, name: string, input: str
   const value = input === '-' ? await readStdin(context, 'the value', dhtValueBytesMax) : input;
   const { client } = await context.node();
   const { at } = await client.table.put({ name, value });
-  if (!context.outJson('TableRecord', { name, value, at })) context.note(`“${name}” is in the table.`);
+  if (!context.outJson('TableRecord', { name, value, at })) context.note(`Stored “${name}”.`);
   return exitCodes.done;
 }
 
@@ -92,7 +92,7 @@ async function get(context: CliContext, flags: TraceFlags & { readonly of?: stri
   const { records } = await client.table.get({ name, ...(of === undefined ? {} : { of }) });
   const [newest] = records;
   if (newest === undefined) {
-    context.note(`No machine has a note “${name}” in the table.`);
+    context.note(`No record named “${name}” was found.`);
     return exitCodes.notFound;
   }
   const trace = await traceLookup(client, flags, name, newest.owner.id);
@@ -106,8 +106,7 @@ async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const own = await client.table.own();
   if (context.outJson('TableRecords', own)) return exitCodes.done;
-  if (own.records.length === 0)
-    context.note('This machine has no notes in the table. Put one: skein dht put NAME VALUE');
+  if (own.records.length === 0) context.note('This machine has no records. Add one: skein dht put NAME VALUE');
   else
     printTable(
       context,
@@ -126,7 +125,7 @@ async function remove(context: CliContext, _flags: object, name: string): Promis
   const { removed, published } = await client.table.remove({ name });
   if (published === false)
     context.note(`Removed here, but no other machine has confirmed it: they may return “${name}” for up to two days.`);
-  if (!removed) context.note(`This machine has no note “${name}”.`);
+  if (!removed) context.note(`This machine has no record named “${name}”.`);
   return removed ? exitCodes.done : exitCodes.notFound;
 }
 
@@ -158,7 +157,7 @@ async function find(context: CliContext, flags: TraceFlags, input: string): Prom
   if (context.outJson('ContentHolders', { hash, machines, ...trace })) return exitCodes.done;
   printTrace(context, trace);
   if (machines.length === 0) {
-    context.note('No machine that can be reached has told of this content.');
+    context.note('No reachable machine has announced this content.');
     return exitCodes.notFound;
   }
   printTable(
@@ -173,7 +172,7 @@ async function showRoutingTable(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const known = await client.table.known();
   if (context.outJson('RoutingTable', known)) return exitCodes.done;
-  if (known.machines.length === 0) context.note('This machine knows no other yet.');
+  if (known.machines.length === 0) context.note('This machine does not know any others yet.');
   else
     printTable(
       context,

@@ -36,9 +36,9 @@ async function renewKey(context: CliContext, { yes = false }: DoctorFlags): Prom
   const { client } = await context.node();
   const { swarm } = (await client.swarm.overview()).view;
   if (!yes) {
-    requireTerminal(context, 'Give --yes in a script.');
+    requireTerminal(context, 'Use --yes to skip the confirmation.');
     const consequence =
-      swarm === null ? '' : ` It is then in no swarm; the machine it is a copy of keeps its place in “${swarm.name}”.`;
+      swarm === null ? '' : ` It will then be in no swarm; the machine it was cloned from stays in “${swarm.name}”.`;
     if (!isYes(await promptUser(context, `Make a new key for this machine?${consequence} [y/N] `))) {
       context.note('Nothing was changed.');
       return exitCodes.interrupted;
@@ -57,7 +57,7 @@ async function renewKey(context: CliContext, { yes = false }: DoctorFlags): Prom
 
 async function diagnose(context: CliContext): Promise<number> {
   const { client } = await context.node();
-  context.note('Asking the network; this takes a few seconds.');
+  context.note('Checking the network; this takes a few seconds.');
   const { findings } = await client.swarm.diagnose();
   const code = findings.some(({ state }) => state === 'bad') ? exitCodes.error : exitCodes.done;
   if (context.outJson('Diagnosis', { findings })) return code;

@@ -34,7 +34,7 @@ async function unplug(context: CliContext, flags: UnplugFlags, machine: string):
   const forMs = parseDuration(flags.for, '--for');
   if (forMs < drillMsMin || forMs > drillMsMax)
     throw usage(
-      `a plug can be out for ${formatTimeSpan(drillMsMin)} to ${formatTimeSpan(drillMsMax)}`,
+      `--for must be between ${formatTimeSpan(drillMsMin)} and ${formatTimeSpan(drillMsMax)}`,
       'Try --for 1m.',
     );
   const { client } = await context.node();
@@ -44,13 +44,14 @@ async function unplug(context: CliContext, flags: UnplugFlags, machine: string):
   if (stops !== null) {
     context.note(context.paint('warn', stops));
     if (flags.yes !== true) {
-      requireTerminal(context, 'Give --yes in a script.');
-      if (!isYes(await promptUser(context, `Pull the plug of ${machine} all the same? [y/N] `)))
-        return exitCodes.interrupted;
+      requireTerminal(context, 'Use --yes to skip the confirmation.');
+      if (!isYes(await promptUser(context, `Unplug ${machine} anyway? [y/N] `))) return exitCodes.interrupted;
     }
   }
   const drill = await client.outages.begin({ machine: id, forMs });
-  context.note(`The plug of ${machine} is out for ${formatTimeSpan(forMs)}. Ctrl+C stops watching, and nothing else.`);
+  context.note(
+    `${machine} is unplugged for ${formatTimeSpan(forMs)}. Ctrl+C stops watching but does not reconnect it.`,
+  );
   let stepsPrinted = 0;
   let last: DrillReport | undefined;
   await untilInterrupted(context, async (signal) => {
@@ -74,6 +75,6 @@ async function plug(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const { wasOut } = await client.outages.end();
   if (!context.outJson('Plug', { wasOut }))
-    context.note(wasOut ? 'This machine is plugged in again.' : 'The plug of this machine is in.');
+    context.note(wasOut ? 'This machine is plugged in again.' : 'This machine is not unplugged.');
   return exitCodes.done;
 }

@@ -44,7 +44,8 @@ async function version(context: CliContext): Promise<number> {
 }
 
 async function completion(context: CliContext, program: Command, shell: string): Promise<number> {
-  if (shell !== 'bash') throw usage(`there is no completion for “${shell}” yet`, 'Say: skein completion bash');
+  if (shell !== 'bash')
+    throw usage(`there is no completion for “${shell}” yet`, 'Only bash is supported: skein completion bash');
   const cases = program.commands.map((command) => {
     const words = [
       ...command.commands.map((child) => child.name()),

@@ -76,15 +76,13 @@ async function invite(context: CliContext, flags: InviteFlags): Promise<number> 
   const whom = isForMany(invitation) ? `${invitation.machines} machines` : 'one machine';
   context.note(`For ${whom}, as ${role}, for ${formatTimeSpan(ttlMs)}. There: skein join LINK`);
   if (isForMany(invitation))
-    context.note(`How many have used it: skein invitations. To take it back: skein uninvite ${invitation.id}`);
+    context.note(`To see its use: skein invitations. To revoke it: skein uninvite ${invitation.id}`);
   else if (machines > 1)
     context.note(
-      'The node process is of an older version, which invites one at a time. Start it again: skein daemon stop',
+      'The running node is an older version that invites one machine at a time. Stop it and try again: skein daemon stop',
     );
   if (isLoopbackOnly(invitation.addresses))
-    context.note(
-      'Only programs on this machine can use it: the machine is on no network now, or listens to itself alone.',
-    );
+    context.note('The link only works on this machine, which is offline or listens only on localhost.');
   if (flags.yes === true) return exitCodes.done;
   if (canPrompt(context) && context.format === 'table') return askUntilDecided(context, client, invitation);
   context.note('When it asks: skein requests, then skein approve ID or skein deny ID');
@@ -118,11 +116,11 @@ async function askUntilDecided(context: CliContext, client: SkeinClient, invitat
       decided += 1;
     } catch (error) {
       if (failureOf(error).code !== 'not-found') throw error;
-      context.note('It no longer waits.');
+      context.note('The request is no longer pending.');
     }
   }
   if (decided > 0) return exitCodes.done;
-  context.note('Nobody asked in time. Make another invitation: skein invite');
+  context.note('No machine asked to join in time. Create another invitation: skein invite');
   return exitCodes.timedOut;
 }
 
@@ -140,7 +138,7 @@ async function invitations(context: CliContext): Promise<number> {
     for (const { id } of items) context.out(id);
     return exitCodes.done;
   }
-  if (items.length === 0) context.note('No invitation of this machine is open.');
+  if (items.length === 0) context.note('This machine has no open invitations.');
   const now = context.world.wall();
   const rows = items.map(({ id, role, used, machines, expiresAt }) => [
     id,
@@ -155,7 +153,7 @@ async function invitations(context: CliContext): Promise<number> {
 async function uninvite(context: CliContext, id: string): Promise<number> {
   const { client } = await context.node();
   const { withdrawn } = await client.swarm.uninvite({ id });
-  if (!context.outJson('Uninvited', { id, withdrawn })) context.note('Taken back: nobody can use it any more.');
+  if (!context.outJson('Uninvited', { id, withdrawn })) context.note('Invitation revoked.');
   return exitCodes.done;
 }
 
@@ -167,7 +165,7 @@ async function requests(context: CliContext): Promise<number> {
     for (const { id } of waiting) context.out(id);
     return exitCodes.done;
   }
-  if (waiting.length === 0) context.note('No machine asks to be let in.');
+  if (waiting.length === 0) context.note('No pending join requests.');
   const rows = waiting.map(({ id, name, os, role, words, swarm }) => [
     id,
     name,

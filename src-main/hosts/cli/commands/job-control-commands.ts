@@ -35,7 +35,7 @@ export function addJobControlCommands(program: Command, run: ActionFactory): voi
 
 function parsePriority(word: string): (typeof priorities)[number] {
   const found = priorities.find((priority) => priority === word.toLowerCase());
-  if (found === undefined) throw usage(`“${word}” is no priority`, `Say one of: ${priorities.join(', ')}`);
+  if (found === undefined) throw usage(`“${word}” is not a valid priority`, `Use one of: ${priorities.join(', ')}`);
   return found;
 }
 

@@ -22,7 +22,10 @@ deleted automatically.
 
 async function keep(context: CliContext, flags: { free?: boolean }, size: string): Promise<number> {
   if (flags.free === true && size !== '')
-    throw usage('a size and --free do not go together', 'Say: skein keep 20G, then skein keep --free');
+    throw usage(
+      'a size and --free cannot be used together',
+      'Run them separately: skein keep 20G, then skein keep --free',
+    );
   const keepBytes = size === '' ? undefined : size === 'auto' ? null : parseSizeArgument(size);
   const { client } = await context.node();
   if (keepBytes !== undefined) await client.policy.set({ keepBytes });
@@ -32,6 +35,7 @@ async function keep(context: CliContext, flags: { free?: boolean }, size: string
   if (freed !== null) context.note(`${formatBinarySize(freed.freedBytes)} freed.`);
   context.out(`${formatBinarySize(kept.bytes)} of at most ${formatBinarySize(kept.limitBytes)} in ${kept.folder}`);
   for (const sentence of kept.stays) context.out(sentence);
-  if (kept.freeableBytes > 0) context.note(`${formatBinarySize(kept.freeableBytes)} can go at once: skein keep --free`);
+  if (kept.freeableBytes > 0)
+    context.note(`${formatBinarySize(kept.freeableBytes)} can be freed now: skein keep --free`);
   return exitCodes.done;
 }

@@ -110,7 +110,7 @@ async function compareAndSet(context: CliContext, flags: CompareFlags, key: stri
   const revision = parseIntegerOption('--revision', flags.revision, 1, revisionMax);
   const given = [revision, flags.expect, flags.absent].filter((flag) => flag !== undefined);
   if (given.length !== 1) {
-    throw usage('say what is expected', 'Give one of --revision N, --expect VALUE and --absent.');
+    throw usage('exactly one condition is required', 'Give one of --revision N, --expect VALUE and --absent.');
   }
   const expected = flags.absent === true ? null : flags.expect;
   const text = await readValue(context, value);
@@ -147,7 +147,7 @@ interface RangeFlags {
 async function range(context: CliContext, flags: RangeFlags, prefix: string | undefined): Promise<number> {
   const limit = parseIntegerOption('--limit', flags.limit, 1, 1_000_000) ?? 100;
   if (prefix !== undefined && (flags.from !== undefined || flags.to !== undefined))
-    throw usage('a prefix and --from or --to exclude each other', 'Give one or the other.');
+    throw usage('a prefix cannot be used with --from or --to', 'Give one or the other.');
   const { client } = await context.node();
   const entries: KvEntry[] = [];
   let from = flags.from;
@@ -204,7 +204,7 @@ async function transact(context: CliContext, _flags: object, file: string | unde
     context.note(
       done.succeeded
         ? `Done at revision ${done.revision}.`
-        : `skein: a comparison does not hold; the other branch was taken at revision ${done.revision}`,
+        : `skein: a comparison failed; the else branch was applied at revision ${done.revision}`,
     );
   }
   return done.succeeded ? exitCodes.done : exitCodes.preconditionFailed;
@@ -217,7 +217,7 @@ function parseTransaction(text: string): KvTransactionInput {
   } catch (error) {
     throw usage(
       `the transaction is not JSON: ${error instanceof Error ? error.message : String(error)}`,
-      'Such as: {"compares":[{"type":"revision","key":"a","revision":0}],"thenOperations":[{"type":"put","key":"a","value":"1"}]}',
+      'Example: {"compares":[{"type":"revision","key":"a","revision":0}],"thenOperations":[{"type":"put","key":"a","value":"1"}]}',
     );
   }
 }

@@ -23,7 +23,7 @@ export async function watchKeys(context: CliContext, flags: WatchFlags, prefix: 
       { signal },
     );
     for await (const { through, changes } of frames) {
-      if (!isAnnounced) context.note(`Watching from revision ${fromRevision ?? through + 1} on. Ctrl+C ends it.`);
+      if (!isAnnounced) context.note(`Watching from revision ${fromRevision ?? through + 1}. Press Ctrl+C to stop.`);
       isAnnounced = true;
       for (const change of changes) if (!context.outJson('KvChange', change)) context.outRaw(formatChange(change));
       fromRevision = Math.max(fromRevision ?? 0, through + 1);

@@ -109,7 +109,8 @@ function addHoldFlags(command: Command): Command {
 }
 
 async function holdLock(context: CliContext, flags: HoldFlags, name: string | undefined): Promise<number> {
-  if (name === undefined) throw usage('which lock?', 'Say: skein lock NAME -- COMMAND…, or skein lock list');
+  if (name === undefined)
+    throw usage('a lock name is required', 'Use: skein lock NAME -- COMMAND…, or skein lock list');
   const waitMs = flags.timeout === undefined ? null : parseDuration(flags.timeout, '--timeout');
   const wait = flags.wait && flags.try !== true;
   const terms = parseLockTerms(flags);
@@ -128,7 +129,7 @@ function requireCommand(context: CliContext, name: string): readonly string[] {
 
 function parseLockTerms(flags: HoldFlags): LockTerms {
   if (flags.shared === true && flags.slots !== undefined)
-    throw usage('--shared and --slots exclude each other', 'A semaphore has no readers and writers.');
+    throw usage('--shared and --slots cannot be used together', 'A semaphore has no readers and writers.');
   const permits = parseIntegerOption('--slots', flags.slots, 1, 1_000);
   return {
     also: flags.also ?? [],
@@ -154,7 +155,10 @@ async function acquirePersistent(
   { name, terms, wait, waitMs }: PersistentLockRequest,
 ): Promise<number> {
   if (context.command !== null)
-    throw usage('--until-released runs no command', 'Leave out what follows “--”, or leave out --until-released.');
+    throw usage(
+      '--until-released cannot be used with a command',
+      'Remove either the command after “--” or --until-released.',
+    );
   const { client } = await context.node();
   const label = flags.label ?? `kept by ${formatArgv(context.world.argv)}`.slice(0, 200);
   const { token, names } = await client.locks.acquire({
@@ -225,10 +229,10 @@ async function downgrade(
   const name = nameArgument ?? context.world.env['SKEIN_LOCK'];
   const token = parseIntegerOption('--token', flags.token ?? context.world.env['SKEIN_FENCING_TOKEN'], 1, tokenMax);
   if (name === undefined || token === undefined)
-    throw usage('which lock, with which token?', 'Run it inside “skein lock NAME -- COMMAND…”, or name both.');
+    throw usage('a lock name and token are required', 'Run it inside “skein lock NAME -- COMMAND…”, or name both.');
   const { client } = await context.node();
   const { downgraded } = await client.locks.downgrade({ name, token });
   if (!context.outJson('Downgraded', { name, token, downgraded }))
-    context.note(`“${name}” is shared now: others may read along.`);
+    context.note(`“${name}” is now shared with other readers.`);
   return exitCodes.done;
 }

@@ -38,7 +38,7 @@ async function list(context: CliContext): Promise<number> {
       lock.holder === null ? '' : lock.holder.label === '' ? lock.holder.owner : lock.holder.label,
     ]),
     names: locks.map(({ name }) => name),
-    empty: 'No locks are held. Work under one: skein lock NAME -- COMMAND…',
+    empty: 'No locks are held. Run a command under one: skein lock NAME -- COMMAND…',
   });
   return exitCodes.done;
 }
@@ -73,7 +73,7 @@ async function show(context: CliContext, _flags: object, name: string): Promise<
   }
   for (const delay of lock.delays) {
     const left = delay.leftMs === null ? `at most ${formatTimeSpan(delay.delayMs)}` : formatTimeSpan(delay.leftMs);
-    context.out(`lost by ${delay.node.name} (token ${delay.token}): nobody takes its place for ${left}`);
+    context.out(`lost by ${delay.node.name} (token ${delay.token}): unavailable for ${left}`);
   }
   lock.waiters.forEach((waiter, at) => {
     const together = waiter.names.length > 1 ? `, with ${waiter.names.join(' and ')}` : '';
@@ -82,7 +82,7 @@ async function show(context: CliContext, _flags: object, name: string): Promise<
     );
   });
   for (const { node, places } of lock.ready)
-    context.out(`${node.name} keeps ${places === 1 ? 'a place' : `${places} places`} ready for its programs`);
+    context.out(`${node.name} reserves ${places === 1 ? 'a place' : `${places} places`} for its clients`);
   return exitCodes.done;
 }
 

@@ -39,10 +39,7 @@ export function addLogsCommand(program: Command, run: ActionFactory): void {
 async function logs(context: CliContext, flags: LogFlags, selector: string): Promise<number> {
   const attempt = parseIntegerOption('--attempt', flags.attempt, 1, 1_000_000);
   if (selectsOneTask(selector) && flags.failed === true)
-    throw usage(
-      '--failed chooses among the tasks of a job',
-      `Give the job alone, such as ${selector.split('.')[0] ?? ''}.`,
-    );
+    throw usage('--failed needs a job, not a task', `Give only the job id, such as ${selector.split('.')[0] ?? ''}.`);
   let code: number = exitCodes.done;
   for await (const { task, isOnlyOne } of listTasks(context, selector)) {
     if (flags.failed === true && !failedStates.has(task.state)) continue;

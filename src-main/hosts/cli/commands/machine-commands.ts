@@ -106,8 +106,8 @@ const formatLastWake = ({ wokenAgoMs }: NonNullable<Peer['wakeable']>): string =
   wokenAgoMs === null ? 'not yet: skein wake' : `${formatTimeSpan(wokenAgoMs)} ago`;
 
 function formatProgramStatus({ has, version }: Programs[number]): string {
-  if (has === null) return 'no answer: it is away, or does not run work of this machine';
-  return has ? (version ?? 'there, in a version that it does not say') : 'not there';
+  if (has === null) return 'no answer: the machine is offline or does not accept this machine’s jobs';
+  return has ? (version ?? 'installed, version unknown') : 'not there';
 }
 
 async function wake(context: CliContext, machine: string): Promise<number> {
@@ -116,7 +116,7 @@ async function wake(context: CliContext, machine: string): Promise<number> {
   const { by } = await client.peers.wake({ id });
   if (context.outJson('Wake', { id, by })) return exitCodes.done;
   const callers = by.map(({ name }) => name).join(' and ');
-  context.note(`${machine} was called by ${callers}. It should be here within a minute: skein peer list`);
+  context.note(`${callers} sent a wake-up signal to ${machine}. It should be online within a minute: skein peer list`);
   return exitCodes.done;
 }
 

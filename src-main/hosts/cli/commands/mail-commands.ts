@@ -99,13 +99,13 @@ async function send(context: CliContext, flags: SendFlags, to: string, box: stri
     const { client } = await context.node();
     let receipt = await client.mail.send(message, { signal });
     if (!receipt.arrived)
-      context.note(`${receipt.reason} The message waits here, for up to a week, and goes by itself.`);
+      context.note(`${receipt.reason} The message stays in the outbox for up to a week and is sent automatically.`);
     if (!receipt.arrived && wait === true) {
-      context.note('Ctrl+C ends the waiting, not the message.');
+      context.note('Ctrl+C stops waiting; the message will still be sent.');
       receipt = await client.mail.send({ ...message, wait }, { signal });
     }
     if (!context.outJson('MailReceipt', receipt))
-      context.note(receipt.arrived ? 'It is there.' : `To take it back: skein mail withdraw ${receipt.id}`);
+      context.note(receipt.arrived ? 'Delivered.' : `To cancel it: skein mail withdraw ${receipt.id}`);
     code = receipt.arrived ? exitCodes.done : exitCodes.timedOut;
   });
   return code;
@@ -123,7 +123,7 @@ async function sendEachLine(
   await sendLines(context, input, { lineBytesMax: inputBytesMax }, async (client, [body = '']) => {
     let receipt = await client.mail.send({ ...address, body, key });
     if (!receipt.arrived && sent.arrived)
-      context.note(`${receipt.reason} The message waits here, for up to a week, and goes by itself.`);
+      context.note(`${receipt.reason} The message stays in the outbox for up to a week and is sent automatically.`);
     if (!receipt.arrived && wait) receipt = await client.mail.send({ ...address, body, key, wait });
     context.outJson('MailReceipt', receipt);
     key = randomUUID();
@@ -173,18 +173,17 @@ async function readMessages(
 ): Promise<number | undefined> {
   const { box, isFollowing } = state;
   for await (const next of await client.mail.read({ box }, { signal })) {
-    if (next.type === 'behind') context.note(`Another program reads “${box}”: this one is next.`);
+    if (next.type === 'behind') context.note(`Another client is reading “${box}”. Waiting for it to finish.`);
     if (next.type === 'empty' && !isFollowing) return exitCodes.done;
-    if (next.type === 'empty' && !state.hasWaited) context.note(`Waiting for messages in “${box}”. Ctrl+C ends it.`);
+    if (next.type === 'empty' && !state.hasWaited)
+      context.note(`Waiting for messages in “${box}”. Press Ctrl+C to stop.`);
     state.hasWaited ||= next.type === 'empty';
     if (next.type !== 'message') continue;
     if (next.id !== state.handled) {
       const outcome = await handle(context, state, next);
       if (outcome.type === 'back') return undefined;
       if (outcome.type === 'failed') {
-        context.note(
-          `Message ${next.id} of ${next.from.name}: ${outcome.reason}. It stays in “${box}”, before all others.`,
-        );
+        context.note(`Message ${next.id} from ${next.from.name}: ${outcome.reason}. It stays first in “${box}”.`);
         return exitCodes.error;
       }
       state.handled = next.id;
@@ -225,7 +224,7 @@ async function list(context: CliContext): Promise<number> {
       from.map(({ machine }) => machine.name).join(', '),
     ]),
     names: boxes.map(({ name }) => name),
-    empty: 'Nothing waits here. Another machine sends with: skein mail send MACHINE BOX TEXT',
+    empty: 'No messages. To send one from another machine: skein mail send MACHINE BOX TEXT',
   });
   if (outgoing.length > 0 && context.format === 'table')
     context.note(`${formatCountOf(outgoing.length, 'message')} for other machines: skein mail outbox`);
@@ -242,7 +241,7 @@ async function outbox(context: CliContext): Promise<number> {
       ...[String(id), to.name, box, formatBinarySize(bytes), formatTimeAgo(at, context.world.wall()), reason],
     ]),
     names: messages.map(({ id }) => String(id)),
-    empty: 'Other machines have all that was sent.',
+    empty: 'All messages have been delivered.',
   });
   return exitCodes.done;
 }
@@ -251,7 +250,7 @@ async function peek(context: CliContext, _flags: object, box: string): Promise<n
   const { client } = await context.node();
   const [next] = (await client.mail.show({ box, limit: 1 })).messages;
   if (next === undefined) {
-    context.note(`Nothing waits in “${box}”.`);
+    context.note(`No messages in “${box}”.`);
     return exitCodes.notFound;
   }
   if (!context.outJson('MailMessage', { box, ...next })) context.outRaw(formatMessage(next.from.name, next.body));
@@ -262,7 +261,7 @@ async function clear(context: CliContext, _flags: object, box: string): Promise<
   const { client } = await context.node();
   const { count } = await client.mail.clear({ box });
   if (!context.outJson('MailClear', { box, count }))
-    context.note(`${formatCountOf(count, 'message')} taken away from “${box}”.`);
+    context.note(`${formatCountOf(count, 'message')} deleted from “${box}”.`);
   return exitCodes.done;
 }
 
@@ -270,6 +269,6 @@ async function withdraw(context: CliContext, _flags: object, input: string): Pro
   const id = parseIntegerOption('the number', input, 1, Number.MAX_SAFE_INTEGER) ?? 0;
   const { client } = await context.node();
   await client.mail.withdraw({ id });
-  if (!context.outJson('MailWithdraw', { id })) context.note('Taken back.');
+  if (!context.outJson('MailWithdraw', { id })) context.note('Message withdrawn.');
   return exitCodes.done;
 }

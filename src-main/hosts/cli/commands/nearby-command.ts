@@ -22,7 +22,8 @@ async function nearby(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const { nearby: items, swarm } = (await client.swarm.overview()).view;
   if (context.outJson('NearbyList', { items })) return exitCodes.done;
-  if (items.length === 0) context.note('No such machine is seen. Is Skein started there? skein daemon start');
+  if (items.length === 0)
+    context.note('No machines found nearby. Start Skein on the other machine: skein daemon start');
   const rows = items.map((machine) => [machine.name, machine.os, machine.swarm ?? '—']);
   const headers = items.length > 0;
   for (const line of formatTable(['NAME', 'SYSTEM', 'SWARM'], rows, { paint: context.paint, headers, columns: null }))
@@ -46,7 +47,8 @@ export async function pairWithNearby(
     ? await client.swarm.meetAt({ host: name })
     : await client.swarm.meet({ id: (await findNearby(context, client, name, isCandidate)).id });
   const machine = (await client.swarm.requests()).find((request) => request.id === id);
-  if (machine === undefined) throw new FailureError({ code: 'not-found', message: 'the other machine has gone' });
+  if (machine === undefined)
+    throw new FailureError({ code: 'not-found', message: 'the other machine is no longer reachable' });
   const { words } = machine;
   if (context.outJson('Request', { id, words, machine: machine.name })) return exitCodes.done;
   const shown = context.paint('strong', words.join(' '));
@@ -76,14 +78,14 @@ async function findNearby(
     if (named.length > 1)
       throw new FailureError({
         code: 'bad-input',
-        message: `${named.length} machines nearby could be meant`,
+        message: `${named.length} nearby machines match`,
         hint: name === undefined ? `Name one: ${named.map((one) => one.name).join(', ')}` : 'Use a link: skein invite',
       });
     if (context.world.wall() >= until)
       throw new FailureError({
         code: 'not-found',
-        message: name === undefined ? 'no such machine is seen in this network' : `no machine “${name}” is seen nearby`,
-        hint: 'Start Skein there, in the same network; or make a link with skein invite and give it to skein join.',
+        message: name === undefined ? 'no machine was found on this network' : `no machine “${name}” was found nearby`,
+        hint: 'Start Skein on that machine, on the same network. Or create a link with skein invite and pass it to skein join.',
       });
     await pause(discoveryPollMs);
   }

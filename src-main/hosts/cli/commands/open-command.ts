@@ -27,4 +27,8 @@ async function open(context: CliContext): Promise<number> {
 }
 
 const noWindow = (message: string): FailureError =>
-  new FailureError({ code: 'not-found', message, hint: 'For an address to open in a browser, say: skein daemon open' });
+  new FailureError({
+    code: 'not-found',
+    message,
+    hint: 'To get an address to open in a browser, run: skein daemon open',
+  });

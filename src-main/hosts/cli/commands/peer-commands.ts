@@ -63,9 +63,9 @@ Settings:
 `;
 
 const pinMessages: Readonly<Record<CoordinationPin, string>> = {
-  'home-base': 'is the home base: it decides whenever it is on. Keep it on',
-  'never-coordinate': 'decides only when nobody else is there',
-  none: 'decides as often as it has been here',
+  'home-base': 'is the home base: it coordinates whenever it is online. Keep it on',
+  'never-coordinate': 'coordinates only if no other machine can',
+  none: 'is no longer pinned: the coordinator is chosen by uptime',
 };
 
 async function list(context: CliContext): Promise<number> {
@@ -76,7 +76,7 @@ async function list(context: CliContext): Promise<number> {
     headers: ['NAME', 'STATE', 'ROLE', 'PART', 'PIN', 'SLOTS', 'LOAD', 'RTT', 'VERSION', 'ACCEPTS', 'ID'],
     rows: peers.map((peer) => peerRow(context, peer)),
     names: peers.map((peer) => peer.name),
-    empty: 'No machines. Found a swarm with skein init NAME, or join one with skein join LINK',
+    empty: 'No machines. Create a swarm with skein init NAME, or join one with skein join LINK',
   });
   if (frame.view.versions !== null) context.note(frame.view.versions.words);
   return exitCodes.done;
@@ -150,7 +150,7 @@ async function pause(context: CliContext, duration: string): Promise<number> {
   context.note(
     forMs === null
       ? 'This machine is paused. Next: skein resume'
-      : `This machine is paused for ${formatTimeSpan(forMs)}. Sooner: skein resume`,
+      : `This machine is paused for ${formatTimeSpan(forMs)}. To resume sooner: skein resume`,
   );
   return exitCodes.done;
 }

@@ -57,8 +57,8 @@ export async function scheduleJob(
     await withInputFile(context, async (stdin) => {
       if (stdin !== undefined)
         throw usage(
-          'a job that runs later gets nothing of this standard input',
-          'Send a file along: skein submit --input FILE --every … -- sh -c "COMMAND < FILE"',
+          'a scheduled job cannot read this standard input',
+          'Send a file instead: skein submit --input FILE --every … -- sh -c "COMMAND < FILE"',
         );
     });
   const failure = timeZoneFailure(context.world.env);
@@ -72,7 +72,7 @@ export async function scheduleJob(
     overlap,
   });
   for (const warning of warnings) context.note(context.paint('warn', warning));
-  if (hasInlineList(submission)) context.note('The list is kept as it is now; files are read anew each time.');
+  if (hasInlineList(submission)) context.note('The list is saved as it is now; files are read again for each run.');
   if (context.outJson('Plan', { ...plan, warnings, existing })) return exitCodes.done;
   context.out(String(plan.id));
   if (plan.state === 'paused') context.note(formatNextRun(plan));
@@ -119,8 +119,8 @@ async function show(context: CliContext, selector: string): Promise<number> {
   ];
   if (plan.step === undefined)
     rows.push(
-      ['missed', plan.missed === 'run' ? 'runs once when this machine is back' : 'left out'],
-      ['overlap', plan.overlap ? 'runs may overlap' : 'left out while the run before goes on'],
+      ['missed', plan.missed === 'run' ? 'runs once when this machine is back' : 'skipped'],
+      ['overlap', plan.overlap ? 'runs may overlap' : 'skipped while the previous run is active'],
     );
   for (const line of formatTable(['', ''], rows, { paint: context.paint, headers: false, columns: null }))
     context.out(line);
@@ -152,7 +152,8 @@ async function change(context: CliContext, verb: 'pause' | 'resume' | 'remove', 
   if (context.outJson('Plan', plan)) return exitCodes.done;
   const going = plan.runs.find(({ state }) => state === 'going')?.job ?? null;
   context.note(verb === 'remove' ? `Plan ${plan.id} is removed.` : formatNextRun(plan));
-  if (verb === 'remove' && going !== null) context.note(`Its job ${going} goes on. To end it: skein cancel ${going}`);
+  if (verb === 'remove' && going !== null)
+    context.note(`Its job ${going} is still running. To stop it: skein cancel ${going}`);
   return exitCodes.done;
 }
 
@@ -163,7 +164,7 @@ const displayState = ({ state, step, runs }: Plan): string =>
 function formatNextRun({ id, state, nextAt, step }: Plan): string {
   if (step !== undefined && step.waits !== '') return step.waits;
   if (nextAt !== null) return `Runs next on ${formatLocalTime(nextAt)}`;
-  return state === 'paused' ? `Paused. To go on: skein plan resume ${id}` : 'Over';
+  return state === 'paused' ? `Paused. To resume: skein plan resume ${id}` : 'Over';
 }
 
 const formatRunState = ({ state }: PlanRun, paint: Paint): string =>

@@ -27,10 +27,13 @@ named by SKEIN_PROGRESS instead:
 async function reportProgress(context: CliContext, input: string, text: string): Promise<number> {
   const percent = /^\d{1,3}(\.\d+)?%?$/.test(input) ? Number(input.replace('%', '')) : NaN;
   if (!(percent <= 100))
-    throw usage(`“${input}” is no percentage`, 'Say a number from 0 to 100, as in: skein progress 42');
+    throw usage(`“${input}” is not a percentage`, 'Give a number from 0 to 100, such as: skein progress 42');
   const path = context.world.env['SKEIN_PROGRESS'] ?? '';
   if (path === '')
-    throw usage('this is no task of Skein', 'Use it in a command that Skein runs, as in: skein submit -- ./render.sh');
+    throw usage(
+      'not running inside a Skein task',
+      'Use it in a command that Skein runs, as in: skein submit -- ./render.sh',
+    );
   await writeFile(path, `${percent} ${text.replace(/\s+/g, ' ')}\n`);
   return exitCodes.done;
 }

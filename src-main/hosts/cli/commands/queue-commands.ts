@@ -98,7 +98,7 @@ async function list(context: CliContext): Promise<number> {
       ...[name, ...[ready, taken, resting, failed, done, waiting].map(String), formatBinarySize(bytes)],
     ]),
     names: queues.map(({ name }) => name),
-    empty: 'There is no queue. The first message makes one: skein queue put NAME TEXT',
+    empty: 'No queues yet. The first message creates one: skein queue put NAME TEXT',
   });
   return exitCodes.done;
 }
@@ -108,9 +108,9 @@ async function put(context: CliContext, flags: PutFlags, name: string, input: st
   const retries = parseIntegerOption('--retries', flags.retries, 0, 100) ?? 5;
   const delayMs = flags.delay === undefined ? 0 : parseDuration(flags.delay, '--delay');
   if (flags.key !== undefined && flags.eachLine === true)
-    throw usage('--key and --each-line do not go together', 'Every line would have the same key.');
+    throw usage('--key and --each-line cannot be used together', 'Every line would have the same key.');
   if (flags.file !== undefined && (flags.eachLine === true || input !== '-'))
-    throw usage('--file is a whole message', 'Leave out the text, and --each-line.');
+    throw usage('--file cannot be used with a text or --each-line', 'The file is the whole message.');
   const { client } = await context.node();
   const more = { priority, retries, delayMs, key: flags.key ?? '' };
   const putOne = async (message: { readonly file: string } | { readonly body: string }): Promise<number> => {
@@ -139,7 +139,7 @@ async function put(context: CliContext, flags: PutFlags, name: string, input: st
 
 function reportAdded(context: CliContext, name: string, count: number, submitted: number): number {
   if (context.outJson('QueuePut', { queue: name, count })) return exitCodes.done;
-  if (count === 0 && submitted > 0) context.note('This message is known already, by its key.');
+  if (count === 0 && submitted > 0) context.note('Skipped: a message with this key was already added.');
   else context.note(`${count} ${count === 1 ? 'message' : 'messages'} added to “${name}”.`);
   return exitCodes.done;
 }
@@ -198,13 +198,14 @@ async function retry(context: CliContext, _flags: object, name: string, input: r
   const ids = input.map((id) => parseIntegerOption('the id', id, 1, Number.MAX_SAFE_INTEGER) ?? 0);
   const { client } = await context.node();
   const { count } = await client.queues.retry({ queue: name, ...(ids.length === 0 ? {} : { ids }) });
-  if (!context.outJson('QueueRetry', { queue: name, count })) context.note(`${count} of “${name}” have another turn.`);
+  if (!context.outJson('QueueRetry', { queue: name, count }))
+    context.note(`Retrying ${count} of the messages in “${name}”.`);
   return exitCodes.done;
 }
 
 async function purge(context: CliContext, { failed }: { readonly failed?: boolean }, name: string): Promise<number> {
   const { client } = await context.node();
   const { count } = await client.queues.purge({ queue: name, failedOnly: failed === true });
-  if (!context.outJson('QueuePurge', { queue: name, count })) context.note(`${count} taken away from “${name}”.`);
+  if (!context.outJson('QueuePurge', { queue: name, count })) context.note(`${count} deleted from “${name}”.`);
   return exitCodes.done;
 }

@@ -79,7 +79,7 @@ async function print({ context, queue, output }: Consumer, { id, body, file }: T
   if (file === undefined || context.format === 'json')
     return output.print('QueueMessage', { id, body, ...(file === undefined ? {} : { file }) }, body);
   if (context.world.stdout.isTTY === true)
-    throw usage(`message ${id} is too large for a terminal, or no text`, `skein queue take ${queue} > FILE`);
+    throw usage(`message ${id} is binary or too large for a terminal`, `skein queue take ${queue} > FILE`);
   for await (const part of createReadStream(file)) if (!(await output.write(part as Buffer))) return false;
   return true;
 }

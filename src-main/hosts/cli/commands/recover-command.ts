@@ -63,14 +63,14 @@ async function recoverSwarm(context: CliContext, flags: RecoverFlags): Promise<n
   showPlan(context, plan);
   const asked = plan.obstacle === null ? plan.orders.find(({ mayConfirm }) => mayConfirm) : undefined;
   if (asked === undefined || !canPrompt(context)) return exitCodeForPlan(plan);
-  const question = `Confirm it, so that the swarm goes on at once? [y/N] `;
+  const question = 'Confirm the recovery so that the swarm continues now? [y/N] ';
   if (isYes(await promptUser(context, question)))
     return executeRecovery(
       context,
       asked.abandon.map(({ id }) => id),
       timeoutMs,
     );
-  context.note('Nothing was changed. If it must not happen: skein recover object');
+  context.note('Nothing was changed. To block the recovery: skein recover object');
   return exitCodes.interrupted;
 }
 
@@ -93,7 +93,7 @@ async function executeRecovery(context: CliContext, abandon: readonly string[], 
   context.note('This machine has signed. Nothing has changed yet.');
   for (const line of lacks) context.note(line);
   context.note(
-    `Waiting for ${formatTimeSpan(timeoutMs)} at most. Ctrl+C ends the waiting, “skein recover object” takes it back.`,
+    `Waiting up to ${formatTimeSpan(timeoutMs)}. Ctrl+C stops waiting; “skein recover object” withdraws the request.`,
   );
   const ending = await waitForEpoch(context, order, timeoutMs);
   if (ending.type === 'opened') return reportRecovered(context, ending.opened);
@@ -102,16 +102,18 @@ async function executeRecovery(context: CliContext, abandon: readonly string[], 
     context.note(ending.why);
     return exitCodes.preconditionFailed;
   }
-  context.note('It still waits to be confirmed. See how it stands: skein recover');
+  context.note('The recovery is still waiting for confirmation. Check it with: skein recover');
   return ending.type === 'timed-out' ? exitCodes.timedOut : exitCodes.interrupted;
 }
 
 function reportRecovered(context: CliContext, opened: OpenedEpoch): number {
   if (context.outJson('Recovery', opened)) return exitCodes.done;
   context.note(
-    `The swarm goes on in epoch ${opened.epoch}, from entry ${opened.from}. Voters: ${nameList(opened.voters)}.`,
+    `The swarm continues in epoch ${opened.epoch}, from entry ${opened.from}. Voters: ${nameList(opened.voters)}.`,
   );
-  context.note('A machine that comes back takes over this log; what only it had: skein recover review, there.');
+  context.note(
+    'A machine that returns adopts this log. To see entries that only it had, run on that machine: skein recover review',
+  );
   return exitCodes.done;
 }
 
@@ -135,33 +137,37 @@ function showPlan(context: CliContext, plan: RecoveryPlan): void {
   }
   if (plan.abandon.length > 0)
     context.note(
-      `Voters that cannot be reached: ${nameList(plan.abandon)}. Best wake them: then nothing needs to be recovered.`,
+      `Voters that cannot be reached: ${nameList(plan.abandon)}. Turn them on if you can; then no recovery is needed.`,
     );
   if (renewedOf(plan).length > 0)
     context.note(
-      `Their votes were on disks that are lost or were put back from a copy: ${nameList(renewedOf(plan))}. They are there and vote anew.`,
+      `These voters lost their disk or were restored from a backup: ${nameList(renewedOf(plan))}. They are online and will vote again.`,
     );
   if (plan.abandon.length > 0) context.note(plan.warning);
   const names = quoteShellCommand(machinesToConfirm(plan).map(({ name }) => name));
   const command = `skein recover --abandon ${names}`;
-  const condition = plan.abandon.length > 0 ? 'If they are gone for good' : 'If the earlier disks cannot be had back';
+  const condition = plan.abandon.length > 0 ? 'If they are gone for good' : 'If the original disks cannot be restored';
   const asked = plan.orders.find(({ waitMs }) => waitMs !== null);
   if (asked === undefined) {
     if (plan.aloneAfterMs > 0) {
-      const others = plan.otherAdmins.map(({ node, reachable }) => (reachable ? node.name : `${node.name}, away now`));
+      const others = plan.otherAdmins.map(({ node, reachable }) =>
+        reachable ? node.name : `${node.name}, currently offline`,
+      );
       const second = others.length === 0 ? 'and no other is left' : `the other on ${others.join(' or ')}`;
-      context.note(`It takes two admins, ${second}; or one and ${formatTimeSpan(plan.aloneAfterMs)}.`);
+      context.note(
+        `This needs two admins, ${second}; or one admin and a wait of ${formatTimeSpan(plan.aloneAfterMs)}.`,
+      );
     }
     context.note(`${condition}: ${command}`);
   } else {
     if (asked.mayConfirm) context.note(`${condition}, confirm it: ${command}`);
     else if (asked.waitMs === 0) context.note(`${condition}, carry it out: ${command}`);
-    if (asked.mayObject) context.note('If it must not happen: skein recover object');
+    if (asked.mayObject) context.note('To block the recovery: skein recover object');
   }
 }
 
 const formatPurpose = (abandon: RecoveryPlan['abandon']): string =>
-  abandon.length === 0 ? 'for a new vote of the disks that are there' : `to go on without ${nameList(abandon)}`;
+  abandon.length === 0 ? 'for a new quorum with the current disks' : `to continue without ${nameList(abandon)}`;
 
 const renewedOf = ({ renewed = [] }: RecoveryPlan): RecoveryPlan['abandon'] => renewed;
 
@@ -172,7 +178,7 @@ const nameList = (nodes: readonly { readonly name: string }[]): string => nodes.
 
 /** Asks the user to retype the machines' names. Scripts pass `--yes` instead. */
 async function confirmByNames(context: CliContext, plan: RecoveryPlan): Promise<boolean> {
-  requireTerminal(context, 'Give --yes with --abandon NAME… in a script.');
+  requireTerminal(context, 'In a script, use --yes with --abandon NAME….');
   context.note(plan.warning);
   const expected = machinesToConfirm(plan)
     .map(({ name }) => name)
@@ -188,7 +194,7 @@ async function objectToRecovery(context: CliContext): Promise<number> {
   context.note(
     objected === 0
       ? 'Nobody has asked for a new quorum.'
-      : 'It is stopped. Whoever still wants a new quorum must ask anew.',
+      : 'The recovery is cancelled. A new quorum now needs a new request.',
   );
   return exitCodes.done;
 }
@@ -197,13 +203,13 @@ async function review(context: CliContext, flags: ReviewFlags): Promise<number> 
   const { client } = await context.node();
   const { items } = await client.swarm.recoverReview({ done: flags.done === true });
   if (context.outJson('RecoveryReview', { items })) return exitCodes.done;
-  if (items.length === 0) context.note('Nothing is left to look through.');
+  if (items.length === 0) context.note('Nothing to review.');
   const rows = items.map(({ epoch, by, what }) => [String(epoch), by.name, what]);
   context.table(['EPOCH', 'FROM', 'WHAT'], rows);
-  if (flags.done === true) context.note('They are kept no longer.');
+  if (flags.done === true) context.note('The reviewed requests were deleted.');
   else if (items.length > 0)
     context.note(
-      'None of this has taken effect in the swarm. Ask again for what is still wanted, then: skein recover review --done',
+      'None of these requests took effect. Repeat those you still need, then run: skein recover review --done',
     );
   return exitCodes.done;
 }

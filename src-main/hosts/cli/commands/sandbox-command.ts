@@ -25,7 +25,7 @@ folder. Your own jobs are not sandboxed. Requires Linux and bubblewrap.
 
 async function sandbox(context: CliContext, { network }: SandboxFlags, setting?: string): Promise<number> {
   if (setting !== undefined && setting !== 'on' && setting !== 'off')
-    throw usage(`“${setting}” is neither on nor off`, 'Say: skein sandbox on');
+    throw usage(`“${setting}” is neither on nor off`, 'Use: skein sandbox on, or skein sandbox off');
   const { client } = await context.node();
   const hasChanges = setting !== undefined || network !== undefined;
   const changes = {
@@ -36,11 +36,11 @@ async function sandbox(context: CliContext, { network }: SandboxFlags, setting?:
   if (context.outJson('Sandbox', now)) return exitCodes.done;
   context.out(
     now.on
-      ? `on: the work of others runs in a sandbox, ${now.network ? 'with' : 'without'} the network`
-      : 'off: the work of others can read what you can read',
+      ? `on: other members’ tasks run in a sandbox, ${now.network ? 'with' : 'without'} the network`
+      : 'off: other members’ tasks can read your files',
   );
   if (now.flaw !== null)
-    context.out(now.on ? `It does not hold, so nothing of others runs here. ${now.flaw}` : now.flaw);
-  else if (!now.on) context.note('It would hold on this machine: skein sandbox on');
+    context.out(now.on ? `The sandbox does not work, so other members’ tasks cannot run here. ${now.flaw}` : now.flaw);
+  else if (!now.on) context.note('The sandbox works on this machine. To enable it: skein sandbox on');
   return exitCodes.done;
 }

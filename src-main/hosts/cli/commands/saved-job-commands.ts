@@ -79,6 +79,6 @@ async function show(context: CliContext, name: string): Promise<number> {
 async function forget(context: CliContext, name: string): Promise<number> {
   const { client } = await context.node();
   await client.jobFiles.forget({ name });
-  if (!context.outJson('SavedJob', { name })) context.note(`${name} is saved no more.`);
+  if (!context.outJson('SavedJob', { name })) context.note(`Deleted the saved job ${name}.`);
   return exitCodes.done;
 }

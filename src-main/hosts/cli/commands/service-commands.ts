@@ -109,7 +109,7 @@ async function list(context: CliContext): Promise<number> {
     headers: ['NAME', 'MACHINE', 'SPEAKS', 'RELEASE', 'OPEN', 'DONE', 'FAILED'],
     rows: services.flatMap(rowsOf),
     names: services.map(({ name }) => name),
-    empty: 'No program is offered. Offer one with: skein serve NAME -- COMMAND…',
+    empty: 'No services. Offer one with: skein serve NAME -- COMMAND…',
   });
   return exitCodes.done;
 }
@@ -126,7 +126,7 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
   if (ways !== 1 || command?.length === 0)
     throw usage(
       ways > 1 ? 'only one thing can be offered at a time' : 'there is nothing to offer',
-      `Say: skein serve ${name} -- COMMAND…, or --http PORT, or --tcp PORT`,
+      `Use: skein serve ${name} -- COMMAND…, or --http PORT, or --tcp PORT`,
     );
   const slots = parseIntegerOption('--slots', flags.slots, 1, 10_000) ?? availableParallelism();
   const { cwd, env } = context.world;
@@ -152,7 +152,9 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
         { signal },
       );
       for await (const { isOffered, reason } of states)
-        context.note(isOffered ? `Offering “${name.toLowerCase()}”. Ctrl+C ends it.` : `Not offered now: ${reason}`);
+        context.note(
+          isOffered ? `Offering “${name.toLowerCase()}”. Press Ctrl+C to stop.` : `Not offered now: ${reason}`,
+        );
     });
   } finally {
     await server?.close();
@@ -171,8 +173,8 @@ async function forward(context: CliContext, flags: RoutingFlags, name: string, i
         port = event.port;
         isAnnounced = true;
         if (!context.outJson('Forward', { port })) context.outRaw(`127.0.0.1:${port}`);
-        context.note(`This port leads to “${wanted.name}”. Ctrl+C closes it.`);
-      } else if (event.type === 'failed') context.note(`A connection found nobody: ${event.failure.message}`);
+        context.note(`Forwarding this port to “${wanted.name}”. Press Ctrl+C to stop.`);
+      } else if (event.type === 'failed') context.note(`A connection could not be forwarded: ${event.failure.message}`);
     }
   });
   return exitCodes.interrupted;

@@ -103,14 +103,14 @@ export function statusLines(context: CliContext, view: Overview): string[] {
   if (view.requests.length > requestsMax) lines.push(`More machines ask to join: skein requests`);
   for (const question of (view.questions ?? []).slice(0, requestsMax))
     lines.push(
-      context.paint('warn', `Waits for your word: ${formatApprovalRequest(question)}`),
+      context.paint('warn', `Waiting for your approval: ${formatApprovalRequest(question)}`),
       `  skein accept ${question.id}, or skein refuse ${question.id}`,
     );
   if (self.undecided)
     lines.push('May the others run work here? skein accept commands --from everyone, or skein accept nothing');
   if (view.message !== '') lines.push(context.paint('warn', view.message));
   if (kept !== null && kept.stays.length > 0)
-    lines.push(context.paint('warn', `More files are kept than they may be: ${kept.stays.join(' ')}`));
+    lines.push(context.paint('warn', `Cached files exceed the disk limit: ${kept.stays.join(' ')}`));
   if (view.insight !== '') lines.push(view.insight);
   const near = view.nearby.filter((machine) => swarm !== null || machine.swarm !== null);
   if (near.length > 0 && view.requests.length === 0)

@@ -38,7 +38,7 @@ async function ensureNodeRunning(context: CliContext): ReturnType<CliContext['no
     if (context.failureOf(error).code !== 'not-running') throw error;
     const { startNodeInBackground } = await import('../node-process.ts');
     const { pid } = await startNodeInBackground(context, ['--home', context.home]);
-    context.note(`Started the node of this machine, process ${pid}. See its pages: skein daemon open`);
+    context.note(`Started the node of this machine, process ${pid}. To open its web interface: skein daemon open`);
     return context.node();
   }
 }
@@ -48,7 +48,7 @@ async function init(context: CliContext, name: string): Promise<number> {
   const swarm = await client.swarm.create({ name });
   if (context.outJson('Swarm', swarm)) return exitCodes.done;
   context.out(swarm.id);
-  context.note(`Founded the swarm “${swarm.name}”. Next: skein invite, and skein accept commands --from everyone`);
+  context.note(`Created the swarm “${swarm.name}”. Next: skein invite, and skein accept commands --from everyone`);
   const { self } = (await client.swarm.overview()).view;
   context.note(`Is this machine always on? Then make it the home base: skein peer pin ${self.name} home-base`);
   return exitCodes.done;
@@ -60,7 +60,7 @@ async function join(context: CliContext, link: string | undefined): Promise<numb
     const { pairWithNearby: meetNearby } = await import('./nearby-command.ts');
     return meetNearby(context, client, link, ({ swarm }) => swarm !== null);
   }
-  context.note('Asking to join; the inviting side may have to say yes…');
+  context.note('Asking to join; the inviting machine may need to approve…');
   const joined = await joinSwarm(client, link, (words, caution) => {
     context.note(`The inviting screen must show the same words: ${context.paint('strong', words.join(' '))}`);
     if (caution !== undefined) context.note(caution);
@@ -80,10 +80,10 @@ async function leave(context: CliContext, { yes = false }: LeaveFlags): Promise<
   const { client } = await context.node();
   const { swarm, members } = (await client.swarm.overview()).view;
   if (swarm !== null && !yes) {
-    requireTerminal(context, 'Give --yes in a script.');
+    requireTerminal(context, 'Use --yes to skip the confirmation.');
     const consequence =
       members.total > 1
-        ? 'It needs a new invitation to come back, and results that are not here yet do not come.'
+        ? 'This machine will need a new invitation to rejoin, and pending results will not be delivered.'
         : 'It is the last machine: nobody can join this swarm again.';
     if (!isYes(await promptUser(context, `Leave “${swarm.name}”? ${consequence} [y/N] `))) {
       context.note('Nothing was changed.');

@@ -123,7 +123,7 @@ async function submit(
   const { submission } = requested.first;
   if (later !== null) {
     if (flags.wait === true)
-      throw usage('--wait does not go with a job that runs later', 'See how it went: skein plans');
+      throw usage('--wait cannot be used with a scheduled job', 'Check its runs with: skein plans');
     return scheduleJob(context, submission, later, flags);
   }
   if (isFollowing) return submitWorkflow(context, requested, flags);
@@ -162,8 +162,8 @@ async function originalSubmission(context: CliContext, selector: string): Promis
   throw new FailureError(
     fail(
       'not-found',
-      `This machine does not know how job ${selector} was asked for.`,
-      `Ask the machine that submitted it, or see its command: skein show ${selector}`,
+      `This machine does not have the original submission of job ${selector}.`,
+      `Run this on the machine that submitted it, or see its command: skein show ${selector}`,
     ).failure,
   );
 }
@@ -223,7 +223,7 @@ async function printPendingSteps(context: CliContext): Promise<void> {
   const { view } = await client.plans.list();
   for (const { name, command, step } of view.plans)
     if (step !== undefined && step.waits !== '')
-      context.note(`To come: ${name === '' ? command : name}. ${step.waits}`);
+      context.note(`Upcoming: ${name === '' ? command : name}. ${step.waits}`);
 }
 
 const jobRow = (context: CliContext, job: Job): string[] => [

@@ -53,7 +53,7 @@ async function list(context: CliContext): Promise<number> {
       ...[name, order, String(kept), String(perMinute), `${formatTimeAgo(lastAt, now)} by ${lastBy.name}`],
     ]),
     names: topics.map(({ name }) => name),
-    empty: 'Nobody has told anything lately. Begin with: skein topic pub NAME TEXT',
+    empty: 'No recent messages. Publish one: skein topic pub NAME TEXT',
   });
   return exitCodes.done;
 }
@@ -102,7 +102,7 @@ async function subscribe(context: CliContext, flags: SubscribeFlags, name: strin
       try {
         for await (const event of await client.topics.subscribe({ topic: name, ...start }, { signal })) {
           if (event.type === 'listening') {
-            if (!isResumed) context.note(`Listening to “${name}”. Ctrl+C ends it.`);
+            if (!isResumed) context.note(`Listening to “${name}”. Press Ctrl+C to stop.`);
             ({ cursor } = event);
             isListening = true;
           } else if (event.type === 'missed') {
@@ -123,4 +123,4 @@ async function subscribe(context: CliContext, flags: SubscribeFlags, name: strin
 }
 
 const formatMissed = ({ sender, count }: Extract<TopicEvent, { type: 'missed' }>): string =>
-  `${count} ${sender === null ? '' : `of ${sender.name} `}did not come through.`;
+  `${count} ${sender === null ? '' : `from ${sender.name} `}did not arrive.`;

@@ -80,9 +80,9 @@ async function send(context: CliContext, flags: SendFlags, to: string, files: re
   const { text, name } = flags;
   const wait = flags.wait === true;
   if (text !== undefined && files.length > 0)
-    throw usage('--text and files do not go together', 'Send one after the other.');
+    throw usage('--text and files cannot be used together', 'Send them separately.');
   if (text === undefined && files.length === 0)
-    throw usage('there is nothing to send', 'Say: skein send MACHINE FILE, or --text TEXT, or - for standard input');
+    throw usage('there is nothing to send', 'Use: skein send MACHINE FILE, or --text TEXT, or - for standard input');
   const { client } = await context.node();
   const go = async (content: Parameters<SkeinClient['sending']['send']>[0]['content']): Promise<number> => {
     const { id } = await client.sending.send({ to, content, wait });
@@ -101,9 +101,9 @@ async function follow(context: CliContext, id: number): Promise<number> {
     const transfer = await waitForState(context, id, isTransferFinished);
     const what = describeTransferContent(transfer);
     if (!context.outJson('Sent', transfer) && transfer.state === 'done')
-      context.note(transfer.text === null ? `${transfer.machine.name} has ${what}.` : `It is there.`);
+      context.note(transfer.text === null ? `${transfer.machine.name} received ${what}.` : 'Delivered.');
     if (transfer.state === 'declined') context.note(`${transfer.machine.name} declined ${what}.`);
-    if (transfer.state === 'cancelled') context.note('Taken back.');
+    if (transfer.state === 'cancelled') context.note('Transfer cancelled.');
     if (transfer.note !== '') context.note(transfer.note);
     return exitCodeByState[transfer.state] ?? exitCodes.error;
   } finally {
@@ -148,8 +148,8 @@ async function waitForState(
   }
   throw new FailureError({
     code: 'not-running',
-    message: 'the node stopped while it was waited for',
-    hint: 'It goes on when the node is started again: skein daemon start',
+    message: 'the node stopped while this command was waiting',
+    hint: 'The transfer continues when the node is started again: skein daemon start',
   });
 }
 
@@ -159,10 +159,10 @@ function formatSendStatus(transfer: UserTransfer): string {
     case 'reading':
       return `Reading ${formatBinarySize(bytes)}…`;
     case 'away':
-      return `${machine.name} is away. It goes on when that machine is back; Ctrl+C takes it back.`;
+      return `${machine.name} is offline. The transfer continues when it returns; Ctrl+C cancels it.`;
     case 'asked':
       if (transfer.text !== null) return `Sending it to ${machine.name}…`;
-      return `${machine.name} is asked whether to take ${describeTransferContent(transfer)}, ${formatBinarySize(bytes)}. ${note}`.trim();
+      return `Waiting for ${machine.name} to accept ${describeTransferContent(transfer)}, ${formatBinarySize(bytes)}. ${note}`.trim();
     default:
       return formatTransferProgress({ bytes: arrived, total: bytes, bytesPerSecond });
   }
@@ -186,9 +186,9 @@ async function list(context: CliContext): Promise<number> {
     names: incoming.map(({ id }) => String(id)),
     empty: 'Nobody has sent anything.',
   });
-  if (incoming.some(({ state }) => state === 'asked')) context.note('Take it: skein inbox accept NUMBER');
+  if (incoming.some(({ state }) => state === 'asked')) context.note('To accept: skein inbox accept NUMBER');
   const always = frame.view.always.map(({ name }) => name).join(', ');
-  if (always !== '' && context.format === 'table') context.note(`Taken without a question: files of ${always}.`);
+  if (always !== '' && context.format === 'table') context.note(`Files from ${always} are accepted automatically.`);
   return exitCodes.done;
 }
 
@@ -216,7 +216,7 @@ async function accept(context: CliContext, always: boolean, number: string | und
   if (!context.outJson('Received', transfer))
     for (const line of text === null ? transfer.paths : [text]) context.outRaw(line);
   if (transfer.note !== '') context.note(transfer.note);
-  if (transfer.state === 'cancelled') context.note(`${machine.name} has taken it back.`);
+  if (transfer.state === 'cancelled') context.note(`${machine.name} cancelled the transfer.`);
   return transfer.state === 'done' ? exitCodes.done : exitCodes.error;
 }
 
@@ -224,7 +224,7 @@ async function decline(context: CliContext, number: string | undefined): Promise
   const { client } = await context.node();
   const { id, text } = await selectTransfer(context, number);
   await (text === null ? client.sending.decline({ id }) : client.sending.see({ id }));
-  if (!context.outJson('Declined', { id })) context.note(text === null ? 'Declined.' : 'Noted as read.');
+  if (!context.outJson('Declined', { id })) context.note(text === null ? 'Declined.' : 'Marked as read.');
   return exitCodes.done;
 }
 
@@ -237,10 +237,11 @@ async function selectTransfer(context: CliContext, input: string | undefined): P
     number === undefined ? needsUserAttention(transfer) : transfer.id === number,
   );
   const [only, second] = found;
-  if (second !== undefined) throw usage(`${found.length} things wait`, 'Say which: skein inbox has their numbers.');
+  if (second !== undefined)
+    throw usage(`${found.length} transfers are waiting`, 'Give the number of one, from skein inbox.');
   if (only !== undefined) return only;
-  const message = number === undefined ? 'nothing waits' : `there is nothing with the number ${number}`;
-  throw new FailureError({ code: 'not-found', message, hint: 'See what there is: skein inbox' });
+  const message = number === undefined ? 'no transfer is waiting' : `there is no transfer with the number ${number}`;
+  throw new FailureError({ code: 'not-found', message, hint: 'List them with: skein inbox' });
 }
 
 async function trust(context: CliContext, machine: string, always: boolean): Promise<number> {
@@ -248,6 +249,8 @@ async function trust(context: CliContext, machine: string, always: boolean): Pro
   const trusted = await client.sending.trust({ machine, always });
   if (context.outJson('Trusted', trusted)) return exitCodes.done;
   const names = trusted.always.map(({ name }) => name).join(', ');
-  context.note(names === '' ? 'You are asked about everything.' : `Taken without a question: files of ${names}.`);
+  context.note(
+    names === '' ? 'Every transfer needs your approval.' : `Files from ${names} are accepted automatically.`,
+  );
   return exitCodes.done;
 }

@@ -6,6 +6,7 @@ import { environmentPage } from './environment.ts';
 import { exitCodesPage } from './exit-codes.ts';
 import { filesPage } from './files.ts';
 import { jobFilesPage } from './job-files.ts';
+import { logCommandsPage } from './log-commands.ts';
 import { blocks, table } from './markdown.ts';
 import { portsPage } from './ports.ts';
 import { settingsPage } from './settings.ts';
@@ -25,6 +26,7 @@ export async function renderReference(): Promise<ReadonlyMap<string, string>> {
     ['environment.md', 'Environment variables', 'what Skein reads, and sets for your commands', environmentPage()],
     ['ports.md', 'Ports', 'TCP and UDP ports, and when they are open', portsPage()],
     ['files.md', 'Files', 'the location and contents of the home folder', filesPage()],
+    ['log-commands.md', 'Log commands', 'the entries of the log, and who may add them', logCommandsPage()],
   ] as const;
   const index = blocks(
     'Look up exact names, values and defaults here. If you are new to Skein, read [Getting started](../getting-started.md).',

@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { jobFields } from '../domain/job-fields.ts';
+import { copiedFieldNames, jobFields, type CopiedFields } from '../domain/job-fields.ts';
 import { jobDependenciesMax } from '../domain/job-dependencies.ts';
 import { requirementsMax } from '../domain/job-requirements.ts';
 import {
@@ -18,6 +18,15 @@ const text = (charsMax: number) => z.string().check(z.maxLength(charsMax));
 const intInRange = ({ least, most }: { readonly least: number; readonly most: number }) =>
   z.int().check(z.gte(least), z.lte(most));
 const digitsSchema = intInRange({ least: 0, most: 15 });
+
+const copiedFieldSchemas = Object.fromEntries(
+  copiedFieldNames.map((name) => {
+    const { kind } = jobFields[name];
+    return [name, z.optional(kind.type === 'switch' ? z.boolean() : intInRange(kind))];
+  }),
+) as unknown as {
+  [Name in keyof CopiedFields]-?: z.ZodMiniOptional<z.ZodMiniType<CopiedFields[Name], CopiedFields[Name]>>;
+};
 
 /** A job submission, as built by the submit form and `skein submit`. Paths refer to the submitting machine. */
 export const submissionSchema = z.object({
@@ -163,23 +172,11 @@ export const submissionSchema = z.object({
   /** Defaults to `fastest` from feature level 20, and to `least-loaded` below it. */
   policy: z.optional(z.enum(placementPolicies)),
   slots: z._default(intInRange(jobFields.slots.kind), 1),
-  /**
-   * Cores per task: a task is placed only where that many are free. Defaults to one per slot. Needs feature level 22,
-   * as does `memoryBytes`.
-   */
-  cores: z.optional(intInRange(jobFields.cores.kind)),
-  /** Memory per task: a task is placed only where that much is free, and is killed if it uses more. */
+  /** Memory per task: a task is placed only where that much is free, and is killed if it uses more. Needs feature level 22. */
   memoryBytes: z.optional(intInRange({ least: taskMemoryMin, most: Number.MAX_SAFE_INTEGER })),
-  /** Stops a task that runs this many times longer than is typical for such tasks. Needs feature level 20. */
-  timeoutUsual: z.optional(intInRange(jobFields.timeoutUsual.kind)),
-  /** At-most-once execution: a task whose process may have started is never rerun automatically. Needs feature level 20. */
-  once: z.optional(z.boolean()),
-  /** The maximum number of the job's tasks that run concurrently across all machines. Needs feature level 20. */
-  atOnce: z.optional(intInRange(jobFields.atOnce.kind)),
+  ...copiedFieldSchemas,
   /** Places the job's waiting tasks before or after those of other jobs. Needs feature level 2. */
   priority: z.optional(z.enum(jobPriorities)),
-  /** Only the submitter and the workers that run the job can read its files, results and output. Needs feature level 11. */
-  private: z.optional(z.boolean()),
   /** Which machine assigns the job's tasks to workers; the coordinator by default. Needs feature level 11. */
   assign: z.optional(z.enum(assigners)),
   /** The standard input of every task: a local file, or data streamed with `feed` while it runs. Needs feature level 4. */

@@ -1,5 +1,3 @@
-import { assigners, placementPolicies } from './task.ts';
-
 /** How a field is entered and displayed. */
 export type FieldKind =
   | { readonly type: 'text' | 'texts' | 'machines' | 'folder' | 'switch' | 'variables' | 'duration' | 'size' }
@@ -13,6 +11,11 @@ export interface JobField {
   readonly flag: string;
   readonly help: string;
   readonly kind: FieldKind;
+  /**
+   * The value goes unchanged from the submission to the job's spec. The API schema, the `JobSpec` member and the state
+   * of the submit form then follow from this row. Only for switches and counts.
+   */
+  readonly copied?: true;
 }
 
 /**
@@ -114,27 +117,31 @@ export const jobFields = {
   policy: {
     flag: '--policy <policy>',
     help: 'how machines are chosen',
-    kind: { type: 'choice', words: placementPolicies, usual: 'fastest' },
+    // The log numbers the values of `policy` and `assign` in this order, so only append to them.
+    kind: { type: 'choice', words: ['least-loaded', 'round-robin', 'fastest', 'pack', 'spread'], usual: 'fastest' },
   },
   assign: {
     flag: '--assign <way>',
     help: 'who assigns tasks to machines: the coordinator (or this machine while there is none), each machine for itself (decentralized), or this machine (balanced)',
-    kind: { type: 'choice', words: ['coordinator', ...assigners], usual: 'coordinator' },
+    kind: { type: 'choice', words: ['coordinator', 'decentralized', 'balanced'], usual: 'coordinator' },
   },
   timeoutUsual: {
     flag: '--timeout-usual <n>',
     help: 'stop a task that takes n times longer than is typical for the job, once five of its tasks have succeeded',
     kind: { type: 'count', least: 2, most: 1_000 },
+    copied: true,
   },
   once: {
     flag: '--once',
     help: 'never restart a task automatically, even if its machine is lost; for work that must not run twice',
     kind: { type: 'switch' },
+    copied: true,
   },
   atOnce: {
     flag: '--at-once <n>',
     help: 'maximum number of the job’s tasks that run at the same time, across all machines',
     kind: { type: 'count', least: 1, most: 1_000_000 },
+    copied: true,
   },
   memoryBytes: {
     flag: '--memory <size>',
@@ -145,6 +152,7 @@ export const jobFields = {
     flag: '--cores <n>',
     help: 'CPU cores to reserve for each task; the number is passed on to the program',
     kind: { type: 'count', least: 1, most: 1_024 },
+    copied: true,
   },
   slots: {
     flag: '--slots <n>',
@@ -160,10 +168,30 @@ export const jobFields = {
     flag: '--private',
     help: 'let only this machine and the machines that run the job read its files and output; all members can still see the command',
     kind: { type: 'switch' },
+    copied: true,
   },
 } as const satisfies Readonly<Record<string, JobField>>;
 
 export type JobFieldName = keyof typeof jobFields;
+
+type CopiedFieldName = {
+  [Name in JobFieldName]: (typeof jobFields)[Name] extends { copied: true } ? Name : never;
+}[JobFieldName];
+
+/** The values of the fields that are marked `copied`. */
+export type CopiedFields = {
+  [Name in CopiedFieldName]?: { switch: boolean; count: number }[(typeof jobFields)[Name]['kind']['type']] | undefined;
+};
+
+export const copiedFieldNames = Object.entries<JobField>(jobFields).flatMap(([name, { copied }]) =>
+  copied ? [name as CopiedFieldName] : [],
+);
+
+/** Picks the copied fields that are set. A switch that is off is omitted, so that it needs no feature level. */
+export const copiedFieldsOf = (source: Readonly<CopiedFields>): CopiedFields =>
+  Object.fromEntries(
+    copiedFieldNames.flatMap((name) => ((source[name] ?? false) === false ? [] : [[name, source[name]]])),
+  );
 
 /** Returns the flag without its value, such as `--name`. */
 export const flagName = ({ flag }: Pick<JobField, 'flag'>): string => flag.split(' ', 1)[0] ?? flag;

@@ -1,4 +1,5 @@
 import type { ContentHash, FencingToken, JobId, LockName, NodeId, QueueName, SessionId, WallTime } from './ids.ts';
+import { jobFields, type CopiedFields } from './job-fields.ts';
 
 /** The task states, shared by the log, the window and the command line. */
 export const taskStates = [
@@ -25,7 +26,7 @@ export const finalTaskStates: ReadonlySet<TaskState> = new Set<TaskState>([
   'timed-out',
 ]);
 
-export const placementPolicies = ['least-loaded', 'round-robin', 'fastest', 'pack', 'spread'] as const;
+export const placementPolicies = jobFields.policy.kind.words;
 export type PlacementPolicy = (typeof placementPolicies)[number];
 
 /** The maximum number of arguments in a command, including the executable. */
@@ -69,7 +70,7 @@ export const taskMemoryMin = 1_024 ** 2;
 export const taskResourcesLevel = 22;
 
 /** Alternatives to assignment by the coordinator: each worker picks its own tasks, or the submitter assigns them. */
-export const assigners = ['decentralized', 'balanced'] as const;
+export const [, ...assigners] = jobFields.assign.kind.words;
 export type Assigner = (typeof assigners)[number];
 
 /** Queue messages claimed for a job. Each task owns the message with its index, even after the claiming session ends. */
@@ -91,7 +92,7 @@ export interface JobFiles {
 }
 
 /** A job's specification as stored in the log. Large data is in the manifest, referenced by hash. */
-export interface JobSpec {
+export interface JobSpec extends Readonly<CopiedFields> {
   readonly name: string;
   /**
    * The executable and its arguments, with the placeholders `{file} {name} {stem} {ext} {index} {line}`. Never
@@ -116,14 +117,10 @@ export interface JobSpec {
   readonly policy: PlacementPolicy;
   /** Slots the task takes on its machine, 1 or more. */
   readonly slots: number;
-  /** Cores per task; defaults to one per slot. Supported from `taskResourcesLevel`, as is `memoryBytes`. */
-  readonly cores?: number | undefined;
-  /** The memory limit per task; a task that exceeds it is killed. */
+  /** The memory limit per task; a task that exceeds it is killed. Supported from `taskResourcesLevel`. */
   readonly memoryBytes?: number | undefined;
   /** Absent for normal priority. Supported from feature level 2. */
   readonly priority?: JobPriority | undefined;
-  /** Only the submitter and the job's workers can read its files, results and output. Supported from `privateJobsLevel`. */
-  readonly private?: boolean | undefined;
   /**
    * Requirements on the machine, parsed by `job-requirements.ts`. Supported from `needsLevel`, as are `notOn` and
    * `prefer`.
@@ -133,12 +130,6 @@ export interface JobSpec {
   readonly notOn?: readonly NodeId[] | undefined;
   /** Machine ids and requirements: machines that match any of them are preferred. */
   readonly prefer?: readonly string[] | undefined;
-  /** The maximum number of concurrent tasks across all machines. Supported from `jobControlLevel`. */
-  readonly atOnce?: number | undefined;
-  /** A task is stopped after this multiple of the job's typical task duration. Supported from `jobControlLevel`. */
-  readonly timeoutUsual?: number | undefined;
-  /** A task whose process may have started is never rerun automatically. Supported from `jobControlLevel`. */
-  readonly once?: boolean | undefined;
   /** When the job stops although tasks remain, parsed by `stop-after.ts`. Supported from `stopAfterLevel`. */
   readonly stopAfter?: string | undefined;
   /** Jobs that must finish before this one starts, encoded by `job-dependencies.ts`. Supported from `afterLevel`. */

@@ -4,7 +4,13 @@ import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import { parseArrayOption } from '../../shared/contract/each-options.ts';
 import type { JobSchedule, MissedRunPolicy } from '../../shared/domain/plan.ts';
 import { formatArrayOption } from '../../shared/domain/job-field-values.ts';
-import { fileDefaults, jobFields } from '../../shared/domain/job-fields.ts';
+import {
+  copiedFieldNames,
+  copiedFieldsOf,
+  fileDefaults,
+  jobFields,
+  type CopiedFields,
+} from '../../shared/domain/job-fields.ts';
 import { taskMemoryMin, type PlacementPolicy } from '../../shared/domain/task.ts';
 import { quoteShellCommand } from '../../shared/domain/shell-quote.ts';
 import { parseByteSize, toSizeOption } from '../../shared/domain/byte-sizes.ts';
@@ -63,7 +69,6 @@ export class SubmitDraft {
    */
   policy = $state<PlacementPolicy | 'decentralized' | 'balanced'>('fastest');
   priority = $state<'' | 'low' | 'high'>('');
-  private = $state(false);
   newOnly = $state(false);
   firstOnly = $state(false);
   lock = $state('');
@@ -77,11 +82,8 @@ export class SubmitDraft {
   slots = $state(1);
   /** As on the command line, such as `4G`. */
   memory = $state('');
-  cores = $state<number | null>(null);
-  once = $state(false);
-  timeoutUsual = $state<number | null>(null);
-  /** The most tasks running at once; null for no limit. */
-  atOnce = $state<number | null>(null);
+  /** An empty number input sets its field to null, which `copiedFieldsOf` omits. */
+  copied = $state<CopiedFields>({});
   when = $state<'now' | ScheduleTime['type']>('now');
   /** As on the command line, such as `day at 02:00`. */
   time = $state('');
@@ -101,29 +103,26 @@ export class SubmitDraft {
   readonly plan = $derived.by(() => toSchedule(this));
 
   /** Fills the form from a job's details in the log. */
-  fillFrom(source: {
-    argv: readonly string[];
-    name: string;
-    outputs: readonly string[];
-    env: Readonly<Record<string, string>>;
-    retries: number;
-    timeoutMs: number | null;
-    slots: number;
-    cores?: number | undefined;
-    memoryBytes?: number | undefined;
-    atOnce?: number | undefined;
-    once?: boolean | undefined;
-    timeoutUsual?: number | undefined;
-    lock: string | null;
-    policy: PlacementPolicy;
-    priority?: 'low' | 'high' | undefined;
-    private?: boolean | undefined;
-    assign?: 'decentralized' | 'balanced' | undefined;
-    stopAfter?: string | undefined;
-    needs?: string | undefined;
-    notOn?: readonly { readonly name: string }[] | undefined;
-    prefer?: readonly string[] | undefined;
-  }): void {
+  fillFrom(
+    source: CopiedFields & {
+      argv: readonly string[];
+      name: string;
+      outputs: readonly string[];
+      env: Readonly<Record<string, string>>;
+      retries: number;
+      timeoutMs: number | null;
+      slots: number;
+      memoryBytes?: number | undefined;
+      lock: string | null;
+      policy: PlacementPolicy;
+      priority?: 'low' | 'high' | undefined;
+      assign?: 'decentralized' | 'balanced' | undefined;
+      stopAfter?: string | undefined;
+      needs?: string | undefined;
+      notOn?: readonly { readonly name: string }[] | undefined;
+      prefer?: readonly string[] | undefined;
+    },
+  ): void {
     this.name = source.name;
     this.command = quoteShellCommand(source.argv);
     this.outputs = source.outputs.join('\n');
@@ -131,15 +130,11 @@ export class SubmitDraft {
     this.retries = source.retries;
     this.timeoutMinutes = source.timeoutMs === null ? '' : String(source.timeoutMs / 60_000);
     this.slots = source.slots;
-    this.cores = source.cores ?? null;
+    this.copied = copiedFieldsOf(source);
     this.memory = source.memoryBytes === undefined ? '' : toSizeOption(source.memoryBytes);
-    this.atOnce = source.atOnce ?? null;
-    this.once = source.once === true;
-    this.timeoutUsual = source.timeoutUsual ?? null;
     this.lock = source.lock ?? '';
     this.policy = source.assign ?? source.policy;
     this.priority = source.priority ?? '';
-    this.private = source.private === true;
     this.stopAfter = source.stopAfter ?? '';
     this.needs = source.needs ?? '';
     this.notOn = (source.notOn ?? []).map(({ name }) => name).join(', ');
@@ -167,12 +162,9 @@ export class SubmitDraft {
     this.firstOnly = submission.firstOnly === true;
     this.on = [submission.on ?? []].flat().join(', ');
     this.timeoutMinutes = timeoutMs === undefined ? '' : String(timeoutMs / 60_000);
-    Object.assign(this, { retries, slots, lock, priority, private: submission.private === true });
-    this.cores = submission.cores ?? null;
+    Object.assign(this, { retries, slots, lock, priority });
+    this.copied = copiedFieldsOf(submission);
     this.memory = submission.memoryBytes === undefined ? '' : toSizeOption(submission.memoryBytes);
-    this.atOnce = submission.atOnce ?? null;
-    this.once = submission.once === true;
-    this.timeoutUsual = submission.timeoutUsual ?? null;
     this.policy = submission.assign ?? policy;
     this.stopAfter = submission.stopAfter ?? '';
     this.after = (submission.after ?? []).join(', ');
@@ -266,12 +258,11 @@ export class SubmitDraft {
     this.skipMissed = this.overlap = false;
     this.policy = 'fastest';
     this.priority = '';
-    this.private = this.newOnly = this.firstOnly = this.overwrite = this.gitignore = this.noOutput = false;
+    this.newOnly = this.firstOnly = this.overwrite = this.gitignore = this.noOutput = false;
     this.retries = 0;
     this.slots = 1;
-    this.atOnce = this.timeoutUsual = this.cores = null;
+    this.copied = {};
     this.memory = '';
-    this.once = false;
   }
 }
 
@@ -314,15 +305,17 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
     if (!Number.isInteger(draft[name]) || draft[name] < least || draft[name] > most)
       add(name, t`Between ${least} and ${most}.`);
   }
-  for (const name of ['atOnce', 'timeoutUsual', 'cores'] as const) {
-    const { least } = jobFields[name].kind;
-    const given = draft[name];
-    if (given !== null && !(Number.isInteger(given) && given >= least))
-      add(name, t`A whole number from ${least} on, or nothing.`);
+  for (const name of copiedFieldNames) {
+    const { kind } = jobFields[name];
+    const given = draft.copied[name];
+    if (kind.type !== 'count' || typeof given !== 'number') continue;
+    const { least } = kind;
+    if (!(Number.isInteger(given) && given >= least)) add(name, t`A whole number from ${least} on, or nothing.`);
   }
   if (draft.memory.trim() !== '' && (parseByteSize(draft.memory) ?? 0) < taskMemoryMin)
     add('memory', t`A size such as 4G or 500 MB, or nothing.`);
-  if (draft.once && draft.retries > 0) add('retries', t`What never runs twice has no tries after a failure.`);
+  if (draft.copied.once === true && draft.retries > 0)
+    add('retries', t`What never runs twice has no tries after a failure.`);
   if (draft.policy === 'balanced' && draft.each === 'messages')
     add('queue', t`Messages of a queue need the coordinator: choose by something else than balance.`);
   if (draft.policy === 'balanced' && draft.lock.trim() !== '')
@@ -402,13 +395,9 @@ function toSubmission(draft: SubmitDraft): Submission {
         ? {}
         : { policy: draft.policy }),
     slots: draft.slots,
-    ...(draft.cores === null ? {} : { cores: draft.cores }),
+    ...copiedFieldsOf(draft.copied),
     ...memoryOf(draft.memory),
-    ...(draft.once ? { once: true } : {}),
-    ...(draft.timeoutUsual === null ? {} : { timeoutUsual: draft.timeoutUsual }),
-    ...(draft.atOnce === null ? {} : { atOnce: draft.atOnce }),
     ...(draft.priority === '' ? {} : { priority: draft.priority }),
-    ...(draft.private ? { private: true } : {}),
     ...(draft.newOnly && draft.each !== 'messages' ? { newOnly: true } : {}),
     ...(draft.firstOnly ? { firstOnly: true } : {}),
   };

@@ -4,7 +4,7 @@ import { rewriteSources } from '../simulator/mutants/rewrite-sources.ts';
 
 const levelsFile = 'src-main/core/levels/feature-levels.ts';
 // Read the file instead of importing it, because a module that is already loaded cannot be rewritten.
-const [supported = ''] = /export const supportedLevel = \d+;/.exec(readFileSync(levelsFile, 'utf8')) ?? [];
+const [supported = ''] = /export const supportedLevel = \w+;/.exec(readFileSync(levelsFile, 'utf8')) ?? [];
 
 rewriteSources([
   {

@@ -5,6 +5,7 @@ import { firstLocalJob } from '../machine/limits.ts';
 import type { ApplyResult } from '../state-machine/apply-result.ts';
 import { apply } from '../state-machine/apply.ts';
 import type { Command, LoggedRequest } from '../state-machine/command.ts';
+import { isJobLogCommand } from '../state-machine/command-table.ts';
 import { restoreSnapshot, serializeSnapshotParts } from '../state-machine/snapshot.ts';
 import { createState, type SwarmState } from '../state-machine/state.ts';
 import type { MutableJob } from '../tasks/mutable-job.ts';
@@ -28,28 +29,10 @@ export type LogUpdate =
   | { readonly type: 'snapshot'; readonly snapshot: LogSnapshot }
   | { readonly type: 'entries'; readonly entries: readonly LogEntry[] };
 
-const jobLogCommands = new Set<Command['type']>([
-  'session-opened',
-  'session-closed',
-  'session-expired',
-  'capacity-changed',
-  'machine-described',
-  'level-raised',
-  'tasks-assigned',
-  'tasks-taken',
-  'attempts-progressed',
-  'attempts-finished',
-  'tasks-cancelled',
-  'tasks-retried',
-  'job-arranged',
-  'job-unblocked',
-  'inputs-copied',
-]);
-
 export const belongsInJobLog = (owner: NodeId, command: Command): boolean =>
   command.type === 'job-submitted'
     ? command.submitter === owner && command.spec.lock === null && command.spec.messages === undefined
-    : jobLogCommands.has(command.type);
+    : isJobLogCommand(command);
 
 /** One machine's copy of a job log. It uses the state machine of the consensus log, restricted to the jobs of one owner. */
 export class LogCopy {

@@ -56,10 +56,13 @@
  * | 34    | created files come back by default; placeholders are quoted for shells, `{{x}}` is     |
  * |       | literal, `-name` gets `./`, long ranges keep zeros; lost queue messages back off       |
  *
- * A new row comes with whatever an older program could not read or would apply otherwise: a command, a field of an
- * entry, another effect of an old command, another layout of the snapshot. `novelty` in the table of commands names what it gates.
+ * Each release adds at most one level, and this constant gates everything that the next release adds to the log. Levels
+ * 33 and 34 both belong to that release. See docs/protocols/versions.md.
  */
-export const supportedLevel = 34;
+export const upcomingLevel = 34;
+
+/** The highest level that this version supports. */
+export const supportedLevel = upcomingLevel;
 
 /** Level from which a job may have a priority. */
 export const priorityLevel = 2;
@@ -158,7 +161,7 @@ export const adaptivePrefetchLevel = 30;
 export const resilientJobsLevel = 33;
 
 /** Level from which workers return the files that a task created, and quote placeholders for shells. */
-export const safeDefaultsLevel = 34;
+export const safeDefaultsLevel = upcomingLevel;
 
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */
 export const lowestLevel = 1;

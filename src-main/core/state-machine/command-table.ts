@@ -58,7 +58,11 @@ interface CommandRule<Cmd extends Command> {
    * alive.
    */
   readonly whenFull: boolean;
-  /** The feature level needed, if an older version could not read the command or would apply it differently. */
+  /** Whether job logs hold the command, as well as the consensus log. */
+  readonly inJobLog?: true;
+  /** The feature level that introduced the command. */
+  readonly since?: number;
+  /** Overrides `since`, for a level that depends on the command's fields or has its own error message. */
   readonly requiredLevel?: (command: Cmd) => LevelRequirement | null;
   readonly apply: (context: ApplyContext, command: Cmd) => ApplyResult;
 }
@@ -100,6 +104,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: anyRoleMay('take part'),
     isOwn: (from, command) => command.node === from && isOwnSession(from, command),
     whenFull: true,
+    inJobLog: true,
     requiredLevel: acceptLimitsRequiredLevel,
     apply: sessions.openSession,
   },
@@ -120,18 +125,21 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: anyRoleMay('take part'),
     isOwn: isOwnSession,
     whenFull: true,
+    inJobLog: true,
     apply: sessions.closeSession,
   },
   'session-expired': {
     right: onlyCoordinatorMay('end the session of a machine'),
     isOwn: nobody,
     whenFull: true,
+    inJobLog: true,
     apply: sessions.expireSession,
   },
   'capacity-changed': {
     right: anyRoleMay('take part'),
     isOwn: isOwnSession,
     whenFull: true,
+    inJobLog: true,
     requiredLevel: acceptLimitsRequiredLevel,
     apply: sessions.changeCapacity,
   },
@@ -139,6 +147,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: anyRoleMay('take part'),
     isOwn: isOwnSession,
     whenFull: false,
+    inJobLog: true,
     requiredLevel: ({ facts }) =>
       requiredLevelIn(machineAttributeFields, facts) ?? {
         level: inventoryLevel,
@@ -150,6 +159,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: onlyCoordinatorMay('raise the feature level'),
     isOwn: nobody,
     whenFull: false,
+    inJobLog: true,
     apply: raiseLevel,
   },
   'ranks-changed': {
@@ -296,6 +306,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, { submitter, spec: { messages } }) =>
       submitter === from && (messages === undefined || isSessionOf(from, messages.session)),
     whenFull: false,
+    inJobLog: true,
     requiredLevel: (job) =>
       highestRequirement([
         job.spec.assign === 'balanced' ? balancedJobInLog : null,
@@ -318,6 +329,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: workersMay('hold jobs and change their order'),
     isOwn: anybody,
     whenFull: true,
+    inJobLog: true,
     requiredLevel: () => resilientJobs,
     apply: tasks.unblockJob,
   },
@@ -325,6 +337,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: workersMay('take on tasks'),
     isOwn: isOwnSession,
     whenFull: true,
+    inJobLog: true,
     requiredLevel: () => resilientJobs,
     apply: tasks.recordInputCopy,
   },
@@ -332,12 +345,14 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: onlyCoordinatorMay('assign tasks'),
     isOwn: nobody,
     whenFull: false,
+    inJobLog: true,
     apply: tasks.assignTasks,
   },
   'tasks-taken': {
     right: workersMay('take on tasks'),
     isOwn: isOwnSession,
     whenFull: false,
+    inJobLog: true,
     requiredLevel: () => ({ level: privateJobsLevel, what: 'Taking tasks without the coordinator' }),
     apply: tasks.takeTasks,
   },
@@ -345,12 +360,14 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: anyRoleMay('report on tasks'),
     isOwn: isOwnSession,
     whenFull: true,
+    inJobLog: true,
     apply: tasks.recordAttemptProgress,
   },
   'attempts-finished': {
     right: anyRoleMay('report on tasks'),
     isOwn: isOwnSession,
     whenFull: true,
+    inJobLog: true,
     requiredLevel: ({ results }) =>
       results.some(({ outcome }) =>
         outcome.type === 'broken'
@@ -365,18 +382,21 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: workersMay('cancel tasks'),
     isOwn: anybody,
     whenFull: true,
+    inJobLog: true,
     apply: tasks.cancelTasks,
   },
   'tasks-retried': {
     right: workersMay('run tasks again'),
     isOwn: anybody,
     whenFull: false,
+    inJobLog: true,
     apply: tasks.retryTasks,
   },
   'job-arranged': {
     right: workersMay('hold jobs and change their order'),
     isOwn: anybody,
     whenFull: true,
+    inJobLog: true,
     requiredLevel: () => ({
       level: jobControlLevel,
       what: 'Holding a job, or another priority for one that is there,',
@@ -402,6 +422,8 @@ export const applyCommand = (context: ApplyContext, command: Command): ApplyResu
 
 export const isEssential = (command: Command): boolean => ruleOf(command).whenFull;
 
+export const isJobLogCommand = (command: Command): boolean => ruleOf(command).inJobLog === true;
+
 export function permissionFor(command: Command): CommandPermission {
   const { right, lesser } = ruleOf(command);
   return lesser?.is(command) === true ? lesser.right : right;
@@ -409,7 +431,10 @@ export function permissionFor(command: Command): CommandPermission {
 
 /** Returns the feature level that the log must have reached to hold this command. */
 export const requiredLevelOf = (command: Command): LevelRequirement =>
-  ruleOf(command).requiredLevel?.(command) ?? { level: lowestLevel, what: `The command ${command.type}` };
+  ruleOf(command).requiredLevel?.(command) ?? {
+    level: ruleOf(command).since ?? lowestLevel,
+    what: `The command ${command.type}`,
+  };
 
 /** Whether a member may propose this request, which it may do only in its own name. */
 export function mayPropose(from: NodeId, { client, sequence, command }: Request, lockTable: LockTable): boolean {

@@ -2,7 +2,7 @@ import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { roles, type Role } from '../../../shared/domain/member.ts';
 
-/** The roles that may submit a command to the log. SECURITY.md documents the same rules. */
+/** The roles that may submit a command to the log. SECURITY.md summarises the rules. */
 export interface CommandPermission {
   readonly roles: readonly Role[];
   /** Completes the sentence “this machine may not”. */

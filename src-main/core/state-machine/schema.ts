@@ -74,7 +74,8 @@ export interface SchemaField<Value> extends Schema<Value> {
   readonly number: number;
   readonly presence: 'required' | 'nullable' | 'optional' | 'list';
   readonly countMax: number;
-  readonly since: LevelRequirement | null;
+  /** With a bare level, the error message names the field. */
+  readonly since: LevelRequirement | number | null;
 }
 
 const field = { countMax: 1, since: null };
@@ -91,7 +92,7 @@ export const nullable = <Value>(at: number, { form, is }: Schema<Value>): Schema
 export const added = <Value>(
   at: number,
   { form, is }: Schema<Value>,
-  since: LevelRequirement | null,
+  since: LevelRequirement | number | null,
 ): SchemaField<Value | undefined> => ({
   ...{ ...field, number: at, presence: 'optional', since },
   ...{ form, is: optional(is) },
@@ -129,7 +130,7 @@ export function requiredLevelIn<Value extends object>(fields: FieldsOf<Value>, v
     const { since, form } = fields[name];
     const fieldValue = value[name];
     if (fieldValue === undefined) continue;
-    requirements.push(since);
+    requirements.push(typeof since === 'number' ? { level: since, what: `“${name}”` } : since);
     if (form.type === 'word' && typeof fieldValue === 'string') requirements.push(form.newer[fieldValue]);
     if (form.type === 'record' && typeof fieldValue === 'object')
       requirements.push(requiredLevelIn(form.fields, fieldValue as object));

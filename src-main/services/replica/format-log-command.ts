@@ -8,10 +8,10 @@ const charsMax = 300;
 const namesShown = 3;
 
 type Formatters = {
-  readonly [Type in Command['type']]: (command: CommandOf<Type>, machineOf: (session: SessionId) => string) => string;
+  readonly [Type in Command['type']]?: (command: CommandOf<Type>, machineOf: (session: SessionId) => string) => string;
 };
 
-/** The description of each command type, shown in the log view and in the review after a recovery. */
+/** Descriptions for the log view and the review after a recovery. Other commands use `formatFields`. */
 const formatters: Formatters = {
   'session-opened': ({ name, ttlMs }) => `${name}, for ${Math.round(ttlMs / 1_000)} s at a time`,
   'session-renewed': ({ renewal, session }, machineOf) => `renewal ${renewal} of ${machineOf(session)}`,
@@ -55,7 +55,6 @@ const formatters: Formatters = {
   'attempts-finished': ({ results }) => `${results.length} reported`,
   'tasks-cancelled': ({ job, by, reason }) => labelled(`job ${job}, by ${by}`, reason),
   'job-numbered': () => '',
-  'job-unblocked': ({ job }) => `job ${job}`,
   'inputs-copied': ({ job }) => `job ${job}`,
   'tasks-retried': ({ job, by }) => `job ${job}, by ${by}`,
   'job-arranged': ({ job, by, held, priority }) =>
@@ -70,8 +69,18 @@ function formatNames(names: readonly string[]): string {
   return `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
+/** Lists the command's strings, numbers and booleans by name, such as `job 81`. */
+const formatFields = (command: Command): string =>
+  Object.entries(command)
+    .filter(([name, value]) => name !== 'type' && ['string', 'number', 'boolean'].includes(typeof value))
+    .map((field) => field.join(' '))
+    .join(', ');
+
 export function formatLogCommand(command: Command, membership: MembershipSet): string {
-  const write = formatters[command.type] as (command: Command, machineOf: (session: SessionId) => string) => string;
+  const write = (formatters[command.type] ?? formatFields) as (
+    command: Command,
+    machineOf: (session: SessionId) => string,
+  ) => string;
   const text = write(command, (session) => nodeRef(membership, ownerOf(session)).name);
   return text.length <= charsMax ? text : `${text.slice(0, charsMax - 1)}…`;
 }

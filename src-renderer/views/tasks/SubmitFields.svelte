@@ -332,7 +332,7 @@
           type="number"
           class="field"
           min={jobFields.cores.kind.least}
-          bind:value={draft.cores}
+          bind:value={draft.copied.cores}
           aria-invalid={wrong('cores')}
           placeholder={t`such as 2`}
         /></label
@@ -374,7 +374,7 @@
           type="number"
           class="field"
           min={jobFields.atOnce.kind.least}
-          bind:value={draft.atOnce}
+          bind:value={draft.copied.atOnce}
           aria-invalid={wrong('atOnce')}
           placeholder={t`as many as there is room for`}
         /></label
@@ -391,7 +391,7 @@
       </label>
       <label>
         <span class="label">{t`Files and output`}</span>
-        <select class="field" bind:value={draft.private}>
+        <select class="field" bind:value={() => draft.copied.private === true, (on) => (draft.copied.private = on)}>
           <option value={false}>{t`Every machine of the swarm can read them`}</option>
           <option value={true}>{t`Private: only this one and those that run it`}</option>
         </select>
@@ -438,16 +438,20 @@
             type="number"
             class="field"
             min={jobFields.timeoutUsual.kind.least}
-            bind:value={draft.timeoutUsual}
+            bind:value={draft.copied.timeoutUsual}
             aria-invalid={wrong('timeoutUsual')}
             placeholder="5"
           /></label
         >
       </div>
     {/if}
-    <CheckBox checked={draft.once} text={t`Never run a task twice`} onchange={(on) => (draft.once = on)} />
+    <CheckBox
+      checked={draft.copied.once === true}
+      text={t`Never run a task twice`}
+      onchange={(on) => (draft.copied.once = on)}
+    />
     <p class="hint">
-      {draft.once
+      {draft.copied.once === true
         ? t`A task whose machine is lost fails, and you decide.`
         : t`A task whose machine is lost runs again elsewhere without using up a try. Only one result is ever accepted.`}
     </p>

@@ -14,7 +14,7 @@ import { filterJobs, jobOrders, sortJobs } from '../../../src-renderer/views/tas
 import { submissionSchema, type Output, type Submission, type Task } from '../../../shared/contract/tasks.ts';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { ok } from '../../../shared/domain/failure.ts';
-import { fileDefaults, jobFields } from '../../../shared/domain/job-fields.ts';
+import { copiedFieldNames, fileDefaults, jobFields } from '../../../shared/domain/job-fields.ts';
 import { demoJobs, demoLocks, nodes } from '../fake/demo-swarm.ts';
 
 const frame = (sequence: number, view: string): Frame<string> => ({
@@ -271,8 +271,14 @@ describe('the submit form', () => {
         prefer: ['tag:studio'],
         policy: 'round-robin',
       },
-      ...{ timeoutUsual: 5, once: true, atOnce: 1, slots: 2, priority: 'low', private: true, stopAfter: '10%' },
-      ...{ memoryBytes: 1_500_000_000, cores: 1, exclude: ['*.log'], gitignore: true, ...fileDefaults },
+      ...{ slots: 2, priority: 'low', stopAfter: '10%' },
+      ...Object.fromEntries(
+        copiedFieldNames.map((name) => {
+          const { kind } = jobFields[name];
+          return [name, kind.type === 'switch' || kind.least];
+        }),
+      ),
+      ...{ memoryBytes: 1_500_000_000, exclude: ['*.log'], gitignore: true, ...fileDefaults },
     } as const;
     // These two fields are left out above because they are alternatives to `outputs` and `policy`.
     expect(Object.keys(jobFields).filter((field) => !(field in said))).toEqual(['noOutput', 'assign']);

@@ -6,5 +6,5 @@ import { nodeMessage } from '../../../src-main/wire/message-codecs.ts';
 
 it('matches docs/protocols/wire.proto, so a changed or reused field number must change that file too', async () => {
   const documented = await readFile(new URL('../../../docs/protocols/wire.proto', import.meta.url), 'utf8');
-  expect(layoutOf(nodeMessage, journalRecord)).toBe(documented);
+  expect(layoutOf(nodeMessage, journalRecord), 'run `npm run reference`, which must only add lines').toBe(documented);
 });

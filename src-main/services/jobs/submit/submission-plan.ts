@@ -5,6 +5,7 @@ import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { FailureError, fail, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import { copiedFieldsOf } from '../../../../shared/domain/job-fields.ts';
 import { parseStopAfter } from '../../../../shared/domain/stop-after.ts';
 import type {
   JobManifest,
@@ -384,13 +385,9 @@ function specOf(
     ...parsePlacementConstraints(submission, memberNamed),
     policy: submission.policy ?? 'least-loaded',
     slots: submission.slots,
-    ...(submission.cores === undefined ? {} : { cores: submission.cores }),
+    ...copiedFieldsOf(submission),
     ...(submission.memoryBytes === undefined ? {} : { memoryBytes: submission.memoryBytes }),
-    ...(submission.timeoutUsual === undefined ? {} : { timeoutUsual: submission.timeoutUsual }),
-    ...(submission.once === true ? { once: true } : {}),
-    ...(submission.atOnce === undefined ? {} : { atOnce: submission.atOnce }),
     ...(submission.priority === undefined ? {} : { priority: submission.priority }),
-    ...(submission.private === true ? { private: true } : {}),
     ...(submission.assign === undefined ? {} : { assign: submission.assign }),
     ...(claimedMessages === null || claimedMessages.claimed === null ? {} : { messages: claimedMessages.claimed }),
   };

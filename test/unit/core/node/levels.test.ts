@@ -16,6 +16,7 @@ import { foundingSnapshot } from '../../../../src-main/core/node/founding-snapsh
 import { createNode } from '../../../../src-main/core/node/node.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
 import { requiredLevelOf } from '../../../../src-main/core/state-machine/command-table.ts';
+import { added, flag, requiredLevelIn } from '../../../../src-main/core/state-machine/schema.ts';
 import type { NewMessage } from '../../../../src-main/core/queues/commands.ts';
 import { takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
@@ -93,6 +94,17 @@ describe('a command that uses several features unknown to older versions', () =>
       sharedMessagesLevel,
       sharedMessagesLevel,
     ]);
+  });
+});
+
+describe('a field that is gated by a bare level', () => {
+  it('requires that level only when it is set, and is named in the error message', () => {
+    const fields = { trace: added(1, flag, 7) };
+    expect(requiredLevelIn<{ trace?: boolean | undefined }>(fields, { trace: true })).toEqual({
+      level: 7,
+      what: '“trace”',
+    });
+    expect(requiredLevelIn<{ trace?: boolean | undefined }>(fields, {})).toBeNull();
   });
 });
 

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { fencingToken, kvKey, lockName, nodeId, slot, wallTime, type JobId } from '../../../../shared/domain/ids.ts';
 import { roles, type Role } from '../../../../shared/domain/member.ts';
@@ -29,29 +28,6 @@ function jobOf(result: CommandResult): JobId {
 const refused = { type: 'refused', failure: { code: 'not-authorised' } };
 
 describe('role permissions', () => {
-  it('match the table in SECURITY.md for every log command', async () => {
-    const document = await readFile(new URL('../../../../SECURITY.md', import.meta.url), 'utf8');
-    const columns = /^\| what +\| in the log +\|(.*)\|$/m.exec(document)?.[1]?.split('|') ?? [];
-    expect(columns.map((column) => column.trim())).toEqual([...roles]);
-    const documented = [...document.matchAll(/^\|[^|`]+\|((?: `[a-z-]+`)+) +\|(.*)\|$/gm)].flatMap(
-      ([, deeds = '', cells = '']) => {
-        const may = cells.split('|').map((cell) => cell.trim());
-        expect(may.filter((cell) => cell !== 'yes' && cell !== 'no')).toEqual([]);
-        const allowed = roles.filter((_, at) => may[at] === 'yes');
-        return [...deeds.matchAll(/`([a-z-]+)`/g)].map(([, deed = '']) => [deed, allowed] as const);
-      },
-    );
-    expect(new Set(documented.map(([deed]) => deed)).size).toBe(documented.length);
-    expect(Object.fromEntries(documented)).toEqual(
-      Object.fromEntries(
-        Object.entries(commandTable).flatMap(([type, { right, lesser }]) => [
-          [type, right.roles],
-          ...(lesser === undefined ? [] : [[lesser.name, lesser.right.roles]]),
-        ]),
-      ),
-    );
-  });
-
   it('let an observer change nothing that belongs to others, with a clear error message', () => {
     const log = new Log();
     log.open('a');

@@ -49,9 +49,9 @@ export function verifySignature(id: NodeId, bytes: Uint8Array, signature: Uint8A
   if (key === null) return false;
   try {
     return verify(null, bytes, key, signature);
-  } catch (cause) {
+  } catch {
     // The library throws for a point that is not on the curve; treat that as an invalid signature.
-    return cause === undefined;
+    return false;
   }
 }
 

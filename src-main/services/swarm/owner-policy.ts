@@ -17,6 +17,7 @@ import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
 import { parseJson } from '../common/node-record.ts';
 import { isRecord } from '../common/stream-messages.ts';
 import { WeeklyHours } from './weekly-hours.ts';
+import { KeyedMutex } from '../common/concurrency.ts';
 
 const fileBytesMax = 256 * 1_024;
 export const slotsMax = 1_024;
@@ -53,6 +54,7 @@ export function effectivePolicy(policy: OwnerPolicy, at: WallTime): OwnerPolicy 
 /** Stores the owner's policy in `policy.json`. A damaged file is read as "accept nobody", the safe default. */
 export class PolicyFile {
   readonly #path: string;
+  readonly #writes = new KeyedMutex();
   #policy: OwnerPolicy;
   #isDecided: boolean;
 
@@ -99,9 +101,13 @@ export class PolicyFile {
   }
 
   /** The change is on disk and in effect when this resolves. Throws a FailureError on disk errors. */
-  async set(change: Partial<OwnerPolicy>): Promise<OwnerPolicy> {
-    const before = this.#policy;
-    const next = { ...before, ...change };
+  set(change: Partial<OwnerPolicy>): Promise<OwnerPolicy> {
+    // Overlapping changes would each start from the old policy, and one would be lost.
+    return this.#writes.run(this.#path, () => this.#write(change));
+  }
+
+  async #write(change: Partial<OwnerPolicy>): Promise<OwnerPolicy> {
+    const next = { ...this.#policy, ...change };
     const isDecided = this.#isDecided || change.accepts !== undefined;
     const text = JSON.stringify(isDecided ? next : { ...next, decided: false });
     const written = await writeFileAtomically(this.#path, `${text}\n`);

@@ -63,6 +63,12 @@ describe('a pause', () => {
     expect(slots()).toBe(3);
   });
 
+  it('is not lost to another change that is made at the same time', async () => {
+    const paused = { until: null };
+    await Promise.all([policy.set({ paused }), policy.set({ slots: 1 })]);
+    expect((await PolicyFile.open(home, undefined)).current).toMatchObject({ paused, slots: 1 });
+  });
+
   it('ends by itself, and also when the machine slept through its end', async () => {
     await service.pause({ forMs: hourMs }, call);
     clock.moveWall(2 * hourMs);

@@ -20,7 +20,7 @@ const libp2pFamily = npm(
 /** Module → [the module's own files, what else it may import]. Files of one module may import each other. */
 const modules = {
   'shared-domain': ['^shared/(domain/|assert\\.ts$)', []],
-  'shared-language': ['^shared/language/', []],
+  'shared-language': ['^shared/language/', [npm('intl-messageformat')]],
   'shared-contract': [
     '^shared/contract/',
     [...domain, ...language, npm('zod', '@orpc/contract', '@orpc/client', '@orpc/openapi')],

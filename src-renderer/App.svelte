@@ -32,7 +32,7 @@
   import TableView from './views/table/TableView.svelte';
   import TopicsView from './views/topics/TopicsView.svelte';
   import ValuesView from './views/values/ValuesView.svelte';
-  import { t } from '../shared/language/words.ts';
+  import { t } from '../shared/language/i18n.ts';
 
   const { connect }: { connect: Connect } = $props();
   // The connection method is chosen once, when the page opens.
@@ -83,7 +83,7 @@
       onclick={(event) => {
         event.preventDefault();
         document.getElementById('content')?.focus();
-      }}>{t`Skip to content`}</a
+      }}>{t('app.skipToContent')}</a
     >
     <NavigationRail />
     <div class="middle">

@@ -6,7 +6,7 @@ import { portMessage, type DesktopBridge } from '../../shared/contract/desktop-b
 import { uploadPath, type UploadPart } from '../../shared/contract/uploads.ts';
 import { fail, FailureError, isFailure, ok, type Result } from '../../shared/domain/failure.ts';
 import { BrowserSession } from './browser-session.ts';
-import { t } from '../../shared/language/words.ts';
+import { t } from '../../shared/language/i18n.ts';
 
 /** An open connection to the node process. `ended` resolves once, with the reason as text. */
 export interface WindowConnection {
@@ -48,14 +48,10 @@ export function chooseConnect(page: Window): Connect {
 async function connectPort(page: Window, bridge: DesktopBridge): Promise<Result<WindowConnection>> {
   const port = await receivePort(page, bridge);
   if (port === null) {
-    return fail(
-      'timed-out',
-      t`The Skein process on this machine did not answer.`,
-      t`If it was stopped, “Try now” starts it.`,
-    );
+    return fail('timed-out', t('app.nodeDidNotAnswer'), t('app.nodeStartHint'));
   }
   const ended = Promise.withResolvers<string>();
-  port.addEventListener('close', () => ended.resolve(t`The Skein process on this machine stopped.`));
+  port.addEventListener('close', () => ended.resolve(t('app.nodeStopped')));
   const client = createSkeinClient(new MessagePortLink({ port }));
   port.start();
   return ok({ client, ended: ended.promise, close: () => port.close() });
@@ -113,11 +109,7 @@ async function putUpload(
   throw new FailureError(isFailure(error) ? error : notAnswering.failure);
 }
 
-const notAnswering = fail(
-  'not-running',
-  t`The Skein process on this machine does not answer.`,
-  t`See whether it runs with “skein status”.`,
-);
+const notAnswering = fail('not-running', t('app.nodeNotAnswering'), t('app.nodeStatusHint'));
 
 /** Signs in with the one-time token in the URL, if there is one, and removes it from the address bar. */
 async function proveSession(page: Window, session: BrowserSession): Promise<Result<string>> {
@@ -128,16 +120,8 @@ async function proveSession(page: Window, session: BrowserSession): Promise<Resu
   const proof = await session.proof();
   if (proof !== null) return ok(proof);
   return refused
-    ? fail(
-        'not-authorised',
-        t`The key in this address was already used or is no longer valid.`,
-        t`Open the address that “skein daemon open” prints now.`,
-      )
-    : fail(
-        'not-authorised',
-        t`This page is not signed in to Skein.`,
-        t`Open the address that “skein daemon open” prints: it holds a key that works once.`,
-      );
+    ? fail('not-authorised', t('app.keyInvalid'), t('app.keyInvalidHint'))
+    : fail('not-authorised', t('app.pageNotSignedIn'), t('app.signInHint'));
 }
 
 function waitForOpen(socket: WebSocket): Promise<boolean> {
@@ -154,7 +138,5 @@ function waitForOpen(socket: WebSocket): Promise<boolean> {
 }
 
 function describeClose(event: CloseEvent): string {
-  return event.reason === ''
-    ? t`The line to the Skein process on this machine was cut.`
-    : t`The Skein process ended the line: ${event.reason}.`;
+  return event.reason === '' ? t('app.connectionLost') : t('app.connectionClosed', { reason: event.reason });
 }

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
   import Copy from '@lucide/svelte/icons/copy';
-  import { t } from '../../shared/language/words.ts';
+  import { t } from '../../shared/language/i18n.ts';
 
   interface Props {
     text: string;
@@ -34,7 +34,7 @@
 >
   {#if outcome === 'copied'}<Check size={14} />{:else}<Copy size={14} />{/if}
   {#if caption !== ''}<span
-      >{outcome === 'copied' ? t`Copied` : outcome === 'refused' ? t`Select and copy by hand` : caption}</span
+      >{outcome === 'copied' ? t('app.copied') : outcome === 'refused' ? t('app.copyManually') : caption}</span
     >{/if}
 </button>
-<span class="visually-hidden" role="status">{outcome === 'copied' ? t`Copied` : ''}</span>
+<span class="visually-hidden" role="status">{outcome === 'copied' ? t('app.copied') : ''}</span>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import type { Snippet } from 'svelte';
-  import { t } from '../../shared/language/words.ts';
+  import { t } from '../../shared/language/i18n.ts';
 
   interface Props {
     title: string;
@@ -24,7 +24,7 @@
     <button
       type="button"
       class="button button-quiet button-icon button-small"
-      aria-label={t`Close details`}
+      aria-label={t('app.closeDetails')}
       onclick={onclose}><X size={15} /></button
     >
   </div>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import X from '@lucide/svelte/icons/x';
   import type { Snippet } from 'svelte';
-  import { t } from '../../shared/language/words.ts';
+  import { t } from '../../shared/language/i18n.ts';
 
   interface Props {
     title: string;
@@ -37,8 +37,11 @@
   <div class="inside">
     <header class="flex items-center justify-between gap-4">
       <h2 class="title">{title}</h2>
-      <button type="button" class="button button-quiet button-icon button-small" aria-label={t`Close`} onclick={onclose}
-        ><X size={16} /></button
+      <button
+        type="button"
+        class="button button-quiet button-icon button-small"
+        aria-label={t('common.close')}
+        onclick={onclose}><X size={16} /></button
       >
     </header>
     {@render children()}

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { Icon } from './Icon.ts';
-  import { t } from '../../shared/language/words.ts';
+  import { t } from '../../shared/language/i18n.ts';
 
   interface Props {
     icon: Icon;
@@ -18,7 +18,7 @@
   <h2>{title}</h2>
   <p>{@render children()}</p>
   {#if action}<div class="flex flex-wrap justify-center gap-2">{@render action()}</div>{/if}
-  {#if command}<p class="hint">{t`On the command line:`} <code>{command}</code></p>{/if}
+  {#if command}<p class="hint">{t('app.onCommandLine')} <code>{command}</code></p>{/if}
 </div>
 
 <style>

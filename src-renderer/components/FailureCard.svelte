@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Failure } from '../../shared/domain/failure.ts';
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
-  import { t, translated } from '../../shared/language/words.ts';
+  import { t, translated } from '../../shared/language/i18n.ts';
 
   interface Props {
     /** What failed, in the caller's terms: "The list of machines could not be read". */
@@ -18,9 +18,9 @@
     <strong>{title}</strong>
     <span>{translated(failure.message)}</span>
     {#if failure.hint}<span class="soft">{translated(failure.hint)}</span>{/if}
-    <span class="hint">{t`Code:`} <code>{failure.code}</code></span>
+    <span class="hint">{t('app.code')} <code>{failure.code}</code></span>
     {#if onretry}<div class="mt-1">
-        <button type="button" class="button button-small" onclick={onretry}>{t`Try again`}</button>
+        <button type="button" class="button button-small" onclick={onretry}>{t('common.tryAgain')}</button>
       </div>{/if}
   </div>
 </div>

@@ -2,7 +2,7 @@
   import CircleCheck from '@lucide/svelte/icons/circle-check';
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
   import X from '@lucide/svelte/icons/x';
-  import { t } from '../../shared/language/words.ts';
+  import { t } from '../../shared/language/i18n.ts';
 
   interface Props {
     notices: readonly {
@@ -16,7 +16,7 @@
   const { notices, ondismiss }: Props = $props();
 </script>
 
-<section class="stack" aria-label={t`Messages`} aria-live="polite">
+<section class="stack" aria-label={t('app.messages')} aria-live="polite">
   {#each notices as notice (notice.id)}
     <div class="notice {notice.tone}">
       {#if notice.tone === 'good'}<CircleCheck size={17} />{:else}<TriangleAlert size={17} />{/if}
@@ -27,7 +27,7 @@
       <button
         type="button"
         class="button button-quiet button-icon button-small"
-        aria-label={t`Dismiss`}
+        aria-label={t('app.dismiss')}
         onclick={() => ondismiss(notice.id)}><X size={14} /></button
       >
     </div>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { t } from '../../shared/language/words.ts';
+  import { t } from '../../shared/language/i18n.ts';
   export interface Segment {
     readonly label: string;
     readonly count: number;
@@ -14,7 +14,12 @@
   const words = $derived(shown.map((segment) => `${segment.count} ${segment.label}`).join(', '));
 </script>
 
-<div class="bar" role="img" aria-label={t`${words === '' ? t`none started` : words} of ${total}`} title={words}>
+<div
+  class="bar"
+  role="img"
+  aria-label={t('common.partOfTotal', { part: words === '' ? t('app.noneStarted') : words, total })}
+  title={words}
+>
   {#each shown as segment (segment.label)}
     <span class={segment.pattern} style:flex-grow={segment.count}></span>
   {/each}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { t } from '../../shared/language/words.ts';
+  import { t } from '../../shared/language/i18n.ts';
   interface Props {
     rows?: number;
   }
@@ -8,7 +8,7 @@
 
 <!-- The skeleton appears after a short delay: most views load sooner, and a grey flash would distract. -->
 <div class="skeleton" role="status">
-  <span class="visually-hidden">{t`Loading`}</span>
+  <span class="visually-hidden">{t('app.loading')}</span>
   {#each { length: rows }, row (row)}
     <span class="bar" class:short={row % 3 === 2} aria-hidden="true"></span>
   {/each}

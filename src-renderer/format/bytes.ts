@@ -1,9 +1,9 @@
-import { phrase, readersLocale } from '../../shared/language/words.ts';
+import { currentLocale } from '../../shared/language/i18n.ts';
 
 const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
 
-const integerFormat = new Intl.NumberFormat(readersLocale(), { maximumFractionDigits: 0, useGrouping: false });
-const oneDecimalFormat = new Intl.NumberFormat(readersLocale(), { maximumFractionDigits: 1 });
+const integerFormat = new Intl.NumberFormat(currentLocale(), { maximumFractionDigits: 0, useGrouping: false });
+const oneDecimalFormat = new Intl.NumberFormat(currentLocale(), { maximumFractionDigits: 1 });
 
 /** A size in IEC units: `512 B`, `1.2 GiB`. */
 export function formatBytes(bytes: number): string {
@@ -16,10 +16,5 @@ export function formatBytes(bytes: number): string {
   return `${(unit === 0 || value >= 100 ? integerFormat : oneDecimalFormat).format(value)} ${units[unit] ?? 'B'}`;
 }
 
-/** A count with thousands separators and its noun in singular or plural: `1,204 tasks`, `1 task`. */
-export function formatCount(count: number, one: string, many = `${one}s`): string {
-  return phrase(`{1} ${count === 1 ? one : many}`, formatNumber(count));
-}
-
-const numberFormat = new Intl.NumberFormat(readersLocale());
+const numberFormat = new Intl.NumberFormat(currentLocale());
 export const formatNumber = (value: number): string => numberFormat.format(value);

@@ -1,5 +1,5 @@
-import { t } from '../../shared/language/words.ts';
-import { formatCount, formatNumber } from './bytes.ts';
+import { t } from '../../shared/language/i18n.ts';
+import { formatNumber } from './bytes.ts';
 import { formatDuration } from './time.ts';
 
 /** `flaky` means that the test passed on a rerun. */
@@ -99,10 +99,10 @@ export function testSummary(report: TestReport): string {
     (outcome) => testsWith(report, outcome).length,
   );
   return [
-    formatCount(report.tests.length, 'test'),
-    ...(failed ? [t`${formatNumber(failed)} failed`] : []),
-    ...(flaky ? [t`${formatNumber(flaky)} flaky`] : []),
-    ...(skipped ? [t`${formatNumber(skipped)} skipped`] : []),
+    t('common.testCount', { count: report.tests.length }),
+    ...(failed ? [t('jobs.testsFailedCount', { failed: formatNumber(failed) })] : []),
+    ...(flaky ? [t('jobs.testsFlakyCount', { flaky: formatNumber(flaky) })] : []),
+    ...(skipped ? [t('jobs.testsSkippedCount', { skipped: formatNumber(skipped) })] : []),
     ...(report.seconds > 0 ? [formatDuration(report.seconds * 1_000)] : []),
   ].join(', ');
 }

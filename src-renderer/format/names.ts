@@ -1,4 +1,4 @@
-import { t } from '../../shared/language/words.ts';
+import { t } from '../../shared/language/i18n.ts';
 
 /** Two letters that label a machine in diagrams: `studio-mac` is SM, `farm` is FA. */
 export function initials(name: string): string {
@@ -17,9 +17,10 @@ export function shortId(id: string): string {
 /** Formats a list of names: "a", "a and b", "a, b and 3 more". */
 export function formatNameSummary(names: readonly string[], shownMax = 3): string {
   if (names.length <= 1) return names[0] ?? '';
-  if (names.length <= shownMax) return t`${names.slice(0, -1).join(', ')} and ${names.at(-1) ?? ''}`;
+  if (names.length <= shownMax)
+    return t('app.listWithLast', { names: names.slice(0, -1).join(', '), last: names.at(-1) ?? '' });
   const shown = names.slice(0, shownMax - 1);
-  return t`${shown.join(', ')} and ${names.length - shown.length} more`;
+  return t('common.listWithMore', { shown: shown.join(', '), count: names.length - shown.length });
 }
 
 const systems: Readonly<Record<string, string>> = { linux: 'Linux', darwin: 'macOS', win32: 'Windows' };

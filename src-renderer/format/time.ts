@@ -1,4 +1,4 @@
-import { readersLocale, t } from '../../shared/language/words.ts';
+import { currentLocale, t } from '../../shared/language/i18n.ts';
 
 /** Formatting of durations and points in time. */
 
@@ -16,13 +16,13 @@ export function formatDuration(durationMs: number): string {
   return wholeSeconds(ms);
 }
 
-const tenths = new Intl.NumberFormat(readersLocale(), { minimumFractionDigits: 1, maximumFractionDigits: 1 });
+const tenths = new Intl.NumberFormat(currentLocale(), { minimumFractionDigits: 1, maximumFractionDigits: 1 });
 
 function wholeSeconds(ms: number): string {
   if (ms < minuteMs) return `${Math.floor(ms / secondMs)} s`;
   if (ms < hourMs) return pair(ms, minuteMs, 'min', secondMs, 's');
   if (ms < dayMs) return pair(ms, hourMs, 'h', minuteMs, 'min');
-  return pair(ms, dayMs, t`d`, hourMs, 'h');
+  return pair(ms, dayMs, t('app.daysUnit'), hourMs, 'h');
 }
 
 /** Whole seconds and above, for ages and countdowns that tick once a second. */
@@ -33,19 +33,19 @@ export function formatAge(ageMs: number): string {
 /** "4 s ago", "3 min ago", "just now", in one unit; never a negative age, because two machines' clocks differ. */
 export function formatAgo(at: number, now: number): string {
   const ageMs = now - at;
-  if (ageMs < 2 * secondMs) return t`just now`;
+  if (ageMs < 2 * secondMs) return t('app.justNow');
   const unit = ageMs < minuteMs ? secondMs : ageMs < hourMs ? minuteMs : ageMs < dayMs ? hourMs : dayMs;
-  return t`${formatAge(Math.floor(ageMs / unit) * unit)} ago`;
+  return t('app.ago', { age: formatAge(Math.floor(ageMs / unit) * unit) });
 }
 
 // Created once: lists show hundreds of times, and creating a formatter costs more than using it.
-const timeFormat = new Intl.DateTimeFormat(readersLocale(), {
+const timeFormat = new Intl.DateTimeFormat(currentLocale(), {
   hour: '2-digit',
   minute: '2-digit',
   second: '2-digit',
   hour12: false,
 });
-const dayFormat = new Intl.DateTimeFormat(readersLocale(), { day: 'numeric', month: 'short' });
+const dayFormat = new Intl.DateTimeFormat(currentLocale(), { day: 'numeric', month: 'short' });
 
 /** The time of day, with the date when it is another day. */
 export function formatClock(at: number, now: number): string {
@@ -54,14 +54,14 @@ export function formatClock(at: number, now: number): string {
   return date.toDateString() === new Date(now).toDateString() ? time : `${dayFormat.format(date)} ${time}`;
 }
 
-const minuteFormat = new Intl.DateTimeFormat(readersLocale(), { hour: '2-digit', minute: '2-digit', hour12: false });
+const minuteFormat = new Intl.DateTimeFormat(currentLocale(), { hour: '2-digit', minute: '2-digit', hour12: false });
 /** The time of day without seconds, for axes. */
 export const formatMinute = (at: number): string => minuteFormat.format(at);
 
 /** A past or future time, to the minute: `Mon 21 Dec 02:00`. */
 export function formatMoment(at: number): string {
-  const day = new Date(at).toLocaleDateString(readersLocale(), { weekday: 'short', day: 'numeric', month: 'short' });
-  const time = new Date(at).toLocaleTimeString(readersLocale(), { hour: '2-digit', minute: '2-digit', hour12: false });
+  const day = new Date(at).toLocaleDateString(currentLocale(), { weekday: 'short', day: 'numeric', month: 'short' });
+  const time = new Date(at).toLocaleTimeString(currentLocale(), { hour: '2-digit', minute: '2-digit', hour12: false });
   return `${day} ${time}`;
 }
 

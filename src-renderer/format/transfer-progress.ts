@@ -1,4 +1,4 @@
-import { t } from '../../shared/language/words.ts';
+import { t } from '../../shared/language/i18n.ts';
 import { formatBytes } from './bytes.ts';
 import { formatDuration } from './time.ts';
 
@@ -7,8 +7,8 @@ import { formatDuration } from './time.ts';
  * yet.
  */
 export function formatBytesProgress(arrived: number, bytes: number, bytesPerSecond: number): string {
-  const amount = t`${formatBytes(arrived)} of ${formatBytes(bytes)}`;
+  const amount = t('common.partOfTotal', { part: formatBytes(arrived), total: formatBytes(bytes) });
   if (bytesPerSecond === 0) return amount;
   const leftMs = Math.ceil((bytes - arrived) / bytesPerSecond) * 1_000;
-  return t`${amount}, ${formatBytes(bytesPerSecond)}/s, ${formatDuration(leftMs)} left`;
+  return t('app.transferProgress', { amount, size: formatBytes(bytesPerSecond), duration: formatDuration(leftMs) });
 }

@@ -1,5 +1,5 @@
 import { languageNames, readersLanguage, type Language } from '../../shared/language/languages.ts';
-import { speak } from '../../shared/language/words.ts';
+import { setLanguage } from '../../shared/language/i18n.ts';
 
 const storageKey = 'skein.language';
 
@@ -34,6 +34,6 @@ export async function initWindowLanguage(page: Window): Promise<void> {
   const selection = readersLanguage(page.navigator.languages, storedLanguage(page));
   const { language, locale } = selection;
   page.document.documentElement.lang = language;
-  speak(locale, language === 'de' ? (await import('../../shared/language/german/german.ts')).german : null);
+  setLanguage(locale, language === 'de' ? (await import('../../shared/language/german/german.ts')).german : null);
   page.skein?.speak(selection);
 }

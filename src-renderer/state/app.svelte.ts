@@ -27,7 +27,7 @@ import { SystemNotifications } from './system-notifications.svelte.ts';
 import { SubmitDraft } from './submit-draft.svelte.ts';
 import { Appearance } from './theme.svelte.ts';
 import { TrialRun } from './trial-run.svelte.ts';
-import { t } from '../../shared/language/words.ts';
+import { t } from '../../shared/language/i18n.ts';
 
 /** More rows than fill the tallest screen, and few enough to be drawn ten times a second. */
 export const tasksPerPage = 50;
@@ -85,8 +85,7 @@ export class App {
   /** The API client. Throws a FailureError while there is no connection. */
   get client(): SkeinClient {
     const client = this.line.client;
-    if (client === null)
-      throw new FailureError(fail('not-running', t`There is no line to the Skein process on this machine.`).failure);
+    if (client === null) throw new FailureError(fail('not-running', t('app.nodeNotConnected')).failure);
     return client;
   }
 

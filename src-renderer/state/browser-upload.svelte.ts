@@ -2,7 +2,7 @@ import type { SkeinClient } from '../../shared/contract/client.ts';
 import { fail, FailureError } from '../../shared/domain/failure.ts';
 import type { Upload } from '../api/connect.ts';
 import type { PickedEntry } from './chosen-files.ts';
-import { t } from '../../shared/language/words.ts';
+import { t } from '../../shared/language/i18n.ts';
 
 export interface NodeUploadClient {
   readonly client: SkeinClient;
@@ -66,10 +66,6 @@ export class BrowserUpload {
   }
 }
 
-const noPath = fail(
-  'bad-input',
-  t`These files lie nowhere on this machine.`,
-  t`Save them first, then choose them.`,
-).failure;
+const noPath = fail('bad-input', t('newJob.filesWithoutPath'), t('newJob.filesWithoutPathHint')).failure;
 
-const noFiles = fail('bad-input', t`There are no files in it.`, t`Choose another folder.`).failure;
+const noFiles = fail('bad-input', t('newJob.noFilesInside'), t('newJob.chooseAnotherFolder')).failure;

@@ -1,5 +1,5 @@
 import type { Job } from '../../shared/contract/tasks.ts';
-import { t, translated } from '../../shared/language/words.ts';
+import { t, translated } from '../../shared/language/i18n.ts';
 
 /** Shorter jobs cause no notification, since the user is probably still watching. */
 const notifyAfterMs = 30_000;
@@ -30,17 +30,23 @@ export class EndedJobDetector {
     const [only] = ended;
     if (only === undefined) return null;
     if (ended.length === 1) return { title: titleOf(only), body: bodyOf(only), job: only.id };
-    return { title: t`${ended.length} jobs have ended`, body: ended.map(({ name }) => name).join(', '), job: null };
+    return {
+      title: t('jobs.manyEnded', { count: ended.length }),
+      body: ended.map(({ name }) => name).join(', '),
+      job: null,
+    };
   }
 }
 
 const isOver = ({ endedAt, delivery }: Job): boolean => endedAt !== null && (delivery?.pending ?? 0) === 0;
 
 function titleOf({ name, state, counts, taskCount }: Job): string {
-  if (state === 'succeeded') return t`“${name}” is done`;
-  if (state === 'cancelled') return t`“${name}” was cancelled`;
-  return taskCount === 1 ? t`“${name}” failed` : t`“${name}” has ended: ${counts.failed} of ${taskCount} tasks failed`;
+  if (state === 'succeeded') return t('jobs.jobSucceeded', { name });
+  if (state === 'cancelled') return t('jobs.jobCancelled', { name });
+  return t('jobs.jobFailed', { name, failed: counts.failed, taskCount });
 }
 
 const bodyOf = ({ delivery, reason }: Job): string =>
-  delivery !== null && delivery.delivered > 0 ? t`The results are in ${delivery.folder}.` : translated(reason);
+  delivery !== null && delivery.delivered > 0
+    ? t('jobs.resultsLocation', { folder: delivery.folder })
+    : translated(reason);

@@ -1,6 +1,6 @@
 import { failureOf } from '../../shared/contract/client.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
-import { translated } from '../../shared/language/words.ts';
+import { translated } from '../../shared/language/i18n.ts';
 
 export interface Notice {
   readonly id: number;

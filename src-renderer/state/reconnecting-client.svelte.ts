@@ -2,7 +2,7 @@ import type { SkeinClient } from '../../shared/contract/client.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { Connect, WindowConnection, Upload } from '../api/connect.ts';
 import { waitFor } from './live-view.svelte.ts';
-import { t } from '../../shared/language/words.ts';
+import { t } from '../../shared/language/i18n.ts';
 
 const firstRetryMs = 500;
 const retryMsMax = 20_000;
@@ -71,7 +71,7 @@ export class ReconnectingClient {
     this.#lose({
       code: 'not-running',
       message: reason,
-      hint: t`What you see is the last that was known. Work in the swarm goes on without this window.`,
+      hint: t('app.showingLastKnown'),
     });
   }
 

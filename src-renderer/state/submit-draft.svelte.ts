@@ -19,7 +19,7 @@ import { formatNumber } from '../format/bytes.ts';
 import type { PickedEntry } from './chosen-files.ts';
 import type { NodeUploadClient } from './browser-upload.svelte.ts';
 import { JobInputFiles } from './job-input-files.svelte.ts';
-import { t, translated, understood } from '../../shared/language/words.ts';
+import { t, translated, toEnglishTime } from '../../shared/language/i18n.ts';
 
 export type EachKind = 'once' | 'files' | 'lines' | 'rows' | 'range' | 'messages' | 'machines';
 
@@ -283,48 +283,43 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   const problems: DraftProblem[] = [];
   const add = (field: string, message: string): number => problems.push({ field, message });
   if (!draft.argv.ok) add('command', translated(draft.argv.message));
-  else if (draft.argv.argv.length === 0) add('command', t`Say which program to run.`);
-  if (draft.cwd === '') add('cwd', t`Name the folder that paths are read against.`);
-  else if (!isAbsolute(draft.cwd)) add('cwd', t`Give the whole path, from the root of the disk.`);
-  if (draft.files.coming !== null) add('globs', t`The files are still on their way here.`);
-  else if (draft.each === 'files' && splitLines(draft.globs).length === 0)
-    add('globs', t`Name at least one file or pattern, such as *.png.`);
-  if (draft.each === 'lines' && linesOf(draft.lines).length === 0) add('lines', t`Give at least one line.`);
+  else if (draft.argv.argv.length === 0) add('command', t('newJob.commandRequired'));
+  if (draft.cwd === '') add('cwd', t('newJob.folderRequired'));
+  else if (!isAbsolute(draft.cwd)) add('cwd', t('newJob.absolutePathRequired'));
+  if (draft.files.coming !== null) add('globs', t('newJob.uploadPending'));
+  else if (draft.each === 'files' && splitLines(draft.globs).length === 0) add('globs', t('newJob.filesRequired'));
+  if (draft.each === 'lines' && linesOf(draft.lines).length === 0) add('lines', t('newJob.linesRequired'));
   if (draft.each === 'lines' && linesOf(draft.lines).length > 100_000)
-    add('lines', t`At most ${formatNumber(100_000)} lines fit here. For more: skein submit --each-line FILE`);
-  if (draft.each === 'rows' && draft.rows.trim() === '')
-    add('rows', t`Give the names of the columns and at least one row.`);
-  if (draft.each === 'messages' && draft.queue.trim() === '') add('queue', t`Name the queue.`);
+    add('lines', t('newJob.tooManyLines', { max: formatNumber(100_000) }));
+  if (draft.each === 'rows' && draft.rows.trim() === '') add('rows', t('newJob.rowsRequired'));
+  if (draft.each === 'messages' && draft.queue.trim() === '') add('queue', t('newJob.queueRequired'));
   if (draft.each === 'range') {
     const range = rangeOf(draft);
     if ('message' in range) add('numbers', translated(range.message));
   }
-  for (const entry of splitLines(draft.env)) if (!/^[^=\s]+=/.test(entry)) add('env', t`“${entry}” is not NAME=value.`);
+  for (const entry of splitLines(draft.env))
+    if (!/^[^=\s]+=/.test(entry)) add('env', t('newJob.invalidEnvEntry', { entry }));
   for (const name of ['retries', 'slots'] as const) {
     const { least, most } = jobFields[name].kind;
     if (!Number.isInteger(draft[name]) || draft[name] < least || draft[name] > most)
-      add(name, t`Between ${least} and ${most}.`);
+      add(name, t('newJob.outOfRange', { min: least, max: most }));
   }
   for (const name of copiedFieldNames) {
     const { kind } = jobFields[name];
     const given = draft.copied[name];
     if (kind.type !== 'count' || typeof given !== 'number') continue;
     const { least } = kind;
-    if (!(Number.isInteger(given) && given >= least)) add(name, t`A whole number from ${least} on, or nothing.`);
+    if (!(Number.isInteger(given) && given >= least)) add(name, t('newJob.invalidInteger', { min: least }));
   }
   if (draft.memory.trim() !== '' && (parseByteSize(draft.memory) ?? 0) < taskMemoryMin)
-    add('memory', t`A size such as 4G or 500 MB, or nothing.`);
-  if (draft.copied.once === true && draft.retries > 0)
-    add('retries', t`What never runs twice has no tries after a failure.`);
-  if (draft.policy === 'balanced' && draft.each === 'messages')
-    add('queue', t`Messages of a queue need the coordinator: choose by something else than balance.`);
-  if (draft.policy === 'balanced' && draft.lock.trim() !== '')
-    add('lock', t`A lock needs the coordinator: leave it out, or choose by something else than balance.`);
+    add('memory', t('newJob.invalidSize'));
+  if (draft.copied.once === true && draft.retries > 0) add('retries', t('newJob.atMostOnceNoRetries'));
+  if (draft.policy === 'balanced' && draft.each === 'messages') add('queue', t('newJob.queueNeedsCoordinator'));
+  if (draft.policy === 'balanced' && draft.lock.trim() !== '') add('lock', t('newJob.lockNeedsCoordinator'));
   if (draft.policy === 'balanced' && splitNames(draft.after).length > 0)
-    add('after', t`Waiting for a job needs the coordinator: leave it out, or choose by something else than balance.`);
-  if (draft.when !== 'now' && draft.time.trim() === '') add('time', t`Say when it is to run, such as day at 02:00.`);
-  if (draft.timeoutMinutes.trim() !== '' && !(minutesOf(draft) > 0))
-    add('timeout', t`A number of minutes above 0, or nothing.`);
+    add('after', t('newJob.dependencyNeedsCoordinator'));
+  if (draft.when !== 'now' && draft.time.trim() === '') add('time', t('newJob.scheduleRequired'));
+  if (draft.timeoutMinutes.trim() !== '' && !(minutesOf(draft) > 0)) add('timeout', t('newJob.invalidMinutes'));
   return problems;
 }
 
@@ -340,7 +335,7 @@ function toSchedule(draft: SubmitDraft): {
   if (draft.when === 'now') return null;
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   return {
-    when: { type: draft.when, text: understood(draft.time), timeZone },
+    when: { type: draft.when, text: toEnglishTime(draft.time), timeZone },
     missed: draft.skipMissed ? 'skip' : 'run',
     overlap: draft.when === 'every' && draft.overlap,
   };
@@ -435,7 +430,7 @@ function eachOf(draft: SubmitDraft): NonNullable<Submission['each']> {
 /** Parses the numbers into the API's form, or returns the error. */
 function rangeOf({ numbers }: SubmitDraft): NonNullable<Submission['each']> | { readonly message: string } {
   try {
-    return parseArrayOption(numbers, t`Numbers`);
+    return parseArrayOption(numbers, t('newJob.numbers'));
   } catch (error) {
     return failureOf(error);
   }

@@ -6,7 +6,7 @@ import type { Failure } from '../../shared/domain/failure.ts';
 import { withoutAnsi } from '../format/ansi.ts';
 import { formatBytes } from '../format/bytes.ts';
 import { waitFor } from './live-view.svelte.ts';
-import { t } from '../../shared/language/words.ts';
+import { t } from '../../shared/language/i18n.ts';
 
 export interface OutputSource {
   readonly selector: string;
@@ -138,7 +138,10 @@ export class TaskOutput {
       // Gaps are only marked in output read from the worker. Otherwise the machine is gone, and this is just the
       // retained tail.
       if (missingBytes > 0 && source === 'worker')
-        write(stream, `${open[stream] === '' ? '' : '\n'}${t`… ${formatBytes(missingBytes)} are not kept here …`}\n`);
+        write(
+          stream,
+          `${open[stream] === '' ? '' : '\n'}${t('jobs.outputGap', { size: formatBytes(missingBytes) })}\n`,
+        );
       write(stream, text);
     }
     for (const stream of ['stdout', 'stderr'] as const)

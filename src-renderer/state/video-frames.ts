@@ -12,7 +12,7 @@ import {
   type VideoCodec,
 } from 'mediabunny';
 import { failureOf } from '../../shared/contract/client.ts';
-import { t, translated } from '../../shared/language/words.ts';
+import { t, translated } from '../../shared/language/i18n.ts';
 
 /** What is known of a video so far. */
 export interface VideoPreview {
@@ -57,13 +57,13 @@ const codecNames: Readonly<Record<VideoCodec, string>> = {
 /** Yields the preview again with each decoded frame. Decoding stops when the caller stops iterating. */
 export async function* readVideo(file: VideoFile, wanted: FrameRequest): AsyncGenerator<VideoPreview, void> {
   let video: VideoPreview = { seconds: 0, width: 0, height: 0, frames: [], lack: '' };
-  let problem = t`This video seems to be damaged or cut off.`;
+  let problem = t('jobs.videoDamaged');
   const source = sourceOf(file, (why) => (problem = why));
   const input = new Input({ source, formats: [MP4, QTFF, WEBM, MATROSKA] });
   try {
     const track = await input.getPrimaryVideoTrack();
     if (track === null) {
-      yield { ...video, lack: t`This file has no pictures, only sound.` };
+      yield { ...video, lack: t('jobs.videoAudioOnly') };
       return;
     }
     video = {
@@ -92,7 +92,7 @@ function sourceOf(file: VideoFile, onFailure: (why: string) => void): CustomSour
     read: async (from, to) => {
       try {
         bytesRead += to - from;
-        if (bytesRead > bytesReadMax) throw new Error(t`To show more, too much of this video would have to be read.`);
+        if (bytesRead > bytesReadMax) throw new Error(t('jobs.videoReadLimit'));
         return await file.read(from, to);
       } catch (error) {
         onFailure(translated(failureOf(error).message));
@@ -108,8 +108,8 @@ function sourceOf(file: VideoFile, onFailure: (why: string) => void): CustomSour
 
 async function whyUndecodable(track: InputVideoTrack): Promise<string> {
   const codec = await track.getCodec();
-  if (codec === null || typeof VideoDecoder === 'undefined') return t`This video cannot be decoded here.`;
-  return (await track.canDecode()) ? '' : t`Videos in ${codecNames[codec]} cannot be decoded here.`;
+  if (codec === null || typeof VideoDecoder === 'undefined') return t('jobs.videoUndecodable');
+  return (await track.canDecode()) ? '' : t('jobs.videoCodecUnsupported', { codec: codecNames[codec] });
 }
 
 /** Throws if the video ends before its stated duration. */

@@ -1,24 +1,17 @@
-import type { Translation } from '../words.ts';
-import { consensus } from './consensus.ts';
-import { desktop } from './desktop.ts';
-import { frame } from './frame.ts';
-import { jobs } from './jobs.ts';
-import { machines } from './machines.ts';
-import { newJob } from './new-job.ts';
-import { programs } from './programs.ts';
+import type { Translation } from '../i18n.ts';
+import { messages } from './messages.ts';
 import { saidOfFiles } from './said-of-files.ts';
 import { saidOfJobs } from './said-of-jobs.ts';
 import { saidOfMachines } from './said-of-machines.ts';
 import { saidOfTasks } from './said-of-tasks.ts';
 import { saidOfTheSwarm } from './said-of-the-swarm.ts';
-import { settings } from './settings.ts';
 import { singleWords } from './single-words.ts';
 import { typedWords } from './typed-words.ts';
 import { unreachable } from './unreachable.ts';
 
 /**
- * German, as short and plain as the English. Whoever reads is „du“, where they must be addressed at all. Buttons have a verb in its
- * basic form („Einladen“), hints ask („Wähle einen anderen Ordner.“). Commands, flags and what is typed stay as they are.
+ * German texts are as short and plain as the English ones and address the user as „du“. Buttons use the infinitive („Einladen“), hints
+ * the imperative („Wähle einen anderen Ordner.“). Commands, flags and other literal input are not translated.
  *
  * | machine      | Rechner            | lock        | Sperre         |
  * | swarm        | Schwarm            | holder      | Inhaber        |
@@ -38,17 +31,8 @@ import { unreachable } from './unreachable.ts';
  * | home base    | Stammrechner       | session     | Sitzung        |
  */
 export const german: Translation = {
-  window: {
-    ...singleWords,
-    ...frame,
-    ...machines,
-    ...jobs,
-    ...newJob,
-    ...programs,
-    ...consensus,
-    ...settings,
-    ...desktop,
-  },
+  language: 'de',
+  messages,
   typed: typedWords,
   sentences: {
     ...singleWords,

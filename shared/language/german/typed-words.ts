@@ -1,6 +1,6 @@
 import type { Words } from '../words.ts';
 
-/** What is typed where a time is asked for, and what the node process reads instead: “morgen um 7 Uhr”, “werktags 18:00 bis 8:00”. */
+/** German words in typed times, such as “morgen um 7 Uhr” or “werktags 18:00 bis 8:00”, and the English that the node parses. */
 export const typedWords: Words = {
   heute: 'today',
   morgen: 'tomorrow',

@@ -1,5 +1,5 @@
 import { app, Menu, type ContextMenuParams, type MenuItemConstructorOptions } from 'electron';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 
 type Role = NonNullable<MenuItemConstructorOptions['role']>;
 
@@ -23,10 +23,10 @@ export function setAppMenu(actions: MenuActions): void {
 export function showContextMenu({ isEditable, editFlags, selectionText }: ContextMenuParams): void {
   if (!isEditable && selectionText === '') return;
   const entries = [
-    { ...entry('cut', t`Cut`), enabled: editFlags.canCut, visible: isEditable },
-    { ...entry('copy', t`Copy`), enabled: editFlags.canCopy },
-    { ...entry('paste', t`Paste`), enabled: editFlags.canPaste, visible: isEditable },
-    entry('selectAll', t`Select all`),
+    { ...entry('cut', t('desktop.cut')), enabled: editFlags.canCut, visible: isEditable },
+    { ...entry('copy', t('common.copy')), enabled: editFlags.canCopy },
+    { ...entry('paste', t('desktop.paste')), enabled: editFlags.canPaste, visible: isEditable },
+    entry('selectAll', t('desktop.selectAll')),
   ];
   Menu.buildFromTemplate(entries).popup();
 }
@@ -37,76 +37,76 @@ const entry = (role: Role, label: string): MenuItemConstructorOptions => ({ role
 const skeinMenu = (actions: MenuActions): MenuItemConstructorOptions => ({
   label: 'Skein',
   submenu: [
-    entry('about', t`About Skein`),
+    entry('about', t('desktop.aboutSkein')),
     separator,
-    { label: t`Settings`, accelerator: 'CmdOrCtrl+,', click: actions.settings },
-    { label: t`Install the command line`, click: actions.installCommand },
+    { label: t('common.settings'), accelerator: 'CmdOrCtrl+,', click: actions.settings },
+    { label: t('common.installCli'), click: actions.installCommand },
     separator,
     ...(isMac ? macEntries() : []),
-    { label: t`Quit Skein`, accelerator: 'CmdOrCtrl+Q', click: actions.quit },
+    { label: t('desktop.quitSkein'), accelerator: 'CmdOrCtrl+Q', click: actions.quit },
   ],
 });
 
 const macEntries = (): MenuItemConstructorOptions[] => [
-  { ...entry('services', t`Services`), submenu: [] },
+  { ...entry('services', t('common.services')), submenu: [] },
   separator,
-  entry('hide', t`Hide Skein`),
-  entry('hideOthers', t`Hide others`),
-  entry('unhide', t`Show all`),
+  entry('hide', t('desktop.hideSkein')),
+  entry('hideOthers', t('desktop.hideOthers')),
+  entry('unhide', t('desktop.showAll')),
   separator,
 ];
 
 const editMenu = (): MenuItemConstructorOptions => ({
-  label: t`Edit`,
+  label: t('desktop.edit'),
   submenu: [
-    entry('undo', t`Undo`),
-    entry('redo', t`Redo`),
+    entry('undo', t('desktop.undo')),
+    entry('redo', t('desktop.redo')),
     separator,
-    entry('cut', t`Cut`),
-    entry('copy', t`Copy`),
-    entry('paste', t`Paste`),
-    ...(isMac ? [entry('pasteAndMatchStyle', t`Paste and match style`)] : []),
-    entry('delete', t`Delete`),
-    entry('selectAll', t`Select all`),
+    entry('cut', t('desktop.cut')),
+    entry('copy', t('common.copy')),
+    entry('paste', t('desktop.paste')),
+    ...(isMac ? [entry('pasteAndMatchStyle', t('desktop.pasteMatchStyle'))] : []),
+    entry('delete', t('common.delete')),
+    entry('selectAll', t('desktop.selectAll')),
     ...(isMac ? [separator, substitutionsMenu(), speechMenu()] : []),
   ],
 });
 
 const substitutionsMenu = (): MenuItemConstructorOptions => ({
-  label: t`Substitutions`,
+  label: t('desktop.substitutions'),
   submenu: [
-    entry('showSubstitutions', t`Show substitutions`),
+    entry('showSubstitutions', t('desktop.showSubstitutions')),
     separator,
-    entry('toggleSmartQuotes', t`Smart quotes`),
-    entry('toggleSmartDashes', t`Smart dashes`),
-    entry('toggleTextReplacement', t`Text replacement`),
+    entry('toggleSmartQuotes', t('desktop.smartQuotes')),
+    entry('toggleSmartDashes', t('desktop.smartDashes')),
+    entry('toggleTextReplacement', t('desktop.textReplacement')),
   ],
 });
 
 const speechMenu = (): MenuItemConstructorOptions => ({
-  label: t`ServiceProtocol`,
-  submenu: [entry('startSpeaking', t`Start speaking`), entry('stopSpeaking', t`Stop speaking`)],
+  label: t('desktop.speech'),
+  submenu: [entry('startSpeaking', t('desktop.startSpeaking')), entry('stopSpeaking', t('desktop.stopSpeaking'))],
 });
 
 const viewMenu = (): MenuItemConstructorOptions => ({
-  label: t`View`,
+  label: t('desktop.view'),
   submenu: [
-    entry('resetZoom', t`Actual size`),
-    entry('zoomIn', t`Zoom in`),
-    entry('zoomOut', t`Zoom out`),
+    entry('resetZoom', t('desktop.actualSize')),
+    entry('zoomIn', t('common.zoomIn')),
+    entry('zoomOut', t('common.zoomOut')),
     separator,
-    entry('togglefullscreen', t`Full screen`),
-    ...(app.isPackaged ? [] : [entry('toggleDevTools', t`Developer tools`)]),
+    entry('togglefullscreen', t('desktop.fullScreen')),
+    ...(app.isPackaged ? [] : [entry('toggleDevTools', t('desktop.developerTools'))]),
   ],
 });
 
 /** The `windowMenu` role makes macOS list the open windows. */
 const windowMenu = (): MenuItemConstructorOptions => ({
   role: 'windowMenu',
-  label: t`Window`,
+  label: t('desktop.window'),
   submenu: [
-    entry('minimize', t`Minimise`),
-    entry('close', t`Close`),
-    ...(isMac ? [entry('zoom', t`Zoom`), separator, entry('front', t`Bring all to front`)] : []),
+    entry('minimize', t('desktop.minimise')),
+    entry('close', t('common.close')),
+    ...(isMac ? [entry('zoom', t('desktop.zoom')), separator, entry('front', t('desktop.bringAllToFront'))] : []),
   ],
 });

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 import { rootFolder } from '../working-folder.ts';
 import { headlessPackage } from './installation.ts';
 import { userEnvironment } from './user-environment.ts';
@@ -39,6 +39,6 @@ function parseCliError(stderr: string, cause: Error): FailureError {
     const { message, hint = '' } = (JSON.parse(stderr) as { error: { message: string; hint?: string } }).error;
     return new FailureError({ code: 'not-running', message, hint });
   } catch {
-    return new FailureError({ code: 'not-running', message: cause.message, hint: t`Install Skein again.` });
+    return new FailureError({ code: 'not-running', message: cause.message, hint: t('desktop.installSkeinAgain') });
   }
 }

@@ -3,7 +3,7 @@ import { app, clipboard, powerMonitor, session, shell } from 'electron';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { german } from '../../../shared/language/german/german.ts';
 import { readersLanguage, type Reading } from '../../../shared/language/languages.ts';
-import { speak, t } from '../../../shared/language/words.ts';
+import { setLanguage, t } from '../../../shared/language/i18n.ts';
 import { controlRequest } from '../cli/control-request.ts';
 import { setAppMenu } from './app-menu.ts';
 import { serveApp } from './app-protocol.ts';
@@ -97,7 +97,7 @@ export class DesktopApp {
 
   /** The system's language applies until the page reports the user's choice. */
   #setLanguage({ language, locale }: Reading): void {
-    speak(locale, language === 'de' ? german : null);
+    setLanguage(locale, language === 'de' ? german : null);
     setAppMenu({
       settings: () => this.show('#/settings'),
       installCommand: () => void this.#installCommand(),
@@ -129,7 +129,7 @@ export class DesktopApp {
     });
     void this.#poller.refresh();
     const update = updateNode(state, this.#node, this.#commandLine, this.#launch.isDefaultHome);
-    void reportFailure(t`The update could not be finished`, update);
+    void reportFailure(t('desktop.updateFailed'), update);
   }
 
   #trayActions(): TrayActions {
@@ -139,19 +139,17 @@ export class DesktopApp {
     return {
       open: (route) => this.show(route),
       openWeb: () =>
-        withNode(t`The browser could not be opened`, async () =>
+        withNode(t('desktop.openBrowserFailed'), async () =>
           shell.openExternal(String((await controlRequest(this.#launch.home, 'POST', '/control/ui-page'))['page'])),
         ),
       pause: (minutes) =>
-        withNode(t`This machine could not be paused`, ({ policy }) =>
+        withNode(t('desktop.pauseFailed'), ({ policy }) =>
           policy.pause({ forMs: minutes === null ? null : minutes * 60_000 }),
         ),
-      resume: () => withNode(t`This machine could not be resumed`, ({ policy }) => policy.resume()),
-      copy: (text) => void reportFailure(t`The clipboard could not be written`, clipboard.writeText(text)),
+      resume: () => withNode(t('desktop.resumeFailed'), ({ policy }) => policy.resume()),
+      copy: (text) => void reportFailure(t('desktop.clipboardFailed'), clipboard.writeText(text)),
       copyJoinLink: () =>
-        withNode(t`No invitation could be made`, async ({ swarm }) =>
-          clipboard.writeText((await swarm.invite({})).link),
-        ),
+        withNode(t('desktop.inviteFailed'), async ({ swarm }) => clipboard.writeText((await swarm.invite({})).link)),
       start: () => this.#node.start(),
       quit: () => this.#askAndQuit(),
     };
@@ -160,9 +158,9 @@ export class DesktopApp {
   #installCommand(): Promise<void> {
     const install = async (): Promise<unknown> => {
       const { PATH: path = '' } = await this.#commandLine.environment();
-      return showMessage(t`The command line is installed`, await installCommand(path));
+      return showMessage(t('desktop.cliInstalled'), await installCommand(path));
     };
-    return reportFailure(t`The command line could not be installed`, install());
+    return reportFailure(t('desktop.cliInstallFailed'), install());
   }
 
   /**
@@ -216,7 +214,7 @@ export class DesktopApp {
   #runQuitDialog(decision: () => Promise<void>): void {
     if (this.#isAsking) return;
     this.#isAsking = true;
-    void reportFailure(t`Skein could not quit`, decision()).then(() => (this.#isAsking = false));
+    void reportFailure(t('desktop.quitFailed'), decision()).then(() => (this.#isAsking = false));
   }
 
   async #stopAndQuit(): Promise<void> {

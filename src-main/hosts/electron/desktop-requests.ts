@@ -9,7 +9,7 @@ import {
 } from '../../../shared/contract/desktop-bridge.ts';
 import { safeMediaType } from '../../../shared/domain/media-types.ts';
 import type { Reading } from '../../../shared/language/languages.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 import { reportFailure } from './dialogs.ts';
 import type { LoginItem } from './login-item.ts';
 import type { PagePorts } from './page-ports.ts';
@@ -80,7 +80,7 @@ async function executeRequest(
   if (request.verb === 'login-item') {
     const { loginItem } = options;
     if (loginItem !== null && request.on !== null)
-      await reportFailure(t`Starting at login could not be changed`, loginItem.setEnabled(request.on));
+      await reportFailure(t('desktop.autostartFailed'), loginItem.setEnabled(request.on));
     return loginItem?.isOn() ?? null;
   }
   if (window.isFocused() || !Notification.isSupported()) return false;

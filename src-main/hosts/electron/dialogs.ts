@@ -1,7 +1,7 @@
 import { BrowserWindow, dialog, type MessageBoxOptions } from 'electron';
 import { failureOf } from '../../../shared/contract/client.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
-import { t, translated } from '../../../shared/language/words.ts';
+import { t, translated } from '../../../shared/language/i18n.ts';
 
 /**
  * Shows a message box and returns the chosen key of `answers`: the first is the default, the last is Escape. The box is
@@ -20,7 +20,7 @@ async function ask<Answer extends string>(
 }
 
 export const showMessage = (message: string, detail: string, type: 'info' | 'error' = 'info'): Promise<unknown> =>
-  ask({ type, message, detail }, { ok: t`OK` });
+  ask({ type, message, detail }, { ok: t('desktop.ok') });
 
 const detailOf = ({ message, hint = '' }: Failure): string => [message, hint].map(translated).join('\n\n').trim();
 
@@ -31,38 +31,36 @@ export async function reportFailure(title: string, action: Promise<unknown>): Pr
 
 export const askAfterFailure = (failure: Failure) =>
   ask(
-    { type: 'error', message: t`Skein cannot run on this machine now`, detail: detailOf(failure) },
-    { retry: t`Try again`, quit: t`Quit`, later: t`JobSchedule` },
+    { type: 'error', message: t('desktop.cannotRun'), detail: detailOf(failure) },
+    { retry: t('common.tryAgain'), quit: t('desktop.quit'), later: t('common.later') },
   );
 
-const runningText = (running: number): string =>
-  running === 0 ? '' : running === 1 ? t`1 task is running here.` : t`${running} tasks are running here.`;
+const runningText = (running: number): string => (running === 0 ? '' : t('desktop.tasksRunningHere', { running }));
 
 export const askBeforeQuit = (running: number) =>
   ask(
     {
       type: 'question',
-      message: t`Keep working in the background?`,
-      detail:
-        `${runningText(running)} ${t`This machine can stay in the swarm and run tasks while the app is closed. If you stop it, other machines take over what can be run again.`}`.trim(),
+      message: t('desktop.quitQuestion'),
+      detail: `${runningText(running)} ${t('desktop.quitDetail')}`.trim(),
     },
-    { background: t`Keep working`, stop: t`Stop and quit`, cancel: t`Cancel` },
+    { background: t('desktop.keepWorking'), stop: t('desktop.stopAndQuit'), cancel: t('common.cancel') },
   );
 
 export const askBeforeRestart = (running: number) =>
   ask(
     {
       type: 'question',
-      message: t`An older version of Skein is running in the background`,
-      detail: `${runningText(running)} ${t`Restart it to finish the update. Interrupted tasks start again.`}`.trim(),
+      message: t('desktop.olderVersionRunning'),
+      detail: `${runningText(running)} ${t('desktop.restartToUpdate')}`.trim(),
     },
-    { restart: t`Restart`, later: t`JobSchedule` },
+    { restart: t('desktop.restart'), later: t('common.later') },
   );
 
 export const askBeforeOpening = (url: URL) =>
   ask(
-    { type: 'question', message: t`Open ${url.host} in the browser?`, detail: url.href },
-    { open: t`Open`, cancel: t`Cancel` },
+    { type: 'question', message: t('desktop.openLinkQuestion', { host: url.host }), detail: url.href },
+    { open: t('common.open'), cancel: t('common.cancel') },
   );
 
 /** Some Linux desktops show no tray, where a hidden window would look like a closed app. */
@@ -70,8 +68,8 @@ export const askBeforeHiding = () =>
   ask(
     {
       type: 'question',
-      message: t`Keep Skein running in the background?`,
-      detail: t`This machine then stays in the swarm. Starting Skein again always shows the window.`,
+      message: t('desktop.backgroundQuestion'),
+      detail: t('desktop.backgroundDetail'),
     },
-    { hide: t`Keep running`, stop: t`Stop and quit`, cancel: t`Cancel` },
+    { hide: t('desktop.keepRunning'), stop: t('desktop.stopAndQuit'), cancel: t('common.cancel') },
   );

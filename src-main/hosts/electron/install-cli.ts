@@ -5,7 +5,7 @@ import { mkdir, readlink, rm, symlink } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 import { headlessPackage } from './installation.ts';
 
 const run = promisify(execFile);
@@ -28,8 +28,8 @@ if ($folders -notcontains $env:SKEIN_FOLDER) { $key.SetValue('Path', (($folders 
 /** Returns what the user should do next. `path` is the PATH of the user's shell. */
 export async function installCommand(path: string): Promise<string> {
   const { launcher } = await headlessPackage();
-  if (launcher === null) throw new Error(t`In a checkout, use “npx skein”.`);
-  const ready = t`Open a new terminal and try: skein status`;
+  if (launcher === null) throw new Error(t('desktop.cliInCheckout'));
+  const ready = t('desktop.cliTryIt');
   if (process.platform === 'win32') {
     const env = { ...process.env, SKEIN_FOLDER: dirname(launcher) };
     await run('powershell.exe', ['-NoProfile', '-NonInteractive', '-Command', addToPath], { env, windowsHide: true });
@@ -37,9 +37,7 @@ export async function installCommand(path: string): Promise<string> {
   }
   const folder = process.platform === 'darwin' ? '/usr/local/bin' : join(homedir(), '.local', 'bin');
   await link(launcher, join(folder, 'skein'));
-  return path.split(':').includes(folder)
-    ? ready
-    : t`Add ${folder} to your PATH, or log in again. Then try: skein status`;
+  return path.split(':').includes(folder) ? ready : t('desktop.cliAddToPath', { folder });
 }
 
 async function link(launcher: string, path: string): Promise<void> {
@@ -47,7 +45,7 @@ async function link(launcher: string, path: string): Promise<void> {
   if (target === launcher) return;
   // A dangling link, or one to another copy of the app, may be replaced.
   if (existsSync(path) && !/\/(resources\/skein|skein-runtime)\/skein$/i.test(target ?? ''))
-    throw new Error(t`${path} already exists and belongs to another installation. Remove it first.`);
+    throw new Error(t('desktop.cliPathTaken', { path }));
   try {
     await mkdir(dirname(path), { recursive: true });
     await rm(path, { force: true });

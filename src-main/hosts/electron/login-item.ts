@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { app } from 'electron';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 import { appExecutable } from './installation.ts';
 
 /** Starts the app at login with only its tray icon. The app then starts the node. */
@@ -29,7 +29,7 @@ function systemLoginItem(): LoginItem {
       // `skein service on` uses the same name on Windows, so only one of the two starts the node.
       app.setLoginItemSettings({ openAtLogin: on, name: 'Skein', args: ['--hidden'] });
       // Electron reports no error, so read the setting back.
-      if ((await isOn()) !== on) throw new Error(t`Change it in the system’s settings for login items.`);
+      if ((await isOn()) !== on) throw new Error(t('desktop.autostartHint'));
     },
   };
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 import { connectToNode, type NodeConnection } from '../cli/node-connection.ts';
 import { homeFiles } from '../home-folder.ts';
 import { extractNodeFlags } from '../node-flags.ts';
@@ -129,8 +129,12 @@ export class NodeSupervisor {
     if (!existsSync(join(this.#options.home, homeFiles.control))) return this.#setState({ kind: 'stopped' });
     this.#crashes = performance.now() - since >= stableMs ? 1 : this.#crashes + 1;
     if (this.#crashes >= crashesMax) {
-      const hint = t`Its log is ${join(this.#options.home, homeFiles.log)}.`;
-      return void this.#fail({ code: 'internal', message: t`Skein has crashed ${crashesMax} times in a row.`, hint });
+      const hint = t('desktop.logLocation', { path: join(this.#options.home, homeFiles.log) });
+      return void this.#fail({
+        code: 'internal',
+        message: t('desktop.crashedRepeatedly', { count: crashesMax }),
+        hint,
+      });
     }
     this.#shouldStart = true;
     this.#setState({ kind: 'restarting' });

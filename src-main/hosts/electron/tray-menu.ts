@@ -1,5 +1,5 @@
 import type { MenuItemConstructorOptions } from 'electron';
-import { t, translated } from '../../../shared/language/words.ts';
+import { t, translated } from '../../../shared/language/i18n.ts';
 import { trayStatus, type TraySnapshot, type TrayModel } from './tray-model.ts';
 
 /** The actions behind the tray menu's entries. */
@@ -26,37 +26,38 @@ export function trayMenu(model: TrayModel, actions: TrayActions, nowMs: number):
   const inSwarm = snapshot !== null && snapshot.overview.swarm !== null;
   return [
     { label: trayStatus(model, nowMs), enabled: false },
-    ...(model.node.kind === 'failed' ? [{ label: t`Try again`, click: actions.start }] : []),
-    ...(model.node.kind === 'stopped' ? [{ label: t`Start Skein`, click: actions.start }] : []),
+    ...(model.node.kind === 'failed' ? [{ label: t('common.tryAgain'), click: actions.start }] : []),
+    ...(model.node.kind === 'stopped' ? [{ label: t('desktop.startSkein'), click: actions.start }] : []),
     { type: 'separator' },
-    { label: t`Open Skein`, click: () => actions.open('') },
-    { label: t`Submit files…`, enabled: inSwarm, click: () => actions.open('#/tasks/new') },
+    { label: t('desktop.openSkein'), click: () => actions.open('') },
+    { label: t('desktop.submitFiles'), enabled: inSwarm, click: () => actions.open('#/tasks/new') },
     pauseEntry(snapshot, actions, inSwarm),
     { type: 'separator' },
-    { label: t`Running here`, enabled: inSwarm, submenu: runningHere(snapshot, actions) },
-    { label: t`My tasks`, enabled: inSwarm, submenu: myJobs(snapshot, actions) },
-    { label: t`Machines`, enabled: inSwarm, submenu: machines(snapshot, actions) },
+    { label: t('desktop.runningHere'), enabled: inSwarm, submenu: runningHere(snapshot, actions) },
+    { label: t('desktop.myTasks'), enabled: inSwarm, submenu: myJobs(snapshot, actions) },
+    { label: t('common.machines'), enabled: inSwarm, submenu: machines(snapshot, actions) },
     { type: 'separator' },
-    { label: t`Copy join link`, enabled: inSwarm, click: actions.copyJoinLink },
-    { label: t`Open in the browser`, enabled: model.node.kind === 'running', click: actions.openWeb },
-    { label: t`Settings`, click: () => actions.open('#/settings') },
+    { label: t('desktop.copyJoinLink'), enabled: inSwarm, click: actions.copyJoinLink },
+    { label: t('desktop.openInBrowser'), enabled: model.node.kind === 'running', click: actions.openWeb },
+    { label: t('common.settings'), click: () => actions.open('#/settings') },
     { type: 'separator' },
-    { label: t`Quit`, click: actions.quit },
+    { label: t('desktop.quit'), click: actions.quit },
   ];
 }
 
 function pauseEntry(snapshot: TraySnapshot | null, actions: TrayActions, enabled: boolean): MenuItemConstructorOptions {
-  if (snapshot !== null && snapshot.paused !== null) return { label: t`Resume`, enabled, click: actions.resume };
+  if (snapshot !== null && snapshot.paused !== null)
+    return { label: t('common.resume'), enabled, click: actions.resume };
   const times = [
-    [15, t`For 15 minutes`],
-    [60, t`For 1 hour`],
-    [240, t`For 4 hours`],
+    [15, t('desktop.for15Minutes')],
+    [60, t('desktop.for1Hour')],
+    [240, t('desktop.for4Hours')],
   ] as const;
   const timed = times.map(([minutes, label]) => ({ label, click: () => actions.pause(minutes) }));
   return {
-    label: t`Pause this machine`,
+    label: t('common.pauseThisMachine'),
     enabled,
-    submenu: [...timed, { label: t`Until I resume`, click: () => actions.pause(null) }],
+    submenu: [...timed, { label: t('common.untilIResume'), click: () => actions.pause(null) }],
   };
 }
 
@@ -67,10 +68,10 @@ function runningHere(snapshot: TraySnapshot | null, actions: TrayActions): MenuI
   );
   return orNone(
     jobs.slice(0, runningHereMax).map((job) => ({
-      label: toMenuLabel(t`${job.name} (from ${job.submitter.name})`),
+      label: toMenuLabel(t('desktop.taskFromMachine', { job: job.name, machine: job.submitter.name })),
       click: () => actions.open(`#/tasks/${String(job.id)}`),
     })),
-    t`Nothing runs here`,
+    t('desktop.nothingRunsHere'),
   );
 }
 
@@ -84,7 +85,7 @@ function myJobs(snapshot: TraySnapshot | null, actions: TrayActions): MenuItemCo
       label: toMenuLabel(`${job.name}: ${translated(job.state)}`),
       click: () => actions.open(`#/tasks/${String(job.id)}`),
     })),
-    t`Nothing submitted from here yet`,
+    t('desktop.noOwnJobs'),
   );
 }
 
@@ -92,11 +93,13 @@ function machines(snapshot: TraySnapshot | null, actions: TrayActions): MenuItem
   const peers = snapshot?.peers ?? [];
   return orNone(
     peers.slice(0, machinesMax).map((peer) => ({
-      label: toMenuLabel(`${peer.self ? t`${peer.name} (this machine)` : peer.name}: ${translated(peer.state)}`),
-      toolTip: t`Copies its address: ${peer.addresses[0] ?? peer.id}`,
+      label: toMenuLabel(
+        `${peer.self ? t('desktop.thisMachine', { name: peer.name }) : peer.name}: ${translated(peer.state)}`,
+      ),
+      toolTip: t('desktop.copiesAddress', { addresses: peer.addresses[0] ?? peer.id }),
       click: () => actions.copy(peer.addresses[0] ?? peer.id),
     })),
-    t`No machines yet`,
+    t('desktop.noMachinesYet'),
   );
 }
 

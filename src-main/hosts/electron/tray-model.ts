@@ -1,7 +1,7 @@
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
 import type { Job } from '../../../shared/contract/tasks.ts';
-import { t, translated } from '../../../shared/language/words.ts';
+import { t, translated } from '../../../shared/language/i18n.ts';
 import type { NodeState } from './node-supervisor.ts';
 
 export const trayShapes = ['idle', 'working', 'paused', 'attention', 'offline'] as const;
@@ -34,23 +34,23 @@ export function trayShape({ node, glance: snapshot }: TrayModel): TrayShape {
 
 /** Returns a one-sentence status, for the tooltip and the first line of the menu. */
 export function trayStatus({ node, glance: snapshot }: TrayModel, nowMs: number): string {
-  if (node.kind === 'failed') return t`Skein does not run: see the window`;
-  if (node.kind === 'restarting') return t`Skein starts again after a crash`;
-  if (node.kind === 'stopped') return t`Skein is stopped`;
-  if (node.kind === 'starting' || snapshot === null) return t`Skein is starting`;
+  if (node.kind === 'failed') return t('desktop.trayFailed');
+  if (node.kind === 'restarting') return t('desktop.trayRestarting');
+  if (node.kind === 'stopped') return t('desktop.skeinIsStopped');
+  if (node.kind === 'starting' || snapshot === null) return t('desktop.skeinIsStarting');
   const { overview, paused } = snapshot;
-  if (overview.swarm === null) return t`No swarm yet`;
+  if (overview.swarm === null) return t('desktop.noSwarmYet');
   const here = overview.self.running;
   const { running } = overview.tasks;
   const { name } = overview.swarm;
-  const work = here === 1 ? t`1 task here, ${running} in ${name}` : t`${here} tasks here, ${running} in ${name}`;
-  if (overview.state === 'no-quorum') return t`${work}; locks wait for a majority`;
+  const work = t('desktop.trayTasks', { running, swarm: name, here });
+  if (overview.state === 'no-quorum') return t('desktop.trayNoMajority', { work });
   if (paused !== null) return `${work}; ${pausedFor(paused.untilMs, nowMs)}`;
   const { rests } = overview.self;
-  return rests === undefined ? work : t`${work}; nothing for others now: ${translated(rests)}`;
+  return rests === undefined ? work : t('desktop.trayUnavailable', { work, reason: translated(rests) });
 }
 
 function pausedFor(untilMs: number | null, nowMs: number): string {
-  if (untilMs === null) return t`paused`;
-  return t`paused ${Math.max(1, Math.ceil((untilMs - nowMs) / 60_000))} min`;
+  if (untilMs === null) return t('desktop.paused');
+  return t('desktop.trayPaused', { minutes: Math.max(1, Math.ceil((untilMs - nowMs) / 60_000)) });
 }

@@ -1,6 +1,6 @@
 import { BrowserWindow, nativeTheme } from 'electron';
 import { pageOrigin } from '../../../shared/contract/desktop-bridge.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 import { showContextMenu } from './app-menu.ts';
 import { showMessage } from './dialogs.ts';
 import { pagePreferences } from './security.ts';
@@ -81,8 +81,8 @@ function reloadAfterCrash(window: BrowserWindow): void {
     crashes = [...crashes, performance.now()].filter((at) => performance.now() - at < 60_000);
     if (crashes.length <= crashesPerMinuteMax) return navigate(window, '');
     window.destroy();
-    const hint = t`Your tasks go on. Open the window again from the icon beside the clock.`;
-    void showMessage(t`The window of Skein keeps crashing`, hint, 'error');
+    const hint = t('desktop.windowClosedHint');
+    void showMessage(t('desktop.windowCrashing'), hint, 'error');
   });
 }
 

@@ -3,7 +3,7 @@
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { formatAgo, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { view }: { view: ConsensusView } = $props();
   const app = useApp();
@@ -12,11 +12,11 @@
     ballot === null
       ? []
       : [
-          { name: 'epoch', value: String(ballot.epoch), about: t`Raised only when a new quorum is forced.` },
-          { name: 'config', value: String(ballot.config), about: t`The voters that may promise it.` },
-          { name: 'round', value: String(ballot.round), about: t`Raised with each attempt to lead.` },
-          { name: 'rank', value: String(ballot.rank), about: t`Decides between equal rounds.` },
-          { name: 'voter', value: ballot.voter.name, about: t`Who made it: no two machines make the same.` },
+          { name: 'epoch', value: String(ballot.epoch), about: t('consensus.ballotEpochHint') },
+          { name: 'config', value: String(ballot.config), about: t('consensus.ballotConfigHint') },
+          { name: 'round', value: String(ballot.round), about: t('consensus.ballotRoundHint') },
+          { name: 'rank', value: String(ballot.rank), about: t('consensus.ballotRankHint') },
+          { name: 'voter', value: ballot.voter.name, about: t('consensus.ballotNodeHint') },
         ],
   );
   const { log, config, sync } = $derived(view);
@@ -24,49 +24,56 @@
 </script>
 
 <section class="card" aria-labelledby="ballot-title">
-  <div class="card-head"><h2 id="ballot-title">{t`Ballot and log`}</h2></div>
+  <div class="card-head"><h2 id="ballot-title">{t('consensus.ballotAndLog')}</h2></div>
   <div class="card-body grid gap-4">
-    {#if ballot === null}<p class="hint">{t`No ballot has been seen here yet.`}</p>
+    {#if ballot === null}<p class="hint">{t('consensus.noBallot')}</p>
     {:else}
-      <ol class="ballot" aria-label={t`The ballot, part by part, the weightiest first`}>
+      <ol class="ballot" aria-label={t('consensus.ballotParts')}>
         {#each parts as part (part.name)}<li title={part.about}>
             <span class="value">{part.value}</span><span class="hint">{translated(part.name)}</span>
           </li>{/each}
       </ol>
     {/if}
     <dl class="facts">
-      <dt>{t`Configuration`}</dt>
+      <dt>{t('consensus.configuration')}</dt>
       <dd>
         {#if config}{config.id}
-          <span class="hint">{t`of epoch ${config.epoch}, from slot ${formatNumber(config.firstSlot)} on`}</span
+          <span class="hint"
+            >{t('consensus.configurationSince', {
+              epoch: config.epoch,
+              firstSlot: formatNumber(config.firstSlot),
+            })}</span
           >{:else}—{/if}
       </dd>
-      <dt>{t`Decided`}</dt>
+      <dt>{t('consensus.decided')}</dt>
       <dd>
-        {t`up to slot ${formatNumber(log.committed)}`}
+        {t('common.upToSlot', { committed: formatNumber(log.committed) })}
         <span class="hint"
           >{behind === 0
-            ? `· ${t`applied here`}`
-            : `· ${t`${formatNumber(behind)} of them still to be applied here`}`}</span
+            ? `· ${t('consensus.appliedHere')}`
+            : `· ${t('consensus.notYetApplied', { behind: formatNumber(behind) })}`}</span
         >
       </dd>
-      <dt>{t`Snapshot`}</dt>
+      <dt>{t('consensus.snapshot')}</dt>
       <dd>
-        {#if log.snapshot}{t`up to slot ${formatNumber(log.snapshot.slot)}`}
+        {#if log.snapshot}{t('common.upToSlot', { committed: formatNumber(log.snapshot.slot) })}
           <span class="hint"
             >{log.snapshot.at === null
-              ? `· ${t`from before the last start`}`
+              ? `· ${t('consensus.snapshotFromEarlierRun')}`
               : `· ${formatAgo(log.snapshot.at, app.clock.wallTime)}`}</span
-          >{:else}{t`none yet`} <span class="hint">· {t`the whole log is kept`}</span>{/if}
+          >{:else}{t('consensus.noneYet')} <span class="hint">· {t('consensus.wholeLogKept')}</span>{/if}
       </dd>
-      <dt>{t`Journal`}</dt>
-      <dd>{t`${formatBytes(log.journalBytes)} on this disk`}</dd>
-      <dt>{t`This disk`}</dt>
+      <dt>{t('consensus.journal')}</dt>
+      <dd>{t('consensus.journalSize', { size: formatBytes(log.journalBytes) })}</dd>
+      <dt>{t('consensus.thisDisk')}</dt>
       <dd>
-        {#if sync}{t`${formatDuration(sync.p50Ms)} to keep a write`}
+        {#if sync}{t('consensus.writeLatency', { duration: formatDuration(sync.p50Ms) })}
           <span class="hint"
-            >· {t`99 % within ${formatDuration(sync.p99Ms)}, worst ${formatDuration(sync.worstMs)}`}</span
-          >{:else}{t`nothing written yet`}{/if}
+            >· {t('consensus.writeLatencyTail', {
+              p99: formatDuration(sync.p99Ms),
+              worst: formatDuration(sync.worstMs),
+            })}</span
+          >{:else}{t('consensus.nothingWrittenYet')}{/if}
       </dd>
     </dl>
   </div>

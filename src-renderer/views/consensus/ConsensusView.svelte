@@ -9,13 +9,13 @@
   import LogTail from './LogTail.svelte';
   import RecoveryRequest from './RecoveryRequest.svelte';
   import ReplicaTable from './ReplicaTable.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const view = $derived(app.consensus.view);
   const tabs = [
-    { id: 'history', word: t`History` },
-    { id: 'log', word: t`Log` },
+    { id: 'history', word: t('consensus.history') },
+    { id: 'log', word: t('common.log') },
   ] as const;
   const tab = $derived(app.router.route.filters['show'] === 'log' ? 'log' : 'history');
 
@@ -24,15 +24,8 @@
 </script>
 
 <div class="page">
-  <PageHead
-    title={t`Consensus`}
-    about={t`How the machines agree on one log, who leads, and what may fail before they cannot.`}
-    source={app.consensus}
-  />
-  {#if app.consensus.failure}<FailureCard
-      title={t`The state of coordination could not be read`}
-      failure={app.consensus.failure}
-    />{/if}
+  <PageHead title={t('common.consensus')} about={t('consensus.about')} source={app.consensus} />
+  {#if app.consensus.failure}<FailureCard title={t('consensus.loadFailed')} failure={app.consensus.failure} />{/if}
   {#if view === null}
     {#if !app.consensus.failure}<section class="card"><Skeleton rows={6} /></section>{/if}
   {:else}
@@ -42,10 +35,10 @@
       <BallotCard {view} />
     </div>
     <ReplicaTable {view} />
-    <section class="card" aria-label={t`What happened`}>
+    <section class="card" aria-label={t('common.whatHappened')}>
       <div class="card-head justify-between">
-        <h2>{tab === 'log' ? t`End of the log` : t`Who coordinated, and why`}</h2>
-        <div class="segments" role="group" aria-label={t`Show`}>
+        <h2>{tab === 'log' ? t('consensus.logTail') : t('consensus.electionHistory')}</h2>
+        <div class="segments" role="group" aria-label={t('common.show')}>
           {#each tabs as entry (entry.id)}<button
               type="button"
               aria-pressed={tab === entry.id}

@@ -4,11 +4,11 @@
   import Hourglass from '@lucide/svelte/icons/hourglass';
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
   import type { ConsensusView } from '../../../shared/contract/consensus.ts';
-  import { formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatNumber } from '../../format/bytes.ts';
   import { formatAge, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ForceQuorum from './ForceQuorum.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { view }: { view: ConsensusView } = $props();
   const app = useApp();
@@ -23,7 +23,7 @@
 </script>
 
 <section class="card" aria-labelledby="decision-title">
-  <div class="card-head"><h2 id="decision-title">{t`What may fail`}</h2></div>
+  <div class="card-head"><h2 id="decision-title">{t('consensus.whatMayFail')}</h2></div>
   <div class="card-body grid gap-4">
     <div class="seats" role="img" aria-label={translated(view.quorum.words)}>
       {#each voters as voter (voter.node.id)}
@@ -34,18 +34,19 @@
           <span class="seat-name">{voter.node.name}</span>
         </div>
       {/each}
-      {#if voters.length === 0}<p class="hint">{t`No voters are known here yet.`}</p>{/if}
+      {#if voters.length === 0}<p class="hint">{t('consensus.noVoters')}</p>{/if}
     </div>
     <p class="words" class:bad={!works} class:thin={works && view.quorum.mayFail === 0}>
       {translated(view.quorum.words)}
     </p>
     {#if singleCopies}
       <p class="flex flex-wrap items-center gap-2">
-        <span class="chip tone-warn"><Files size={13} />{t`1 copy`}</span>
+        <span class="chip tone-warn"><Files size={13} />{t('consensus.singleCopy')}</span>
         <span
-          >{singleCopies.count === 1
-            ? t`The entry of slot ${formatNumber(singleCopies.firstSlot)}: no second disk is known to hold it.`
-            : t`${formatCount(singleCopies.count, 'entry', 'entries')} from slot ${formatNumber(singleCopies.firstSlot)} on: no second disk is known to hold them.`}</span
+          >{t('consensus.singleCopyEntries', {
+            firstSlot: formatNumber(singleCopies.firstSlot),
+            entries: singleCopies.count,
+          })}</span
         >
       </p>
     {/if}
@@ -71,19 +72,23 @@
       {#if lead}
         <p>
           <strong>{lead.node.name}</strong>
-          {t`has coordinated for ${formatAge(app.clock.wallTime - lead.since)}`}
-          <span class="hint">{t`(since ${formatClock(lead.since, app.clock.wallTime)})`}</span>
+          {t('consensus.coordinatingFor', { age: formatAge(app.clock.wallTime - lead.since) })}
+          <span class="hint">{t('consensus.since', { time: formatClock(lead.since, app.clock.wallTime) })}</span>
         </p>
-        {#if lead.reason !== ''}<p class="hint">{t`Why: ${translated(lead.reason)}`}</p>{/if}
-      {:else}<p><strong>{t`Nobody coordinates`}</strong></p>
-        <p class="hint">{t`Ordinary jobs go on. Locks, queues and values wait.`}</p>{/if}
+        {#if lead.reason !== ''}<p class="hint">
+            {t('consensus.electionReason', { reason: translated(lead.reason) })}
+          </p>{/if}
+      {:else}<p><strong>{t('consensus.nobodyCoordinates')}</strong></p>
+        <p class="hint">{t('consensus.noCoordinatorEffect')}</p>{/if}
     </div>
     {#if !works && voters.length > 0 && !asked}
       <p class="flex flex-wrap items-center gap-x-3 gap-y-2">
         <button type="button" class="button" onclick={() => (forcing = true)}
-          >{view.quorum.reachable < view.quorum.needed ? t`Go on without them…` : t`Let them vote anew…`}</button
+          >{view.quorum.reachable < view.quorum.needed
+            ? t('consensus.forceQuorumAction')
+            : t('consensus.revoteAction')}</button
         >
-        <span class="hint">{t`For voters or disks that are gone for good. Nothing happens without you.`}</span>
+        <span class="hint">{t('consensus.forceQuorumHint')}</span>
       </p>
     {/if}
   </div>

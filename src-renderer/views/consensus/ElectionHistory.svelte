@@ -8,7 +8,7 @@
   import type { CoordinationEvent } from '../../../shared/contract/consensus.ts';
   import { formatAgo, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { events }: { events: readonly CoordinationEvent[] } = $props();
   const app = useApp();
@@ -23,7 +23,7 @@
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="scroll" tabindex="0" role="region" aria-label={t`Events, newest first`}>
+<div class="scroll" tabindex="0" role="region" aria-label={t('consensus.eventsNewestFirst')}>
   <ol class="events">
     {#each events as event (event.id)}
       {@const look = looks[event.kind]}
@@ -33,18 +33,20 @@
           <p>
             <strong>{translated(event.text)}</strong>
             {#if event.silentMs !== null}<span class="chip"
-                >{t`after ${formatDuration(event.silentMs)} without a coordinator`}</span
+                >{t('consensus.afterGap', { duration: formatDuration(event.silentMs) })}</span
               >{/if}
           </p>
           <p class="hint">
-            {event.ballot === '' ? translated(event.reason) : t`${translated(event.reason)} · ballot ${event.ballot}`}
+            {event.ballot === ''
+              ? translated(event.reason)
+              : t('consensus.reasonAndBallot', { reason: translated(event.reason), ballot: event.ballot })}
           </p>
         </div>
         <span class="hint when" title={formatClock(event.at, app.clock.wallTime)}
           >{formatAgo(event.at, app.clock.wallTime)}</span
         >
       </li>
-    {:else}<li class="hint">{t`Nothing has happened since this machine started.`}</li>{/each}
+    {:else}<li class="hint">{t('consensus.noEvents')}</li>{/each}
   </ol>
 </div>
 

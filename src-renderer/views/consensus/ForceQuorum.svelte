@@ -9,7 +9,7 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /**
    * The dialog to continue without a majority of the voters, or to confirm another admin's order (`asked`). The
@@ -32,7 +32,9 @@
   const possible = $derived(plan !== null && plan.obstacle === null && names.length > 0);
   const command = $derived(`skein recover --abandon ${quoteShellCommand(names)}`);
 
-  const act = $derived(asked !== null ? t`Confirm it` : needsSecond ? t`Ask for a new quorum` : t`Force a new quorum`);
+  const act = $derived(
+    asked !== null ? t('consensus.confirmIt') : needsSecond ? t('consensus.requestQuorum') : t('consensus.forceQuorum'),
+  );
 
   $effect(() => {
     void look();
@@ -50,54 +52,51 @@
   async function recover(): Promise<void> {
     const { opened } = await app.client.swarm.recover({ abandon: abandon.map(({ id }) => id) });
     if (opened === null) {
-      app.notices.good(
-        t`This machine has signed. Nothing has changed yet.`,
-        t`The Consensus screen says what is missing.`,
-      );
+      app.notices.good(t('consensus.recoverySigned'), t('consensus.recoverySignedHint'));
       return;
     }
     const { epoch, from, voters } = opened;
     app.notices.good(
-      t`The swarm goes on in epoch ${epoch}, from entry ${formatNumber(from)}.`,
-      t`Voters: ${voters.map(({ name }) => name).join(', ')}.`,
+      t('consensus.recoveryDone', { epoch, from: formatNumber(from) }),
+      t('consensus.voterList', { voters: voters.map(({ name }) => name).join(', ') }),
     );
   }
 </script>
 
 <ConfirmDialog
-  title={t`Go on without a majority`}
-  proof={possible && asked === null ? { what: t`who is given up`, text: names.join(' ') } : undefined}
+  title={t('consensus.forceQuorumTitle')}
+  proof={possible && asked === null ? { what: t('consensus.abandonedVoters'), text: names.join(' ') } : undefined}
   ready={possible}
-  words={{ keep: t`Keep waiting`, act, acting: t`Asking the others…` }}
-  failureTitle={t`No new quorum was formed; nothing was changed`}
+  words={{ keep: t('consensus.keepWaiting'), act, acting: t('consensus.askingTheOthers') }}
+  failureTitle={t('consensus.recoveryFailed')}
   run={recover}
   {onclose}
 >
-  {#if failure}<FailureCard title={t`The machines could not be asked`} {failure} onretry={() => void look()} />
+  {#if failure}<FailureCard title={t('consensus.recoveryPreviewFailed')} {failure} onretry={() => void look()} />
   {:else if plan === null}<Skeleton rows={3} />
   {:else if !possible}<p>
-      {plan.obstacle == null ? t`No voter is missing: there is nothing to give up.` : translated(plan.obstacle)}
+      {plan.obstacle == null ? t('consensus.noVoterMissing') : translated(plan.obstacle)}
     </p>
   {:else}
     {#if gone.length > 0}
       <p>
         <strong>{gone.join(', ')}</strong>
-        {gone.length === 1
-          ? t`has a vote and cannot be reached. Wake it if you can: then nothing is lost.`
-          : t`have votes and cannot be reached. Wake them if you can: then nothing is lost.`}
+        {t('consensus.votersUnreachable', { count: gone.length })}
       </p>
     {/if}
     {#if renewed.length > 0}
       <p>
         <strong>{renewed.join(', ')}</strong>
-        {t`voted with a disk that is lost, or was put back from a copy. The vote begins
-        anew with what is there.`}
+        {t('consensus.voterDiskLost')}
       </p>
     {/if}
-    <p>{t`Only what the machines below have is kept.`}</p>
+    <p>{t('consensus.recoveryKeeps')}</p>
     <table class="table">
       <thead
-        ><tr><th scope="col">{t`Goes on with`}</th><th scope="col" class="number">{t`Has entries up to`}</th></tr
+        ><tr
+          ><th scope="col">{t('consensus.goesOnWith')}</th><th scope="col" class="number"
+            >{t('consensus.hasEntriesUpTo')}</th
+          ></tr
         ></thead
       >
       <tbody>
@@ -109,9 +108,9 @@
     <p class="caution">{translated(plan.warning)}</p>
     {#if needsSecond}
       <p>
-        {#if plan.otherAdmins.length === 0}{t`There is no second admin who could confirm it.`}{:else}{t`A second admin must confirm it, on`}
-          <strong>{plan.otherAdmins.map(({ node }) => node.name).join(t` or `)}</strong>.{/if}
-        {t`Without one it can be carried out in ${Math.round(plan.aloneAfterMs / hourMs)} h.`}
+        {#if plan.otherAdmins.length === 0}{t('consensus.noSecondAdmin')}{:else}{t('consensus.secondAdminOn')}
+          <strong>{plan.otherAdmins.map(({ node }) => node.name).join(` ${t('consensus.or')} `)}</strong>.{/if}
+        {t('consensus.unconfirmedAfterHours', { hours: Math.round(plan.aloneAfterMs / hourMs) })}
       </p>
     {/if}
   {/if}
@@ -119,7 +118,7 @@
     {#if possible}
       <div class="flex items-start gap-2">
         <pre class="code-block grow">{command}</pre>
-        <CopyButton text={command} label={t`Copy the command`} />
+        <CopyButton text={command} label={t('common.copyTheCommand')} />
       </div>
     {/if}
   {/snippet}

@@ -4,7 +4,7 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   let renewals = $state(false);
@@ -20,24 +20,27 @@
 </script>
 
 <div class="head">
-  <label class="check"><input type="checkbox" bind:checked={renewals} />{t`Signs of life and barriers too`}</label>
+  <label class="check"><input type="checkbox" bind:checked={renewals} />{t('consensus.showHeartbeats')}</label>
   {#if tail}<span class="hint"
-      >{t`${formatNumber(shown.length)} of the last ${formatNumber(tail.entries.length)} entries, newest first`}</span
+      >{t('consensus.entriesShown', {
+        shown: formatNumber(shown.length),
+        total: formatNumber(tail.entries.length),
+      })}</span
     >{/if}
 </div>
-{#if app.logTail.failure}<FailureCard
-    title={t`The end of the log could not be read`}
-    failure={app.logTail.failure}
-  />{/if}
+{#if app.logTail.failure}<FailureCard title={t('consensus.logLoadFailed')} failure={app.logTail.failure} />{/if}
 {#if tail === null}{#if !app.logTail.failure}<Skeleton rows={4} />{/if}
 {:else}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="table-scroll entries" tabindex="0" role="region" aria-label={t`Entries of the log`}>
+  <div class="table-scroll entries" tabindex="0" role="region" aria-label={t('consensus.logEntries')}>
     <table class="table">
       <thead
         ><tr
-          ><th scope="col" class="number">{t`Slot`}</th><th scope="col">{t`Command`}</th><th scope="col">{t`About`}</th
-          ><th scope="col">{t`Asked by`}</th><th scope="col">{t`Answer`}</th><th scope="col">{t`When`}</th></tr
+          ><th scope="col" class="number">{t('consensus.slot')}</th><th scope="col">{t('common.command')}</th><th
+            scope="col">{t('consensus.subject')}</th
+          ><th scope="col">{t('consensus.askedBy')}</th><th scope="col">{t('consensus.answer')}</th><th scope="col"
+            >{t('common.when')}</th
+          ></tr
         ></thead
       >
       <tbody>
@@ -47,10 +50,12 @@
             <td class="nowrap"><code>{entry.type}</code></td>
             <td class="about">{translated(entry.text)}</td>
             <td class="nowrap">{entry.node?.name ?? '—'}</td>
-            <td class:refused={entry.refused}>{entry.outcome === '' ? t`done` : translated(entry.outcome)}</td>
+            <td class:refused={entry.refused}
+              >{entry.outcome === '' ? t('consensus.done') : translated(entry.outcome)}</td
+            >
             <td class="nowrap hint">{formatAgo(entry.at, app.clock.wallTime)}</td>
           </tr>
-        {:else}<tr><td colspan="6" class="hint">{t`No entry of this kind since this machine started.`}</td></tr>{/each}
+        {:else}<tr><td colspan="6" class="hint">{t('consensus.noMatchingEntries')}</td></tr>{/each}
       </tbody>
     </table>
   </div>

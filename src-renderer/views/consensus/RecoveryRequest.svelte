@@ -4,7 +4,7 @@
   import { formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ForceQuorum from './ForceQuorum.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Shows an admin's pending order to force a new quorum. Any other admin can confirm it or object here. */
   const { recovery, self }: { recovery: RecoveryOrderView; self: string } = $props();
@@ -13,8 +13,8 @@
   const own = $derived(recovery.by.id === self);
   const names = $derived(formatNameSummary(recovery.abandon.map(({ name }) => name)));
   const title = $derived(
-    (own ? t`This machine` : recovery.by.name) +
-      (names === '' ? t` asks for a new vote of the disks that are there` : t` asks to go on without ${names}`),
+    (own ? t('common.thisMachine') : recovery.by.name) +
+      (names === '' ? ` ${t('consensus.requestsRevote')}` : ` ${t('consensus.requestsRecovery', { names })}`),
   );
   const left = $derived(formatDuration(Math.ceil((recovery.waitMs ?? 0) / minuteMs) * minuteMs));
   const here = $derived(named(true));
@@ -24,14 +24,18 @@
 
   function named(reachable: boolean): string {
     const those = recovery.couldConfirm.filter((one) => one.reachable === reachable);
-    return those.map(({ node }) => node.name).join(' or ');
+    return those.map(({ node }) => node.name).join(` ${t('consensus.or')} `);
   }
 
   async function object(): Promise<void> {
     busy = true;
     const answer = await app.notices.attempt(() => app.client.swarm.recoverObject());
     busy = false;
-    if (answer !== null) app.notices.good(own ? t`It was taken back.` : t`It is stopped.`, t`Nothing has changed.`);
+    if (answer !== null)
+      app.notices.good(
+        own ? t('consensus.requestWithdrawn') : t('consensus.itIsStopped'),
+        t('consensus.nothingHasChanged'),
+      );
   }
 </script>
 
@@ -40,34 +44,36 @@
     <h2>{title}</h2>
     {#if recovery.waitMs === null}
       <p class="hint">
-        {t`${formatNameSummary(recovery.objectedBy.map(({ name }) => name))} objected: it will not happen. Whoever still wants it asks
-        anew.`}
+        {t('consensus.requestObjected', { names: formatNameSummary(recovery.objectedBy.map(({ name }) => name)) })}
       </p>
     {:else if recovery.waitMs === 0}
-      <p class="hint">{t`It has been confirmed, or has waited long enough: it can be carried out now.`}</p>
+      <p class="hint">{t('consensus.requestReady')}</p>
     {:else if recovery.mayConfirm}
       <p class="hint">
-        {t`Confirm it here if they are gone for good: then it happens at once. If nobody objects, it can happen in ${left} without
-        you.`}
+        {t('consensus.requestConfirmHint', { left })}
       </p>
     {:else}
       <p class="hint">
-        {#if here !== ''}{t`A second admin must confirm it: open this screen on`} <strong>{here}</strong>.
-        {:else if away !== ''}{t`A second admin must confirm it: wake`} <strong>{away}</strong>.
-        {:else}{t`There is no second admin who could confirm it.`}{/if}
-        {t`Without one it can be carried out in ${left}.`}
+        {#if here !== ''}{t('consensus.secondAdminOpen')} <strong>{here}</strong>.
+        {:else if away !== ''}{t('consensus.secondAdminWake')} <strong>{away}</strong>.
+        {:else}{t('consensus.noSecondAdmin')}{/if}
+        {t('consensus.unconfirmedAfter', { left })}
       </p>
     {/if}
   </div>
   <div class="flex gap-2">
     {#if recovery.mayObject && recovery.waitMs !== null}
       <button type="button" class="button" disabled={busy} onclick={() => void object()}
-        >{own ? t`Take it back` : t`Object`}</button
+        >{own ? t('common.takeItBack') : t('consensus.object')}</button
       >
     {/if}
     {#if recovery.mayConfirm || (own && recovery.waitMs === 0)}
       <button type="button" class="button button-primary" disabled={busy} onclick={() => (deciding = true)}
-        >{own ? (names === '' ? t`Vote anew…` : t`Go on without them…`) : t`Confirm…`}</button
+        >{own
+          ? names === ''
+            ? t('consensus.voteAnew')
+            : t('consensus.forceQuorumAction')
+          : t('consensus.confirm')}</button
       >
     {/if}
   </div>

@@ -6,7 +6,7 @@
   import { formatAge, formatAgo, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import PinChip from '../parts/PinChip.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { view }: { view: ConsensusView } = $props();
   const app = useApp();
@@ -21,24 +21,25 @@
       .map(({ text, reason }) => `${translated(text)}: ${translated(reason)}.`)
       .join(' ');
   const lagWords = (replica: ReplicaView): string =>
-    replica.lagEntries === null ? '—' : replica.lagEntries === 0 ? t`none` : formatNumber(replica.lagEntries);
+    replica.lagEntries === null ? '—' : replica.lagEntries === 0 ? t('common.none') : formatNumber(replica.lagEntries);
 </script>
 
 <section class="card" aria-labelledby="replicas-title">
-  <div class="card-head"><h2 id="replicas-title">{t`Who keeps the log`}</h2></div>
+  <div class="card-head"><h2 id="replicas-title">{t('consensus.replicas')}</h2></div>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="table-scroll" tabindex="0" role="region" aria-label={t`Table of voters and learners`}>
+  <div class="table-scroll" tabindex="0" role="region" aria-label={t('consensus.replicaTable')}>
     <table class="table">
       <thead>
         <tr
-          ><th scope="col">{t`Machine`}</th><th scope="col">{t`Part`}</th><th scope="col">{t`ReachabilityReport`}</th
-          ><th scope="col" class="number">{t`Has the log to`}</th><th scope="col">{t`Behind by`}</th><th
+          ><th scope="col">{t('common.machine')}</th><th scope="col">{t('common.part')}</th><th scope="col"
+            >{t('consensus.reached')}</th
+          ><th scope="col" class="number">{t('consensus.logUpTo')}</th><th scope="col">{t('consensus.behindBy')}</th><th
             scope="col"
-            class="number">{t`Disk, median`}</th
-          ><th scope="col" class="number">99 %</th><th scope="col" class="number">{t`Round trip`}</th><th
+            class="number">{t('consensus.diskMedian')}</th
+          ><th scope="col" class="number">99 %</th><th scope="col" class="number">{t('consensus.roundTrip')}</th><th
             scope="col"
-            class="number">{t`Rank`}</th
-          ><th scope="col">{t`Seat`}</th></tr
+            class="number">{t('consensus.rank')}</th
+          ><th scope="col">{t('consensus.seat')}</th></tr
         >
       </thead>
       <tbody>
@@ -47,33 +48,33 @@
             <td class="nowrap"
               ><strong>{replica.node.name}</strong>{#if differs(replica)}<span
                   class="chip tone-bad you"
-                  title={differs(replica)}>{t`differs`}</span
-                >{/if}{#if replica.self}<span class="hint you">{t`(you)`}</span>{/if}<PinChip
+                  title={differs(replica)}>{t('consensus.differs')}</span
+                >{/if}{#if replica.self}<span class="hint you">{t('common.you')}</span>{/if}<PinChip
                 pin={replica.pin}
                 small
               /></td
             >
             <td class="nowrap"
-              >{#if replica.coordinator}<span class="chip tone-warn"><Crown size={13} />{t`coordinator`}</span
-                >{:else if replica.voter}<span class="chip tone-accent">{t`voter`}</span>{:else}<span class="chip"
-                  >{t`learner`}</span
+              >{#if replica.coordinator}<span class="chip tone-warn"><Crown size={13} />{t('common.coordinator')}</span
+                >{:else if replica.voter}<span class="chip tone-accent">{t('common.voter')}</span>{:else}<span
+                  class="chip">{t('common.learner')}</span
                 >{/if}</td
             >
             <td class="nowrap"
-              >{#if replica.reachable}<span class="chip tone-good">{t`yes`}</span>{:else}<span class="chip tone-bad"
-                  >{t`no`}</span
+              >{#if replica.reachable}<span class="chip tone-good">{t('consensus.yes')}</span>{:else}<span
+                  class="chip tone-bad">{t('common.no')}</span
                 ><span class="hint aside">
                   {replica.lastSeen === null
-                    ? t`not in this run`
+                    ? t('consensus.notInThisRun')
                     : formatAgo(replica.lastSeen, app.clock.wallTime)}</span
                 >{/if}</td
             >
             <td class="number nowrap"
-              >{#if replica.committed === null}<span title={t`It has not said how far it is`}>—</span
+              >{#if replica.committed === null}<span title={t('consensus.progressUnknown')}>—</span
                 >{:else}{formatNumber(replica.committed)}{#if (replica.saidAgeMs ?? 0) > freshMs}<span
                     class="hint aside"
                   >
-                    · {t`${formatAge(replica.saidAgeMs ?? 0)} old`}</span
+                    · {t('consensus.ageOld', { age: formatAge(replica.saidAgeMs ?? 0) })}</span
                   >{/if}{/if}</td
             >
             <td class="nowrap"
@@ -84,13 +85,16 @@
             <td class="number nowrap">{replica.sync === null ? '—' : formatDuration(replica.sync.p50Ms)}</td>
             <td class="number nowrap">{replica.sync === null ? '—' : formatDuration(replica.sync.p99Ms)}</td>
             <td class="number nowrap"
-              >{replica.self ? t`here` : replica.roundTripMs === null ? '—' : formatDuration(replica.roundTripMs)}</td
+              >{replica.self
+                ? t('common.here')
+                : replica.roundTripMs === null
+                  ? '—'
+                  : formatDuration(replica.roundTripMs)}</td
             >
             <td class="number">{replica.rank ?? '—'}</td>
             <td class="nowrap"
-              >{#if replica.incarnation}<code title={t`The state directory that holds this seat`}
-                  >{replica.incarnation.slice(0, 8)}</code
-                >{:else}<span class="hint">{t`none`}</span>{/if}</td
+              >{#if replica.incarnation}<code title={t('consensus.seatHint')}>{replica.incarnation.slice(0, 8)}</code
+                >{:else}<span class="hint">{t('common.none')}</span>{/if}</td
             >
           </tr>
         {/each}

@@ -11,7 +11,7 @@
   import NearbyMachines from '../peers/NearbyMachines.svelte';
   import { findInvitation } from './find-invitation.ts';
   import JoinByAddress from './JoinByAddress.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { overview }: { overview: Overview } = $props();
   const app = useApp();
@@ -33,7 +33,7 @@
     event.preventDefault();
     await run('create', async () => {
       const made = await app.client.swarm.create({ name: name.trim() });
-      app.notices.good(t`“${made.name}” is founded.`, t`Invite the next machine when you like.`);
+      app.notices.good(t('firstRun.swarmCreated', { name: made.name }), t('firstRun.swarmCreatedHint'));
     });
   }
 
@@ -47,8 +47,8 @@
         caution = why;
       });
       app.notices.good(
-        t`This machine belongs to “${joined.name}” now.`,
-        t`It runs nothing for others until you say so in Settings. Did the inviting screen show other words than “${joined.words.join(' ')}”? Then leave the swarm.` +
+        t('common.joined', { name: joined.name }),
+        t('firstRun.joinedHint', { words: joined.words.join(' ') }) +
           (caution === undefined ? '' : ` ${translated(caution)}`),
       );
     });
@@ -71,24 +71,23 @@
   <header class="grid gap-3">
     <Wordmark />
     {#if overview.removed}
-      <h1>{t`This machine is no longer in its swarm`}</h1>
+      <h1>{t('firstRun.removedTitle')}</h1>
       <div class="grid gap-1" role="status">
         <p class="lead">{translated(overview.message)}</p>
-        <p class="lead">{t`To join again, ask for a new invitation. You can also create a swarm of your own.`}</p>
+        <p class="lead">{t('firstRun.removedHint')}</p>
       </div>
     {:else}
-      <h1>{t`Share work across the machines you already own`}</h1>
+      <h1>{t('firstRun.title')}</h1>
       <p class="lead">
-        {t`No server, no account. Machines that belong together form a swarm; one of them coordinates, and when it goes away
-      another takes its turn.`}
+        {t('firstRun.about')}
       </p>
     {/if}
   </header>
   <section class="card near" aria-labelledby="near-title">
-    <h2 id="near-title">{t`Machines nearby`}</h2>
+    <h2 id="near-title">{t('common.machinesNearby')}</h2>
     {#if overview.nearby.length === 0}
       <p class="soft">
-        {t`None yet. Start Skein on another machine in this network: each then shows the other here, and a click begins.`}
+        {t('firstRun.noNearbyMachines')}
       </p>
     {:else}<NearbyMachines newSwarm={name} />{/if}
     <JoinByAddress />
@@ -97,36 +96,35 @@
   <div class="cards">
     <section class="card" aria-labelledby="create-title">
       <form onsubmit={(event) => void create(event)}>
-        <h2 id="create-title">{t`Create a swarm`}</h2>
+        <h2 id="create-title">{t('firstRun.createASwarm')}</h2>
         <p class="soft">
-          {t`This machine,`}
-          <strong>{overview.self.name}</strong>{t`, becomes its first member. It runs nothing for others
-          until you say so.`}
+          {t('firstRun.createIntroStart')}
+          <strong>{overview.self.name}</strong>{t('firstRun.createIntroEnd')}
         </p>
         <label
-          ><span class="label">{t`Name of the swarm`}</span><input
+          ><span class="label">{t('firstRun.swarmName')}</span><input
             class="field"
             bind:value={name}
             maxlength="60"
             required
-            placeholder={t`Home`}
+            placeholder={t('common.home')}
             autocomplete="off"
           /></label
         >
-        {#if failure?.of === 'create'}<FailureCard title={t`The swarm was not created`} failure={failure.what} />{/if}
+        {#if failure?.of === 'create'}<FailureCard title={t('firstRun.createFailed')} failure={failure.what} />{/if}
         <button type="submit" class="button button-primary" disabled={busy !== 'none' || name.trim() === ''}
-          >{busy === 'create' ? t`Creating…` : t`Create a swarm`}</button
+          >{busy === 'create' ? t('firstRun.creating') : t('firstRun.createASwarm')}</button
         >
       </form>
     </section>
     <section class="card" aria-labelledby="join-title">
       <form onsubmit={(event) => void join(event)}>
-        <h2 id="join-title">{t`Join with a link`}</h2>
+        <h2 id="join-title">{t('common.joinWithLink')}</h2>
         <p class="soft">
-          {t`Ask a machine of the swarm for an invitation:`} <code>skein invite</code>{t`, or Settings, Invite.`}
+          {t('firstRun.askForInvitation')} <code>skein invite</code>{t('firstRun.inviteInSettings')}
         </p>
         <label
-          ><span class="label">{t`Invitation`}</span><textarea
+          ><span class="label">{t('firstRun.invitation')}</span><textarea
             class="field"
             rows="3"
             bind:value={link}
@@ -137,23 +135,22 @@
         >
         <p class="hint" id="join-hint">
           {link.trim() === ''
-            ? t`Words around the link do not matter.`
+            ? t('firstRun.linkHint')
             : found === null
-              ? t`There is no skein://join/ link in this text yet.`
-              : t`The link is complete. Whoever invited you will be asked.`}
+              ? t('firstRun.linkMissing')
+              : t('firstRun.linkComplete')}
         </p>
         {#if busy === 'join'}<div class="waiting" role="status">
-            {#if words.length === 0}{t`Looking for the machine that made the invitation…`}{:else}
+            {#if words.length === 0}{t('firstRun.findingInviter')}{:else}
               <p>
-                {t`Found it. Its screen shows these words too; if they differ, somebody sits in between: let the other side
-                turn this machine away.`}
+                {t('firstRun.compareWords')}
               </p>
               <PairingWords {words} {caution} />
-              <p class="hint">{t`Waiting until the other side lets this machine in.`}</p>{/if}
+              <p class="hint">{t('firstRun.awaitingApproval')}</p>{/if}
           </div>{/if}
-        {#if failure?.of === 'join'}<FailureCard title={t`This machine did not join`} failure={failure.what} />{/if}
+        {#if failure?.of === 'join'}<FailureCard title={t('firstRun.joinFailed')} failure={failure.what} />{/if}
         <button type="submit" class="button button-primary" disabled={busy !== 'none' || found === null}
-          >{busy === 'join' ? t`Asking…` : t`Join`}</button
+          >{busy === 'join' ? t('common.asking') : t('common.join')}</button
         >
       </form>
     </section>

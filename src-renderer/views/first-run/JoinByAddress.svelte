@@ -1,6 +1,6 @@
 <script lang="ts">
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Contacts a machine by address, for networks where automatic discovery does not work. */
   const app = useApp();
@@ -16,9 +16,7 @@
 </script>
 
 <form onsubmit={(event) => void meet(event)}>
-  <label class="hint" for="meet-host"
-    >{t`Not in the list? Type the address or name of a machine that is in a swarm:`}</label
-  >
+  <label class="hint" for="meet-host">{t('firstRun.joinByAddress')}</label>
   <div class="flex min-w-0 gap-2">
     <input
       id="meet-host"
@@ -29,7 +27,9 @@
       autocomplete="off"
       spellcheck="false"
     />
-    <button type="submit" class="button" disabled={busy || host.trim() === ''}>{busy ? t`Asking…` : t`Ask it`}</button>
+    <button type="submit" class="button" disabled={busy || host.trim() === ''}
+      >{busy ? t('common.asking') : t('firstRun.askIt')}</button
+    >
   </div>
 </form>
 

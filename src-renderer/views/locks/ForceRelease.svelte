@@ -8,7 +8,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import type { LockHolderView } from './format-lock.ts';
   import LeaseLeft from './LeaseLeft.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { lock, holder: asked, onclose }: { lock: Lock; holder: LockHolderView; onclose: () => void } = $props();
   const app = useApp();
@@ -25,41 +25,43 @@
 
   async function release(): Promise<void> {
     await app.client.locks.forceRelease({ name, token, reason: reason.trim() });
-    app.notices.good(t`“${name}” was taken from ${holder.node.name}.`, t`Its next token is higher than ${token}.`);
+    app.notices.good(
+      t('locks.forceReleased', { lock: name, machine: holder.node.name }),
+      t('locks.nextToken', { token }),
+    );
   }
 </script>
 
 <ConfirmDialog
-  title={t`Take “${name}” from its holder`}
-  proof={{ what: t`the lock’s name`, text: name }}
+  title={t('locks.forceReleaseTitle', { name })}
+  proof={{ what: t('locks.theLocksName'), text: name }}
   ready={reason.trim() !== ''}
-  words={{ keep: t`Leave it`, act: t`Take it away`, acting: t`Asking…` }}
-  failureTitle={({ code }) =>
-    code === 'precondition-failed' ? t`The lock changed hands while you were reading` : t`The lock was not released`}
+  words={{ keep: t('common.leaveIt'), act: t('locks.takeItAway'), acting: t('common.asking') }}
+  failureTitle={({ code }) => (code === 'precondition-failed' ? t('locks.holderChanged') : t('locks.releaseFailed'))}
   run={release}
   {onclose}
 >
   <dl class="facts">
-    <dt>{t`Holder`}</dt>
+    <dt>{t('locks.holder')}</dt>
     <dd>{holder.node.name}{holder.label === '' ? '' : `, ${holder.label}`}</dd>
-    <dt>{t`Held for`}</dt>
+    <dt>{t('locks.heldFor')}</dt>
     <dd>{formatAge(app.clock.wallTime - holder.since)}</dd>
-    <dt>{t`Lease left`}</dt>
+    <dt>{t('locks.leaseLeft')}</dt>
     <dd><LeaseLeft {lock} holder={asked} /></dd>
-    <dt>{t`Reachable`}</dt>
-    <dd>{holder.reachable ? t`yes: ask there first` : t`no: it may still be working`}</dd>
-    <dt>{t`Token`}</dt>
+    <dt>{t('locks.reachable')}</dt>
+    <dd>{holder.reachable ? t('locks.holderReachable') : t('locks.holderUnreachable')}</dd>
+    <dt>{t('common.token')}</dt>
     <dd>{token}</dd>
   </dl>
   <p class="caution">
-    {t`The old holder may still be writing. You are safe only if what the lock protects refuses tokens up to ${token}.`}
-    {#if holder.delayMs > 0}{t`Its place stays taken for ${formatAge(holder.delayMs)}, so that a late write is over before the next holder begins.`}{/if}
+    {t('locks.fencingWarning', { token })}
+    {#if holder.delayMs > 0}{t('locks.lockDelayHint', { age: formatAge(holder.delayMs) })}{/if}
   </p>
-  <ReasonField bind:value={reason} note={t`Kept with the lock’s history`} required lengthMax={400} />
+  <ReasonField bind:value={reason} note={t('locks.reasonNote')} required lengthMax={400} />
   {#snippet after()}
     <div class="flex items-start gap-2">
       <pre class="code-block grow">{command}</pre>
-      <CopyButton text={command} label={t`Copy the command`} />
+      <CopyButton text={command} label={t('common.copyTheCommand')} />
     </div>
   {/snippet}
 </ConfirmDialog>

@@ -5,7 +5,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import type { LockHolderView } from './format-lock.ts';
   import { leaseLeft } from './lease-left.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { lock, holder }: { lock: Lock; holder?: LockHolderView } = $props();
   const app = useApp();
@@ -22,13 +22,13 @@
 </script>
 
 {#if left.state === 'none'}<span class="hint">—</span>
-{:else if left.state === 'kept'}<span class="hint">{t`held until somebody frees it`}</span>
-{:else if left.state === 'unknown'}<span class="hint">{t`Unknown: the holder may have changed`}</span>
+{:else if left.state === 'kept'}<span class="hint">{t('locks.heldIndefinitely')}</span>
+{:else if left.state === 'unknown'}<span class="hint">{t('locks.leaseUnknown')}</span>
 {:else}
   <span class="lease">
     <Meter share={left.share} tone={left.share < 0.25 ? 'warn' : 'accent'} widthPx={72} glides />
     <span class="words"
-      >{left.approximate ? '≈ ' : ''}{formatAge(left.leftMs)}{left.leftMs === 0 ? t`, ending` : ''}</span
+      >{left.approximate ? '≈ ' : ''}{formatAge(left.leftMs)}{left.leftMs === 0 ? t('locks.ending') : ''}</span
     >
   </span>
 {/if}

@@ -8,28 +8,28 @@
   import { formatLockUsage, formatLockMode, formatLockWait, type LockHolderView } from './format-lock.ts';
   import LeaseLeft from './LeaseLeft.svelte';
   import LockState from './LockState.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { lock, onrelease }: { lock: Lock; onrelease: (holder: LockHolderView) => void } = $props();
   const app = useApp();
   const now = $derived(app.clock.wallTime);
   const close = (): void => app.router.go('locks', null, app.router.route.filters);
-  const why = $derived(app.canDecide ? '' : t`No majority is heard, so nobody can take the lock away now.`);
+  const why = $derived(app.canDecide ? '' : t('locks.forceReleaseNoMajority'));
   const waits = $derived(formatLockWait(lock));
   async function giveBack({ token }: LockHolderView): Promise<void> {
     const { name } = lock;
     try {
       await app.client.locks.release({ names: [name], token });
-      app.notices.good(t`“${name}” was given back.`);
+      app.notices.good(t('locks.released', { name }));
     } catch (error) {
       app.notices.bad(failureOf(error));
     }
   }
   const causes: Readonly<Record<string, string>> = {
-    released: t`gave it back`,
-    forced: t`taken away`,
-    'session-ended': t`its machine was gone`,
-    'attempt-ended': t`its task was over`,
+    released: t('locks.gaveItBack'),
+    forced: t('locks.takenAway'),
+    'session-ended': t('locks.endedMachineGone'),
+    'attempt-ended': t('locks.endedTaskOver'),
   };
   /**
    * The time left of a lock delay: as the coordinator counts it, or else estimated from the wall clock and marked with
@@ -41,55 +41,53 @@
       : formatAge(Math.max(0, delay.leftMs - (app.clock.elapsedMs - app.locks.receivedAtMs)));
 </script>
 
-<DetailPane title={lock.name} label={t`Details of lock ${lock.name}`} onclose={close}>
+<DetailPane title={lock.name} label={t('locks.details', { name: lock.name })} onclose={close}>
   <div class="flex flex-wrap items-center gap-2">
     <LockState {lock} />
     {#if lock.state !== 'free'}<span class="hint">{formatLockUsage(lock)}</span>{/if}
   </div>
 
   <div class="grid gap-2">
-    <h3>{lock.holders.length === 1 ? t`Holder` : t`Holders`}</h3>
+    <h3>{lock.holders.length === 1 ? t('locks.holder') : t('locks.holders')}</h3>
     {#each lock.holders as holder (`${holder.token} ${holder.node.id} ${holder.owner}`)}
-      <section class="holder" aria-label={t`Held by ${holder.node.name}`}>
+      <section class="holder" aria-label={t('locks.heldBy', { name: holder.node.name })}>
         <div class="flex flex-wrap items-center gap-2">
           <strong>{holder.node.name}</strong>
           {#if formatLockMode(holder.mode, lock) !== ''}<span class="chip tone-accent"
               >{formatLockMode(holder.mode, lock)}</span
             >{/if}
-          {#if !holder.reachable}<span class="chip tone-warn">{t`not reachable`}</span>{/if}
+          {#if !holder.reachable}<span class="chip tone-warn">{t('locks.notReachable')}</span>{/if}
           <span class="hint">{holder.label}</span>
         </div>
         <dl class="facts">
-          <dt>{t`Token`}</dt>
+          <dt>{t('common.token')}</dt>
           <dd class="tabular-nums">{formatNumber(holder.token)}</dd>
-          <dt>{t`Held since`}</dt>
+          <dt>{t('locks.heldSince')}</dt>
           <dd>{formatClock(holder.since, now)} <span class="hint">({formatAge(now - holder.since)})</span></dd>
-          <dt>{t`Lease left`}</dt>
+          <dt>{t('locks.leaseLeft')}</dt>
           <dd><LeaseLeft {lock} {holder} /></dd>
-          {#if holder.delayMs > 0}<dt>{t`If it is lost`}</dt>
-            <dd>{t`nobody takes its place for ${formatAge(holder.delayMs)}`}</dd>{/if}
+          {#if holder.delayMs > 0}<dt>{t('locks.ifLost')}</dt>
+            <dd>{t('locks.lockDelay', { age: formatAge(holder.delayMs) })}</dd>{/if}
         </dl>
         <div class="flex flex-wrap gap-2">
           {#if holder.keeps && holder.node.id === app.overview.view?.self.id}<button
               type="button"
               class="button button-primary button-small"
               disabled={!app.canDecide}
-              onclick={() => void giveBack(holder)}>{t`Give it back`}</button
+              onclick={() => void giveBack(holder)}>{t('locks.giveItBack')}</button
             >{:else}
             <button
               type="button"
               class="button button-danger button-small"
               disabled={!app.canDecide}
               onclick={() => onrelease(holder)}
-              aria-describedby={why === '' ? undefined : 'why-not'}>{t`Take it away…`}</button
+              aria-describedby={why === '' ? undefined : 'why-not'}>{t('locks.takeItAwayAction')}</button
             >{/if}
         </div>
       </section>
     {:else}
       <p class="hint">
-        {lock.delays.length > 0
-          ? t`Nobody holds it: its last holder lost it, and its place stays taken for a while.`
-          : t`Nobody holds it. The next one to ask gets it at once.`}
+        {lock.delays.length > 0 ? t('locks.delayedHint') : t('locks.freeHint')}
       </p>
     {/each}
     {#if why !== '' && lock.holders.length > 0}<p class="hint" id="why-not">{why}</p>{/if}
@@ -97,13 +95,13 @@
 
   {#if lock.delays.length > 0}
     <div class="grid gap-1">
-      <h3>{t`Places kept after a loss`}</h3>
+      <h3>{t('locks.delayedPermits')}</h3>
       <ul class="list">
         {#each lock.delays as delay (`${delay.token} ${delay.at}`)}
           <li>
-            <span class="place" title={t`Token`}>{delay.token}</span><span class="grow"
-              >{delay.node.name} <span class="hint">{t`lost it ${formatAgo(delay.at, now)}`}</span></span
-            ><span class="when">{t`${delayWords(delay)} left`}</span>
+            <span class="place" title={t('common.token')}>{delay.token}</span><span class="grow"
+              >{delay.node.name} <span class="hint">{t('locks.lostAgo', { ago: formatAgo(delay.at, now) })}</span></span
+            ><span class="when">{t('common.timeLeft', { duration: delayWords(delay) })}</span>
           </li>
         {/each}
       </ul>
@@ -111,7 +109,7 @@
   {/if}
 
   <div class="grid gap-1">
-    <h3>{t`Waiting, in order`}</h3>
+    <h3>{t('locks.waitingInOrder')}</h3>
     {#if waits !== ''}<p class="hint">{waits}</p>{/if}
     <ol class="list">
       {#each lock.waiters as waiter, at (`${waiter.node.id} ${waiter.owner}`)}
@@ -122,37 +120,37 @@
               >{/if}
             <span class="hint">{waiter.label}</span>
             {#if waiter.names.length > 1}<span class="hint"
-                >· {t`together with ${waiter.names.filter((name) => name !== lock.name).join(', ')}`}</span
+                >· {t('locks.togetherWith', {
+                  names: waiter.names.filter((name) => name !== lock.name).join(', '),
+                })}</span
               >{/if}</span
           ><span class="hint when">{formatAge(now - waiter.since)}</span>
         </li>
-      {:else}<li class="hint">{t`Nobody waits.`}</li>{/each}
+      {:else}<li class="hint">{t('locks.nobodyWaits')}</li>{/each}
     </ol>
     {#each lock.ready as { node, places } (node.id)}
       <p class="hint">
-        {places === 1
-          ? t`Programs of ${node.name} come and go: a place is kept ready for them until another machine wants the lock.`
-          : t`Programs of ${node.name} come and go: ${places} places are kept ready for them until another machine wants the lock.`}
+        {t('locks.cachedPermits', { name: node.name, places })}
       </p>
     {/each}
   </div>
   <div class="grid gap-1">
-    <h3>{t`Latest holders`}</h3>
+    <h3>{t('locks.latestHolders')}</h3>
     <ol class="list">
       {#each lock.history as past (`${past.token} ${past.node.id} ${past.owner}`)}
         <li>
-          <span class="place" title={t`Token`}>{past.token}</span><span class="grow"
+          <span class="place" title={t('common.token')}>{past.token}</span><span class="grow"
             >{past.node.name}
             <span class="hint"
               >{past.endedAt === null
-                ? t`holds it now`
+                ? t('locks.holdsItNow')
                 : (causes[past.cause] ?? translated(past.cause))}{past.remark === ''
                 ? ''
                 : `: ${translated(past.remark)}`}</span
             ></span
           ><span class="hint when">{formatAgo(past.endedAt ?? past.grantedAt, now)}</span>
         </li>
-      {:else}<li class="hint">{t`None yet.`}</li>{/each}
+      {:else}<li class="hint">{t('locks.noneYet')}</li>{/each}
     </ol>
   </div>
 </DetailPane>

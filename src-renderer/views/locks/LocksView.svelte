@@ -5,7 +5,6 @@
   import FailureCard from '../../components/FailureCard.svelte';
   import ListWithDetail from '../../components/ListWithDetail.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
-  import { formatCount } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import FilterField from '../parts/FilterField.svelte';
@@ -17,7 +16,7 @@
   import LockDetail from './LockDetail.svelte';
   import LockState from './LockState.svelte';
   import TakeLock from './TakeLock.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const locks = $derived(app.locks.view?.locks ?? null);
@@ -36,46 +35,47 @@
 </script>
 
 <div class="page">
-  <PageHead
-    title={t`Locks`}
-    about={t`Who may do what now, across all machines. Every grant has a higher token.`}
-    source={app.locks}
-  >
+  <PageHead title={t('common.locks')} about={t('locks.about')} source={app.locks}>
     {#if (locks?.length ?? 0) > 0}
-      <FilterField of="q" placeholder={t`Name or holder…`} label={t`Filter locks`} />
+      <FilterField of="q" placeholder={t('locks.nameOrHolder')} label={t('locks.filterLocks')} />
     {/if}
     <button type="button" class="button" disabled={!app.canDecide} onclick={() => (taking = true)}
-      ><LockKeyhole size={15} />{t`Take a lock`}</button
+      ><LockKeyhole size={15} />{t('locks.takeALock')}</button
     >
   </PageHead>
-  {#if app.locks.failure}<FailureCard title={t`The locks could not be read`} failure={app.locks.failure} />{/if}
+  {#if app.locks.failure}<FailureCard title={t('locks.loadFailed')} failure={app.locks.failure} />{/if}
 
-  <ListWithDetail label={t`Locks`} split={opened !== undefined} detailPx={380}>
+  <ListWithDetail label={t('common.locks')} split={opened !== undefined} detailPx={380}>
     {#if locks === null}<Skeleton rows={4} />
     {:else if locks.length === 0}
-      <EmptyState icon={LockKeyhole} title={t`Nothing is locked`} command="skein lock nightly-backup -- ./backup.sh">
-        {t`A lock lets only one machine do a thing at a time: a backup, a publish, a folder that two jobs must not share.
-        It is held while a command runs, and given up when its machine is gone.`}
+      <EmptyState
+        icon={LockKeyhole}
+        title={t('locks.nothingIsLocked')}
+        command="skein lock nightly-backup -- ./backup.sh"
+      >
+        {t('locks.emptyHint')}
       </EmptyState>
     {:else if shown.length === 0}
       <NothingMatches
         icon={LockKeyhole}
-        title={t`No lock matches`}
-        hidden={formatCount(locks.length, 'lock')}
+        title={t('locks.noLockMatches')}
+        hidden={t('common.lockCount', { count: locks.length })}
         onclear={() => app.router.filter('q', '')}
       />
     {:else}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t`Table of locks`}>
+      <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t('locks.tableOfLocks')}>
         <table class="table table-rows">
           <thead
             ><tr
-              ><th scope="col">{t`Lock`}</th><th scope="col">{t`State`}</th><th scope="col" class="spare"
-                >{t`In use`}</th
-              ><th scope="col">{t`Holder`}</th><th scope="col" class="number">{t`Token`}</th><th
+              ><th scope="col">{t('common.lock')}</th><th scope="col">{t('common.state')}</th><th
                 scope="col"
-                class="spare">{t`Held`}</th
-              ><th scope="col">{t`Lease left`}</th><th scope="col" class="number spare">{t`Waiters`}</th></tr
+                class="spare">{t('locks.inUse')}</th
+              ><th scope="col">{t('locks.holder')}</th><th scope="col" class="number">{t('common.token')}</th><th
+                scope="col"
+                class="spare">{t('locks.heldLabel')}</th
+              ><th scope="col">{t('locks.leaseLeft')}</th><th scope="col" class="number spare">{t('locks.waiters')}</th
+              ></tr
             ></thead
           >
           <tbody>
@@ -93,11 +93,11 @@
                 <td class="wide"
                   >{#if lock.holder}<span class="nowrap"
                       >{lock.holder.node.name}{lock.holders.length > 1
-                        ? t` and ${lock.holders.length - 1} more`
+                        ? ` ${t('common.andCountMore', { count: lock.holders.length - 1 })}`
                         : ''}</span
                     >
                     <span class="hint block label-text">{lock.holder.label}</span>{:else}<span class="hint"
-                      >{t`nobody`}</span
+                      >{t('locks.nobody')}</span
                     >{/if}</td
                 >
                 <td class="number minor">{lock.holder?.token ?? '—'}</td>

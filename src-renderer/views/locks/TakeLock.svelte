@@ -1,7 +1,7 @@
 <script lang="ts">
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { onclose }: { onclose: () => void } = $props();
   const app = useApp();
@@ -12,23 +12,22 @@
     const wanted = name.trim();
     await app.client.locks.acquire({ name: wanted, label: label.trim() });
     app.router.go('locks', wanted);
-    app.notices.good(t`“${wanted}” is yours.`, t`Whoever asks for it waits until you give it back.`);
+    app.notices.good(t('locks.acquired', { name: wanted }), t('locks.acquiredHint'));
   }
 </script>
 
 <ConfirmDialog
-  title={t`Take a lock`}
+  title={t('locks.takeALock')}
   tone="primary"
   ready={name.trim() !== ''}
-  words={{ keep: t`Cancel`, act: t`Take it`, acting: t`Asking…` }}
-  failureTitle={({ code }) =>
-    code === 'precondition-failed' ? t`Somebody else has it` : t`The lock could not be taken`}
+  words={{ keep: t('common.cancel'), act: t('locks.takeIt'), acting: t('common.asking') }}
+  failureTitle={({ code }) => (code === 'precondition-failed' ? t('locks.alreadyHeld') : t('locks.acquireFailed'))}
   run={take}
   {onclose}
 >
-  <p>{t`For what you do by hand: no machine begins what needs this lock before you give it back.`}</p>
+  <p>{t('locks.acquireHint')}</p>
   <label
-    ><span class="label">{t`Lock`}</span><input
+    ><span class="label">{t('common.lock')}</span><input
       class="field"
       bind:value={name}
       placeholder="nightly-backup"
@@ -40,8 +39,10 @@
     /></label
   >
   <label
-    ><span class="label">{t`For what (optional)`}</span><input class="field" bind:value={label} maxlength="200" /><span
-      class="hint">{t`The others read it.`}</span
-    ></label
+    ><span class="label">{t('locks.forWhatOptional')}</span><input
+      class="field"
+      bind:value={label}
+      maxlength="200"
+    /><span class="hint">{t('locks.noteHint')}</span></label
   >
 </ConfirmDialog>

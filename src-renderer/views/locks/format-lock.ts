@@ -1,11 +1,14 @@
 import type { Lock } from '../../../shared/contract/locks.ts';
-import { formatCount } from '../../format/bytes.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 
 export type LockHolderView = Lock['holders'][number];
 type Mode = LockHolderView['mode'];
 
-const modeLabels: Readonly<Record<Mode, string>> = { exclusive: t`writes`, shared: t`reads`, permit: t`has a permit` };
+const modeLabels: Readonly<Record<Mode, string>> = {
+  exclusive: t('locks.writes'),
+  shared: t('locks.reads'),
+  permit: t('locks.hasAPermit'),
+};
 
 /** The label for a holder's or waiter's mode; empty for a lock that is only used exclusively. */
 export const formatLockMode = (mode: Mode, lock: Lock): string =>
@@ -17,10 +20,10 @@ const hasReaders = ({ holders, waiters }: Lock): boolean =>
 /** Describes how the lock is used now: "one at a time", "2 readers", "3 of 5 permits". */
 export function formatLockUsage(lock: Lock): string {
   const { holders, permits } = lock;
-  if (permits !== null) return t`${holders.length} of ${formatCount(permits, 'permit')}`;
+  if (permits !== null) return t('locks.permitsInUse', { count: holders.length, permits });
   const readers = holders.filter((holder) => holder.mode === 'shared').length;
-  if (readers > 0) return readers === 1 ? t`1 reader` : t`${readers} readers`;
-  return hasReaders(lock) ? t`one writer` : t`one at a time`;
+  if (readers > 0) return t('locks.readers', { readers });
+  return hasReaders(lock) ? t('locks.oneWriter') : t('locks.exclusive');
 }
 
 /** Explains what the first waiter is waiting for. */
@@ -29,9 +32,9 @@ export function formatLockWait(lock: Lock): string {
   if (first === undefined) return '';
   const names = [...new Set(lock.holders.map((holder) => holder.node.name))];
   const others = first.names.filter((name) => name !== lock.name);
-  const also = others.length === 0 ? '' : t`; it asks for ${others.join(t` and `)} at the same time`;
-  if (lock.state === 'uncertain') return t`No majority is heard, so nobody can be given the lock${also}.`;
+  const also = others.length === 0 ? '' : t('locks.alsoRequests', { others: others.join(` ${t('common.and')} `) });
+  if (lock.state === 'uncertain') return t('locks.waitsNoMajority', { also });
   if (lock.delays.length > 0 && names.length === 0)
-    return t`${first.node.name} waits until the place of ${lock.delays[0]?.node.name ?? ''} is given free${also}.`;
-  return names.length === 0 ? '' : t`${first.node.name} waits for ${names.join(', ')}${also}.`;
+    return t('locks.waitsForDelay', { waiter: first.node.name, holder: lock.delays[0]?.node.name ?? '', also });
+  return names.length === 0 ? '' : t('locks.waitsForHolders', { name: first.node.name, names: names.join(', '), also });
 }

@@ -4,11 +4,10 @@
   import type { Failure } from '../../../shared/domain/failure.ts';
   import DetailPane from '../../components/DetailPane.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
-  import { formatCount } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     name: string;
@@ -41,23 +40,23 @@
   }
 </script>
 
-<DetailPane title={name} label={t`Messages in ${name}`} onclose={() => app.router.go('mail')}>
-  {#if failure}<FailureCard title={t`The messages could not be read`} {failure} />{/if}
-  {#if box === null}<p class="hint">{t`Nothing waits in this box.`}</p>
+<DetailPane title={name} label={t('mail.messagesIn', { name })} onclose={() => app.router.go('mail')}>
+  {#if failure}<FailureCard title={t('mail.messagesLoadFailed')} {failure} />{/if}
+  {#if box === null}<p class="hint">{t('mail.mailboxEmpty')}</p>
   {:else}
     <div class="flex items-center justify-between gap-2">
       <p class="hint">
         {box.messages > shownMax
-          ? t`The newest ${shownMax} of ${formatCount(box.messages, 'message')}.`
-          : t`The newest first.`}
+          ? t('mail.newestShown', { shown: shownMax, messages: box.messages })
+          : t('mail.theNewestFirst')}
       </p>
-      <button type="button" class="button" onclick={() => (isClearing = true)}>{t`Clear…`}</button>
+      <button type="button" class="button" onclick={() => (isClearing = true)}>{t('mail.clear')}</button>
     </div>
     <ul>
       {#each messages as { id, from, at, body } (id)}
         <li>
           <p class="hint">{from.name}, {formatAgo(at, app.clock.wallTime)}</p>
-          <pre>{body === '' ? t`(empty)` : body.length > charsMax ? `${body.slice(0, charsMax)}…` : body}</pre>
+          <pre>{body === '' ? t('common.empty') : body.length > charsMax ? `${body.slice(0, charsMax)}…` : body}</pre>
         </li>
       {/each}
     </ul>
@@ -66,14 +65,14 @@
 
 {#if isClearing && box !== null}
   <ConfirmDialog
-    title={t`Clear ${name}`}
-    words={{ keep: t`Keep them`, act: t`Clear`, acting: t`Clearing…` }}
-    failureTitle={t`The messages are still there`}
+    title={t('mail.clearTitle', { name })}
+    words={{ keep: t('mail.keepThem'), act: t('mail.clearLabel'), acting: t('mail.clearing') }}
+    failureTitle={t('mail.clearFailed')}
     run={async () => void (await app.client.mail.clear({ box: name }))}
     onclose={() => (isClearing = false)}
   >
     <p>
-      {t`${formatCount(box.messages, 'message')} that no program has dealt with will be gone. Their senders are not told.`}
+      {t('mail.clearWarning', { messages: box.messages })}
     </p>
   </ConfirmDialog>
 {/if}

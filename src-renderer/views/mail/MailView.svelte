@@ -10,7 +10,7 @@
   import PageHead from '../parts/PageHead.svelte';
   import BoxPane from './BoxPane.svelte';
   import Outbox from './Outbox.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const boxes = $derived(app.mail.view?.boxes ?? null);
@@ -22,27 +22,28 @@
 </script>
 
 <div class="page">
-  <PageHead
-    title={t`Mailboxes`}
-    about={t`Messages that programs on other machines have sent to programs on this one. Each stays until a program has dealt with it.`}
-    source={app.mail}
-  />
-  {#if app.mail.failure}<FailureCard title={t`The mailboxes could not be read`} failure={app.mail.failure} />{/if}
-  <ListWithDetail label={t`Mailboxes`} split={item !== null} detailPx={440}>
+  <PageHead title={t('common.mailboxes')} about={t('mail.about')} source={app.mail} />
+  {#if app.mail.failure}<FailureCard title={t('mail.loadFailed')} failure={app.mail.failure} />{/if}
+  <ListWithDetail label={t('common.mailboxes')} split={item !== null} detailPx={440}>
     {#if boxes === null}{#if !app.mail.failure}<Skeleton rows={4} />{/if}
     {:else if boxes.length === 0}
-      <EmptyState icon={Mailbox} title={t`Nothing waits here`} command="skein mail send MACHINE orders “two coffees”">
-        {t`A program sends a message to one machine, which may be asleep. A program there reads it when it runs.`}
+      <EmptyState
+        icon={Mailbox}
+        title={t('mail.nothingWaitsHere')}
+        command="skein mail send MACHINE orders “two coffees”"
+      >
+        {t('mail.emptyHint')}
       </EmptyState>
     {:else}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="table-scroll" tabindex="0" role="region" aria-label={t`Table of mailboxes`}>
+      <div class="table-scroll" tabindex="0" role="region" aria-label={t('mail.tableOfMailboxes')}>
         <table class="table table-rows">
           <thead
             ><tr
-              ><th scope="col">{t`MailboxState`}</th><th scope="col" class="number">{t`Waiting`}</th><th scope="col"
-                >{t`From`}</th
-              ><th scope="col" class="spare">{t`Oldest`}</th><th scope="col" class="spare">{t`Read by a program`}</th
+              ><th scope="col">{t('mail.box')}</th><th scope="col" class="number">{t('common.waiting')}</th><th
+                scope="col">{t('common.from')}</th
+              ><th scope="col" class="spare">{t('mail.oldest')}</th><th scope="col" class="spare"
+                >{t('mail.beingRead')}</th
               ></tr
             ></thead
           >
@@ -57,7 +58,7 @@
                 <td class="number">{formatNumber(box.messages)}</td>
                 <td>{box.from.map(({ machine }) => machine.name).join(', ')}</td>
                 <td class="spare">{formatAgo(box.oldestAt, app.clock.wallTime)}</td>
-                <td class="spare">{box.isRead ? t`now` : t`no`}</td>
+                <td class="spare">{box.isRead ? t('common.now') : t('common.no')}</td>
               </tr>
             {/each}
           </tbody>

@@ -2,7 +2,7 @@
   import type { OutgoingMessage } from '../../../shared/contract/mail.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { messages }: { messages: readonly OutgoingMessage[] } = $props();
   const app = useApp();
@@ -13,16 +13,16 @@
 
 <section class="card min-w-0" aria-labelledby="outbox-title">
   <div class="card-head">
-    <h2 id="outbox-title">{t`For other machines`}</h2>
-    <p class="hint">{t`They wait here, for up to a week, and go by themselves.`}</p>
+    <h2 id="outbox-title">{t('mail.forOtherMachines')}</h2>
+    <p class="hint">{t('mail.outboxHint')}</p>
   </div>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="table-scroll" tabindex="0" role="region" aria-label={t`Messages for other machines`}>
+  <div class="table-scroll" tabindex="0" role="region" aria-label={t('mail.outboxTable')}>
     <table class="table">
       <thead
         ><tr
-          ><th scope="col">{t`To`}</th><th scope="col">{t`MailboxState`}</th><th scope="col">{t`ServiceHttpRequest`}</th
-          ><th scope="col">{t`Why it is here`}</th><td></td></tr
+          ><th scope="col">{t('mail.to')}</th><th scope="col">{t('mail.box')}</th><th scope="col">{t('mail.sent')}</th
+          ><th scope="col">{t('mail.outboxReason')}</th><td></td></tr
         ></thead
       >
       <tbody>
@@ -31,13 +31,13 @@
             <td>{to.name}</td>
             <td>{box}</td>
             <td>{formatAgo(at, app.clock.wallTime)}</td>
-            <td class:bad={isGivenUp}>{reason === '' ? t`On its way.` : translated(reason)}</td>
+            <td class:bad={isGivenUp}>{reason === '' ? t('mail.onItsWay') : translated(reason)}</td>
             <td class="number"
               ><button
                 type="button"
                 class="button button-quiet button-small"
-                aria-label={isGivenUp ? t`Forget message ${id}` : t`Take back message ${id}`}
-                onclick={() => void takeBack(id)}>{isGivenUp ? t`Forget` : t`Take back`}</button
+                aria-label={isGivenUp ? t('mail.forgetMessage', { id }) : t('mail.withdrawMessage', { id })}
+                onclick={() => void takeBack(id)}>{isGivenUp ? t('mail.forget') : t('common.takeBack')}</button
               ></td
             >
           </tr>
@@ -45,7 +45,9 @@
       </tbody>
     </table>
   </div>
-  {#if messages.length > shownMax}<p class="hint card-body">{t`And ${messages.length - shownMax} more.`}</p>{/if}
+  {#if messages.length > shownMax}<p class="hint card-body">
+      {t('common.moreItems', { count: messages.length - shownMax })}
+    </p>{/if}
 </section>
 
 <style>

@@ -10,7 +10,7 @@
   import type { Icon } from '../../components/Icon.ts';
   import { formatAgo, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   type Activity = Overview['activity'][number];
   const { activity }: { activity: readonly Activity[] } = $props();
@@ -26,11 +26,11 @@
   };
   const kinds = ['all', 'task', 'coordinator', 'member', 'lock'] as const;
   const words = {
-    all: t`All`,
-    task: t`Tasks`,
-    coordinator: t`Coordinator`,
-    member: t`Machines`,
-    lock: t`Locks`,
+    all: t('common.all'),
+    task: t('common.tasks'),
+    coordinator: t('overview.coordinator'),
+    member: t('common.machines'),
+    lock: t('common.locks'),
   } as const;
   let kind = $state<(typeof kinds)[number]>('all');
   const shown = $derived(
@@ -42,14 +42,14 @@
 
 <section class="card" aria-labelledby="activity-title">
   <div class="card-head justify-between">
-    <h2 id="activity-title">{t`ActivityFeed`}</h2>
-    <select class="field pick" aria-label={t`Kind of activity`} bind:value={kind}>
+    <h2 id="activity-title">{t('overview.activity')}</h2>
+    <select class="field pick" aria-label={t('overview.kindOfActivity')} bind:value={kind}>
       {#each kinds as option (option)}<option value={option}>{words[option]}</option>{/each}
     </select>
   </div>
   <!-- The list scrolls, so it must be reachable by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <ol class="list" tabindex="0" aria-label={t`Activity, newest first`}>
+  <ol class="list" tabindex="0" aria-label={t('overview.activityNewestFirst')}>
     {#each shown as entry (entry.id)}
       {@const Picture = icons[entry.kind]}
       <li>
@@ -61,7 +61,7 @@
       </li>
     {:else}
       <li class="hint">
-        {activity.length === 0 ? t`Nothing has happened yet.` : t`Nothing of this kind. Choose “All” to see the rest.`}
+        {activity.length === 0 ? t('overview.noActivity') : t('overview.noMatchingActivity')}
       </li>
     {/each}
   </ol>

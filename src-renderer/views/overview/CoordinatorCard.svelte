@@ -4,7 +4,7 @@
   import { formatAge, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { formatRoute } from '../../state/router.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { overview }: { overview: Overview } = $props();
   const app = useApp();
@@ -12,26 +12,29 @@
   const lead = $derived(overview.coordinator);
   const verdict = $derived(
     quorum.reachable < quorum.needed
-      ? t`No majority: nothing new can be decided until more voters are back.`
+      ? t('overview.noMajority')
       : quorum.mayFail === 0
         ? quorum.voters.length === 1
-          ? t`One machine decides alone. With three members, three of them vote.`
-          : t`Every voter that is left is needed now.`
-        : t`${quorum.mayFail} of the voters may fail, and work goes on.`,
+          ? t('overview.singleVoter')
+          : t('overview.allVotersNeeded')
+        : t('overview.votersMayFail', { mayFail: quorum.mayFail }),
   );
 </script>
 
 <section class="card" aria-labelledby="coordinator-title">
-  <div class="card-head"><h2 id="coordinator-title">{t`Who decides`}</h2></div>
+  <div class="card-head"><h2 id="coordinator-title">{t('overview.whoDecides')}</h2></div>
   <div class="card-body grid gap-3">
     {#if lead}
       <div class="lead">
         <span class="crown" aria-hidden="true"><Crown size={18} /></span>
         <div class="min-w-0">
           <strong>{lead.node.name}</strong>
-          {t`coordinates`}
+          {t('overview.coordinates')}
           <span class="hint"
-            >{t`for ${formatAge(app.clock.wallTime - lead.since)}, since ${formatClock(lead.since, app.clock.wallTime)}`}</span
+            >{t('overview.coordinatingSince', {
+              age: formatAge(app.clock.wallTime - lead.since),
+              time: formatClock(lead.since, app.clock.wallTime),
+            })}</span
           >
           {#if lead.reason !== ''}<p class="soft">{translated(lead.reason)}</p>{/if}
         </div>
@@ -40,16 +43,16 @@
       <div class="lead">
         <span class="crown none" aria-hidden="true"><Crown size={18} /></span>
         <div>
-          <strong>{overview.state === 'electing' ? t`Choosing a coordinator` : t`No coordinator`}</strong>
+          <strong
+            >{overview.state === 'electing' ? t('overview.choosingACoordinator') : t('overview.noCoordinator')}</strong
+          >
           <p class="soft">
-            {overview.state === 'electing'
-              ? t`This takes a few seconds. Locks, queues and values wait for it.`
-              : t`Locks and placement wait for one. Reading, drafts and what runs already go on.`}
+            {overview.state === 'electing' ? t('overview.electingHint') : t('overview.noCoordinatorHint')}
           </p>
         </div>
       </div>
     {/if}
-    <ul class="voters" aria-label={t`Voters`}>
+    <ul class="voters" aria-label={t('overview.voters')}>
       {#each quorum.voters as voter (voter.node.id)}
         <li class:away={!voter.reachable}>
           <svg width="12" height="12" viewBox="0 0 12 12" aria-hidden="true"
@@ -60,16 +63,21 @@
                 r="4.2"
               /><path class="hollow" d="M3.4 8.6 8.6 3.4" />{/if}</svg
           >
-          {voter.node.name}{#if !voter.reachable}<span class="hint">{t`not heard`}</span>{/if}
+          {voter.node.name}{#if !voter.reachable}<span class="hint">{t('overview.notHeard')}</span>{/if}
         </li>
       {/each}
     </ul>
     <p class:bad={quorum.reachable < quorum.needed} class="soft">
-      {t`${quorum.reachable} of ${quorum.voters.length} voters reachable, ${quorum.needed} needed. ${verdict}`}
+      {t('overview.quorumSummary', {
+        reachable: quorum.reachable,
+        count: quorum.voters.length,
+        needed: quorum.needed,
+        verdict,
+      })}
     </p>
     <p>
       <a class="button button-small" href={formatRoute({ place: 'consensus', item: null, filters: {} })}
-        >{t`How it is decided`}</a
+        >{t('overview.consensusLink')}</a
       >
     </p>
   </div>

@@ -7,7 +7,7 @@
   import { formatRoute } from '../../state/router.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import { jobSegments } from '../tasks/job-filters.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { jobs }: { jobs: readonly Job[] } = $props();
   const app = useApp();
@@ -20,14 +20,16 @@
     delivery.error === '' &&
     delivery.pending === 0 &&
     delivery.delivered > 0
-      ? t`results in ${delivery.folder}`
+      ? t('overview.resultsIn', { folder: delivery.folder })
       : translated(reason);
 </script>
 
 <section class="card" aria-labelledby="jobs-title">
   <div class="card-head justify-between">
-    <h2 id="jobs-title">{t`Latest jobs`}</h2>
-    <a class="button button-small" href={formatRoute({ place: 'tasks', item: null, filters: {} })}>{t`All jobs`}</a>
+    <h2 id="jobs-title">{t('overview.latestJobs')}</h2>
+    <a class="button button-small" href={formatRoute({ place: 'tasks', item: null, filters: {} })}
+      >{t('common.allJobs')}</a
+    >
   </div>
   <ul>
     {#each jobs as job (job.id)}
@@ -36,12 +38,19 @@
           <span class="name">{job.name}</span>
           <TaskStateBadge state={job.state} />
           <span class="when"
-            >{job.endedAt === null ? t`for ${formatAge(now - job.submittedAt)}` : formatAgo(job.endedAt, now)}</span
+            >{job.endedAt === null
+              ? t('common.forDuration', { age: formatAge(now - job.submittedAt) })
+              : formatAgo(job.endedAt, now)}</span
           >
           <span class="news">{newsOf(job)}</span>
           {#if job.endedAt === null && job.taskCount > 1}
             <span class="bar"><SegmentedBar segments={jobSegments(job.counts)} total={job.taskCount} /></span>
-            <span class="when">{t`${formatNumber(job.counts.succeeded)} of ${formatNumber(job.taskCount)}`}</span>
+            <span class="when"
+              >{t('common.partOfTotal', {
+                part: formatNumber(job.counts.succeeded),
+                total: formatNumber(job.taskCount),
+              })}</span
+            >
           {/if}
         </a>
       </li>

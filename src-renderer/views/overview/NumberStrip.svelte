@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Overview } from '../../../shared/contract/swarm.ts';
   import { formatNumber } from '../../format/bytes.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { overview }: { overview: Overview } = $props();
   const tasks = $derived(overview.tasks);
@@ -9,24 +9,37 @@
   const unheard = $derived(overview.state === 'no-quorum');
   const cells = $derived([
     {
-      label: t`Running`,
+      label: t('overview.running'),
       value: formatNumber(tasks.running),
-      note: unheard ? t`on the reachable machines` : tasks.running === 0 ? t`nothing runs now` : t`in the whole swarm`,
+      note: unheard
+        ? t('overview.onReachableMachines')
+        : tasks.running === 0
+          ? t('overview.nothingRunsNow')
+          : t('overview.inWholeSwarm'),
     },
     {
-      label: t`Waiting`,
+      label: t('common.waiting'),
       value: formatNumber(tasks.waiting),
-      note: unheard ? t`last known` : tasks.waiting === 0 ? t`nothing is queued` : t`for a free slot`,
+      note: unheard
+        ? t('overview.lastKnown')
+        : tasks.waiting === 0
+          ? t('overview.nothingIsQueued')
+          : t('overview.forFreeSlot'),
     },
     {
-      label: t`Failed`,
+      label: t('common.failed'),
       value: formatNumber(tasks.failed),
-      note: t`${formatNumber(tasks.succeeded)} succeeded` + (unheard ? t`, last known` : ''),
+      note:
+        t('overview.succeededCount', { succeeded: formatNumber(tasks.succeeded) }) +
+        (unheard ? t('overview.lastKnownLabel') : ''),
     },
     {
-      label: t`Free slots`,
+      label: t('overview.freeSlots'),
       value: formatNumber(free),
-      note: t`${formatNumber(tasks.slotsUsed)} of ${formatNumber(tasks.slotsTotal)} in use`,
+      note: t('common.slotsUsedOfTotal', {
+        slotsUsed: formatNumber(tasks.slotsUsed),
+        slotsTotal: formatNumber(tasks.slotsTotal),
+      }),
     },
   ]);
 </script>

@@ -11,7 +11,7 @@
   import NumberStrip from './NumberStrip.svelte';
   import PeersTable from './PeersTable.svelte';
   import SwarmRing from './SwarmRing.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const overview = $derived(app.overview.view);
@@ -22,12 +22,12 @@
 
 {#if overview}
   <div class="page">
-    <PageHead title={t`Overview`} source={app.overview}>
+    <PageHead title={t('common.overview')} source={app.overview}>
       <button type="button" class="button" onclick={() => app.router.go('settings', 'invite')}
-        ><UserPlus size={15} />{t`Invite`}</button
+        ><UserPlus size={15} />{t('common.invite')}</button
       >
       <button type="button" class="button button-primary" onclick={() => app.router.go('tasks', 'new')}
-        ><Plus size={16} />{t`New job`}</button
+        ><Plus size={16} />{t('common.newJob')}</button
       >
     </PageHead>
 
@@ -42,15 +42,20 @@
         <section class="card" aria-labelledby="machines-title">
           <div class="card-head justify-between">
             <h2 id="machines-title">
-              {t`Machines`}
-              <span class="hint">{t`${overview.members.reachable} of ${overview.members.total} reachable`}</span>
+              {t('common.machines')}
+              <span class="hint"
+                >{t('overview.reachableOfTotal', {
+                  reachable: overview.members.reachable,
+                  total: overview.members.total,
+                })}</span
+              >
             </h2>
-            <div class="segments" role="group" aria-label={t`Show machines as`}>
+            <div class="segments" role="group" aria-label={t('common.showMachinesAs')}>
               <button type="button" aria-pressed={shape === 'picture'} onclick={() => app.router.filter('as', '')}
-                >{t`TimelineScene`}</button
+                >{t('overview.picture')}</button
               >
               <button type="button" aria-pressed={shape === 'table'} onclick={() => app.router.filter('as', 'table')}
-                >{t`ParsedTable`}</button
+                >{t('common.table')}</button
               >
             </div>
           </div>
@@ -62,11 +67,11 @@
                 <span
                   ><svg width="14" height="12" viewBox="-10 -48 20 14"
                     ><path d="M-9 -35v-9l4.5 4 4.5-6.5 4.5 6.5 4.5-4v9z" /></svg
-                  >{t`coordinator`}</span
+                  >{t('common.coordinator')}</span
                 >
-                <span><i class="seat">V</i>{t`voter`}</span>
-                <span><i class="used"></i>{t`slots in use`}</span>
-                <span><i class="cut"></i>{t`unreachable`}</span>
+                <span><i class="seat">V</i>{t('common.voter')}</span>
+                <span><i class="used"></i>{t('overview.slotsInUse')}</span>
+                <span><i class="cut"></i>{t('overview.unreachable')}</span>
               </p>
             {:else}<PeersTable {peers} onopen={open} />{/if}
           </div>

@@ -2,20 +2,21 @@
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { formatDuration } from '../../format/time.ts';
   import PeerState from '../parts/PeerState.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { peers, onopen }: { peers: readonly Peer[]; onopen: (id: string) => void } = $props();
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<div class="table-scroll" tabindex="0" role="region" aria-label={t`Machines of the swarm`}>
+<div class="table-scroll" tabindex="0" role="region" aria-label={t('overview.machinesTable')}>
   <table class="table table-rows">
     <thead
       ><tr
-        ><th scope="col">{t`Machine`}</th><th scope="col">{t`State`}</th><th scope="col">{t`Part`}</th><th
-          scope="col"
-          class="number">{t`Slots`}</th
-        ><th scope="col" class="number">{t`Distance`}</th></tr
+        ><th scope="col">{t('common.machine')}</th><th scope="col">{t('common.state')}</th><th scope="col"
+          >{t('common.part')}</th
+        ><th scope="col" class="number">{t('common.slots')}</th><th scope="col" class="number"
+          >{t('common.distance')}</th
+        ></tr
       ></thead
     >
     <tbody>
@@ -23,12 +24,13 @@
         <tr data-row>
           <td
             ><button type="button" class="row-link" onclick={() => onopen(peer.id)}>{peer.name}</button
-            >{#if peer.self}<span class="hint"> {t`(you)`}</span>{/if}</td
+            >{#if peer.self}<span class="hint"> {t('common.you')}</span>{/if}</td
           >
           <td><PeerState {peer} /></td>
-          <td>{peer.coordinator ? t`coordinator` : peer.voter ? t`voter` : t`learner`}</td>
+          <td>{peer.coordinator ? t('common.coordinator') : peer.voter ? t('common.voter') : t('common.learner')}</td>
           <td class="number">{peer.slots === null ? '—' : `${peer.running}/${peer.slots}`}</td>
-          <td class="number">{peer.self ? t`here` : peer.rttMs === null ? '—' : formatDuration(peer.rttMs)}</td>
+          <td class="number">{peer.self ? t('common.here') : peer.rttMs === null ? '—' : formatDuration(peer.rttMs)}</td
+          >
         </tr>
       {/each}
     </tbody>

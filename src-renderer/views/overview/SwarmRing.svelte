@@ -4,7 +4,7 @@
   import { formatDuration } from '../../format/time.ts';
   import { peerStateLabel } from '../parts/state-labels.ts';
   import { arcPath, ringViewBox, placeOnRing, type RingPosition } from './ring-layout.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { peers, onopen }: { peers: readonly Peer[]; onopen: (id: string) => void } = $props();
   const namesMax = 40;
@@ -16,10 +16,13 @@
   let pointed = $state<string | null>(null);
 
   function describe({ peer }: RingPosition): string {
-    const role = peer.coordinator ? 'coordinator' : peer.voter ? 'voter' : peer.role;
-    const slots = peer.slots === null ? t`slots unknown` : t`${peer.running} of ${peer.slots} slots used`;
-    const rtt = peer.rttMs === null ? '' : t`, ${formatDuration(peer.rttMs)} away`;
-    return `${peer.name}${peer.self ? t` (you)` : ''}, ${role}, ${peerStateLabel(peer)}, ${slots}${rtt}`;
+    const role = peer.coordinator ? t('common.coordinator') : peer.voter ? t('common.voter') : translated(peer.role);
+    const slots =
+      peer.slots === null
+        ? t('overview.slotsUnknown')
+        : t('overview.ringSlotsUsed', { running: peer.running, slots: peer.slots });
+    const rtt = peer.rttMs === null ? '' : t('overview.ringLatency', { duration: formatDuration(peer.rttMs) });
+    return `${peer.name}${peer.self ? ` ${t('common.you')}` : ''}, ${role}, ${peerStateLabel(peer)}, ${slots}${rtt}`;
   }
 
   function press(event: KeyboardEvent, index: number): void {
@@ -39,13 +42,13 @@
 </script>
 
 {#if !named}<p class="hint">
-    {t`${placed.length} machines: names are hidden in the picture. The table shows them all.`}
+    {t('overview.ringNamesHidden', { count: placed.length })}
   </p>{/if}
 <svg
   class="swarm-picture"
   viewBox="0 0 {ringViewBox.width} {ringViewBox.height}"
   role="group"
-  aria-label={t`Machines of the swarm`}
+  aria-label={t('overview.machinesTable')}
 >
   <g aria-hidden="true">
     {#each placed as entry (entry.peer.id)}
@@ -93,7 +96,8 @@
               d={arcPath(29, entry.peer.running / entry.peer.slots)}
             />{/if}
           <circle class="body" r="23.5" />
-          {#if named}<text class="name" y="47">{entry.peer.name}{entry.peer.self ? t` (you)` : ''}</text>{/if}
+          {#if named}<text class="name" y="47">{entry.peer.name}{entry.peer.self ? ` ${t('common.you')}` : ''}</text
+            >{/if}
         </g>
         <!-- Hidden from screen readers: the button's label gives the same information. -->
         <g class="marks" aria-hidden="true">
@@ -108,8 +112,8 @@
             <text class="about" y="61"
               >{entry.peer.state === 'online'
                 ? entry.peer.slots === null
-                  ? t`slots unknown`
-                  : t`${entry.peer.running}/${entry.peer.slots} slots`
+                  ? t('overview.slotsUnknown')
+                  : t('overview.ringSlots', { running: entry.peer.running, slots: entry.peer.slots })
                 : peerStateLabel(entry.peer).toLowerCase()}</text
             >
           {/if}

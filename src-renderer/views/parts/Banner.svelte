@@ -4,7 +4,7 @@
   import X from '@lucide/svelte/icons/x';
   import type { Overview } from '../../../shared/contract/swarm.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { overview }: { overview: Overview } = $props();
   const app = useApp();
@@ -23,10 +23,10 @@
     overview.message !== ''
       ? translated(overview.message)
       : kind === 'serious'
-        ? t`No majority: ${overview.quorum.reachable} of ${overview.quorum.voters.length} voters reachable. Locks, queues and values wait.`
+        ? t('app.noMajorityBanner', { reachable: overview.quorum.reachable, count: overview.quorum.voters.length })
         : kind === 'plain'
-          ? t`You are the only machine here. Invite another one to share work.`
-          : t`Some machines cannot be reached.`,
+          ? t('app.aloneBanner')
+          : t('app.degradedBanner'),
   );
   /** Without a majority the banner cannot be dismissed, because it explains every number on the screen. */
   const shown = $derived(kind !== 'none' && (kind === 'serious' || dismissed !== text));
@@ -39,12 +39,12 @@
     {#if kind === 'plain'}<button
         type="button"
         class="button button-small"
-        onclick={() => app.router.go('settings', 'invite')}>{t`Invite a machine`}</button
+        onclick={() => app.router.go('settings', 'invite')}>{t('common.inviteAMachine')}</button
       >{/if}
     {#if kind !== 'serious'}<button
         type="button"
         class="button button-quiet button-icon button-small"
-        aria-label={t`Dismiss`}
+        aria-label={t('app.dismiss')}
         onclick={() => (dismissed = text)}><X size={14} /></button
       >{/if}
   </div>

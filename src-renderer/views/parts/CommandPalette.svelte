@@ -5,7 +5,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { localizeKeys, shortcuts } from './shortcuts.ts';
   import { peerStateLabel } from './state-labels.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   interface Row {
@@ -44,7 +44,12 @@
   );
   /** The groups of matches, the one with the best match first. */
   const groups = $derived(
-    [found(t`Actions`, actions), found(t`Machines`, machines), found(t`JobManager`, jobs), found(t`Locks`, locks)]
+    [
+      found(t('app.actions'), actions),
+      found(t('common.machines'), machines),
+      found(t('common.jobs'), jobs),
+      found(t('common.locks'), locks),
+    ]
       .filter(({ rows }) => rows.length > 0)
       .sort((left, right) => right.best - left.best),
   );
@@ -75,12 +80,12 @@
   }
 </script>
 
-<Dialog title={t`Search and commands`} onclose={close} width="wide">
-  <Command.Root label={t`Search and commands`} class="palette" shouldFilter={false} loop>
-    <Command.Input bind:value={typed} placeholder={t`A machine, a job, a lock or an action…`} class="field" />
+<Dialog title={t('app.searchAndCommands')} onclose={close} width="wide">
+  <Command.Root label={t('app.searchAndCommands')} class="palette" shouldFilter={false} loop>
+    <Command.Input bind:value={typed} placeholder={t('app.palettePlaceholder')} class="field" />
     <Command.List class="palette-list">
       <Command.Viewport>
-        {#if groups.length === 0}<p class="empty">{t`Nothing here has that name.`}</p>{/if}
+        {#if groups.length === 0}<p class="empty">{t('app.paletteNoMatch')}</p>{/if}
         {#each groups as { title, rows } (title)}
           <Command.Group value={title}>
             <Command.GroupHeading class="palette-title">{title}</Command.GroupHeading>

@@ -4,7 +4,7 @@
   import type { Failure } from '../../../shared/domain/failure.ts';
   import Dialog from '../../components/Dialog.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     title: string;
@@ -60,7 +60,7 @@
   <form class="grid gap-4" onsubmit={(event) => void act(event)}>
     {@render children()}
     {#if proof}<label
-        ><span class="label">{t`Type ${proof.what}:`} <code>{proof.text}</code></span><input
+        ><span class="label">{t('app.typeToConfirm', { what: proof.what })} <code>{proof.text}</code></span><input
           class="field"
           bind:value={typed}
           autocomplete="off"

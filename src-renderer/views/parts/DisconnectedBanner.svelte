@@ -3,7 +3,7 @@
   import Unplug from '@lucide/svelte/icons/unplug';
   import { formatAge, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const line = app.line;
@@ -18,17 +18,19 @@
 <div class="cover">
   <div class="card panel" role="alertdialog" aria-labelledby="lost-title" aria-describedby="lost-text">
     <span class="picture" aria-hidden="true"><Unplug size={24} strokeWidth={1.7} /></span>
-    <h1 id="lost-title">{line.failure?.code === 'not-authorised' ? t`Not signed in` : t`No line to Skein`}</h1>
+    <h1 id="lost-title">{line.failure?.code === 'not-authorised' ? t('app.notSignedIn') : t('app.disconnected')}</h1>
     <div id="lost-text" class="grid gap-2">
       <p>{translated(line.failure?.message ?? '')}</p>
       {#if line.failure?.hint}<p class="soft">{translated(line.failure.hint)}</p>{/if}
     </div>
     <div class="flex flex-wrap items-center gap-3">
-      <button type="button" class="button button-primary" onclick={tryNow}><RefreshCw size={15} />{t`Try now`}</button>
+      <button type="button" class="button button-primary" onclick={tryNow}
+        ><RefreshCw size={15} />{t('app.tryNow')}</button
+      >
       <span class="hint"
-        >{leftMs > 0 ? t`Next try in ${formatAge(leftMs)}` : t`Trying…`}{line.lostSince === null
+        >{leftMs > 0 ? t('app.nextRetry', { age: formatAge(leftMs) }) : t('app.trying')}{line.lostSince === null
           ? ''
-          : t` · lost at ${formatClock(line.lostSince, app.clock.wallTime)}`}</span
+          : ` ${t('app.disconnectedAt', { time: formatClock(line.lostSince, app.clock.wallTime) })}`}</span
       >
     </div>
   </div>

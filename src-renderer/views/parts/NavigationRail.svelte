@@ -14,7 +14,7 @@
   import Wordmark from './Wordmark.svelte';
   import { localizeKeys } from './shortcuts.ts';
   import { themeLabels } from './state-labels.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const groups = (['people', 'programs'] as const).map((group) => ({
@@ -37,7 +37,7 @@
   });
   /** The pages with something that waits for the user's decision. */
   const asking = $derived<Partial<Record<PageId, string>>>(
-    (overview?.requests.length ?? 0) > 0 ? { peers: t`A machine asks to join` } : {},
+    (overview?.requests.length ?? 0) > 0 ? { peers: t('common.joinRequestPending') } : {},
   );
   const theme = $derived(appearance.theme);
 
@@ -46,10 +46,10 @@
   }
 </script>
 
-<nav class="rail" aria-label={t`Main`}>
+<nav class="rail" aria-label={t('app.main')}>
   <div class="brand">
     <Wordmark />
-    <span class="swarm" title={t`The swarm this machine belongs to`}>{overview?.swarm?.name ?? ''}</span>
+    <span class="swarm" title={t('app.currentSwarm')}>{overview?.swarm?.name ?? ''}</span>
   </div>
   <div class="groups">
     {#each groups as { group, members }, at (group)}
@@ -60,7 +60,7 @@
             id="rail-{at}"
             aria-expanded={appearance.toolsShown}
             onclick={() => appearance.setToolsShown(!appearance.toolsShown)}
-            ><ChevronRight size={14} /><span class="name">{t`For programs`}</span></button
+            ><ChevronRight size={14} /><span class="name">{t('app.forPrograms')}</span></button
           >
         </h2>
       {/if}
@@ -87,17 +87,17 @@
     <button
       type="button"
       class="wide"
-      aria-label="{t`Search`} {localizeKeys('Ctrl K')}"
+      aria-label="{t('app.search')} {localizeKeys('Ctrl K')}"
       onclick={() => (app.paletteOpen = true)}
-      ><Search size={15} /><span>{t`Search`}</span> <kbd class="kbd">{localizeKeys('Ctrl K')}</kbd></button
+      ><Search size={15} /><span>{t('app.search')}</span> <kbd class="kbd">{localizeKeys('Ctrl K')}</kbd></button
     >
     <div class="flex gap-1">
       <button
         type="button"
         class="small"
         onclick={nextTheme}
-        aria-label={t`Theme: ${themeLabels[theme]}. Change`}
-        title={t`Theme: ${themeLabels[theme]}`}
+        aria-label={t('app.changeTheme', { theme: themeLabels[theme] })}
+        title={t('app.currentTheme', { theme: themeLabels[theme] })}
       >
         {#if theme === 'dark'}<Moon size={16} />{:else if theme === 'light'}<Sun size={16} />{:else}<Monitor
             size={16}
@@ -107,8 +107,8 @@
         type="button"
         class="small"
         onclick={() => (app.shortcutsOpen = true)}
-        aria-label={t`Keyboard shortcuts`}
-        title={t`Keyboard shortcuts (?)`}><Keyboard size={16} /></button
+        aria-label={t('app.keyboardShortcuts')}
+        title={t('app.shortcutsTooltip')}><Keyboard size={16} /></button
       >
     </div>
   </div>

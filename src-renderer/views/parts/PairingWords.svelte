@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { translated } from '../../../shared/language/words.ts';
+  import { translated } from '../../../shared/language/i18n.ts';
   /** The verification words that two machines show, for their users to compare. */
   const { words, caution }: { words: readonly string[]; caution?: string | undefined } = $props();
 </script>

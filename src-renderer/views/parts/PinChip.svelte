@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { CoordinationPin } from '../../../shared/domain/member.ts';
   import { pinLabels } from './state-labels.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** With `small`, only the icon is shown, for use in tables. */
   const { pin, small = false }: { pin: CoordinationPin; small?: boolean } = $props();
@@ -12,7 +12,7 @@
 {#if pin !== 'none'}
   {#if small}<span class="mark" role="img" aria-label={word} title="{word}. {about}"><Mark size={15} /></span>
   {:else}<span class="chip" title={about}
-      ><Mark size={13} />{pin === 'home-base' ? t`home base` : t`never coordinates`}</span
+      ><Mark size={13} />{pin === 'home-base' ? t('app.homeBase') : t('app.neverCoordinates')}</span
     >{/if}
 {/if}
 

@@ -2,7 +2,7 @@
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { LiveView } from '../../state/live-view.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { of: source }: { of: LiveView<unknown> } = $props();
   const app = useApp();
@@ -14,18 +14,18 @@
     source.provenance === null ? 'unknown' : app.line.state === 'open' ? source.provenance.consistency : 'stale',
   );
   const entries = {
-    quorum: { word: t`Up to date`, meaning: t`Read through the coordinator: this is what the majority agreed on.` },
-    local: { word: t`This machine`, meaning: t`This machine’s own truth.` },
-    gossip: { word: t`Heard`, meaning: t`Heard from other machines; a hint, with its age.` },
-    stale: { word: t`Last known`, meaning: t`The source is not heard now. This is what was last known.` },
-    unknown: { word: t`Unknown`, meaning: t`Nothing was received yet.` },
+    quorum: { word: t('app.upToDate'), meaning: t('app.sourceAgreed') },
+    local: { word: t('common.thisMachine'), meaning: t('app.sourceLocal') },
+    gossip: { word: t('app.heard'), meaning: t('app.sourceGossip') },
+    stale: { word: t('common.lastKnown'), meaning: t('app.sourceStale') },
+    unknown: { word: t('app.unknown'), meaning: t('app.sourceUnknown') },
   } as const;
   const aged = $derived((kind === 'gossip' || kind === 'stale') && ageMs >= 1_000);
 </script>
 
 <span
   class="chip provenance {kind}"
-  title="{entries[kind].meaning}{source.provenance ? t` Log slot ${source.provenance.slot}.` : ''}"
+  title="{entries[kind].meaning}{source.provenance ? ` ${t('app.logSlot', { slot: source.provenance.slot })}` : ''}"
 >
   <svg width="11" height="11" viewBox="0 0 12 12" aria-hidden="true">
     {#if kind === 'quorum'}<circle cx="6" cy="6" r="4.6" class="fill" />

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   /** A field for the reason for an irreversible action. `note` says who will read it. */
   let {
     value = $bindable(),
@@ -11,6 +11,6 @@
 
 <label
   ><span class="label"
-    >{t`Why`}{#if !required}&nbsp;<span class="hint">{t`(optional, ${note})`}</span>{/if}</span
+    >{t('common.why')}{#if !required}&nbsp;<span class="hint">{t('app.optionalWithNote', { note })}</span>{/if}</span
   ><input class="field" bind:value maxlength={lengthMax} {required} placeholder={required ? note : undefined} /></label
 >

@@ -2,13 +2,13 @@
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { localizeKeys, shortcuts } from './shortcuts.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
 </script>
 
-<Dialog title={t`Keyboard shortcuts`} onclose={() => (app.shortcutsOpen = false)}>
-  <p class="hint">{t`Single keys work while no field has the focus.`}</p>
+<Dialog title={t('app.keyboardShortcuts')} onclose={() => (app.shortcutsOpen = false)}>
+  <p class="hint">{t('app.shortcutsHint')}</p>
   <dl class="sheet">
     {#each shortcuts as shortcut (shortcut.keys)}
       <dt>

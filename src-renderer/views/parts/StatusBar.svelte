@@ -6,7 +6,7 @@
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { swarmStateLabels } from './state-labels.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { overview }: { overview: Overview } = $props();
   const app = useApp();
@@ -15,25 +15,34 @@
   const held = $derived(app.overview.heldBack + app.jobs.heldBack + app.locks.heldBack + app.peers.heldBack);
 </script>
 
-<footer class="status" aria-label={t`Status`}>
+<footer class="status" aria-label={t('app.status')}>
   <span class="strong">{overview.self.name}</span>
   <span>{translated(overview.self.role)}</span>
   <span class="chip tone-{state.tone}"><span class="dot" aria-hidden="true"></span>{state.word}</span>
-  <span class="roomy">{t`${overview.quorum.reachable}/${overview.quorum.voters.length} voters`}</span>
+  <span class="roomy"
+    >{t('app.statusVoters', { reachable: overview.quorum.reachable, count: overview.quorum.voters.length })}</span
+  >
   <span class="wide"
-    >{t`${formatNumber(overview.tasks.running)} running, ${formatNumber(overview.tasks.waiting)} waiting`}</span
+    >{t('app.statusTasks', {
+      running: formatNumber(overview.tasks.running),
+      waiting: formatNumber(overview.tasks.waiting),
+    })}</span
   >
   {#if overview.self.paused}
     <span class="chip tone-warn"
-      ><Pause size={12} />{t`Takes no tasks`}{overview.self.paused.until === null
+      ><Pause size={12} />{t('app.takesNoTasks')}{overview.self.paused.until === null
         ? ''
-        : t`, ${formatAge(Math.max(0, overview.self.paused.until - app.clock.wallTime))} left`}</span
+        : t('app.statusTimeLeft', {
+            age: formatAge(Math.max(0, overview.self.paused.until - app.clock.wallTime)),
+          })}</span
     >
     <button type="button" class="link" onclick={() => void app.notices.attempt(() => app.client.policy.resume())}
-      >{t`Resume`}</button
+      >{t('common.resume')}</button
     >
   {:else if self}<span class="wide"
-      >{t`Here: ${translated(self.accepts)}`}{self.slots === null ? '' : t`, ${self.running}/${self.slots} slots`}</span
+      >{t('app.statusPolicy', { policy: translated(self.accepts) })}{self.slots === null
+        ? ''
+        : t('app.statusSlots', { running: self.running, slots: self.slots })}</span
     >{/if}
   <span class="end">
     <button
@@ -41,11 +50,11 @@
       class="pause"
       aria-pressed={app.paused}
       onclick={() => app.togglePaused()}
-      title={t`Pause or resume live updates (Space)`}
+      title={t('app.liveUpdatesTooltip')}
     >
-      {#if app.paused}<Play size={12} />{t`Paused`}{held > 0 ? t` · ${held} new` : ''}{:else}<Pause
-          size={12}
-        />{t`Live`}{/if}
+      {#if app.paused}<Play size={12} />{t('common.paused')}{held > 0
+          ? ` ${t('common.newCount', { count: held })}`
+          : ''}{:else}<Pause size={12} />{t('app.live')}{/if}
     </button>
     <span class="wide">{overview.version}</span>
   </span>

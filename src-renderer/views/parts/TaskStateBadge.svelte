@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { TaskState } from '../../../shared/domain/task.ts';
   import { taskStateStyles } from './state-labels.ts';
-  import { translated } from '../../../shared/language/words.ts';
+  import { translated } from '../../../shared/language/i18n.ts';
 
   const { state }: { state: TaskState } = $props();
   const entry = $derived(taskStateStyles[state]);

@@ -13,7 +13,7 @@ import Vote from '@lucide/svelte/icons/vote';
 import Waypoints from '@lucide/svelte/icons/waypoints';
 import type { Component } from 'svelte';
 import type { PageId } from '../../state/router.svelte.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 
 interface Page {
   readonly name: string;
@@ -25,17 +25,17 @@ interface Page {
 
 /** The pages in the order of the navigation rail. `App.svelte` maps each to its component. */
 export const pages: Readonly<Record<PageId, Page>> = {
-  overview: { name: t`Overview`, icon: LayoutDashboard, key: 'o', group: 'people' },
-  tasks: { name: t`Tasks`, icon: ListChecks, key: 't', group: 'people' },
-  send: { name: t`Send`, icon: Send, key: 'e', group: 'people' },
-  peers: { name: t`Peers`, icon: Network, key: 'p', group: 'people' },
-  settings: { name: t`Settings`, icon: Settings, key: ',', group: 'people' },
-  services: { name: t`Services`, icon: Plug, key: 's', group: 'programs' },
-  queues: { name: t`Queues`, icon: Mails, key: 'q', group: 'programs' },
-  topics: { name: t`Topics`, icon: RadioTower, key: 'i', group: 'programs' },
-  mail: { name: t`Mailboxes`, icon: Mailbox, key: 'm', group: 'programs' },
-  table: { name: t`Hash table`, icon: Waypoints, key: 'h', group: 'programs' },
-  locks: { name: t`Locks`, icon: LockKeyhole, key: 'l', group: 'programs' },
-  values: { name: t`Values`, icon: Database, key: 'v', group: 'programs' },
-  consensus: { name: t`Consensus`, icon: Vote, key: 'c', group: 'programs' },
+  overview: { name: t('common.overview'), icon: LayoutDashboard, key: 'o', group: 'people' },
+  tasks: { name: t('common.tasks'), icon: ListChecks, key: 't', group: 'people' },
+  send: { name: t('common.send'), icon: Send, key: 'e', group: 'people' },
+  peers: { name: t('common.peers'), icon: Network, key: 'p', group: 'people' },
+  settings: { name: t('common.settings'), icon: Settings, key: ',', group: 'people' },
+  services: { name: t('common.services'), icon: Plug, key: 's', group: 'programs' },
+  queues: { name: t('common.queues'), icon: Mails, key: 'q', group: 'programs' },
+  topics: { name: t('common.topics'), icon: RadioTower, key: 'i', group: 'programs' },
+  mail: { name: t('common.mailboxes'), icon: Mailbox, key: 'm', group: 'programs' },
+  table: { name: t('common.hashTable'), icon: Waypoints, key: 'h', group: 'programs' },
+  locks: { name: t('common.locks'), icon: LockKeyhole, key: 'l', group: 'programs' },
+  values: { name: t('common.values'), icon: Database, key: 'v', group: 'programs' },
+  consensus: { name: t('common.consensus'), icon: Vote, key: 'c', group: 'programs' },
 };

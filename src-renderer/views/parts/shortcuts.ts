@@ -1,7 +1,7 @@
 import type { App } from '../../state/app.svelte.ts';
 import { pageIds, type PageId } from '../../state/router.svelte.ts';
 import { pages } from './pages.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 
 export interface Shortcut {
   /** The keys as displayed; the keys of a sequence are separated by a space. */
@@ -20,21 +20,26 @@ const go =
  * by their view.
  */
 export const shortcuts: readonly Shortcut[] = [
-  ...pageIds.map((place) => ({ keys: `g ${pages[place].key}`, what: t`Go to ${pages[place].name}`, run: go(place) })),
-  { keys: 'n', what: t`New job`, run: go('tasks', 'new') },
-  { keys: 'Ctrl+K', what: t`Search and commands`, run: (app) => (app.paletteOpen = true) },
-  { keys: '?', what: t`Keyboard shortcuts`, run: (app) => (app.shortcutsOpen = true) },
-  { keys: '/', what: t`Search in this view`, run: focusSearch },
-  { keys: 'j', what: t`Next row`, run: () => moveRow(1) },
-  { keys: 'k', what: t`Previous row`, run: () => moveRow(-1) },
-  { keys: 'Enter', what: t`Open the row`, run: null },
-  { keys: 'Ctrl+Enter', what: t`Submit the job`, run: null },
-  { keys: 'Esc', what: t`Close, or go up`, run: null },
-  { keys: 'Space', what: t`Pause or resume live updates`, run: (app) => app.togglePaused() },
+  ...pageIds.map((place) => ({
+    keys: `g ${pages[place].key}`,
+    what: t('app.goTo', { page: pages[place].name }),
+    run: go(place),
+  })),
+  { keys: 'n', what: t('common.newJob'), run: go('tasks', 'new') },
+  { keys: 'Ctrl+K', what: t('app.searchAndCommands'), run: (app) => (app.paletteOpen = true) },
+  { keys: '?', what: t('app.keyboardShortcuts'), run: (app) => (app.shortcutsOpen = true) },
+  { keys: '/', what: t('app.searchInView'), run: focusSearch },
+  { keys: 'j', what: t('app.nextRow'), run: () => moveRow(1) },
+  { keys: 'k', what: t('app.previousRow'), run: () => moveRow(-1) },
+  { keys: 'Enter', what: t('app.openTheRow'), run: null },
+  { keys: 'Ctrl+Enter', what: t('app.submitTheJob'), run: null },
+  { keys: 'Esc', what: t('app.closeOrGoUp'), run: null },
+  { keys: 'Space', what: t('app.toggleLiveUpdates'), run: (app) => app.togglePaused() },
 ];
 
 /** Localises a key or key combination to the labels on the user's keyboard. */
-export const localizeKeys = (keys: string): string => keys.replace('Ctrl', t`Ctrl`).replace('Space', t`Space`);
+export const localizeKeys = (keys: string): string =>
+  keys.replace('Ctrl', t('common.ctrl')).replace('Space', t('app.space'));
 
 const sequenceMs = 1_200;
 

@@ -18,25 +18,25 @@ import type { TaskState } from '../../../shared/domain/task.ts';
 import type { Icon, Tone } from '../../components/Icon.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
 import type { Theme } from '../../state/theme.svelte.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 
 /** The icon, colour and explanation of each task state. The label is the state's own name, as on the command line. */
 export const taskStateStyles: Readonly<Record<TaskState, { icon: Icon; tone: Tone; meaning: string }>> = {
-  waiting: { icon: Hourglass, tone: 'quiet', meaning: t`Not placed on a machine yet.` },
-  assigned: { icon: Send, tone: 'busy', meaning: t`Given to a machine that has not started it yet.` },
-  fetching: { icon: Download, tone: 'busy', meaning: t`Its machine is getting the input files.` },
-  running: { icon: Play, tone: 'accent', meaning: t`The program runs.` },
-  uploading: { icon: Upload, tone: 'busy', meaning: t`The program ended; its outputs are on their way back.` },
-  succeeded: { icon: CircleCheck, tone: 'good', meaning: t`Done, and the result is accepted.` },
-  failed: { icon: CircleX, tone: 'bad', meaning: t`The program failed and no tries are left.` },
-  cancelled: { icon: Ban, tone: 'quiet', meaning: t`Someone stopped it.` },
-  'timed-out': { icon: AlarmClockOff, tone: 'bad', meaning: t`It ran longer than it was allowed to.` },
-  lost: { icon: Unplug, tone: 'warn', meaning: t`Its machine cannot be reached; it may still be running there.` },
-  rejected: { icon: ShieldX, tone: 'warn', meaning: t`The owner of the machine does not allow it.` },
+  waiting: { icon: Hourglass, tone: 'quiet', meaning: t('app.taskWaitingHint') },
+  assigned: { icon: Send, tone: 'busy', meaning: t('app.taskAssignedHint') },
+  fetching: { icon: Download, tone: 'busy', meaning: t('app.taskFetchingHint') },
+  running: { icon: Play, tone: 'accent', meaning: t('app.taskRunningHint') },
+  uploading: { icon: Upload, tone: 'busy', meaning: t('app.taskUploadingHint') },
+  succeeded: { icon: CircleCheck, tone: 'good', meaning: t('app.taskSucceededHint') },
+  failed: { icon: CircleX, tone: 'bad', meaning: t('app.taskFailedHint') },
+  cancelled: { icon: Ban, tone: 'quiet', meaning: t('app.taskCancelledHint') },
+  'timed-out': { icon: AlarmClockOff, tone: 'bad', meaning: t('app.taskTimedOutHint') },
+  lost: { icon: Unplug, tone: 'warn', meaning: t('app.taskLostHint') },
+  rejected: { icon: ShieldX, tone: 'warn', meaning: t('app.taskRejectedHint') },
   unknown: {
     icon: CircleQuestionMark,
     tone: 'quiet',
-    meaning: t`Its machine is out of reach, and may still be running it.`,
+    meaning: t('app.taskUnknownHint'),
   },
 };
 
@@ -44,46 +44,50 @@ export const taskStateStyles: Readonly<Record<TaskState, { icon: Icon; tone: Ton
 export const pinLabels: Readonly<Record<CoordinationPin, { icon: Icon; word: string; about: string }>> = {
   'home-base': {
     icon: House,
-    word: t`Home base`,
-    about: t`For a machine that is always on. It decides whenever it can; the others may all sleep. While it is off, they wait for it or vote without it.`,
+    word: t('app.homeBaseLabel'),
+    about: t('app.homeBaseHint'),
   },
   'never-coordinate': {
     icon: MoonStar,
-    word: t`Never coordinates`,
-    about: t`For a machine that sleeps much or has a slow disk. It decides only when nobody else is there.`,
+    word: t('app.neverCoordinatesLabel'),
+    about: t('app.neverCoordinatesHint'),
   },
   none: {
     icon: Scale,
-    word: t`As the swarm sees it`,
-    about: t`The more of the time it is seen awake, the more it decides.`,
+    word: t('app.automaticRank'),
+    about: t('app.automaticRankHint'),
   },
 };
 
-const peerStateLabels = { online: t`Online`, unreachable: t`Unreachable`, 'never-seen': t`Never seen` } as const;
-const awayLabels = { asleep: t`Asleep`, off: t`Off` } as const;
+const peerStateLabels = {
+  online: t('app.online'),
+  unreachable: t('app.unreachable'),
+  'never-seen': t('app.neverSeen'),
+} as const;
+const awayLabels = { asleep: t('app.asleep'), off: t('app.off') } as const;
 
 export const peerStateLabel = ({ state, away }: Pick<Peer, 'state' | 'away'>): string =>
   away === undefined ? peerStateLabels[state] : awayLabels[away];
 
 export const swarmStateLabels = {
-  none: { word: t`No swarm`, tone: 'quiet' },
-  alone: { word: t`Alone`, tone: 'accent' },
-  healthy: { word: t`Healthy`, tone: 'good' },
-  degraded: { word: t`Degraded`, tone: 'warn' },
-  electing: { word: t`Electing`, tone: 'busy' },
-  'no-quorum': { word: t`No majority`, tone: 'bad' },
+  none: { word: t('app.noSwarm'), tone: 'quiet' },
+  alone: { word: t('app.alone'), tone: 'accent' },
+  healthy: { word: t('app.healthy'), tone: 'good' },
+  degraded: { word: t('app.degraded'), tone: 'warn' },
+  electing: { word: t('app.electing'), tone: 'busy' },
+  'no-quorum': { word: t('app.noMajority'), tone: 'bad' },
 } as const satisfies Record<string, { word: string; tone: Tone }>;
 
 /** Describes whose tasks a machine accepts, as a sentence for its owner. */
 export function describeAcceptPolicy(accepts: { from: string; members?: readonly string[] }): string {
-  if (accepts.from === 'nobody') return t`Runs only your own work`;
-  if (accepts.from === 'everyone') return t`Runs work from everyone in the swarm`;
+  if (accepts.from === 'nobody') return t('app.policyOwnOnly');
+  if (accepts.from === 'everyone') return t('app.policyEveryone');
   const count = accepts.members?.length ?? 0;
-  return count === 1 ? t`Runs work from 1 machine you chose` : t`Runs work from ${count} machines you chose`;
+  return t('app.policyChosen', { count });
 }
 
 export const themeLabels: Readonly<Record<Theme, string>> = {
-  system: t`Like the system`,
-  light: t`Light`,
-  dark: t`Dark`,
+  system: t('common.likeTheSystem'),
+  light: t('app.light'),
+  dark: t('app.dark'),
 };

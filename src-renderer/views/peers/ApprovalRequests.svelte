@@ -4,8 +4,7 @@
   import { parseLocalExecutable } from '../../../shared/domain/accept-limits.ts';
   import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { formatCount } from '../../format/bytes.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Shows other members' jobs that wait for the owner's approval, on every page, until they are answered or gone. */
   const app = useApp();
@@ -22,7 +21,7 @@
       const key = `${machine.id} ${program}`;
       if (told.has(key)) continue;
       told.add(key);
-      app.news.tell('questions', t`${machine.name} wants to run ${program} here`, command);
+      app.news.tell('questions', t('machines.approvalTitle', { name: machine.name, program }), command);
     }
   });
 
@@ -33,51 +32,59 @@
     const policy = await app.notices.attempt(() => app.client.policy.answer({ job: id, yes, ...always }));
     answering = 0;
     if (policy === null) return;
-    const what = { job: t`Job ${id}`, machine: t`Whatever ${machine.name} submits`, program }[chosen];
-    app.notices.good(`${what} ${yes ? t`may run here` : t`does not run here`}.`);
+    const what = {
+      job: t('common.jobTitle', { id }),
+      machine: t('machines.approvalAnyJob', { name: machine.name }),
+      program,
+    }[chosen];
+    app.notices.good(`${what} ${yes ? t('machines.mayRunHere') : t('machines.approvalDenied')}.`);
   }
 </script>
 
 <div class="asks" aria-live="polite">
   {#each questions.slice(0, shownMax) as question (question.id)}
     {@const { id, machine, program, command, jobs, tasks } = question}
-    <section class="ask" aria-label={t`${machine.name} wants to run ${program} here`}>
+    <section class="ask" aria-label={t('machines.approvalTitle', { name: machine.name, program })}>
       <Hand size={17} />
       <div class="ask-about">
         <p>
           <strong>{machine.name}</strong>
-          {t`wants to run`} <strong>{program}</strong>
-          {t`here: job ${id}`}{jobs.length > 1 ? t` and ${jobs.length - 1} more` : ''}, {formatCount(tasks, 'task')}
+          {t('machines.wantsToRun')} <strong>{program}</strong>
+          {t('machines.approvalJobId', { id })}{jobs.length > 1
+            ? ` ${t('common.andCountMore', { count: jobs.length - 1 })}`
+            : ''}, {t('common.taskCount', { count: tasks })}
         </p>
         <code title={command}>{command}</code>
         {#if about[id] === 'program' && isCommandLauncher(program)}<p>
-            {t`${program} can start any other program: whoever may use it can do here whatever you can.`}
+            {t('machines.launcherWarning', { programs: program })}
           </p>{/if}
       </div>
       <div class="flex flex-wrap items-center gap-2">
         <select
           class="field"
-          aria-label={t`What the answer is about`}
+          aria-label={t('machines.approvalScope')}
           value={about[id] ?? 'job'}
           onchange={(event) => (about[id] = event.currentTarget.value as About)}
         >
-          <option value="job">{t`Only this time`}</option>
-          <option value="machine">{t`Always, for ${machine.name}`}</option>
-          {#if parseLocalExecutable(program).ok}<option value="program">{t`Always, for ${program}`}</option>{/if}
+          <option value="job">{t('machines.onlyThisTime')}</option>
+          <option value="machine">{t('machines.alwaysFor', { name: machine.name })}</option>
+          {#if parseLocalExecutable(program).ok}<option value="program"
+              >{t('machines.alwaysFor', { name: program })}</option
+            >{/if}
         </select>
         <button type="button" class="button" disabled={answering === id} onclick={() => void answer(question, false)}
-          >{t`No`}</button
+          >{t('machines.no')}</button
         >
         <button
           type="button"
           class="button button-primary"
           disabled={answering === id}
-          onclick={() => void answer(question, true)}>{t`Yes`}</button
+          onclick={() => void answer(question, true)}>{t('machines.yes')}</button
         >
       </div>
     </section>
   {/each}
-  {#if more > 0}<p class="ask">{t`And ${more} more.`}</p>{/if}
+  {#if more > 0}<p class="ask">{t('common.moreItems', { count: more })}</p>{/if}
 </div>
 
 <style>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** For members that cannot find each other, for example after an address change on a network without multicast. */
   const app = useApp();
@@ -14,12 +14,12 @@
     busy = false;
     if (peer === null) return;
     address = '';
-    app.notices.good(t`Connected to ${peer.name}. The address is remembered.`);
+    app.notices.good(t('machines.connected', { name: peer.name }));
   }
 </script>
 
 <form class="flex flex-wrap items-center gap-x-3 gap-y-1.5" onsubmit={(event) => void connect(event)}>
-  <label class="hint" for="peer-address">{t`Connect to a member by host name or address:`}</label>
+  <label class="hint" for="peer-address">{t('machines.connectByAddress')}</label>
   <div class="flex min-w-0 gap-2">
     <input
       id="peer-address"
@@ -32,7 +32,7 @@
       spellcheck="false"
     />
     <button type="submit" class="button" disabled={busy || address.trim() === ''}
-      >{busy ? t`Connecting…` : t`Connect`}</button
+      >{busy ? t('machines.connecting') : t('machines.connect')}</button
     >
   </div>
 </form>

@@ -6,7 +6,7 @@
   import CopyButton from '../../components/CopyButton.svelte';
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** Runs network diagnostics for a user who expects a machine and does not see it. */
   const app = useApp();
@@ -25,25 +25,28 @@
     if ((await app.notices.attempt(() => app.client.swarm.renew())) === null) return;
     asking = false;
     findings = [];
-    app.notices.good(t`This machine has a new key, and can join as a machine of its own.`);
+    app.notices.good(t('machines.newKeyCreated'));
   }
 </script>
 
 <div class="grid gap-2">
   <p class="hint" role="status">
-    {t`Is a machine missing?`}
-    {#if busy}{t`Asking the network, for a few seconds…`}{:else}<button
-        type="button"
-        class="link"
-        onclick={() => void look()}>{findings.length === 0 ? t`Find out why` : t`Look again`}</button
+    {t('machines.diagnosisTitle')}
+    {#if busy}{t('machines.diagnosing')}{:else}<button type="button" class="link" onclick={() => void look()}
+        >{findings.length === 0 ? t('machines.findOutWhy') : t('machines.lookAgain')}</button
       >{/if}
   </p>
   {#if findings.length > 0}
-    <ul aria-label={t`What was found`}>
+    <ul aria-label={t('machines.whatWasFound')}>
       {#each findings as { about, state, text, next, rules = [] } (text)}
         {@const Icon = icons[state]}
         <li class={state}>
-          <Icon size={16} aria-label={{ good: t`Well`, notice: t`Look at this`, bad: t`In the way` }[state]} />
+          <Icon
+            size={16}
+            aria-label={{ good: t('machines.well'), notice: t('machines.lookAtThis'), bad: t('machines.inTheWay') }[
+              state
+            ]}
+          />
           <div class="min-w-0">
             <p>{translated(text)}</p>
             {#if next !== ''}<p class="hint">{translated(next)}</p>{/if}
@@ -53,11 +56,11 @@
                   <p class="hint">{firewall}</p>
                   {#each commands as command (command)}<code>{command}</code>{/each}
                 </div>
-                <CopyButton text={commands.join('\n')} label={t`Copy the commands for ${firewall}`} />
+                <CopyButton text={commands.join('\n')} label={t('machines.copyFirewallCommands', { firewall })} />
               </div>
             {/each}
             {#if about === 'identity'}<button type="button" class="button mt-2" onclick={() => (asking = true)}
-                >{t`This is the copy…`}</button
+                >{t('machines.cloneAction')}</button
               >{/if}
           </div>
         </li>
@@ -67,15 +70,16 @@
 </div>
 
 {#if asking}
-  <Dialog title={t`Make this a machine of its own`} onclose={() => (asking = false)}>
+  <Dialog title={t('machines.cloneTitle')} onclose={() => (asking = false)}>
     <div class="grid gap-4">
       <p>
-        {t`Skein makes a new key for this machine and starts again. It is then in no swarm and can join like any other; the
-        machine it is a copy of keeps its place.`}
+        {t('machines.cloneHint')}
       </p>
       <div class="flex justify-end gap-2">
-        <button type="button" class="button" onclick={() => (asking = false)}>{t`Cancel`}</button>
-        <button type="button" class="button button-primary" onclick={() => void renew()}>{t`Make a new key`}</button>
+        <button type="button" class="button" onclick={() => (asking = false)}>{t('common.cancel')}</button>
+        <button type="button" class="button button-primary" onclick={() => void renew()}
+          >{t('machines.createNewKey')}</button
+        >
       </div>
     </div>
   </Dialog>

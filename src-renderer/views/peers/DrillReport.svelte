@@ -5,7 +5,7 @@
   import Meter from '../../components/Meter.svelte';
   import { formatAge, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** The report of an outage drill on one machine, shown live and afterwards. */
   const {
@@ -33,14 +33,18 @@
 </script>
 
 <section class="account {outage.state}" tabindex="-1" aria-labelledby="outage-title" {@attach comeForward}>
-  <h3 id="outage-title">{outage.state === 'out' ? t`Its plug is pulled` : t`When its plug was pulled`}</h3>
+  <h3 id="outage-title">{outage.state === 'out' ? t('machines.drillActive') : t('machines.drillReport')}</h3>
   <p class="hint">
-    {t`${formatClock(outage.beganAt, app.clock.wallTime)}, for ${formatDuration(outage.forMs)}, asked for by ${outage.by.name}`}
+    {t('machines.drillSummary', {
+      time: formatClock(outage.beganAt, app.clock.wallTime),
+      duration: formatDuration(outage.forMs),
+      name: outage.by.name,
+    })}
   </p>
   {#if outage.state === 'out'}
     <div class="left">
       <Meter share={goneMs / outage.forMs} widthPx={96} tone="warn" glides />
-      <span>{leftMs > 0 ? t`back in ${formatAge(leftMs)}` : t`it should be back any moment`}</span>
+      <span>{leftMs > 0 ? t('machines.drillBackIn', { age: formatAge(leftMs) }) : t('machines.drillOverdue')}</span>
     </div>
   {/if}
   <ol aria-live="polite">
@@ -48,7 +52,7 @@
       <li><span class="after">{formatDuration(afterMs)}</span><span>{translated(text)}</span></li>
     {:else}
       {#if outage.state === 'out'}<li class="hint">
-          {isItself ? t`What the others do shows when it is back.` : t`Nobody has noticed yet.`}
+          {isItself ? t('machines.drillReportPending') : t('machines.drillUnnoticed')}
         </li>{/if}
     {/each}
   </ol>
@@ -59,7 +63,7 @@
           />{/if}{/if}
       <span>{translated(outage.result.text)}</span>
     </p>
-  {:else if outage.state === 'back'}<p class="hint">{t`It is back, and asks the others what they saw.`}</p>{/if}
+  {:else if outage.state === 'back'}<p class="hint">{t('machines.drillCollecting')}</p>{/if}
 </section>
 
 <style>

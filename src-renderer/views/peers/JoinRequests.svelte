@@ -4,7 +4,7 @@
   import { systemName } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import PairingWords from '../parts/PairingWords.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** Shows pending pairing requests, in either direction, on every page until they are decided. */
   const app = useApp();
@@ -19,21 +19,25 @@
       app.news.tell(
         'requests',
         `${request.name} ${wish(request)}`,
-        t`Its screen should show: ${request.words.join(' ')}`,
+        t('machines.expectedWords', { words: request.words.join(' ') }),
       );
     }
   });
 
   const wish = ({ swarm }: PairingRequest): string =>
-    swarm === undefined ? t`asks to join` : t`lets this machine into “${swarm}”`;
+    swarm === undefined ? t('machines.asksToJoin') : t('machines.offersToAdmit', { swarm });
 
   async function decide({ id, name, swarm }: PairingRequest, admit: boolean): Promise<void> {
     deciding = id;
     const answer = await app.notices.attempt(() => app.client.swarm.decide({ id, admit }));
     deciding = '';
     if (answer === null) return;
-    if (!admit) app.notices.good(swarm === undefined ? t`${name} was turned away.` : t`This machine did not join.`);
-    else app.notices.good(swarm === undefined ? t`${name} may join.` : t`This machine belongs to “${swarm}” now.`);
+    if (!admit)
+      app.notices.good(swarm === undefined ? t('machines.joinRejected', { name }) : t('machines.joinDeclined'));
+    else
+      app.notices.good(
+        swarm === undefined ? t('machines.joinApproved', { name }) : t('common.joined', { name: swarm }),
+      );
   }
 </script>
 
@@ -43,13 +47,15 @@
       <UserPlus size={17} />
       <div class="ask-about">
         <p>
-          <strong>{request.name} {wish(request)}</strong
-          >{t`, ${systemName(request.os)}, as ${translated(request.role)}. Does its screen show this?`}
+          <strong>{request.name} {wish(request)}</strong>{t('machines.joinRequestDetail', {
+            system: systemName(request.os),
+            role: translated(request.role),
+          })}
         </p>
         <PairingWords words={request.words} caution={request.caution} />
       </div>
       {#if request.agreed}
-        <p>{t`Waiting for a yes at ${request.name}, too.`}</p>
+        <p>{t('machines.awaitingOtherSide', { name: request.name })}</p>
       {:else}
         <div class="flex gap-2">
           <button
@@ -57,14 +63,14 @@
             class="button"
             disabled={deciding === request.id}
             onclick={() => void decide(request, false)}
-            >{request.swarm === undefined ? t`Turn away` : t`Do not join`}</button
+            >{request.swarm === undefined ? t('machines.turnAway') : t('machines.doNotJoin')}</button
           >
           <button
             type="button"
             class="button button-primary"
             disabled={deciding === request.id}
             onclick={() => void decide(request, true)}
-            >{request.swarm === undefined ? t`Same words: let it in` : t`Same words: join`}</button
+            >{request.swarm === undefined ? t('machines.approveJoin') : t('machines.sameWordsJoin')}</button
           >
         </div>
       {/if}

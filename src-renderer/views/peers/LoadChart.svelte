@@ -1,11 +1,11 @@
 <script lang="ts">
   import type { Peer } from '../../../shared/contract/peers.ts';
-  import { formatBytes, formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { formatAgo, formatMinute } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { MachineLoads } from '../../state/machine-loads.svelte.ts';
   import { loadOutlinePath, loadAreaPath, shiftLoadToNow } from './load-chart-data.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { peer }: { peer: Peer } = $props();
   const app = useApp();
@@ -38,15 +38,15 @@
     drawn === null
       ? []
       : [
-          { name: t`Processors`, values: drawn.cores, most: 1, said: percent(drawn.cores[at]) },
+          { name: t('machines.processors'), values: drawn.cores, most: 1, said: percent(drawn.cores[at]) },
           {
-            name: t`Memory in use`,
+            name: t('machines.memoryInUse'),
             values: drawn.memoryBytes,
             most: memoryMost,
             said: drawn.memoryBytes[at] == null ? '—' : formatBytes(drawn.memoryBytes[at]),
           },
           {
-            name: t`Tasks of Skein`,
+            name: t('machines.tasksOfSkein'),
             values: drawn.tasks,
             most: tasksMost,
             said: drawn.tasks[at] == null ? '—' : formatNumber(drawn.tasks[at]),
@@ -57,22 +57,27 @@
     if (drawn === null) return '';
     const from = drawn.at[at] ?? 0;
     const time = span === 'hour' ? formatMinute(from) : `${formatMinute(from)}–${formatMinute(from + drawn.stepMs)}`;
-    if (drawn.cores[at] != null) return chosen === null ? t`${time}, now` : time;
-    return at > last - drawn.unknown ? t`${time}: not told yet` : t`${time}: asleep, off, or without Skein`;
+    if (drawn.cores[at] != null) return chosen === null ? t('machines.loadNow', { time }) : time;
+    return at > last - drawn.unknown ? t('machines.loadNotReported', { time }) : t('machines.loadOffline', { time });
   });
   const spoken = $derived(
     drawn?.cores[at] == null
       ? when
-      : t`${when}: processors ${percent(drawn.cores[at])}, memory ${formatBytes(drawn.memoryBytes[at] ?? 0)}, ${formatCount(drawn.tasks[at] ?? 0, 'task')}`,
+      : t('machines.loadSample', {
+          when,
+          percent: percent(drawn.cores[at]),
+          size: formatBytes(drawn.memoryBytes[at] ?? 0),
+          tasks: drawn.tasks[at] ?? 0,
+        }),
   );
 
   const why = $derived.by(() => {
     if (load === null || load.state === 'here') return '';
-    if (load.state === 'older') return t`It runs an earlier version of Skein, which keeps no record of this.`;
-    if (load.state === 'silent') return t`It did not answer just now. It is asked again.`;
+    if (load.state === 'older') return t('machines.loadUnsupported');
+    if (load.state === 'silent') return t('machines.loadRetrying');
     return load.told === null
-      ? t`It is away. What it did until then shows when it is back.`
-      : t`It is away. This is what it said ${formatAgo(load.told.lastAt, app.clock.wallTime)}.`;
+      ? t('machines.loadAway')
+      : t('machines.loadStale', { ago: formatAgo(load.told.lastAt, app.clock.wallTime) });
   });
 
   function point(event: PointerEvent & { readonly currentTarget: HTMLElement }): void {
@@ -87,10 +92,10 @@
 
 <section class="load" aria-labelledby="load-title">
   <div class="head">
-    <h3 id="load-title">{t`How busy it was`}</h3>
-    <div class="segments" role="group" aria-label={t`How far back`}>
-      <button type="button" aria-pressed={span === 'hour'} onclick={() => choose('hour')}>{t`Hour`}</button>
-      <button type="button" aria-pressed={span === 'day'} onclick={() => choose('day')}>{t`Day`}</button>
+    <h3 id="load-title">{t('machines.loadHistory')}</h3>
+    <div class="segments" role="group" aria-label={t('machines.howFarBack')}>
+      <button type="button" aria-pressed={span === 'hour'} onclick={() => choose('hour')}>{t('machines.hour')}</button>
+      <button type="button" aria-pressed={span === 'day'} onclick={() => choose('day')}>{t('machines.day')}</button>
     </div>
   </div>
   {#if drawn !== null}
@@ -117,24 +122,24 @@
         max={last}
         value={at}
         bind:this={range}
-        aria-label={t`Time`}
+        aria-label={t('common.time')}
         aria-valuetext={spoken}
         oninput={(event) => (chosen = event.currentTarget.valueAsNumber)}
         onblur={() => (chosen = null)}
       />
     </div>
     <div class="axis hint" aria-hidden="true">
-      {#if chosen === null}<span>{formatMinute(drawn.at[0] ?? 0)}</span><span>{t`now`}</span>{:else}<span class="when"
-          >{when}</span
+      {#if chosen === null}<span>{formatMinute(drawn.at[0] ?? 0)}</span><span>{t('common.now')}</span>{:else}<span
+          class="when">{when}</span
         >{/if}
     </div>
   {/if}
   {#if load !== null && load.told === null && peer.load !== null && peer.state === 'online'}<p>
-      {t`${percent(peer.load)} of all processors now`}
+      {t('machines.cpuNow', { percent: percent(peer.load) })}
     </p>{/if}
   {#if loads.failure}<p class="hint">{translated(loads.failure.message)}</p>
   {:else if why !== ''}<p class="hint">{why}</p>
-  {:else if load === null}<p class="hint">{t`Asking…`}</p>{/if}
+  {:else if load === null}<p class="hint">{t('common.asking')}</p>{/if}
 </section>
 
 <style>

@@ -4,7 +4,7 @@
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LiveView } from '../../state/live-view.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Tells the user that this machine is disconnected for an outage drill, which somebody else may have started. */
   const app = useApp();
@@ -23,8 +23,8 @@
     told = latest.beganAt;
     app.news.tell(
       'plug',
-      t`${own.by.name} has pulled the plug of this machine, to try it out`,
-      t`It comes back by itself in ${formatAge(latest.forMs)}.`,
+      t('machines.localDrillNotice', { name: own.by.name }),
+      t('machines.localDrillReturn', { age: formatAge(latest.forMs) }),
     );
   });
 
@@ -36,15 +36,15 @@
 </script>
 
 {#if own}
-  <section class="ask" aria-label={t`The plug of this machine`}>
+  <section class="ask" aria-label={t('machines.localDrillLabel')}>
     <Unplug size={17} />
     <div class="ask-about">
       <p role="status">
-        <strong>{t`The plug of this machine is pulled, to try it out.`}</strong>
-        {isAskedHere ? '' : t`${own.by.name} asked for it.`}
+        <strong>{t('machines.localDrillActive')}</strong>
+        {isAskedHere ? '' : t('machines.localDrillRequestedBy', { name: own.by.name })}
       </p>
-      <p>{t`The others miss it. It comes back by itself in ${formatAge(leftMs)}.`}</p>
+      <p>{t('machines.localDrillHint', { age: formatAge(leftMs) })}</p>
     </div>
-    <button type="button" class="button" disabled={busy} onclick={() => void plugIn()}>{t`Plug it in again`}</button>
+    <button type="button" class="button" disabled={busy} onclick={() => void plugIn()}>{t('machines.endDrill')}</button>
   </section>
 {/if}

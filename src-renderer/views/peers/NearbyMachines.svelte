@@ -3,32 +3,32 @@
   import type { NearbyMachine } from '../../../shared/contract/swarm.ts';
   import { systemName } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /**
    * Lists machines on the same network that could join, or admit this one. A click starts pairing, and both screens
    * show verification words.
    */
-  const { newSwarm = t`Home` }: { newSwarm?: string } = $props();
+  const { newSwarm = t('common.home') }: { newSwarm?: string } = $props();
   const app = useApp();
   const nearby = $derived(app.overview.view?.nearby ?? []);
   const isMember = $derived(app.overview.view?.swarm !== null);
   let meeting = $state('');
 
   const about = ({ swarm }: NearbyMachine): string =>
-    isMember ? '' : swarm === null ? t`, belongs to no swarm yet` : t`, can let this machine into “${swarm}”`;
+    isMember ? '' : swarm === null ? t('machines.nearbyNoSwarm') : t('machines.nearbyCanAdmit', { swarm });
 
   async function meet({ id, swarm }: NearbyMachine): Promise<void> {
     meeting = id;
     await app.notices.attempt(async () => {
-      if (!isMember && swarm === null) await app.client.swarm.create({ name: newSwarm.trim() || t`Home` });
+      if (!isMember && swarm === null) await app.client.swarm.create({ name: newSwarm.trim() || t('common.home') });
       await app.client.swarm.meet({ id });
     });
     meeting = '';
   }
 </script>
 
-<ul aria-label={t`Machines nearby`}>
+<ul aria-label={t('common.machinesNearby')}>
   {#each nearby as machine (machine.id)}
     <li>
       <Monitor size={18} />
@@ -41,13 +41,14 @@
         aria-label={meeting === machine.id
           ? undefined
           : isMember
-            ? t`Add ${machine.name}`
+            ? t('machines.addMachine', { name: machine.name })
             : machine.swarm === null
-              ? t`Start a swarm together with ${machine.name}`
-              : t`Join ${machine.name}`}
+              ? t('machines.startSwarmWith', { name: machine.name })
+              : t('machines.joinMachine', { name: machine.name })}
         onclick={() => void meet(machine)}
-        >{#if meeting === machine.id}{t`Asking…`}{:else if isMember}{t`Add`}{:else if machine.swarm === null}{t`Start a swarm
-          together`}{:else}{t`Join`}{/if}</button
+        >{#if meeting === machine.id}{t('common.asking')}{:else if isMember}{t(
+            'common.add',
+          )}{:else if machine.swarm === null}{t('machines.startSwarmTogether')}{:else}{t('common.join')}{/if}</button
       >
     </li>
   {/each}

@@ -8,7 +8,7 @@
   import type { Peer } from '../../../shared/contract/peers.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import DetailPane from '../../components/DetailPane.svelte';
-  import { formatBytes, formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { shortId, systemName } from '../../format/names.ts';
   import { formatAgo, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -22,7 +22,7 @@
   import StartDrill from './StartDrill.svelte';
   import RemoveMember from './RemoveMember.svelte';
   import WakeMachine from './WakeMachine.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { peer }: { peer: Peer } = $props();
   const app = useApp();
@@ -44,13 +44,13 @@
   );
   const isAdmin = $derived(app.peers.view?.peers.some((other) => other.self && other.role === 'admin') ?? false);
   const mayPull = $derived(isAdmin || peer.self);
-  const whyNot = $derived(isAdmin ? '' : t`Only a machine with the admin role can remove others.`);
+  const whyNot = $derived(isAdmin ? '' : t('machines.removeNeedsAdmin'));
 
   async function ping(): Promise<void> {
     pinging = true;
     try {
       const { rttMs } = await app.client.peers.ping({ id: peer.id });
-      answers = [t`answered in ${formatDuration(rttMs)}`, ...answers].slice(0, answersMax);
+      answers = [t('machines.pingResult', { duration: formatDuration(rttMs) }), ...answers].slice(0, answersMax);
     } catch (error) {
       answers = [failureOf(error).message, ...answers].slice(0, answersMax);
     }
@@ -60,72 +60,88 @@
   const close = (): void => app.router.go('peers', null, app.router.route.filters);
 </script>
 
-<DetailPane title="{peer.name}{peer.self ? t` (you)` : ''}" label={t`Details of ${peer.name}`} onclose={close}>
+<DetailPane
+  title="{peer.name}{peer.self ? ` ${t('common.you')}` : ''}"
+  label={t('common.detailsOf', { name: peer.name })}
+  onclose={close}
+>
   <PeerState {peer} />
   {#if outage}<DrillReport {outage} wanted={pulled} />{/if}
   <LoadChart {peer} />
   <dl class="facts">
-    <dt>{t`Role`}</dt>
+    <dt>{t('machines.role')}</dt>
     <dd>
-      {translated(peer.role)}{peer.coordinator ? t`, coordinator` : peer.voter ? t`, voter` : ''}{peer.rank === null
-        ? ''
-        : t`, rank ${peer.rank}`}
+      {translated(peer.role)}{peer.coordinator
+        ? t('machines.coordinatorSuffix')
+        : peer.voter
+          ? t('machines.voterSuffix')
+          : ''}{peer.rank === null ? '' : t('machines.rankSuffix', { rank: peer.rank })}
       <PinChip pin={peer.pin} />
     </dd>
     {#if peer.via}
-      <dt>{t`WindowConnection`}</dt>
-      <dd>{t`relayed through ${peer.via.name}`}</dd>
+      <dt>{t('machines.connection')}</dt>
+      <dd>{t('machines.relayedThrough', { name: peer.via.name })}</dd>
     {/if}
-    <dt>{t`System`}</dt>
+    <dt>{t('machines.system')}</dt>
     <dd>
       {peer.os === '' ? '—' : `${systemName(peer.os)}, ${peer.arch}`}
     </dd>
-    <dt>{t`Memory`}</dt>
+    <dt>{t('common.memory')}</dt>
     <dd>{peer.memoryBytes === null ? '—' : formatBytes(peer.memoryBytes)}</dd>
     {#if peer.facts}
       {@const { processor, cores, graphics, diskBytes, tags } = peer.facts}
-      <dt>{t`Processor`}</dt>
-      <dd>{processor === '' ? '' : `${processor}, `}{formatCount(cores, 'core')}</dd>
-      <dt>{t`Graphics`}</dt>
-      <dd>{graphics.join(', ') || t`none`}</dd>
-      <dt>{t`Free disk`}</dt>
-      <dd>{t`about ${formatBytes(diskBytes)}`}</dd>
-      <dt>{t`Tags`}</dt>
+      <dt>{t('machines.processor')}</dt>
+      <dd>{processor === '' ? '' : `${processor}, `}{t('common.coreCount', { count: cores })}</dd>
+      <dt>{t('machines.graphics')}</dt>
+      <dd>{graphics.join(', ') || t('common.none')}</dd>
+      <dt>{t('machines.freeDisk')}</dt>
+      <dd>{t('machines.approximateSize', { size: formatBytes(diskBytes) })}</dd>
+      <dt>{t('common.tags')}</dt>
       <dd>
-        {tags.join(', ') || t`none`}{#if peer.self}&ensp;<button
+        {tags.join(', ') || t('common.none')}{#if peer.self}&ensp;<button
             type="button"
             class="link"
-            onclick={() => app.router.go('settings')}>{t`Change`}</button
+            onclick={() => app.router.go('settings')}>{t('machines.change')}</button
           >{/if}
       </dd>
     {/if}
-    <dt>{t`Runs for others`}</dt>
+    <dt>{t('machines.runsForOthers')}</dt>
     <dd>{translated(peer.accepts)}</dd>
-    <dt>{t`Slots`}</dt>
-    <dd>{peer.slots === null ? t`not said yet` : t`${peer.running} of ${peer.slots} in use`}</dd>
-    <dt>{t`Log`}</dt>
-    <dd>{peer.committed === null ? '—' : t`up to slot ${formatNumber(peer.committed)}`}</dd>
-    <dt>{t`Version`}</dt>
-    <dd>{peer.version === '' ? t`not said yet` : `Skein ${peer.version}`}</dd>
-    <dt>{t`Joined`}</dt>
+    <dt>{t('common.slots')}</dt>
+    <dd>
+      {peer.slots === null
+        ? t('machines.notSaidYet')
+        : t('common.slotsUsedOfTotal', { slotsUsed: peer.running, slotsTotal: peer.slots })}
+    </dd>
+    <dt>{t('common.log')}</dt>
+    <dd>{peer.committed === null ? '—' : t('common.upToSlot', { committed: formatNumber(peer.committed) })}</dd>
+    <dt>{t('common.version')}</dt>
+    <dd>{peer.version === '' ? t('machines.notSaidYet') : `Skein ${peer.version}`}</dd>
+    <dt>{t('machines.joined')}</dt>
     <dd>{formatClock(peer.joinedAt, app.clock.wallTime)}</dd>
-    <dt>{t`Last heard`}</dt>
-    <dd>{peer.self ? t`now` : peer.lastSeen === null ? t`never` : formatAgo(peer.lastSeen, app.clock.wallTime)}</dd>
-    <dt>{t`Identity`}</dt>
+    <dt>{t('machines.lastHeard')}</dt>
+    <dd>
+      {peer.self
+        ? t('common.now')
+        : peer.lastSeen === null
+          ? t('machines.never')
+          : formatAgo(peer.lastSeen, app.clock.wallTime)}
+    </dd>
+    <dt>{t('common.identity')}</dt>
     <dd class="flex items-center gap-2">
       <code title={peer.id}>{shortId(peer.id)}</code><CopyButton
         text={peer.id}
-        label={t`Copy the identity of ${peer.name}`}
+        label={t('machines.copyIdentity', { name: peer.name })}
       />
     </dd>
   </dl>
   {#if peer.wakeable}<WakeMachine {peer} wakeable={peer.wakeable} />{/if}
   <ProgramCheck {peer} />
   <div>
-    <h3>{t`Addresses`}</h3>
+    <h3>{t('machines.addresses')}</h3>
     <ul class="addresses">
       {#each peer.addresses as address (address)}<li><code>{address}</code></li>{:else}<li class="hint">
-          {t`None known.`}
+          {t('machines.noneKnown')}
         </li>{/each}
     </ul>
   </div>
@@ -135,9 +151,9 @@
       class="button"
       disabled={!isAdmin}
       aria-describedby={isAdmin ? undefined : 'why-not-pin'}
-      onclick={() => (pinning = true)}><House size={15} />{t`How much it decides…`}</button
+      onclick={() => (pinning = true)}><House size={15} />{t('machines.rankAction')}</button
     >
-    {#if !isAdmin}<p class="hint" id="why-not-pin">{t`Only a machine with the admin role can say this.`}</p>{/if}
+    {#if !isAdmin}<p class="hint" id="why-not-pin">{t('machines.rankNeedsAdmin')}</p>{/if}
   </div>
   {#if peer.state === 'online' && outage?.state !== 'out'}<div class="pin">
       <button
@@ -145,19 +161,17 @@
         class="button"
         disabled={!mayPull}
         aria-describedby={mayPull ? undefined : 'why-not-pull'}
-        onclick={() => (pulling = true)}><Unplug size={15} />{t`Pull the plug…`}</button
+        onclick={() => (pulling = true)}><Unplug size={15} />{t('machines.pullThePlug')}</button
       >
       <p class="hint" id="why-not-pull">
-        {mayPull
-          ? t`Try out what happens when this machine is lost.`
-          : t`Only a machine with the admin role can do this, or the machine itself.`}
+        {mayPull ? t('machines.drillTooltip') : t('machines.drillNeedsAdmin')}
       </p>
     </div>{/if}
   {#if !peer.self}
     <div class="grid gap-2">
       <div>
         <button type="button" class="button" disabled={pinging} onclick={() => void ping()}
-          ><Activity size={15} />{pinging ? t`Waiting for an answer…` : t`Ping`}</button
+          ><Activity size={15} />{pinging ? t('machines.pinging') : t('machines.ping')}</button
         >
       </div>
       <div role="status">
@@ -170,7 +184,7 @@
         class="button button-danger"
         disabled={whyNot !== ''}
         aria-describedby={whyNot === '' ? undefined : 'why-not-remove'}
-        onclick={() => (removing = true)}><UserMinus size={15} />{t`Remove from the swarm…`}</button
+        onclick={() => (removing = true)}><UserMinus size={15} />{t('machines.removeAction')}</button
       >
       {#if whyNot !== ''}<p class="hint" id="why-not-remove">{whyNot}</p>{/if}
     </div>

@@ -8,7 +8,7 @@
   import ListWithDetail from '../../components/ListWithDetail.svelte';
   import Meter from '../../components/Meter.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
-  import { formatBytes, formatCount } from '../../format/bytes.ts';
+  import { formatBytes } from '../../format/bytes.ts';
   import { formatAgo, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { MachineLoads } from '../../state/machine-loads.svelte.ts';
@@ -25,7 +25,7 @@
   import PinMachine from './PinMachine.svelte';
   import SwarmTimeline from './SwarmTimeline.svelte';
   import { peerStateLabel } from '../parts/state-labels.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const peers = $derived(app.peers.view?.peers ?? null);
@@ -65,49 +65,46 @@
 </script>
 
 <div class="page">
-  <PageHead title={t`Peers`} about={t`The machines of this swarm, and what each is ready to do.`} source={app.peers}>
-    <div class="segments" role="group" aria-label={t`Show machines as`}>
+  <PageHead title={t('common.peers')} about={t('machines.about')} source={app.peers}>
+    <div class="segments" role="group" aria-label={t('common.showMachinesAs')}>
       <button type="button" aria-pressed={shape === 'table'} onclick={() => app.router.filter('as', '')}
-        >{t`ParsedTable`}</button
+        >{t('common.table')}</button
       >
-      <button type="button" aria-pressed={shape === 'timeline'} onclick={showTimeline}>{t`Timeline`}</button>
+      <button type="button" aria-pressed={shape === 'timeline'} onclick={showTimeline}>{t('common.timeline')}</button>
     </div>
-    <FilterField of="q" placeholder={t`Name, system, state…`} label={t`Filter machines`} />
+    <FilterField of="q" placeholder={t('machines.nameSystemState')} label={t('machines.filterMachines')} />
     <button type="button" class="button button-primary" onclick={() => app.router.go('settings', 'invite')}
-      ><UserPlus size={15} />{t`Invite`}</button
+      ><UserPlus size={15} />{t('common.invite')}</button
     >
   </PageHead>
-  {#if app.peers.failure}<FailureCard
-      title={t`The list of machines could not be read`}
-      failure={app.peers.failure}
-    />{/if}
+  {#if app.peers.failure}<FailureCard title={t('machines.loadFailed')} failure={app.peers.failure} />{/if}
 
   {#if shape === 'timeline' && (peers === null || shown.length > 0)}
     <SwarmTimeline wanted={wanted === '' ? null : new Set(shown.map(({ id }) => id))} />
   {:else}
-    <ListWithDetail label={t`Machines`} split={opened !== undefined} detailPx={360}>
+    <ListWithDetail label={t('common.machines')} split={opened !== undefined} detailPx={360}>
       {#if peers === null}<Skeleton rows={6} />
       {:else if shown.length === 0}
         <NothingMatches
           icon={Network}
-          title={t`No machine matches`}
-          hidden={formatCount(peers.length, 'machine')}
+          title={t('machines.noMachineMatches')}
+          hidden={t('common.machineCount', { count: peers.length })}
           onclear={() => app.router.filter('q', '')}
         />
       {:else}
         <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-        <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t`Table of machines`}>
+        <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t('machines.tableOfMachines')}>
           <table class="table table-rows">
             <thead>
               <tr
-                ><th scope="col">{t`Machine`}</th><th scope="col">{t`State`}</th><th scope="col">{t`Part`}</th><th
-                  scope="col">{t`System`}</th
-                ><th scope="col">{t`Slots`}</th><th scope="col" class="spare">{t`Load, last hour`}</th><th
+                ><th scope="col">{t('common.machine')}</th><th scope="col">{t('common.state')}</th><th scope="col"
+                  >{t('common.part')}</th
+                ><th scope="col">{t('machines.system')}</th><th scope="col">{t('common.slots')}</th><th
                   scope="col"
-                  class="spare">{t`Runs for others`}</th
-                ><th scope="col" class="number spare">{t`Distance`}</th><th scope="col" class="spare"
-                  >{t`Last heard`}</th
-                ></tr
+                  class="spare">{t('machines.loadLastHour')}</th
+                ><th scope="col" class="spare">{t('machines.runsForOthers')}</th><th scope="col" class="number spare"
+                  >{t('common.distance')}</th
+                ><th scope="col" class="spare">{t('machines.lastHeard')}</th></tr
               >
             </thead>
             <tbody>
@@ -119,16 +116,18 @@
                       class="row-link"
                       onclick={() => app.router.go('peers', peer.id, app.router.route.filters)}>{peer.name}</button
                     >
-                    {#if peer.self}<span class="hint"> {t`(you)`}</span>{/if}<PinChip pin={peer.pin} small />
+                    {#if peer.self}<span class="hint"> {t('common.you')}</span>{/if}<PinChip pin={peer.pin} small />
                   </td>
                   <td
-                    ><PeerState {peer} />{#if peer.via}<span class="hint nowrap block">{t`via ${peer.via.name}`}</span
+                    ><PeerState {peer} />{#if peer.via}<span class="hint nowrap block"
+                        >{t('machines.via', { name: peer.via.name })}</span
                       >{/if}</td
                   >
                   <td class="nowrap">
-                    {#if peer.coordinator}<span class="chip tone-warn"><Crown size={13} />{t`coordinator`}</span
-                      >{:else if peer.voter}<span class="chip tone-accent">{t`voter`}</span>{:else}<span class="chip"
-                        >{t`learner`}</span
+                    {#if peer.coordinator}<span class="chip tone-warn"
+                        ><Crown size={13} />{t('common.coordinator')}</span
+                      >{:else if peer.voter}<span class="chip tone-accent">{t('common.voter')}</span>{:else}<span
+                        class="chip">{t('common.learner')}</span
                       >{/if}
                   </td>
                   <td class:minor={opened !== undefined}
@@ -138,7 +137,7 @@
                     ></td
                   >
                   <td class="nowrap">
-                    {#if peer.slots === null}<span title={t`This machine has not said how many slots it has`}>—</span>
+                    {#if peer.slots === null}<span title={t('machines.slotsNotReported')}>—</span>
                     {:else}<span class="slots"
                         ><Meter
                           share={peer.slots === 0 ? 0 : peer.running / peer.slots}
@@ -149,19 +148,19 @@
                   <td class="nowrap spare minor"
                     ><span class="load"
                       ><LoadSparkline told={loads.machines.get(peer.id)?.told} />{#if peer.load === null}<span
-                          title={t`This machine has not said its load`}>—</span
+                          title={t('machines.loadUnknown')}>—</span
                         >{:else}{Math.round(peer.load * 100)} %{/if}</span
                     ></td
                   >
                   <td class="spare wide soft">{translated(peer.accepts)}</td>
                   <td class="number nowrap spare minor"
-                    >{peer.self ? t`here` : peer.rttMs === null ? '—' : formatDuration(peer.rttMs)}</td
+                    >{peer.self ? t('common.here') : peer.rttMs === null ? '—' : formatDuration(peer.rttMs)}</td
                   >
                   <td class="nowrap spare minor"
                     >{peer.self
-                      ? t`now`
+                      ? t('common.now')
                       : peer.lastSeen === null
-                        ? t`never`
+                        ? t('machines.never')
                         : formatAgo(peer.lastSeen, app.clock.wallTime)}</td
                   >
                 </tr>
@@ -171,14 +170,16 @@
         </div>
         {#if app.peers.view?.versions}<p class="hint foot">{translated(app.peers.view.versions.words)}</p>{/if}
         {#if wantsHomeBase && wanted === ''}<p class="hint foot">
-            {t`Is ${self?.name ?? ''} always on? Then the others may sleep whenever they like:`}
-            <button type="button" class="link" onclick={() => (pinning = true)}>{t`make it the home base`}</button
-            >{t`. Any other
-          machine can be, too: open it.`}
+            {t('machines.homeBaseSuggestion', { name: self?.name ?? '' })}
+            <button type="button" class="link" onclick={() => (pinning = true)}>{t('machines.makeHomeBase')}</button>{t(
+              'machines.homeBaseSuggestionEnd',
+            )}
           </p>{/if}
         {#if wanted !== ''}<p class="hint foot">
-            {t`${shown.length} of ${peers.length} machines.`}
-            <button type="button" class="link" onclick={() => app.router.filter('q', '')}>{t`Clear the filter`}</button>
+            {t('machines.shownOfTotal', { shown: shown.length, total: peers.length })}
+            <button type="button" class="link" onclick={() => app.router.filter('q', '')}
+              >{t('common.clearTheFilter')}</button
+            >
           </p>{/if}
       {/if}
       {#snippet detail()}
@@ -189,18 +190,17 @@
   {#if pinning && self}<PinMachine peer={self} wanted="home-base" onclose={() => (pinning = false)} />{/if}
   {#if (app.overview.view?.nearby.length ?? 0) > 0}
     <section class="card" aria-labelledby="near-title">
-      <div class="card-head"><h2 id="near-title">{t`Nearby, and in no swarm`}</h2></div>
+      <div class="card-head"><h2 id="near-title">{t('machines.nearbyTitle')}</h2></div>
       <div class="card-body"><NearbyMachines /></div>
     </section>
   {:else if peers !== null && peers.length === 1}
     <section class="card">
-      <EmptyState icon={UserPlus} title={t`You are the only machine here`} command="skein invite">
-        {t`Invite another one: it opens a link or scans a code, you compare a few words on both screens, and it belongs to
-        the swarm.`}
+      <EmptyState icon={UserPlus} title={t('machines.aloneTitle')} command="skein invite">
+        {t('machines.aloneHint')}
         {#snippet action()}<button
             type="button"
             class="button button-primary"
-            onclick={() => app.router.go('settings', 'invite')}>{t`Invite a machine`}</button
+            onclick={() => app.router.go('settings', 'invite')}>{t('common.inviteAMachine')}</button
           >{/snippet}
       </EmptyState>
     </section>

@@ -5,7 +5,7 @@
   import RadioCards from '../parts/RadioCards.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { pinLabels } from '../parts/state-labels.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const {
     peer,
@@ -26,23 +26,20 @@
 </script>
 
 <ConfirmDialog
-  title={t`How much ${peer.name} decides`}
+  title={t('machines.rankTitle', { name: peer.name })}
   ready={chosen !== peer.pin}
-  words={{ keep: t`Leave it`, act: t`Say so`, acting: t`Telling the others…` }}
+  words={{ keep: t('common.leaveIt'), act: t('machines.saySo'), acting: t('machines.tellingTheOthers') }}
   tone="primary"
-  failureTitle={t`Nothing was changed for ${peer.name}`}
+  failureTitle={t('machines.rankFailed', { name: peer.name })}
   run={pin}
   {onclose}
 >
   <p class="hint">
-    {t`One machine decides for all who runs what and who holds a lock. Which one is a matter of trust in it being there,
-    not of its speed.`}
+    {t('machines.rankHint')}
   </p>
-  <RadioCards legend={t`${peer.name} is`} name="pin" {choices} bind:chosen />
+  <RadioCards legend={t('machines.rankLegend', { name: peer.name })} name="pin" {choices} bind:chosen />
   {#if chosen === 'home-base' && others.length > 0}<p class="hint">
-      {others.length === 1
-        ? t`${others[0]?.name ?? ''} is a home base already.`
-        : t`${others.map((other) => other.name).join(', ')} are home bases already.`}
-      {t`Of several, one that decides already goes on.`}
+      {t('machines.existingHomeBases', { names: others.map((other) => other.name).join(', '), count: others.length })}
+      {t('machines.severalHomeBases')}
     </p>{/if}
 </ConfirmDialog>

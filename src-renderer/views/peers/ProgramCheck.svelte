@@ -2,7 +2,7 @@
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Asks a machine whether it has the named executables. Machines do not publish a list of them. */
   const { peer }: { peer: Peer } = $props();
@@ -20,8 +20,8 @@
     try {
       const answer = await app.client.peers.programs({ id: peer.id, programs: programs.slice(0, askedMax) });
       answers = answer.programs.map(({ program, has, version }) => {
-        if (has === null) return t`${program}: no answer. ${peer.name} is away, or does not run work of this machine.`;
-        return has ? `${program} ${version ?? t`is there`}` : t`${program} is not there`;
+        if (has === null) return t('machines.programNoAnswer', { program, name: peer.name });
+        return has ? `${program} ${version ?? t('machines.isThere')}` : t('machines.programMissing', { program });
       });
     } catch (error) {
       answers = [failureOf(error).message];
@@ -31,7 +31,7 @@
 </script>
 
 <form onsubmit={(event) => void ask(event)}>
-  <label class="label" for="programs-asked">{t`Has it a program?`}</label>
+  <label class="label" for="programs-asked">{t('machines.programCheck')}</label>
   <div class="flex gap-2">
     <input
       id="programs-asked"
@@ -41,7 +41,9 @@
       spellcheck="false"
       bind:value={typed}
     />
-    <button type="submit" class="button" disabled={busy || typed.trim() === ''}>{busy ? t`Asking…` : t`Ask`}</button>
+    <button type="submit" class="button" disabled={busy || typed.trim() === ''}
+      >{busy ? t('common.asking') : t('machines.ask')}</button
+    >
   </div>
   <div role="status">
     {#each answers as answer, at (at)}<p>{answer}</p>{/each}

@@ -2,9 +2,8 @@
   import type { Peer } from '../../../shared/contract/peers.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import ReasonField from '../parts/ReasonField.svelte';
-  import { formatCount } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { peer, onclose }: { peer: Peer; onclose: () => void } = $props();
   const app = useApp();
@@ -13,31 +12,29 @@
 
   async function remove(): Promise<void> {
     await app.client.swarm.revoke({ member: peer.id, reason: reason.trim() });
-    app.notices.good(t`${peer.name} is no member any more.`, t`It hears of it as soon as one of the others meets it.`);
+    app.notices.good(t('machines.removed', { name: peer.name }), t('machines.removedHint'));
     app.router.go('peers');
   }
 </script>
 
 <ConfirmDialog
-  title={t`Remove ${peer.name} from the swarm`}
-  proof={{ what: t`the machine’s name`, text: peer.name }}
-  words={{ keep: t`Keep it`, act: t`Remove`, acting: t`Removing…` }}
-  failureTitle={t`${peer.name} was not removed`}
+  title={t('machines.removeTitle', { name: peer.name })}
+  proof={{ what: t('machines.theMachinesName'), text: peer.name }}
+  words={{ keep: t('common.keepIt'), act: t('common.remove'), acting: t('common.removing') }}
+  failureTitle={t('machines.removeFailed', { name: peer.name })}
   run={remove}
   {onclose}
 >
   <ul class="effects">
-    <li>{t`Every member stops talking to it at once. To come back it needs a new invitation.`}</li>
+    <li>{t('machines.removeWarning')}</li>
     <li>
-      {peer.running === 0
-        ? t`Nothing runs there now.`
-        : t`${formatCount(peer.running, 'task')} of it will run again on another machine.`}
-      {t`Locks it holds are given up when its session ends.`}
+      {peer.running === 0 ? t('machines.removeNoTasks') : t('machines.removeTasks', { tasks: peer.running })}
+      {t('machines.removeLocks')}
     </li>
     {#if peer.voter}<li>
-        {t`It is one of ${formatCount(voters, 'voter')}: the others choose voters without it.`}
+        {t('machines.removeVoter', { voters })}
       </li>{/if}
-    <li>{t`Files that were already copied to it stay there.`}</li>
+    <li>{t('machines.removeFiles')}</li>
   </ul>
-  <ReasonField bind:value={reason} note={t`all members see it`} lengthMax={200} />
+  <ReasonField bind:value={reason} note={t('machines.removeReasonNote')} lengthMax={200} />
 </ConfirmDialog>

@@ -4,7 +4,7 @@
   import { formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { peer, onpulled, onclose }: { peer: Peer; onpulled: () => void; onclose: () => void } = $props();
   const app = useApp();
@@ -19,16 +19,16 @@
 </script>
 
 <ConfirmDialog
-  title={t`Pull the plug of ${peer.name}`}
-  words={{ keep: t`Leave it in`, act: t`Pull the plug`, acting: t`Pulling…` }}
+  title={t('machines.drillTitle', { name: peer.name })}
+  words={{ keep: t('machines.leaveItIn'), act: t('machines.pullThePlugLabel'), acting: t('machines.pulling') }}
   tone="primary"
-  failureTitle={t`The plug of ${peer.name} is still in`}
+  failureTitle={t('machines.drillFailed', { name: peer.name })}
   run={pull}
   {onclose}
 >
-  <p>{t`See what your swarm does when this machine is lost, and that nothing gets lost with it.`}</p>
+  <p>{t('machines.drillAbout')}</p>
   <fieldset>
-    <legend class="label">{t`For how long`}</legend>
+    <legend class="label">{t('machines.forHowLong')}</legend>
     <div class="times">
       {#each times as time (time)}
         <label class:on={forMs === time}
@@ -39,9 +39,9 @@
   </fieldset>
   {#await preview then { stops }}{#if stops !== null}<p class="caution">{translated(stops)}</p>{/if}{/await}
   <ul class="effects">
-    <li>{t`It is cut off at once and without a goodbye, as if its network cable was out.`}</li>
-    <li>{t`Its programs go on. What they say to the network themselves is not cut.`}</li>
-    <li>{t`It comes back by itself, even after a crash. Whoever sits there can plug it in sooner.`}</li>
+    <li>{t('machines.drillCutOff')}</li>
+    <li>{t('machines.drillPrograms')}</li>
+    <li>{t('machines.drillRecovery')}</li>
     {#await preview then { effects }}
       {#each effects as effect (effect)}<li>{translated(effect)}</li>{/each}
     {:catch error}<li>{translated(failureOf(error).message)}</li>{/await}

@@ -5,7 +5,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { TimelinePoller } from '../../state/timeline-poller.svelte.ts';
   import TimelinePane from '../tasks/TimelinePane.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** The ids of the machines to show; null for all, including those that have left. */
   const { wanted }: { wanted: ReadonlySet<string> | null } = $props();
@@ -33,20 +33,20 @@
   onmachine={(id) => app.router.go('peers', id)}
 >
   {#snippet choice()}
-    <div class="segments" role="group" aria-label={t`How far back`}>
+    <div class="segments" role="group" aria-label={t('machines.howFarBack')}>
       <button type="button" aria-pressed={span === 'hour'} onclick={() => app.router.filter('span', '')}
-        >{t`Hour`}</button
+        >{t('machines.hour')}</button
       >
       <button type="button" aria-pressed={span === 'day'} onclick={() => app.router.filter('span', 'day')}
-        >{t`Day`}</button
+        >{t('machines.day')}</button
       >
     </div>
   {/snippet}
   {#snippet nothing()}
     <EmptyState
       icon={ChartNoAxesGantt}
-      title={span === 'hour' ? t`Nothing ran in the last hour` : t`Nothing ran in the last day`}
-      >{t`Each task appears here once a machine has it.`}</EmptyState
+      title={span === 'hour' ? t('machines.timelineEmptyHour') : t('machines.timelineEmptyDay')}
+      >{t('common.timelineEmptyHint')}</EmptyState
     >
   {/snippet}
 </TimelinePane>

@@ -3,7 +3,7 @@
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** The button that wakes an offline machine whose owner allows it. */
   const { peer, wakeable }: { peer: Peer; wakeable: NonNullable<Peer['wakeable']> } = $props();
@@ -14,18 +14,18 @@
     calling = true;
     const called = await app.notices.attempt(() => app.client.peers.wake({ id: peer.id }));
     calling = false;
-    if (called !== null) app.notices.good(t`${peer.name} was called.`, t`It should be here within a minute.`);
+    if (called !== null) app.notices.good(t('machines.wakeSent', { name: peer.name }), t('machines.wakeSentHint'));
   }
 </script>
 
 <div class="wake">
   <button type="button" class="button" disabled={calling} onclick={() => void wake()}
-    ><Sunrise size={15} />{t`Wake up`}</button
+    ><Sunrise size={15} />{t('machines.wakeUp')}</button
   >
   {#if wakeable.wokenAgoMs !== null}<p class="hint" role="status">
       {wakeable.times > 1
-        ? t`Woken up ${formatDuration(wakeable.wokenAgoMs)} ago, ${wakeable.times} times so far.`
-        : t`Woken up ${formatDuration(wakeable.wokenAgoMs)} ago.`}
+        ? t('machines.wokenRepeatedly', { duration: formatDuration(wakeable.wokenAgoMs), times: wakeable.times })
+        : t('machines.woken', { duration: formatDuration(wakeable.wokenAgoMs) })}
     </p>{/if}
 </div>
 

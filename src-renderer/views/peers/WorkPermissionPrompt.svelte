@@ -2,7 +2,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import AutostartSwitch from '../settings/AutostartSwitch.svelte';
   import { describeAcceptPolicy } from '../parts/state-labels.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /**
    * Asks once, when other members first appear, whether they may run tasks here. Until the owner answers, none of their
@@ -17,26 +17,27 @@
     const policy = await app.notices.attempt(() => app.client.policy.set({ accepts: { from } }));
     busy = false;
     if (policy !== null)
-      app.notices.good(`${describeAcceptPolicy(policy.accepts)}.`, t`You can change it in Settings.`);
+      app.notices.good(`${describeAcceptPolicy(policy.accepts)}.`, t('machines.permissionChangeHint'));
   }
 </script>
 
 <section aria-labelledby="may-run">
   <div class="about">
-    <h2 id="may-run">{t`May “${swarm}” run work on this machine?`}</h2>
+    <h2 id="may-run">{t('machines.permissionQuestion', { swarm })}</h2>
     <p>
-      {t`Then anybody in the swarm can start commands here, with your rights, while slots are free. Say yes among machines
-      you trust.`}
+      {t('machines.permissionWarning')}
     </p>
     <AutostartSwitch />
   </div>
   <div class="flex flex-wrap gap-2">
     <button type="button" class="button" disabled={busy} onclick={() => void answer('nobody')}
-      >{t`No, only my own`}</button
+      >{t('machines.permissionOwnOnly')}</button
     >
-    <button type="button" class="button" onclick={() => app.router.go('settings')}>{t`From some machines…`}</button>
+    <button type="button" class="button" onclick={() => app.router.go('settings')}
+      >{t('machines.fromSomeMachines')}</button
+    >
     <button type="button" class="button button-primary" disabled={busy} onclick={() => void answer('everyone')}
-      >{t`Yes, from everyone`}</button
+      >{t('machines.yesFromEveryone')}</button
     >
   </div>
 </section>

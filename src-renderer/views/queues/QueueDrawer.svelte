@@ -4,10 +4,10 @@
   import type { Failure } from '../../../shared/domain/failure.ts';
   import DetailPane from '../../components/DetailPane.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
-  import { formatBytes, formatCount } from '../../format/bytes.ts';
+  import { formatBytes } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
     name: string;
@@ -18,7 +18,12 @@
   const app = useApp();
   const shownOfEach = 50;
   const order: readonly QueueMessage['state'][] = ['failed', 'taken', 'ready', 'resting'];
-  const words = { failed: t`Failed`, taken: t`In work`, ready: t`Waiting`, resting: t`JobSchedule` } as const;
+  const words = {
+    failed: t('common.failed'),
+    taken: t('queues.inWork'),
+    ready: t('common.waiting'),
+    resting: t('common.later'),
+  } as const;
 
   let messages = $state.raw<readonly QueueMessage[]>([]);
   let body = $state('');
@@ -67,23 +72,23 @@
     act(() => app.client.queues.retry({ queue: name, ...(ids === undefined ? {} : { ids }) }));
 </script>
 
-<DetailPane title={name} label={t`Messages of ${name}`} onclose={() => app.router.go('queues')}>
-  {#if failure}<FailureCard title={t`That did not work`} {failure} />{/if}
-  {#if queue === null}<p class="hint">{t`This queue is empty and gone. The next message makes it anew.`}</p>{/if}
+<DetailPane title={name} label={t('queues.messagesOf', { name })} onclose={() => app.router.go('queues')}>
+  {#if failure}<FailureCard title={t('common.actionFailed')} {failure} />{/if}
+  {#if queue === null}<p class="hint">{t('queues.queueGone')}</p>{/if}
   {#each groups as { state, members } (state)}
     <section aria-labelledby="queue-{state}">
       <div class="head">
         <h3 id="queue-{state}">{words[state]}</h3>
         {#if state === 'failed'}
           <button type="button" class="button" disabled={busy || !app.canDecide} onclick={() => void retry()}
-            >{t`Try all again`}</button
+            >{t('queues.tryAllAgain')}</button
           >
           <button
             type="button"
             class="button"
             disabled={busy || !app.canDecide}
             onclick={() => void act(() => app.client.queues.purge({ queue: name, failedOnly: true }))}
-            >{t`Take away`}</button
+            >{t('queues.takeAway')}</button
           >
         {/if}
       </div>
@@ -92,41 +97,44 @@
           <li>
             <pre>{message.body === ''
                 ? message.bytes === undefined
-                  ? t`(empty)`
-                  : t`(no text)`
+                  ? t('common.empty')
+                  : t('queues.noText')
                 : message.body.slice(0, 400)}</pre>
             <p class="hint">
               {#if message.bytes !== undefined}{formatBytes(message.bytes)}.{/if}
               {#if message.reason !== ''}{translated(message.reason)}.{/if}
-              {#if message.taker !== null}{t`With ${message.taker.name}.`}{/if}
-              {#if message.tries > 0}{t`Try ${message.tries} of ${message.triesMax}.`}{/if}
-              {t`From ${message.by.name}, ${formatAgo(message.at, app.clock.wallTime)}`}
+              {#if message.taker !== null}{t('queues.claimedBy', { name: message.taker.name })}{/if}
+              {#if message.tries > 0}{t('queues.attemptOfMax', {
+                  tries: message.tries,
+                  triesMax: message.triesMax,
+                })}{/if}
+              {t('queues.messageOrigin', { name: message.by.name, ago: formatAgo(message.at, app.clock.wallTime) })}
             </p>
             {#if state === 'failed'}<button
                 type="button"
                 class="button button-quiet"
                 disabled={busy || !app.canDecide}
-                aria-label={t`Try again: message ${message.id}`}
-                onclick={() => void retry([message.id])}>{t`Try again`}</button
+                aria-label={t('queues.retryMessage', { id: message.id })}
+                onclick={() => void retry([message.id])}>{t('common.tryAgain')}</button
               >{/if}
           </li>
         {/each}
       </ul>
       {#if members.length === shownOfEach}<p class="hint">
-          {t`The oldest ${formatCount(shownOfEach, 'message')}.`}
+          {t('queues.oldestShown', { messages: shownOfEach })}
         </p>{/if}
     </section>
   {/each}
   <form class="grid gap-3" onsubmit={(event) => void put(event)}>
     <label
-      ><span class="label">{t`New message`}</span><textarea
+      ><span class="label">{t('queues.newMessage')}</span><textarea
         class="field mono"
         rows="3"
         maxlength="1048576"
         bind:value={body}></textarea></label
     >
     <button type="submit" class="button button-primary" disabled={busy || body === '' || !app.canDecide}
-      >{t`Add`}</button
+      >{t('common.add')}</button
     >
   </form>
 </DetailPane>

@@ -8,7 +8,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import QueueDrawer from './QueueDrawer.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const queues = $derived(app.queues.view?.queues ?? null);
@@ -19,32 +19,26 @@
 </script>
 
 <div class="page">
-  <PageHead
-    title={t`Queues`}
-    about={t`Messages that wait until a program has dealt with them. Each goes to one program at a time, and to another when that fails.`}
-    source={app.queues}
-  />
-  {#if app.queues.failure}<FailureCard title={t`The queues could not be read`} failure={app.queues.failure} />{/if}
-  <ListWithDetail label={t`Queues`} split={item !== null} detailPx={440}>
+  <PageHead title={t('common.queues')} about={t('queues.about')} source={app.queues} />
+  {#if app.queues.failure}<FailureCard title={t('queues.loadFailed')} failure={app.queues.failure} />{/if}
+  <ListWithDetail label={t('common.queues')} split={item !== null} detailPx={440}>
     {#if queues === null}{#if !app.queues.failure}<Skeleton rows={4} />{/if}
     {:else if queues.length === 0}
-      <EmptyState icon={Mails} title={t`No queues yet`} command="skein queue put photos holiday.jpg">
-        {t`Work that comes in bit by bit: one machine puts messages, programs on others take them, and nothing is lost when
-        one of them stops.`}
+      <EmptyState icon={Mails} title={t('queues.noQueuesYet')} command="skein queue put photos holiday.jpg">
+        {t('queues.emptyHint')}
       </EmptyState>
     {:else}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="table-scroll" tabindex="0" role="region" aria-label={t`Table of queues`}>
+      <div class="table-scroll" tabindex="0" role="region" aria-label={t('queues.tableOfQueues')}>
         <table class="table table-rows">
           <thead
             ><tr
-              ><th scope="col">{t`Queue`}</th><th scope="col" class="number">{t`Waiting`}</th><th
+              ><th scope="col">{t('common.queue')}</th><th scope="col" class="number">{t('common.waiting')}</th><th
                 scope="col"
-                class="number">{t`In work`}</th
-              ><th scope="col" class="number">{t`Failed`}</th><th scope="col" class="number spare">{t`Done`}</th><th
-                scope="col"
-                class="number spare">{t`Programs that wait`}</th
-              ></tr
+                class="number">{t('queues.inWork')}</th
+              ><th scope="col" class="number">{t('common.failed')}</th><th scope="col" class="number spare"
+                >{t('common.done')}</th
+              ><th scope="col" class="number spare">{t('queues.programsThatWait')}</th></tr
             ></thead
           >
           <tbody>
@@ -57,7 +51,7 @@
                 >
                 <td class="number"
                   >{formatNumber(queue.ready + queue.resting)}{#if queue.resting > 0}<span class="hint"
-                      >{t` (${formatNumber(queue.resting)} later)`}</span
+                      >{` ${t('queues.delayedCount', { count: formatNumber(queue.resting) })}`}</span
                     >{/if}</td
                 >
                 <td class="number">{formatNumber(queue.taken)}</td>

@@ -6,7 +6,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import TransferActions from './TransferActions.svelte';
   import { formatTransferContent, isUnseenTransfer, formatTransferState } from './format-transfer.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** Shows incoming transfers on every page until the user has seen them. */
   const app = useApp();
@@ -21,7 +21,7 @@
       told.add(parcel.id);
       app.news.tell(
         'arrivals',
-        t`${parcel.machine.name} sends ${formatTransferContent(parcel)}`,
+        t('send.incoming', { name: parcel.machine.name, content: formatTransferContent(parcel) }),
         parcel.text ?? formatBytes(parcel.bytes),
       );
     }
@@ -30,15 +30,18 @@
 
 <div class="asks" aria-live="polite">
   {#each arrivals.slice(0, shownMax) as parcel (parcel.id)}
-    <section class="ask" aria-label={t`${formatTransferContent(parcel)} from ${parcel.machine.name}`}>
+    <section
+      class="ask"
+      aria-label={t('send.receivedFrom', { content: formatTransferContent(parcel), name: parcel.machine.name })}
+    >
       <Inbox size={17} />
       <div class="ask-about">
         <p>
           <strong>{parcel.machine.name}</strong>
-          {parcel.state === 'done' ? t`sent` : t`sends`}
+          {parcel.state === 'done' ? t('send.sent') : t('send.sends')}
           {#if parcel.text === null}<strong>{formatTransferContent(parcel)}</strong>, {formatBytes(
               parcel.bytes,
-            )}{:else}{t`a text`}{/if}
+            )}{:else}{t('send.aText')}{/if}
         </p>
         {#if parcel.text !== null}<p class="text">{parcel.text}</p>
         {:else if parcel.state !== 'asked'}<p class="far">
@@ -53,7 +56,7 @@
       <TransferActions {parcel} closes />
     </section>
   {/each}
-  {#if more > 0}<a class="ask" href="#/send">{t`And ${more} more`}</a>{/if}
+  {#if more > 0}<a class="ask" href="#/send">{t('send.moreArrivals', { count: more })}</a>{/if}
 </div>
 
 <style>

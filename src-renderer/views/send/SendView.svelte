@@ -13,7 +13,7 @@
   import PageHead from '../parts/PageHead.svelte';
   import PeerState from '../parts/PeerState.svelte';
   import TransferList from './TransferList.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const draft = app.sendDraft;
@@ -82,37 +82,37 @@
 />
 
 <div class="page">
-  <PageHead title={t`Send`} about={t`Files and texts for the person at another machine, who is asked first.`} />
-  {#if app.sending.failure}<FailureCard title={t`What is sent could not be read`} failure={app.sending.failure} />{/if}
+  <PageHead title={t('common.send')} about={t('send.about')} />
+  {#if app.sending.failure}<FailureCard title={t('send.loadFailed')} failure={app.sending.failure} />{/if}
   {#if app.peers.view !== null && others.length === 0}
-    <EmptyState icon={Send} title={t`No other machine is here yet`} command="skein invite">
-      {t`Invite one, and you can send each other files and texts.`}
+    <EmptyState icon={Send} title={t('send.aloneTitle')} command="skein invite">
+      {t('send.aloneHint')}
     </EmptyState>
   {:else}
     <section class="card" aria-labelledby="what-title" class:over={over === 'page'}>
-      <div class="card-head"><h2 id="what-title">{t`What`}</h2></div>
+      <div class="card-head"><h2 id="what-title">{t('send.what')}</h2></div>
       <div class="card-body what">
         <label
-          ><span class="label">{t`Text`}</span><textarea
+          ><span class="label">{t('send.text')}</span><textarea
             class="field"
             rows="3"
-            placeholder={t`A link, an address, a note…`}
+            placeholder={t('send.textPlaceholder')}
             bind:value={draft.text}
             aria-invalid={draft.isTooLong}></textarea></label
         >
         {#if draft.isTooLong}<p class="problem" role="alert">
-            {t`A text has up to ${formatNumber(transferTextCharsMax)} characters. Send it as a file.`}
+            {t('send.textTooLong', { max: formatNumber(transferTextCharsMax) })}
           </p>{/if}
         <div class="files">
           <button type="button" class="button" onclick={() => void choose(null)}
-            ><FileUp size={15} />{t`Choose files`}</button
+            ><FileUp size={15} />{t('send.chooseFiles')}</button
           >
           <input
             bind:this={picker}
             type="file"
             multiple
             hidden
-            aria-label={t`Files to send`}
+            aria-label={t('send.filesToSend')}
             onchange={(event) => {
               void take(pickedFiles([...(event.currentTarget.files ?? [])]));
               event.currentTarget.value = '';
@@ -122,17 +122,17 @@
             <span class="chip"
               >{one.name}{one.bytes > 0 ? `, ${formatBytes(one.bytes)}` : ''}<button
                 type="button"
-                aria-label={t`Leave out ${one.name}`}
+                aria-label={t('send.removeFile', { name: one.name })}
                 onclick={() => draft.remove(one)}><X size={12} /></button
               ></span
             >
-          {:else}<span class="hint">{t`or drop files and folders here, or right on a machine`}</span>{/each}
+          {:else}<span class="hint">{t('send.dropHint')}</span>{/each}
         </div>
       </div>
     </section>
 
     <section class="card" aria-labelledby="whom-title">
-      <div class="card-head"><h2 id="whom-title">{t`To whom`}</h2></div>
+      <div class="card-head"><h2 id="whom-title">{t('send.toWhom')}</h2></div>
       <ul>
         {#each others as peer (peer.id)}
           <li
@@ -144,19 +144,20 @@
             <span class="name">{peer.name}</span>
             <PeerState {peer} />
             {#if draft.handing?.to === peer.name}<span class="handing" role="status"
-                ><Meter
-                  share={draft.handing.files.bytes / Math.max(1, draft.handing.files.total)}
-                />{t`Reading ${formatBytes(draft.handing.files.total)}`}</span
+                ><Meter share={draft.handing.files.bytes / Math.max(1, draft.handing.files.total)} />{t(
+                  'send.reading',
+                  { size: formatBytes(draft.handing.files.total) },
+                )}</span
               >{/if}
             <button
               type="button"
               class="button"
               class:button-primary={!draft.isEmpty && peer.state === 'online'}
               disabled={busy || draft.isTooLong}
-              title={draft.isEmpty ? t`Choose files for it` : undefined}
-              aria-label="{peer.state === 'online' ? t`Send` : t`Send when it is back`}: {peer.name}"
+              title={draft.isEmpty ? t('send.chooseFilesFor') : undefined}
+              aria-label="{peer.state === 'online' ? t('common.send') : t('send.sendWhenBack')}: {peer.name}"
               onclick={() => void (draft.isEmpty ? choose(peer) : send(peer))}
-              ><Send size={15} />{peer.state === 'online' ? t`Send` : t`Send when it is back`}</button
+              ><Send size={15} />{peer.state === 'online' ? t('common.send') : t('send.sendWhenBack')}</button
             >
           </li>
         {/each}
@@ -166,17 +167,17 @@
   <TransferList />
   {#if always.length > 0}
     <section class="card" aria-labelledby="always-title">
-      <div class="card-head"><h2 id="always-title">{t`Taken without a question`}</h2></div>
+      <div class="card-head"><h2 id="always-title">{t('send.autoAccepted')}</h2></div>
       <ul>
         {#each always as machine (machine.id)}
           <li>
             <span class="name">{machine.name}</span><button
               type="button"
               class="button"
-              aria-label={t`Ask again before files of ${machine.name} are taken`}
+              aria-label={t('send.stopAutoAccept', { name: machine.name })}
               onclick={() =>
                 void app.notices.attempt(() => app.client.sending.trust({ machine: machine.id, always: false }))}
-              >{t`Ask again`}</button
+              >{t('common.askAgain')}</button
             >
           </li>
         {/each}

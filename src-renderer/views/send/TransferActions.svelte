@@ -5,7 +5,7 @@
   import CopyButton from '../../components/CopyButton.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { formatTransferContent } from './format-transfer.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /**
    * The buttons for a transfer, on the Send page and in the banner. With `closes`, the close button only dismisses the
@@ -16,7 +16,9 @@
   const { id } = $derived(parcel);
   const named = $derived(formatTransferContent(parcel));
   const what = $derived(
-    parcel.incoming ? t`${named} from ${parcel.machine.name}` : t`${named} to ${parcel.machine.name}`,
+    parcel.incoming
+      ? t('send.receivedFrom', { content: named, name: parcel.machine.name })
+      : t('send.contentTo', { content: named, name: parcel.machine.name }),
   );
   let busy = $state(false);
 
@@ -33,39 +35,43 @@
       type="button"
       class="button button-small"
       disabled={busy}
-      onclick={() => void act(() => app.client.sending.decline({ id }))}>{t`Decline`}</button
+      onclick={() => void act(() => app.client.sending.decline({ id }))}>{t('send.decline')}</button
     >
     <button
       type="button"
       class="button button-small"
       disabled={busy}
-      title={t`And whatever else ${parcel.machine.name} sends, without a question`}
+      title={t('send.alwaysAcceptTooltip', { name: parcel.machine.name })}
       onclick={() => void act(() => app.client.sending.accept({ id, always: true }))}
-      >{t`Always accept from ${parcel.machine.name}`}</button
+      >{t('send.alwaysAccept', { name: parcel.machine.name })}</button
     >
     <button
       type="button"
       class="button button-primary button-small"
       disabled={busy}
-      onclick={() => void act(() => app.client.sending.accept({ id }))}>{t`Accept`}</button
+      onclick={() => void act(() => app.client.sending.accept({ id }))}>{t('send.accept')}</button
     >
   {:else if !isTransferFinished(parcel.state)}
     <button
       type="button"
       class="button button-small"
       disabled={busy}
-      aria-label={t`Cancel ${what}`}
+      aria-label={t('send.cancelTransfer', { what })}
       onclick={() =>
         void act(() => (parcel.incoming ? app.client.sending.decline({ id }) : app.client.sending.cancel({ id })))}
-      >{t`Cancel`}</button
+      >{t('common.cancel')}</button
     >
   {:else}
-    {#if parcel.text !== null}<CopyButton text={parcel.text} label={t`Copy the text`} caption={t`Copy`} />{/if}
+    {#if parcel.text !== null}<CopyButton
+        text={parcel.text}
+        label={t('common.copyTheText')}
+        caption={t('common.copy')}
+      />{/if}
     <button
       type="button"
       class="button button-quiet button-icon button-small"
       disabled={busy}
-      aria-label={closes ? t`Close the note about ${what}` : t`Remove ${what} from the list`}
+      aria-label={closes ? t('send.dismissTransfer', { what }) : t('send.removeTransfer', { what })}
       onclick={() => void act(() => (closes ? app.client.sending.see({ id }) : app.client.sending.forget({ id })))}
       ><X size={14} /></button
     >

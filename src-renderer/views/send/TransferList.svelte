@@ -7,7 +7,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import TransferActions from './TransferActions.svelte';
   import { formatTransferContent, isUnseenTransfer, formatTransferState } from './format-transfer.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** Lists recent and ongoing transfers, both sent and received. */
   const app = useApp();
@@ -20,7 +20,7 @@
 
 {#if parcels.length > 0}
   <section class="card" aria-labelledby="lately-title">
-    <div class="card-head"><h2 id="lately-title">{t`Lately`}</h2></div>
+    <div class="card-head"><h2 id="lately-title">{t('send.lately')}</h2></div>
     <ul>
       {#each parcels as parcel (parcel.id)}
         <li>
@@ -29,7 +29,7 @@
             <p>
               <strong class:text={parcel.text !== null}>{parcel.text ?? formatTransferContent(parcel)}</strong>
               <span class="hint"
-                >{parcel.incoming ? t`from` : t`to`}
+                >{parcel.incoming ? t('send.from') : t('send.to')}
                 {parcel.machine.name}{parcel.text === null ? `, ${formatBytes(parcel.bytes)}` : ''}, {formatAgo(
                   parcel.at,
                   app.clock.wallTime,

@@ -2,7 +2,7 @@ import type { UserTransfer } from '../../../shared/contract/sending.ts';
 import { isTransferFinished, describeTransferContent } from '../../../shared/domain/user-transfer.ts';
 import { formatBytes } from '../../format/bytes.ts';
 import { formatBytesProgress } from '../../format/transfer-progress.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 
 /** Whether a transfer belongs in the banner: it is incoming, and is unfinished or has not been seen. */
 export const isUnseenTransfer = ({ incoming, seen, state }: UserTransfer): boolean =>
@@ -10,9 +10,9 @@ export const isUnseenTransfer = ({ incoming, seen, state }: UserTransfer): boole
 
 /** Describes what a transfer contains: “photo.jpg”, “photo.jpg and 3 more”, “a text”. */
 export function formatTransferContent(parcel: UserTransfer): string {
-  if (parcel.text !== null) return t`a text`;
+  if (parcel.text !== null) return t('send.aText');
   const first = describeTransferContent({ ...parcel, nameCount: 1 });
-  return parcel.nameCount <= 1 ? first : t`${first} and ${parcel.nameCount - 1} more`;
+  return parcel.nameCount <= 1 ? first : t('common.listWithMore', { shown: first, count: parcel.nameCount - 1 });
 }
 
 /** Describes a transfer's state, from this user's side. */
@@ -20,22 +20,22 @@ export function formatTransferState(parcel: UserTransfer): string {
   const { incoming, machine, state, text, paths } = parcel;
   switch (state) {
     case 'reading':
-      return t`Reading the files, ${formatBytes(parcel.bytes)}`;
+      return t('send.readingFiles', { size: formatBytes(parcel.bytes) });
     case 'away':
-      return t`${machine.name} is away: it goes on when that machine is back`;
+      return t('send.peerAway', { name: machine.name });
     case 'asked':
-      return incoming ? t`Waits for you` : t`${machine.name} is asked`;
+      return incoming ? t('send.waitsForYou') : t('send.awaitingAcceptance', { name: machine.name });
     case 'coming':
       return formatBytesProgress(parcel.arrived, parcel.bytes, parcel.bytesPerSecond);
     case 'done':
-      if (!incoming) return text === null ? t`QueueDelivery` : t`It is there`;
-      return paths[0] === undefined ? t`Came` : t`In ${folderOf(paths[0])}`;
+      if (!incoming) return text === null ? t('send.taken') : t('send.itIsThere');
+      return paths[0] === undefined ? t('send.came') : t('send.savedIn', { folder: folderOf(paths[0]) });
     case 'declined':
-      return t`Declined`;
+      return t('send.declined');
     case 'cancelled':
-      return t`Taken back`;
+      return t('send.takenBack');
     case 'failed':
-      return t`Not sent`;
+      return t('send.notSent');
   }
 }
 

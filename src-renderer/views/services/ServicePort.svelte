@@ -2,7 +2,7 @@
   import type { Service } from '../../../shared/contract/services.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** Shows the local port forwarded to a service, with buttons to open and close it. */
   const { service }: { service: Service } = $props();
@@ -17,14 +17,15 @@
   {#if address !== null}
     {#if isPage}<a class="link" href="http://{address}/" target="_blank" rel="noreferrer">{address}</a>
     {:else}<code>{address}</code>{/if}
-    <CopyButton text={address} label={t`Copy the address`} />
-    <button type="button" class="button" onclick={() => app.ports.close(service.name)}>{t`Close port`}</button>
+    <CopyButton text={address} label={t('services.copyTheAddress')} />
+    <button type="button" class="button" onclick={() => app.ports.close(service.name)}>{t('services.closePort')}</button
+    >
   {:else}
     <button
       type="button"
       class="button"
-      title={t`A port on this machine that leads to ${service.name}, while this window is open`}
-      onclick={() => void app.ports.open(app.client, service.name)}>{t`Open a port here`}</button
+      title={t('services.portTooltip', { name: service.name })}
+      onclick={() => void app.ports.open(app.client, service.name)}>{t('services.openPort')}</button
     >
   {/if}
 </div>

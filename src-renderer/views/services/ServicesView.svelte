@@ -8,7 +8,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import ServicePort from './ServicePort.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const services = $derived(app.services.view?.services ?? null);
@@ -17,20 +17,12 @@
 </script>
 
 <div class="page">
-  <PageHead
-    title={t`Services`}
-    about={t`Programs that machines offer to each other. Calls and ports find one that answers, and go on at another when it does not.`}
-    source={app.services}
-  />
-  {#if app.services.failure}<FailureCard
-      title={t`The services could not be read`}
-      failure={app.services.failure}
-    />{/if}
+  <PageHead title={t('common.services')} about={t('services.about')} source={app.services} />
+  {#if app.services.failure}<FailureCard title={t('services.loadFailed')} failure={app.services.failure} />{/if}
   {#if services === null}{#if !app.services.failure}<Skeleton rows={4} />{/if}
   {:else if services.length === 0}
-    <EmptyState icon={Plug} title={t`No program is offered`} command="skein serve wiki --http 8080">
-      {t`A web page, a database, SSH or any command of one machine can be used from all others, without an open port in the
-      network. It is offered while the command runs.`}
+    <EmptyState icon={Plug} title={t('services.emptyTitle')} command="skein serve wiki --http 8080">
+      {t('services.emptyHint')}
     </EmptyState>
   {:else}
     {#each services as service (service.name)}
@@ -40,16 +32,23 @@
           <ServicePort {service} />
         </div>
         <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-        <div class="table-scroll" tabindex="0" role="region" aria-label={t`Where ${service.name} runs`}>
+        <div
+          class="table-scroll"
+          tabindex="0"
+          role="region"
+          aria-label={t('services.instancesOf', { name: service.name })}
+        >
           <table class="table">
             <thead
               ><tr
-                ><th scope="col">{t`Machine`}</th><th scope="col">{t`State`}</th><th scope="col" class="spare"
-                  >{t`Release`}</th
-                ><th scope="col" class="number spare">{t`Away`}</th><th scope="col" class="number">{t`Open`}</th><th
+                ><th scope="col">{t('common.machine')}</th><th scope="col">{t('common.state')}</th><th
                   scope="col"
-                  class="number">{t`Done`}</th
-                ><th scope="col" class="number">{t`Failed`}</th></tr
+                  class="spare">{t('services.release')}</th
+                ><th scope="col" class="number spare">{t('services.away')}</th><th scope="col" class="number"
+                  >{t('common.open')}</th
+                ><th scope="col" class="number">{t('common.done')}</th><th scope="col" class="number"
+                  >{t('common.failed')}</th
+                ></tr
               ></thead
             >
             <tbody>
@@ -57,9 +56,9 @@
                 <tr>
                   <td>{instance.node.name}</td>
                   <td
-                    >{#if instance.restsMs > 0}<span class="chip" title={t`It failed, so others are asked first`}
-                        >{t`left out for ${formatDuration(instance.restsMs)}`}</span
-                      >{:else}{t`answers`}{/if}</td
+                    >{#if instance.restsMs > 0}<span class="chip" title={t('services.backoffTooltip')}
+                        >{t('services.backoff', { duration: formatDuration(instance.restsMs) })}</span
+                      >{:else}{t('services.answers')}{/if}</td
                   >
                   <td class="spare"
                     ><span>{instance.version === '' && instance.tags.length === 0 ? '—' : instance.version}</span
@@ -78,7 +77,7 @@
         </div>
       </section>
     {/each}
-    <p class="hint">{t`Open, done and failed count the calls and connections of this machine.`}</p>
+    <p class="hint">{t('services.countersHint')}</p>
   {/if}
 </div>
 

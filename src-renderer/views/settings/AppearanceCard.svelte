@@ -4,7 +4,7 @@
   import { themeLabels } from '../parts/state-labels.ts';
   import { setLanguagePreference, storedLanguage } from '../../language/language-preference.ts';
   import { languageNames, languages } from '../../../shared/language/languages.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
 
@@ -13,14 +13,14 @@
     isKept = setLanguagePreference(window, languageNames.find((name) => name === currentTarget.value) ?? null);
   };
 
-  const densityWords = { comfortable: t`Comfortable`, compact: t`Compact` } as const;
+  const densityWords = { comfortable: t('settings.comfortable'), compact: t('settings.compact') } as const;
 </script>
 
 <section class="card" aria-labelledby="appearance-title">
-  <div class="card-head"><h2 id="appearance-title">{t`Appearance`}</h2></div>
+  <div class="card-head"><h2 id="appearance-title">{t('settings.appearance')}</h2></div>
   <div class="card-body flex flex-wrap gap-x-10 gap-y-4">
     <div>
-      <span class="label" id="theme-label">{t`Theme`}</span>
+      <span class="label" id="theme-label">{t('settings.theme')}</span>
       <div class="segments" role="group" aria-labelledby="theme-label">
         {#each themes as theme (theme)}<button
             type="button"
@@ -30,7 +30,7 @@
       </div>
     </div>
     <div>
-      <span class="label" id="density-label">{t`Rows`}</span>
+      <span class="label" id="density-label">{t('settings.rows')}</span>
       <div class="segments" role="group" aria-labelledby="density-label">
         {#each densities as density (density)}<button
             type="button"
@@ -44,14 +44,14 @@
         class="field"
         value={storedLanguage(window) ?? ''}
         onchange={choose}
-        ><option value="">{t`Like the system`}</option>{#each languageNames as name (name)}<option
+        ><option value="">{t('common.likeTheSystem')}</option>{#each languageNames as name (name)}<option
             value={name}
             lang={name}>{languages[name]}</option
           >{/each}</select
       ></label
     >
     {#if !isKept}<p class="hint w-full" role="status">
-        {t`This browser keeps nothing for Skein. Allow it to, or choose the language in its own settings.`}
+        {t('settings.storageBlocked')}
       </p>{/if}
   </div>
 </section>

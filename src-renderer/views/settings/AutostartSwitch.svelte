@@ -2,7 +2,7 @@
   import { onMount } from 'svelte';
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** The start-at-login switch. Renders nothing if neither the desktop app nor the node can be started at login. */
   const { asCard = false }: { asCard?: boolean } = $props();
@@ -34,14 +34,14 @@
   <CheckBox
     checked={on === true}
     disabled={busy}
-    text={t`Start Skein when I log in, so that this machine is in the swarm whenever it is on`}
+    text={t('settings.autostart')}
     onchange={(wanted) => void turn(wanted)}
   />
 {/snippet}
 
 {#if on !== null && asCard}
   <section class="card" aria-labelledby="start-title">
-    <div class="card-head"><h2 id="start-title">{t`Start`}</h2></div>
+    <div class="card-head"><h2 id="start-title">{t('settings.start')}</h2></div>
     <div class="card-body">{@render choice()}</div>
   </section>
 {:else if on !== null}{@render choice()}{/if}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const desktop = window.skein;
   let busy = $state(false);
@@ -12,11 +12,11 @@
 
 {#if desktop}
   <section class="card" aria-labelledby="command-line-title">
-    <div class="card-head"><h2 id="command-line-title">{t`Command line`}</h2></div>
+    <div class="card-head"><h2 id="command-line-title">{t('settings.commandLine')}</h2></div>
     <div class="card-body flex flex-wrap items-center justify-between gap-3">
-      <p class="hint">{t`Makes the “skein” command available in terminals and scripts.`}</p>
+      <p class="hint">{t('settings.cliHint')}</p>
       <button type="button" class="button" disabled={busy} onclick={() => void install()}
-        >{t`Install the command line`}</button
+        >{t('common.installCli')}</button
       >
     </div>
   </section>

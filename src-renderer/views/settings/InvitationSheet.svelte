@@ -5,7 +5,7 @@
   import QrCode from '../../components/QrCode.svelte';
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { invitation }: { invitation: Invitation } = $props();
   const app = useApp();
@@ -15,31 +15,36 @@
 
 <div class="sheet">
   <!-- Upper case makes a smaller QR code, and the link is case-insensitive. -->
-  <QrCode text={invitation.link.toUpperCase()} label={t`Invitation link as a code to scan`} />
+  <QrCode text={invitation.link.toUpperCase()} label={t('settings.invitationQrCode')} />
   <div class="grid gap-3 min-w-0">
     <p>
-      {isForOne
-        ? t`Open this link on the other machine, or paste it there under`
-        : t`Open this link on each machine, or paste it there under`}
-      <strong>{t`Join with a link`}</strong>.
+      {isForOne ? t('settings.openLinkOnOther') : t('settings.openLinkOnEach')}
+      <strong>{t('common.joinWithLink')}</strong>.
     </p>
     <div class="flex items-start gap-2">
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <code class="code-block grow link-text" tabindex="0" role="region" aria-label={t`Invitation link`}
+      <code class="code-block grow link-text" tabindex="0" role="region" aria-label={t('settings.invitationLink')}
         >{invitation.link}</code
-      ><CopyButton text={invitation.link} label={t`Copy the link`} />
+      ><CopyButton text={invitation.link} label={t('settings.copyTheLink')} />
     </div>
     <div class="flex items-start gap-2">
-      <CopyButton text="skein join '{invitation.link}'" label={t`Copy as a command`} caption={t`Copy as a command`} />
+      <CopyButton
+        text="skein join '{invitation.link}'"
+        label={t('settings.copyAsCommand')}
+        caption={t('settings.copyAsCommand')}
+      />
     </div>
     <p class="hint">
-      {t`As ${translated(invitation.role)}`} ·
-      {#if isForOne && invitation.used === 0}{t`works once`}{:else}{t`${invitation.used} of ${invitation.machines} used`}{/if}
-      · <span class="tabular-nums">{t`${formatAge(leftMs)} left`}</span>
+      {t('settings.asRole', { role: translated(invitation.role) })} ·
+      {#if isForOne && invitation.used === 0}{t('settings.worksOnce')}{:else}{t('settings.invitationUses', {
+          used: invitation.used,
+          total: invitation.machines,
+        })}{/if}
+      · <span class="tabular-nums">{t('common.timeLeft', { duration: formatAge(leftMs) })}</span>
     </p>
     {#if isLoopbackOnly(invitation.addresses)}
       <p class="caution">
-        {t`Only programs on this machine can use it: the machine is on no network now, or listens to itself alone.`}
+        {t('settings.invitationLocalOnly')}
       </p>
     {/if}
   </div>

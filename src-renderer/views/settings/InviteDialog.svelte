@@ -10,22 +10,22 @@
   import JoinRequests from '../peers/JoinRequests.svelte';
   import NearbyMachines from '../peers/NearbyMachines.svelte';
   import InvitationSheet from './InvitationSheet.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { onclose }: { onclose: () => void } = $props();
   const app = useApp();
   const everyMs = 2_000;
   const minuteMs = 60_000;
   const about: Readonly<Record<Role, string>> = {
-    observer: t`sees what happens`,
-    submitter: t`may also submit work`,
-    worker: t`may also run work, if its owner says so`,
-    admin: t`may also invite and remove machines`,
+    observer: t('settings.seesWhatHappens'),
+    submitter: t('settings.roleSubmitterHint'),
+    worker: t('settings.roleWorkerHint'),
+    admin: t('settings.roleAdminHint'),
   };
   const times = [
-    { ms: 10 * minuteMs, words: t`ten minutes` },
-    { ms: 60 * minuteMs, words: t`an hour` },
-    { ms: 24 * 60 * minuteMs, words: t`a day` },
+    { ms: 10 * minuteMs, words: t('settings.tenMinutes') },
+    { ms: 60 * minuteMs, words: t('settings.anHour') },
+    { ms: 24 * 60 * minuteMs, words: t('settings.aDay') },
   ];
   let role = $state<Role>('worker');
   let machines = $state(1);
@@ -79,50 +79,52 @@
     });
 </script>
 
-<Dialog title={t`Invite machines`} {onclose} width="wide">
-  {#if failure}<FailureCard title={t`That did not work`} {failure} />{/if}
+<Dialog title={t('settings.inviteMachines')} {onclose} width="wide">
+  {#if failure}<FailureCard title={t('common.actionFailed')} {failure} />{/if}
   <JoinRequests />
   {#if invitation === null}
     {#if (app.overview.view?.nearby.length ?? 0) > 0}
       <section aria-labelledby="near-title">
-        <h3 class="label" id="near-title">{t`Machines nearby need no link`}</h3>
+        <h3 class="label" id="near-title">{t('settings.nearbyNeedNoLink')}</h3>
         <NearbyMachines />
       </section>
     {/if}
-    {#if shown !== ''}<p class="hint">{t`The last invitation is over. Nobody can use it any more.`}</p>{/if}
+    {#if shown !== ''}<p class="hint">{t('settings.invitationExpired')}</p>{/if}
     <label
-      ><span class="label">{t`What new machines may do`}</span>
+      ><span class="label">{t('settings.invitationRole')}</span>
       <select class="field" bind:value={role}
         >{#each roles as entry (entry)}<option value={entry}>{translated(entry)}: {about[entry]}</option>{/each}</select
       >
     </label>
     <div class="choices">
       <label
-        ><span class="label">{t`How many machines`}</span>
+        ><span class="label">{t('settings.howManyMachines')}</span>
         <input class="field" type="number" min="1" max={invitationMachinesMax} bind:value={machines} />
       </label>
       <label
-        ><span class="label">{t`Good for`}</span>
+        ><span class="label">{t('settings.goodFor')}</span>
         <select class="field" bind:value={ttlMs}
           >{#each times as { ms, words } (ms)}<option value={ms}>{words}</option>{/each}</select
         >
       </label>
     </div>
-    <p class="hint">{t`You will be asked to let each machine in, after comparing words on both screens.`}</p>
+    <p class="hint">{t('settings.invitationHint')}</p>
     <div>
       <button type="button" class="button button-primary" disabled={busy} onclick={() => void invite()}
-        >{busy ? t`Making it…` : t`Make an invitation`}</button
+        >{busy ? t('settings.makingIt') : t('settings.makeAnInvitation')}</button
       >
     </div>
     {#if open.length > 0}
-      <section class="grid gap-2" aria-label={t`Open invitations`}>
-        <h3 class="label">{t`Open invitations`}</h3>
+      <section class="grid gap-2" aria-label={t('settings.openInvitations')}>
+        <h3 class="label">{t('settings.openInvitations')}</h3>
         {#each open as { id, role: granted, used, machines: places } (id)}
           <div class="flex items-center gap-2">
-            <span class="grow">{t`As ${translated(granted)} · ${used} of ${places} used`}</span>
-            <button type="button" class="button" onclick={() => (shown = id)}>{t`Show`}</button>
+            <span class="grow"
+              >{t('settings.invitationSummary', { role: translated(granted), used, total: places })}</span
+            >
+            <button type="button" class="button" onclick={() => (shown = id)}>{t('common.show')}</button>
             <button type="button" class="button" disabled={busy} onclick={() => void takeBack(id)}
-              >{t`Take back`}</button
+              >{t('common.takeBack')}</button
             >
           </div>
         {/each}
@@ -131,10 +133,10 @@
   {:else}
     <InvitationSheet {invitation} />
     <div class="flex gap-2">
-      <button type="button" class="button" onclick={() => (shown = '')}>{t`New invitation`}</button>
+      <button type="button" class="button" onclick={() => (shown = '')}>{t('settings.newInvitation')}</button>
       {#if invitation.used < invitation.machines}
         <button type="button" class="button" disabled={busy} onclick={() => void takeBack(invitation.id)}
-          >{t`Take it back`}</button
+          >{t('common.takeItBack')}</button
         >
       {/if}
     </div>

@@ -2,7 +2,7 @@
   import LogOut from '@lucide/svelte/icons/log-out';
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   let asking = $state(false);
@@ -15,29 +15,29 @@
     const answer = await app.notices.attempt(() => app.client.swarm.leave());
     if (answer === null) return;
     asking = false;
-    app.notices.good(t`This machine left “${name}”.`);
+    app.notices.good(t('settings.left', { name }));
     app.router.go('overview');
   }
 </script>
 
 <section class="card" aria-labelledby="leave-title">
-  <div class="card-head"><h2 id="leave-title">{t`Leave the swarm`}</h2></div>
+  <div class="card-head"><h2 id="leave-title">{t('settings.leaveTheSwarm')}</h2></div>
   <div class="card-body flex flex-wrap items-center justify-between gap-3">
-    <p class="hint">{t`This machine stops taking part. What runs here is stopped; its tasks run again elsewhere.`}</p>
+    <p class="hint">{t('settings.leaveHint')}</p>
     <button type="button" class="button button-danger" onclick={() => (asking = true)}
-      ><LogOut size={15} />{t`Leave…`}</button
+      ><LogOut size={15} />{t('settings.leave')}</button
     >
   </div>
 </section>
 
 {#if asking}
-  <Dialog title={t`Leave “${name}”`} onclose={() => (asking = false)}>
+  <Dialog title={t('settings.leaveTitle', { name })} onclose={() => (asking = false)}>
     <form class="grid gap-4" onsubmit={(event) => void leave(event)}>
       <p>
-        {t`To come back, this machine needs a new invitation. Results that were not delivered here yet are lost to it.`}
+        {t('settings.leaveWarning')}
       </p>
       <label
-        ><span class="label">{t`Type the swarm’s name:`} <code>{name}</code></span><input
+        ><span class="label">{t('settings.leaveConfirm')} <code>{name}</code></span><input
           class="field"
           bind:value={typed}
           autocomplete="off"
@@ -45,8 +45,8 @@
         /></label
       >
       <div class="flex justify-end gap-2">
-        <button type="button" class="button" onclick={() => (asking = false)}>{t`Stay`}</button>
-        <button type="submit" class="button button-danger" disabled={typed !== name}>{t`Leave`}</button>
+        <button type="button" class="button" onclick={() => (asking = false)}>{t('settings.stay')}</button>
+        <button type="submit" class="button button-danger" disabled={typed !== name}>{t('settings.leaveLabel')}</button>
       </div>
     </form>
   </Dialog>

@@ -5,7 +5,7 @@
   import LimitField from './LimitField.svelte';
   import SavedChoices from './SavedChoices.svelte';
   import { parseCoresInput, parseMemoryInput, type SharingLimitInputs } from './limit-inputs.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /**
    * The owner's limits on accepted tasks: the allowed executables and saved jobs, their share of the machine, and
@@ -26,37 +26,34 @@
 </script>
 
 <label
-  ><span class="label">{t`Only these programs`}</span><input
+  ><span class="label">{t('settings.onlyThesePrograms')}</span><input
     class="field"
-    placeholder={saved.length === 0 ? t`any` : t`none`}
+    placeholder={saved.length === 0 ? t('settings.any') : t('common.none')}
     autocapitalize="off"
     spellcheck="false"
     bind:value={only}
-  /><span class="hint">{t`Such as ffmpeg, lame: those of this machine, never a file that comes with a job.`}</span
-  ></label
+  /><span class="hint">{t('settings.allowedProgramsHint')}</span></label
 >
 {#if starters.length > 0}<p class="caution">
-    {starters.length === 1
-      ? t`${starters[0] ?? ''} can start any other program: whoever may use it can do here whatever you can.`
-      : t`${starters.join(t` and `)} can start any other program: whoever may use them can do here whatever you can.`}
+    {t('settings.launchersWarning', { programs: starters.join(` ${t('common.and')} `), count: starters.length })}
   </p>{/if}
 <SavedChoices bind:chosen={saved} />
 <div class="short-fields">
   <LimitField
-    label={t`Cores for others`}
-    none={t`all`}
+    label={t('settings.coresForOthers')}
+    none={t('settings.all')}
     isRead={parseCoresInput(part) !== undefined}
     bind:value={part.cores}
   />
   <LimitField
-    label={t`Memory for others`}
-    none={t`all`}
+    label={t('settings.memoryForOthers')}
+    none={t('settings.all')}
     isRead={parseMemoryInput(part) !== undefined}
     bind:value={part.memory}
   />
-  <p class="hint">{t`Such as 4 and 8G: so much for all their work together, and only while yours leaves it free.`}</p>
+  <p class="hint">{t('settings.limitsHint')}</p>
 </div>
-<CheckBox checked={asks} text={t`Ask me first, each time`} onchange={(on) => (asks = on)} />
+<CheckBox checked={asks} text={t('settings.askFirst')} onchange={(on) => (asks = on)} />
 
 <style>
   .hint {

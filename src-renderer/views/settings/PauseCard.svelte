@@ -1,7 +1,7 @@
 <script lang="ts">
   import { formatAge, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const paused = $derived(app.overview.view?.self.paused ?? null);
@@ -10,7 +10,7 @@
     { word: '15 min', forMs: 15 * minuteMs },
     { word: '1 h', forMs: 60 * minuteMs },
     { word: '3 h', forMs: 180 * minuteMs },
-    { word: t`Until I resume`, forMs: null },
+    { word: t('common.untilIResume'), forMs: null },
   ];
   let busy = $state(false);
 
@@ -22,23 +22,26 @@
 </script>
 
 <section class="card" aria-labelledby="pause-title">
-  <div class="card-head"><h2 id="pause-title">{t`Pause`}</h2></div>
+  <div class="card-head"><h2 id="pause-title">{t('common.pause')}</h2></div>
   <div class="card-body flex flex-wrap items-center justify-between gap-3">
     {#if paused}
       <p>
         {paused.until === null
-          ? t`This machine takes no new tasks until you resume.`
-          : t`This machine takes no new tasks until ${formatClock(paused.until, app.clock.wallTime)}, for another ${formatAge(Math.max(0, paused.until - app.clock.wallTime))}.`}
+          ? t('settings.pausedIndefinitely')
+          : t('settings.pausedUntil', {
+              time: formatClock(paused.until, app.clock.wallTime),
+              age: formatAge(Math.max(0, paused.until - app.clock.wallTime)),
+            })}
       </p>
       <button
         type="button"
         class="button button-primary"
         disabled={busy}
-        onclick={() => void change(() => app.client.policy.resume())}>{t`Resume`}</button
+        onclick={() => void change(() => app.client.policy.resume())}>{t('common.resume')}</button
       >
     {:else}
-      <p class="hint">{t`Takes no new tasks for a while. What runs goes on, and a restart does not end the pause.`}</p>
-      <div class="flex flex-wrap gap-2" role="group" aria-label={t`Pause this machine`}>
+      <p class="hint">{t('settings.pauseHint')}</p>
+      <div class="flex flex-wrap gap-2" role="group" aria-label={t('common.pauseThisMachine')}>
         {#each spans as span (span.word)}<button
             type="button"
             class="button"

@@ -28,18 +28,17 @@
   import LimitField from './LimitField.svelte';
   import LimitFields from './LimitFields.svelte';
   import RememberedApprovals from './RememberedApprovals.svelte';
-  import { formatCount } from '../../format/bytes.ts';
-  import { t, understood } from '../../../shared/language/words.ts';
+  import { t, toEnglishTime } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   type From = 'nobody' | 'listed' | 'everyone';
   const choices: readonly { value: From; word: string; about: string }[] = [
-    { value: 'nobody', word: t`Nobody else`, about: t`Only work you submit here runs here.` },
-    { value: 'listed', word: t`Machines I choose`, about: t`Any command from the machines ticked below.` },
+    { value: 'nobody', word: t('settings.nobodyElse'), about: t('settings.policyNobodyHint') },
+    { value: 'listed', word: t('settings.machinesIChoose'), about: t('settings.policyChosenHint') },
     {
       value: 'everyone',
-      word: t`Everyone in the swarm`,
-      about: t`Any command from any member, with your rights. Choose this only among machines you trust.`,
+      word: t('settings.policyEveryone'),
+      about: t('settings.policyEveryoneHint'),
     },
   ];
   let loaded = $state(false);
@@ -133,7 +132,7 @@
     busy = true;
     try {
       const accepts = from === 'listed' ? { from, members: [...members] } : { from };
-      const hours = understood(when.hours);
+      const hours = toEnglishTime(when.hours);
       const change = {
         accepts,
         ...toAllowListUpdate(only, saved),
@@ -148,10 +147,7 @@
         tags: tags.split(/[\s,]+/).filter(Boolean),
       };
       take(await app.client.policy.set(change));
-      app.notices.good(
-        `${describeAcceptPolicy(accepts)}.`,
-        t`${formatCount(slots, 'slot')}. It counts from the next task on.`,
-      );
+      app.notices.good(`${describeAcceptPolicy(accepts)}.`, t('settings.policySavedHint', { slots }));
     } catch (error) {
       failure = failureOf(error);
     }
@@ -164,22 +160,20 @@
 </script>
 
 <section class="card" aria-labelledby="policy-title">
-  <div class="card-head"><h2 id="policy-title">{t`What may run on this machine`}</h2></div>
+  <div class="card-head"><h2 id="policy-title">{t('settings.policyTitle')}</h2></div>
   <div class="card-body">
     {#if failure}<FailureCard
-        title={loaded
-          ? t`The rules of this machine could not be changed`
-          : t`The rules of this machine could not be read`}
+        title={loaded ? t('settings.policySaveFailed') : t('settings.policyLoadFailed')}
         {failure}
         onretry={() => void load()}
       />{/if}
     {#if !loaded}{#if !failure}<Skeleton rows={3} />{/if}
     {:else}
       <form class="grid gap-4" onsubmit={(event) => void save(event)}>
-        <RadioCards legend={t`Run work from`} name="from" {choices} bind:chosen={from} />
+        <RadioCards legend={t('settings.runWorkFrom')} name="from" {choices} bind:chosen={from} />
         {#if from === 'listed'}
           <fieldset class="members">
-            <legend class="label">{t`Machines`}</legend>
+            <legend class="label">{t('common.machines')}</legend>
             {#each others as peer (peer.id)}
               <label
                 ><input
@@ -188,7 +182,7 @@
                   onchange={(event) => toggle(peer.id, event.currentTarget.checked)}
                 />{peer.name}</label
               >
-            {:else}<p class="hint">{t`No other machine belongs to this swarm yet.`}</p>{/each}
+            {:else}<p class="hint">{t('settings.noOtherMachines')}</p>{/each}
           </fieldset>
         {/if}
         {#if from !== 'nobody'}
@@ -197,17 +191,13 @@
           <SharingFields bind:terms={when} bind:wakes />
         {/if}
         <fieldset class="grid gap-1">
-          <legend class="label">{t`Power`}</legend>
-          <CheckBox
-            checked={staysAwake}
-            text={t`Stay awake while running tasks or transferring files`}
-            onchange={(on) => (staysAwake = on)}
-          />
-          <p class="hint">{t`Only while plugged in. Closing the lid still puts this machine to sleep.`}</p>
+          <legend class="label">{t('settings.power')}</legend>
+          <CheckBox checked={staysAwake} text={t('settings.stayAwake')} onchange={(on) => (staysAwake = on)} />
+          <p class="hint">{t('settings.stayAwakeHint')}</p>
         </fieldset>
         <div class="short-fields">
           <label
-            ><span class="label">{t`Slots: tasks at the same time`}</span><input
+            ><span class="label">{t('settings.slotsLabel')}</span><input
               type="number"
               class="field"
               min="0"
@@ -217,29 +207,27 @@
             /></label
           >
           <LimitField
-            label={t`Network: files each second`}
-            none={t`any`}
+            label={t('settings.bandwidthLabel')}
+            none={t('settings.any')}
             isRead={perSecond !== undefined}
             bind:value={network}
           />
-          <p class="hint">{t`Such as 5M: so much comes and goes at most, your own files too.`}</p>
+          <p class="hint">{t('settings.bandwidthHint')}</p>
         </div>
         <label
-          ><span class="label">{t`Tags`}</span><input
+          ><span class="label">{t('common.tags')}</span><input
             class="field"
             placeholder="studio, fast"
             autocapitalize="off"
             spellcheck="false"
             bind:value={tags}
-          /><span class="hint">{t`Jobs can ask for a machine by its tags.`}</span></label
+          /><span class="hint">{t('settings.tagsHint')}</span></label
         >
         <div class="flex items-center gap-3">
           <button type="submit" class="button button-primary" disabled={!changed || busy || !isFit}
-            >{busy ? t`Saving…` : t`Save`}</button
+            >{busy ? t('common.saving') : t('common.save')}</button
           >
-          <span class="hint"
-            >{changed ? t`Not saved yet.` : t`The owner of a machine decides. Nobody else can change this.`}</span
-          >
+          <span class="hint">{changed ? t('settings.notSavedYet') : t('settings.policyOwnerHint')}</span>
         </div>
       </form>
     {/if}

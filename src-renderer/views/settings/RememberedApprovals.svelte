@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { StandingConsent } from '../../../shared/contract/peers.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Lists the owner's permanent approvals and refusals, each with a button to revoke it. */
   let { answers = $bindable() }: { answers: readonly StandingConsent[] } = $props();
@@ -15,11 +15,13 @@
 </script>
 
 {#if answers.length > 0}
-  <ul aria-label={t`Answered for good`}>
+  <ul aria-label={t('settings.answeredForGood')}>
     {#each answers as answer (`${answer.about} ${answer.value}`)}
       <li>
-        <span>{answer.yes ? t`Always yes to` : t`Always no to`} <strong>{answer.name}</strong></span>
-        <button type="button" class="button button-small" onclick={() => void askAgain(answer)}>{t`Ask again`}</button>
+        <span>{answer.yes ? t('settings.alwaysYesTo') : t('settings.alwaysNoTo')} <strong>{answer.name}</strong></span>
+        <button type="button" class="button button-small" onclick={() => void askAgain(answer)}
+          >{t('common.askAgain')}</button
+        >
       </li>
     {/each}
   </ul>

@@ -2,7 +2,7 @@
   import type { SandboxState } from '../../../shared/contract/sandbox.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   let sandbox = $state.raw<SandboxState | null>(null);
@@ -26,25 +26,25 @@
 
 {#if sandbox !== null}
   <section class="card" aria-labelledby="sandbox-title">
-    <div class="card-head"><h2 id="sandbox-title">{t`Sandbox`}</h2></div>
+    <div class="card-head"><h2 id="sandbox-title">{t('settings.sandbox')}</h2></div>
     <div class="card-body grid gap-3">
       <CheckBox
         checked={sandbox.on}
         disabled={busy || (!sandbox.on && sandbox.flaw !== null)}
-        text={t`Keep the work of others away from my files: it sees the programs of this system and its own folder`}
+        text={t('settings.sandboxEnable')}
         onchange={(on) => void choose({ on })}
       />
       {#if sandbox.on}
         <CheckBox
           checked={sandbox.network}
           disabled={busy}
-          text={t`Let it use the network`}
+          text={t('settings.sandboxNetwork')}
           onchange={(network) => void choose({ network })}
         />
       {/if}
       {#if sandbox.flaw !== null}
         <p class="hint">
-          {sandbox.on ? t`It does not hold, so nothing of others runs here.` : ''}
+          {sandbox.on ? t('settings.sandboxBroken') : ''}
           {translated(sandbox.flaw)}
         </p>
       {/if}

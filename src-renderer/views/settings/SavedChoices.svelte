@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { SavedJobOption } from '../../../shared/contract/peers.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
   import { newlyAllowedRow, type AllowedSavedJobRow } from './allowed-saved-jobs.ts';
 
   /** Edits the saved jobs that other members may run here, and shows the commands that each allows. */
@@ -37,15 +37,16 @@
   }
 
   function blanksOf({ numbers, words }: AllowedSavedJobRow['commands'][number]): string {
-    return [...numbers.map((blank) => t`{${blank}} a number`), ...words.map((blank) => t`{${blank}} plain words`)].join(
-      ', ',
-    );
+    return [
+      ...numbers.map((blank) => t('settings.blankNumber', { blank })),
+      ...words.map((blank) => t('settings.blankText', { blank })),
+    ].join(', ');
   }
 </script>
 
 <div class="saved">
   <label
-    ><span class="label">{t`And these saved jobs`}</span><select
+    ><span class="label">{t('settings.allowedSavedJobs')}</span><select
       class="field"
       value=""
       disabled={others.length === 0}
@@ -55,13 +56,13 @@
         void choose(value);
       }}
     >
-      <option value="">{t`Add a saved job…`}</option>
+      <option value="">{t('settings.addSavedJob')}</option>
       {#each others as { name } (name)}<option value={name}>{name}</option>{/each}
     </select></label
   >
   {#if refused !== null}<p class="caution" role="alert">{translated(refused.refusal ?? '')}</p>{/if}
   {#if chosen.length > 0}
-    <ul aria-label={t`Saved jobs that others may run here`}>
+    <ul aria-label={t('settings.allowedSavedJobsList')}>
       {#each chosen as job (job.name)}
         <li>
           <div class="head">
@@ -69,36 +70,34 @@
             <button
               type="button"
               class="button button-small"
-              aria-label={t`Take out ${job.name}`}
-              onclick={() => (chosen = chosen.filter((each) => each !== job))}>{t`Take out`}</button
+              aria-label={t('settings.disallowSavedJob', { name: job.name })}
+              onclick={() => (chosen = chosen.filter((each) => each !== job))}>{t('settings.takeOut')}</button
             >
           </div>
           {#each job.commands as allowed (allowed.command)}
             <code>{allowed.command}</code>
             {#if allowed.numbers.length + allowed.words.length > 0}<span class="hint"
-                >{t`Others fill in: ${blanksOf(allowed)}.`}</span
+                >{t('settings.savedJobBlanks', { blanks: blanksOf(allowed) })}</span
               >{/if}
             {#if allowed.starter !== null}<p class="caution">
-                {t`${allowed.starter} may run what comes with a job: whoever submits it can then do here whatever you can.`}
+                {t('settings.savedJobLauncherWarning', { program: allowed.starter })}
               </p>{/if}
           {/each}
           {#if job.state === 'changed'}
             <p class="caution">
-              {t`“${job.name}” has changed since you allowed it. As it is now, it does not run here.`}
+              {t('settings.savedJobChanged', { name: job.name })}
             </p>
             <button type="button" class="button button-small again" onclick={() => void choose(job.name)}
-              >{t`Look at it and allow it as it is now`}</button
+              >{t('settings.reviewSavedJob')}</button
             >
           {:else if job.state === 'gone'}
-            <span class="hint">{t`It is saved no more. Its command still runs here.`}</span>
+            <span class="hint">{t('settings.savedJobDeleted')}</span>
           {/if}
         </li>
       {/each}
     </ul>
   {/if}
-  <span class="hint"
-    >{t`Each with the command that it has when you choose it, whatever is saved under its name later.`}</span
-  >
+  <span class="hint">{t('settings.savedJobsHint')}</span>
 </div>
 
 <style>

@@ -12,13 +12,13 @@
   import SandboxCard from './SandboxCard.svelte';
   import AutostartSwitch from './AutostartSwitch.svelte';
   import SwarmCard from './SwarmCard.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
 </script>
 
 <div class="page narrow">
-  <PageHead title={t`Settings`} />
+  <PageHead title={t('common.settings')} />
   <PolicyCard />
   <SandboxCard />
   <PauseCard />

@@ -1,41 +1,35 @@
 <script lang="ts">
   import type { SharingConditions } from '../../../shared/domain/sharing-conditions.ts';
   import CheckBox from '../../components/CheckBox.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   let { terms = $bindable(), wakes = $bindable() }: { terms: SharingConditions; wakes: boolean } = $props();
 </script>
 
 <fieldset class="grid gap-2">
-  <legend class="label">{t`When`}</legend>
+  <legend class="label">{t('common.when')}</legend>
   <CheckBox
     checked={terms.nobodyHere}
-    text={t`Only while nobody is at this machine`}
+    text={t('settings.onlyWhenIdle')}
     onchange={(nobodyHere) => (terms = { ...terms, nobodyHere })}
   />
   <CheckBox
     checked={terms.onMains}
-    text={t`Only on mains, not on battery`}
+    text={t('settings.onlyOnMains')}
     onchange={(onMains) => (terms = { ...terms, onMains })}
   />
   <label class="hours"
-    ><span class="label">{t`Hours`}</span><input
+    ><span class="label">{t('settings.hours')}</span><input
       class="field"
-      placeholder={t`any time`}
+      placeholder={t('settings.anyTime')}
       autocapitalize="off"
       spellcheck="false"
       value={terms.hours}
       oninput={(event) => (terms = { ...terms, hours: event.currentTarget.value })}
-    /><span class="hint"
-      >{t`Such as 22:00-07:00, weekends. At other times the programs of others stand still; your own jobs always run.`}</span
-    ></label
+    /><span class="hint">{t('settings.hoursHint')}</span></label
   >
-  <CheckBox
-    checked={wakes}
-    text={t`Others may wake this machine when work waits for it`}
-    onchange={(on) => (wakes = on)}
-  />
-  {#if wakes}<p class="hint">{t`Wake-on-LAN has to be switched on in its BIOS and in its system, too.`}</p>{/if}
+  <CheckBox checked={wakes} text={t('settings.allowWake')} onchange={(on) => (wakes = on)} />
+  {#if wakes}<p class="hint">{t('settings.allowWakeHint')}</p>{/if}
 </fieldset>
 
 <style>

@@ -7,7 +7,7 @@
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const gibibyte = 1_024 ** 3;
@@ -64,24 +64,27 @@
     const left = await app.notices.attempt(() => app.client.disk.free());
     if (left !== null) {
       kept = left;
-      app.notices.good(t`${formatBytes(left.freedBytes)} freed.`);
+      app.notices.good(t('settings.storageFreed', { size: formatBytes(left.freedBytes) }));
     }
     busy = false;
   }
 </script>
 
 <section class="card" aria-labelledby="kept-title">
-  <div class="card-head"><h2 id="kept-title">{t`Files kept on this machine`}</h2></div>
+  <div class="card-head"><h2 id="kept-title">{t('settings.storageTitle')}</h2></div>
   <div class="card-body grid gap-4">
-    {#if failure}<FailureCard title={t`What is kept could not be read`} {failure} onretry={() => void load()} />
+    {#if failure}<FailureCard title={t('settings.storageLoadFailed')} {failure} onretry={() => void load()} />
     {:else if kept === null}<Skeleton rows={2} />
     {:else}
       <p class="hint">
-        {t`Inputs and results stay for a while, so that the next run starts sooner. What nobody uses goes by itself.`}
+        {t('settings.storageHint')}
       </p>
       <div class="grid gap-2">
         <div class="flex flex-wrap items-center gap-3">
-          <span><strong>{formatBytes(kept.bytes)}</strong> {t`of at most ${formatBytes(kept.limitBytes)}`}</span>
+          <span
+            ><strong>{formatBytes(kept.bytes)}</strong>
+            {t('settings.storageOfLimit', { size: formatBytes(kept.limitBytes) })}</span
+          >
           <Meter
             share={kept.bytes / Math.max(1, kept.limitBytes)}
             tone={kept.bytes > kept.limitBytes ? 'warn' : 'accent'}
@@ -92,7 +95,9 @@
             class="button free"
             disabled={busy || kept.freeableBytes === 0}
             onclick={() => void free()}
-            >{kept.freeableBytes === 0 ? t`Nothing to free` : t`Free ${formatBytes(kept.freeableBytes)}`}</button
+            >{kept.freeableBytes === 0
+              ? t('settings.nothingToFree')
+              : t('settings.freeStorage', { size: formatBytes(kept.freeableBytes) })}</button
           >
         </div>
         {#if kept.stays.length > 0}
@@ -100,14 +105,14 @@
             {#each kept.stays as sentence (sentence)}<li>{translated(sentence)}</li>{/each}
           </ul>
         {/if}
-        <p class="hint path">{t`In`} <code>{kept.folder}</code></p>
+        <p class="hint path">{t('settings.in')} <code>{kept.folder}</code></p>
       </div>
       <form onsubmit={(event) => void save(event)}>
-        <span class="label" id="limit-label">{t`Limit`}</span>
+        <span class="label" id="limit-label">{t('settings.limit')}</span>
         <div class="flex flex-wrap items-center gap-3">
           <div class="segments" role="group" aria-labelledby="limit-label">
-            <button type="button" aria-pressed={!own} onclick={() => choose(false)}>{t`Automatic`}</button>
-            <button type="button" aria-pressed={own} onclick={() => choose(true)}>{t`My own`}</button>
+            <button type="button" aria-pressed={!own} onclick={() => choose(false)}>{t('settings.automatic')}</button>
+            <button type="button" aria-pressed={own} onclick={() => choose(true)}>{t('settings.myOwn')}</button>
           </div>
           {#if own}
             <label class="flex items-center gap-2"
@@ -117,14 +122,14 @@
                 min="0"
                 max="1000000"
                 step="any"
-                aria-label={t`Limit in GiB`}
+                aria-label={t('settings.limitInGib')}
                 bind:value={gibibytes}
                 aria-invalid={!fits}
               />GiB</label
             >
-          {:else}<span class="hint">{t`A quarter of the free space, and never more than 20 GiB.`}</span>{/if}
+          {:else}<span class="hint">{t('settings.automaticLimitHint')}</span>{/if}
           {#if changed}<button type="submit" class="button button-primary" disabled={busy || !fits}
-              >{busy ? t`Saving…` : t`Save`}</button
+              >{busy ? t('common.saving') : t('common.save')}</button
             >{/if}
         </div>
       </form>

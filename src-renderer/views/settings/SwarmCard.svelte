@@ -4,7 +4,7 @@
   import { shortId } from '../../format/names.ts';
   import { formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { oninvite }: { oninvite: () => void } = $props();
   const app = useApp();
@@ -14,31 +14,38 @@
 {#if overview?.swarm}
   <section class="card" aria-labelledby="swarm-title">
     <div class="card-head justify-between">
-      <h2 id="swarm-title">{t`Swarm`}</h2>
-      <button type="button" class="button" onclick={oninvite}><UserPlus size={15} />{t`Invite a machine`}</button>
+      <h2 id="swarm-title">{t('settings.swarm')}</h2>
+      <button type="button" class="button" onclick={oninvite}><UserPlus size={15} />{t('common.inviteAMachine')}</button
+      >
     </div>
     <div class="card-body">
       <dl class="facts">
-        <dt>{t`Name`}</dt>
+        <dt>{t('common.name')}</dt>
         <dd>{overview.swarm.name}</dd>
-        <dt>{t`Identity`}</dt>
+        <dt>{t('common.identity')}</dt>
         <dd class="flex items-center gap-2">
           <code title={overview.swarm.id}>{shortId(overview.swarm.id)}</code><CopyButton
             text={overview.swarm.id}
-            label={t`Copy the identity of the swarm`}
+            label={t('settings.copySwarmId')}
           />
         </dd>
-        <dt>{t`This machine`}</dt>
+        <dt>{t('common.thisMachine')}</dt>
         <dd>{overview.self.name} <code class="hint" title={overview.self.id}>{shortId(overview.self.id)}</code></dd>
-        <dt>{t`Reached at`}</dt>
+        <dt>{t('settings.reachedAt')}</dt>
         <dd>
-          {#each overview.self.addresses as address (address)}<code class="block">{address}</code
-            >{:else}{t`no address yet`}{/each}
+          {#each overview.self.addresses as address (address)}<code class="block">{address}</code>{:else}{t(
+              'settings.noAddressYet',
+            )}{/each}
         </dd>
-        <dt>{t`State kept in`}</dt>
+        <dt>{t('settings.stateKeptIn')}</dt>
         <dd><code>{overview.self.home}</code></dd>
-        <dt>{t`Running since`}</dt>
-        <dd>{t`${formatClock(overview.self.startedAt, app.clock.wallTime)}, version ${overview.version}`}</dd>
+        <dt>{t('settings.runningSince')}</dt>
+        <dd>
+          {t('settings.startedAndVersion', {
+            time: formatClock(overview.self.startedAt, app.clock.wallTime),
+            version: overview.version,
+          })}
+        </dd>
       </dl>
     </div>
   </section>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { SkeinClient } from '../../../shared/contract/client.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Lists the machines that a DHT lookup queried, in order. */
   const { lookup }: { lookup: Awaited<ReturnType<SkeinClient['table']['lookup']>> } = $props();
@@ -8,19 +8,19 @@
   type Step = (typeof lookup.steps)[number];
 
   function answerOf({ tookMs, told }: Step): string {
-    if (tookMs === null) return t`no answer`;
+    if (tookMs === null) return t('dht.noAnswer');
     const took = Math.max(1, Math.round(tookMs));
-    if (told.length === 0) return t`answered in ${took} ms, knew nobody closer`;
-    return t`answered in ${took} ms, knew ${told.map(({ name }) => name).join(', ')}`;
+    if (told.length === 0) return t('dht.hopNoCloser', { took });
+    return t('dht.hopKnew', { took, names: told.map(({ name }) => name).join(', ') });
   }
 </script>
 
 <div>
-  <h3>{t`How a lookup goes`}</h3>
+  <h3>{t('dht.lookupPath')}</h3>
   <ol>
     {#each lookup.steps as step (step.machine.id)}
       <li><span class="name">{step.machine.name}</span><span class="hint">{answerOf(step)}</span></li>
-    {:else}<li class="hint">{t`Nobody is asked: this machine knows no other.`}</li>{/each}
+    {:else}<li class="hint">{t('dht.lookupAlone')}</li>{/each}
   </ol>
 </div>
 

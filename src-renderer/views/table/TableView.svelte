@@ -8,8 +8,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import LookupPath from './LookupPath.svelte';
-  import { formatCount } from '../../format/bytes.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   type Place = Awaited<ReturnType<SkeinClient['table']['place']>>;
   type Records = Awaited<ReturnType<SkeinClient['table']['get']>>['records'];
@@ -94,34 +93,31 @@
 </script>
 
 <div class="page">
-  <PageHead
-    title={t`Hash table`}
-    about={t`Small notes of each machine, kept by those whose ids are closest to their keys. No majority is needed, and none agrees.`}
-  />
+  <PageHead title={t('common.hashTable')} about={t('dht.about')} />
   <form class="search" onsubmit={search}>
     <input
       class="field"
       type="search"
       bind:value={typed}
-      aria-label={t`Name of a note, or hash of a content`}
-      placeholder={t`Name of a note, or hash of a content`}
+      aria-label={t('dht.searchPlaceholder')}
+      placeholder={t('dht.searchPlaceholder')}
       maxlength="100"
       required
     />
-    <button type="submit" class="button button-primary" disabled={busy}>{t`Look up`}</button>
+    <button type="submit" class="button button-primary" disabled={busy}>{t('dht.lookUp')}</button>
   </form>
-  {#if failure}<FailureCard title={t`That did not work`} {failure} />{/if}
+  {#if failure}<FailureCard title={t('common.actionFailed')} {failure} />{/if}
 
   {#if holders !== null}
     <section class="card" aria-labelledby="holders-title">
-      <div class="card-head"><h2 id="holders-title">{t`Who has this content`}</h2></div>
+      <div class="card-head"><h2 id="holders-title">{t('dht.providers')}</h2></div>
       <div class="card-body grid gap-4">
         <ul>
           {#each holders as machine (machine.id)}<li>
               <span class="name">{machine.name}</span><span class="hint"
-                >{t`${Math.round(machine.roundTripMs)} ms away`}</span
+                >{t('dht.latency', { roundTripMs: Math.round(machine.roundTripMs) })}</span
               >
-            </li>{:else}<li class="hint">{t`No machine that can be reached has told of it.`}</li>{/each}
+            </li>{:else}<li class="hint">{t('dht.noProviders')}</li>{/each}
         </ul>
         {#if lookup !== null}<LookupPath {lookup} />{/if}
       </div>
@@ -133,13 +129,13 @@
       <div class="card-body grid gap-4">
         {#each found.records as record (record.owner.id)}
           <div>
-            <pre>{record.value === '' ? t`(empty)` : record.value}</pre>
+            <pre>{record.value === '' ? t('common.empty') : record.value}</pre>
             <p class="hint">{record.owner.name}, {formatAgo(record.at, app.clock.wallTime)}</p>
           </div>
-        {:else}<p class="hint">{t`No machine has a note of this name.`}</p>{/each}
+        {:else}<p class="hint">{t('dht.noRecord')}</p>{/each}
         <div>
-          <h3>{t`Where it lies`}</h3>
-          <p class="hint">{t`Key`} <code>{found.place.keyHash.slice(0, 16)}…</code>{t`, the closest machine first`}</p>
+          <h3>{t('dht.whereItLies')}</h3>
+          <p class="hint">{t('common.key')} <code>{found.place.keyHash.slice(0, 16)}…</code>{t('dht.closestFirst')}</p>
           <ol>
             {#each found.place.machines as machine (machine.id)}
               <li>
@@ -147,7 +143,7 @@
                 <span class="bar" aria-hidden="true"
                   ><span style:width="{(100 * (machine.commonBits + 1)) / (bitsMax + 1)}%"></span></span
                 >
-                <span class="hint">{t`${formatCount(machine.commonBits, 'bit')} in common`}</span>
+                <span class="hint">{t('dht.commonBits', { bits: machine.commonBits })}</span>
               </li>
             {/each}
           </ol>
@@ -157,11 +153,11 @@
           <input
             class="field"
             bind:value
-            aria-label={t`Note of this machine`}
-            placeholder={t`This machine’s own note`}
+            aria-label={t('dht.recordValue')}
+            placeholder={t('dht.ownRecord')}
             maxlength="3000"
           />
-          <button type="submit" class="button" disabled={busy || value === ''}>{t`Put`}</button>
+          <button type="submit" class="button" disabled={busy || value === ''}>{t('dht.put')}</button>
         </form>
       </div>
     </section>
@@ -169,7 +165,7 @@
 
   {#if own !== null && own.records.length > 0}
     <section class="card" aria-labelledby="own-title">
-      <div class="card-head"><h2 id="own-title">{t`Notes of this machine`}</h2></div>
+      <div class="card-head"><h2 id="own-title">{t('dht.localRecords')}</h2></div>
       <div class="table-scroll">
         <table class="table">
           <tbody>
@@ -184,9 +180,9 @@
                   ><button
                     type="button"
                     class="button button-quiet button-small"
-                    aria-label={t`Remove ${record.name}`}
+                    aria-label={t('common.removeNamed', { name: record.name })}
                     disabled={busy}
-                    onclick={() => void remove(record.name)}>{t`Remove`}</button
+                    onclick={() => void remove(record.name)}>{t('common.remove')}</button
                   ></td
                 ></tr
               >
@@ -196,7 +192,7 @@
       </div>
     </section>
   {:else if found === null && holders === null}<p class="hint">
-      {t`This machine has no notes here. Look up a name to see who would keep it, or put one with`}
+      {t('dht.noLocalRecords')}
       <code>skein dht put menu soup</code>.
     </p>{/if}
 </div>

@@ -2,9 +2,8 @@
   import type { Job } from '../../../shared/contract/tasks.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import ReasonField from '../parts/ReasonField.svelte';
-  import { formatCount } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { job, onclose }: { job: Job; onclose: () => void } = $props();
   const app = useApp();
@@ -13,20 +12,19 @@
 
   async function cancel(): Promise<void> {
     const { cancelled } = await app.client.tasks.cancel({ selector: String(job.id), reason: reason.trim() });
-    app.notices.good(t`${formatCount(cancelled, 'task')} of “${job.name}” cancelled.`);
+    app.notices.good(t('jobs.tasksCancelled', { tasks: cancelled, name: job.name }));
   }
 </script>
 
 <ConfirmDialog
-  title={t`Cancel “${job.name}”`}
-  words={{ keep: t`Keep it`, act: t`Cancel ${formatCount(open, 'task')}`, acting: t`Cancelling…` }}
-  failureTitle={t`Nothing was cancelled`}
+  title={t('jobs.cancelTitle', { name: job.name })}
+  words={{ keep: t('common.keepIt'), act: t('jobs.cancelTasks', { tasks: open }), acting: t('jobs.cancelling') }}
+  failureTitle={t('jobs.nothingWasCancelled')}
   run={cancel}
   {onclose}
 >
   <p>
-    {t`${formatCount(open, 'task')} will not run to the end: ${job.counts.active} under way are stopped with everything they
-    started. What is done stays done.`}
+    {t('jobs.cancelWarning', { tasks: open, active: job.counts.active })}
   </p>
-  <ReasonField bind:value={reason} note={t`kept with the job`} lengthMax={400} />
+  <ReasonField bind:value={reason} note={t('jobs.cancelReasonNote')} lengthMax={400} />
 </ConfirmDialog>

@@ -4,13 +4,13 @@
   import X from '@lucide/svelte/icons/x';
   import { tick } from 'svelte';
   import Meter from '../../components/Meter.svelte';
-  import { formatBytes, formatCount } from '../../format/bytes.ts';
+  import { formatBytes } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { formatBytesProgress } from '../../format/transfer-progress.ts';
   import { chosenFromPath, pickedFiles, type PickedEntry } from '../../state/chosen-files.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { JobInputFiles } from '../../state/job-input-files.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
     files: JobInputFiles;
@@ -57,11 +57,13 @@
   {#if files.coming}
     {@const { bytes: arrived, total, bytesPerSecond } = files.coming}
     <p class="names"><strong>{names}</strong></p>
-    <button type="button" class="button button-small" onclick={() => void leave()}><X size={14} />{t`Give up`}</button>
+    <button type="button" class="button button-small" onclick={() => void leave()}
+      ><X size={14} />{t('newJob.giveUp')}</button
+    >
     <div
       class="way"
       role="progressbar"
-      aria-label={t`On their way from this browser`}
+      aria-label={t('newJob.uploading')}
       aria-valuemin="0"
       aria-valuemax="100"
       aria-valuenow={Math.round((100 * arrived) / Math.max(1, total))}
@@ -72,35 +74,34 @@
   {:else if isUsed && files.taken}
     <p class="names">
       <strong>{names}</strong>
-      {#if bytes > 0}<span class="hint">{formatCount(count, 'file')}, {formatBytes(bytes)}</span>{/if}
+      {#if bytes > 0}<span class="hint">{t('common.fileCount', { count })}, {formatBytes(bytes)}</span>{/if}
     </p>
     <button type="button" class="button button-small" onclick={() => void leave()}
-      ><X size={14} />{t`Leave them out`}</button
+      ><X size={14} />{t('newJob.leaveThemOut')}</button
     >
     {#if files.taken.results !== null}<p class="hint way">
-        {t`Kept on this machine until a week after the job. Its results go to ${shortPath(files.taken.results)}, and its page lets you
-        save them.`}
+        {t('newJob.uploadHint', { folder: shortPath(files.taken.results) })}
       </p>{/if}
   {:else}
-    <span class="hint">{t`Drop files or a folder here, or`}</span>
+    <span class="hint">{t('newJob.dropHint')}</span>
     <button bind:this={fileButton} type="button" class="button button-small" onclick={() => void choose('files')}
-      ><FileUp size={14} />{t`Choose files…`}</button
+      ><FileUp size={14} />{t('newJob.chooseFiles')}</button
     >
     <button type="button" class="button button-small" onclick={() => void choose('folder')}
-      ><FolderUp size={14} />{t`Choose a folder…`}</button
+      ><FolderUp size={14} />{t('newJob.chooseAFolder')}</button
     >
   {/if}
   {#if files.failure}<p class="bad way" role="alert">
       {translated(files.failure.message)}
       {translated(files.failure.hint ?? '')}
     </p>{/if}
-  <input bind:this={filePicker} type="file" multiple hidden aria-label={t`Files for the job`} onchange={picked} />
+  <input bind:this={filePicker} type="file" multiple hidden aria-label={t('newJob.filesPicker')} onchange={picked} />
   <input
     bind:this={folderPicker}
     type="file"
     webkitdirectory
     hidden
-    aria-label={t`A folder for the job`}
+    aria-label={t('newJob.folderPicker')}
     onchange={picked}
   />
 </div>

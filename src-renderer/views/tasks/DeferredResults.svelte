@@ -1,8 +1,8 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
   import type { Job } from '../../../shared/contract/tasks.ts';
-  import { t } from '../../../shared/language/words.ts';
-  import { formatBytes, formatCount } from '../../format/bytes.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { formatBytes } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { formatMoment } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -23,10 +23,15 @@
   {@const machines = formatNameSummary(deferred.on.map(({ name }) => name))}
   <div class="caution flex flex-wrap items-center gap-x-4 gap-y-2">
     <p class="grow basis-80">
-      {t`Large results (${formatCount(deferred.files, 'file')}, ${formatBytes(deferred.bytes)}) are still on ${machines}, and are deleted on ${formatMoment(deferred.expiresAt)}.`}
+      {t('jobs.deferred', {
+        files: deferred.files,
+        size: formatBytes(deferred.bytes),
+        machines,
+        time: formatMoment(deferred.expiresAt),
+      })}
     </p>
     <button type="button" class="button button-small" disabled={busy} onclick={() => void fetchResults()}
-      ><Download size={14} />{t`Fetch results`}</button
+      ><Download size={14} />{t('jobs.fetchResults')}</button
     >
   </div>
 {/if}

@@ -7,7 +7,7 @@
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { selector }: { selector: string } = $props();
   const app = useApp();
@@ -20,7 +20,7 @@
   }
 </script>
 
-<section class="card card-body" aria-label={t`Why it stands as it stands`}>
+<section class="card card-body" aria-label={t('jobs.explainTitle')}>
   {#await answer}<Skeleton rows={4} />
   {:then explained}
     {@const isTimed = explained.machines.some(({ doneInMs }) => doneInMs !== undefined)}
@@ -29,11 +29,7 @@
       <p class="sentence">{translated(explained.sentence)}</p>
       <div class="grid gap-1">
         <h3>
-          {isTimed
-            ? t`Machines, and when each would be done`
-            : isFar
-              ? t`Machines, and how far each is from the task`
-              : t`Machines`}
+          {isTimed ? t('jobs.explainByFinish') : isFar ? t('jobs.explainByDistance') : t('common.machines')}
         </h3>
         <ul class="machines">
           {#each explained.machines as machine (machine.node.id)}
@@ -43,7 +39,7 @@
               >{#if isTimed}<span class="time"
                   >{machine.doneInMs === undefined
                     ? ''
-                    : t`in ${translated(formatApproximateDuration(machine.doneInMs))}`}</span
+                    : t('jobs.finishesIn', { duration: translated(formatApproximateDuration(machine.doneInMs)) })}</span
                 >{/if}{#if isFar}<span class="time"
                   >{machine.distance === undefined ? '' : formatNumber(machine.distance)}</span
                 >{/if}<span>{translated(machine.verdict)}</span>
@@ -53,7 +49,7 @@
       </div>
       {#if explained.history.length > 0}
         <div class="grid gap-1">
-          <h3>{t`What happened`}</h3>
+          <h3>{t('common.whatHappened')}</h3>
           <ol class="history">
             {#each explained.history as line, at (at)}<li>{translated(line)}</li>{/each}
           </ol>
@@ -62,7 +58,7 @@
     </div>
   {:catch error}
     {@const failure = failureOf(error)}
-    <FailureCard title={t`There is no explanation now`} {failure} onretry={() => (asked += 1)} />
+    <FailureCard title={t('jobs.explainFailed')} {failure} onretry={() => (asked += 1)} />
   {/await}
 </section>
 

@@ -12,7 +12,7 @@
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     start: string;
@@ -44,22 +44,22 @@
   };
 </script>
 
-<Dialog title={t`Choose a folder of this machine`} {onclose} width="wide">
+<Dialog title={t('newJob.chooseFolderTitle')} {onclose} width="wide">
   <div class="flex items-center gap-2">
     <button
       type="button"
       class="button button-icon"
-      aria-label={t`One folder up`}
+      aria-label={t('newJob.oneFolderUp')}
       disabled={folder?.parent == null}
       onclick={() => folder?.parent != null && void open(folder.parent)}><ArrowUp size={15} /></button
     >
-    <button type="button" class="button button-icon" aria-label={t`My own folder`} onclick={() => void open('~')}
+    <button type="button" class="button button-icon" aria-label={t('newJob.myOwnFolder')} onclick={() => void open('~')}
       ><House size={15} /></button
     >
     <code class="path" title={folder?.path}><bdi dir="ltr">{folder?.path ?? ''}</bdi></code>
   </div>
-  {#if failure}<FailureCard title={t`That folder cannot be opened`} {failure} />{/if}
-  <ul class="entries" bind:this={list} aria-label={t`Folders and files`}>
+  {#if failure}<FailureCard title={t('newJob.openFolderFailed')} {failure} />{/if}
+  <ul class="entries" bind:this={list} aria-label={t('newJob.foldersAndFiles')}>
     {#if folder === null}{#if !failure}<li><Skeleton rows={5} /></li>{/if}
     {:else}
       {#each folder.entries as entry (entry.name)}
@@ -71,19 +71,19 @@
               ><FileIcon size={15} /><span>{entry.name}</span><span class="hint">{formatBytes(entry.bytes)}</span></span
             >{/if}
         </li>
-      {:else}<li class="hint none">{t`Nothing in here.`}</li>{/each}
+      {:else}<li class="hint none">{t('newJob.nothingInHere')}</li>{/each}
       {#if folder.total > folder.entries.length}<li class="hint none">
-          {t`${formatNumber(folder.total - folder.entries.length)} more are not listed.`}
+          {t('newJob.moreNotListed', { count: formatNumber(folder.total - folder.entries.length) })}
         </li>{/if}
     {/if}
   </ul>
   <div class="flex justify-end gap-2">
-    <button type="button" class="button" onclick={onclose}>{t`Cancel`}</button>
+    <button type="button" class="button" onclick={onclose}>{t('common.cancel')}</button>
     <button
       type="button"
       class="button button-primary"
       disabled={folder === null}
-      onclick={() => folder !== null && onchoose(folder.path)}>{t`Use this folder`}</button
+      onclick={() => folder !== null && onchoose(folder.path)}>{t('newJob.useThisFolder')}</button
     >
   </div>
 </Dialog>

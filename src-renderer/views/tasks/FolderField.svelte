@@ -3,10 +3,9 @@
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { Folder } from '../../../shared/contract/files.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
-  import { formatCount } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import FolderChooser from './FolderChooser.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
     value: string;
@@ -79,8 +78,11 @@
       spellcheck="false"
       autocomplete="off"
     />
-    <button type="button" class="button choose" aria-label={t`Choose: ${label}`} onclick={() => void choose()}
-      ><FolderOpen size={15} />{t`Choose…`}</button
+    <button
+      type="button"
+      class="button choose"
+      aria-label={t('newJob.chooseFor', { label })}
+      onclick={() => void choose()}><FolderOpen size={15} />{t('newJob.choose')}</button
     >
   </div>
   <datalist id="{id}-recent">
@@ -89,10 +91,17 @@
   </datalist>
   <p class="hint" class:bad={failure !== null} id="{id}-said" role="status">
     {#if failure}{translated(failure.message)} {translated(failure.hint ?? '')}
-    {:else if folder && mustBeWritable && !folder.writable}{t`You may not write there, so no result could be put into it.`}
+    {:else if folder && mustBeWritable && !folder.writable}{t('newJob.folderReadOnly')}
     {:else if folder}{folder.total === 0
-        ? t`The folder is empty.`
-        : t`${[files > 0 ? formatCount(files, 'file') : '', folders > 0 ? formatCount(folders, 'folder') : ''].filter(Boolean).join(t` and `)} in it.`}
+        ? t('newJob.folderEmpty')
+        : t('newJob.folderContents', {
+            contents: [
+              files > 0 ? t('common.fileCount', { count: files }) : '',
+              folders > 0 ? t('common.folderCount', { count: folders }) : '',
+            ]
+              .filter(Boolean)
+              .join(` ${t('common.and')} `),
+          })}
     {:else}&nbsp;{/if}
   </p>
 </div>

@@ -2,7 +2,7 @@
   import Laptop from '@lucide/svelte/icons/laptop-minimal';
   import LaptopCheck from '@lucide/svelte/icons/laptop-minimal-check';
   import type { Job } from '../../../shared/contract/tasks.ts';
-  import { translated } from '../../../shared/language/words.ts';
+  import { translated } from '../../../shared/language/i18n.ts';
 
   const { handover }: { handover: NonNullable<Job['handover']> } = $props();
 </script>

@@ -9,7 +9,7 @@
   import { decodeTableFile } from '../../format/table-file.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { draft }: { draft: SubmitDraft } = $props();
   const app = useApp();
@@ -75,15 +75,20 @@
   async function save(): Promise<void> {
     const name = draft.steps?.name || draft.name.trim();
     if (name === '')
-      return void app.notices.bad({ code: 'bad-input', message: t`It has no name yet.`, hint: t`Add one: name: …` });
+      return void app.notices.bad({
+        code: 'bad-input',
+        message: t('newJob.nameMissing'),
+        hint: t('newJob.nameMissingHint'),
+      });
     const saved = await app.notices.attempt(() => app.client.jobFiles.save({ name, text }));
-    if (saved !== null) app.notices.good(t`Saved as “${name}”.`, t`All machines have it under “Saved jobs”.`);
+    if (saved !== null) app.notices.good(t('newJob.saved', { name }), t('newJob.savedHint'));
   }
 
   async function open(file: File | undefined): Promise<void> {
     if (file === undefined) return;
     const read = await decodeTableFile(file);
-    if (read === null) return void app.notices.bad({ code: 'bad-input', message: t`${file.name} is not in UTF-8.` });
+    if (read === null)
+      return void app.notices.bad({ code: 'bad-input', message: t('newJob.notUtf8', { name: file.name }) });
     app.router.filter('as', 'file');
     isTyped = true;
     text = read;
@@ -92,17 +97,21 @@
 
 <section class="card" aria-labelledby="command-title">
   <div class="card-head justify-between">
-    <h2 id="command-title">{isFile ? t`The same as a file` : t`The same on the command line`}</h2>
-    <div class="segments" role="group" aria-label={t`Show the job as`}>
-      <button type="button" aria-pressed={!isFile} onclick={() => app.router.filter('as', '')}>{t`Command`}</button>
-      <button type="button" aria-pressed={isFile} onclick={() => app.router.filter('as', 'file')}>{t`File`}</button>
+    <h2 id="command-title">{isFile ? t('newJob.asFile') : t('newJob.asCommand')}</h2>
+    <div class="segments" role="group" aria-label={t('newJob.textFormat')}>
+      <button type="button" aria-pressed={!isFile} onclick={() => app.router.filter('as', '')}
+        >{t('common.command')}</button
+      >
+      <button type="button" aria-pressed={isFile} onclick={() => app.router.filter('as', 'file')}
+        >{t('newJob.file')}</button
+      >
     </div>
   </div>
   <div class="card-body grid gap-2">
     {#if isFile}
       <textarea
         class="field text"
-        aria-label={t`The job as a text`}
+        aria-label={t('newJob.jobText')}
         bind:value={text}
         oninput={() => (isTyped = true)}
         onblur={() => (isTyped = failure !== null)}
@@ -113,16 +122,16 @@
       {#if failure}<p class="bad" role="alert">{translated(failure.message)} {translated(failure.hint ?? '')}</p>{/if}
     {:else}
       <pre class="code-block">{command}</pre>
-      {#if list !== null}<p class="hint">{t`With the list kept in`} <code>{list}</code>.</p>{/if}
+      {#if list !== null}<p class="hint">{t('newJob.listKeptIn')} <code>{list}</code>.</p>{/if}
     {/if}
     <div class="flex flex-wrap items-center gap-2">
       <CopyButton
         text={isFile ? text : command}
-        label={isFile ? t`Copy the text` : t`Copy the command`}
-        caption={t`Copy`}
+        label={isFile ? t('common.copyTheText') : t('common.copyTheCommand')}
+        caption={t('common.copy')}
       />
       <label class="button button-small"
-        ><FolderOpen size={14} />{t`Open a file…`}<input
+        ><FolderOpen size={14} />{t('newJob.openAFile')}<input
           type="file"
           class="visually-hidden"
           accept=".yaml,.yml,.json"
@@ -136,10 +145,10 @@
           type="button"
           class="button button-small"
           disabled={text.trim() === ''}
-          onclick={() => void save()}><Bookmark size={14} />{t`Save for all machines`}</button
+          onclick={() => void save()}><Bookmark size={14} />{t('newJob.saveForAll')}</button
         >{/if}
       {#if isFile}<span class="hint"
-          >{t`The form follows what you type.`} <code>skein submit -f FILE</code> {t`runs it.`}</span
+          >{t('newJob.textSyncHint')} <code>skein submit -f FILE</code> {t('newJob.runsIt')}</span
         >{/if}
     </div>
   </div>

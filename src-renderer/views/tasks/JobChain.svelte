@@ -4,7 +4,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import { buildJobChain } from './job-chain.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { job }: { job: Job } = $props();
   const app = useApp();
@@ -15,18 +15,18 @@
 
 {#if links.length > 1}
   <section class="card" aria-labelledby="chain-title">
-    <div class="card-head"><h2 id="chain-title">{t`One after the other`}</h2></div>
+    <div class="card-head"><h2 id="chain-title">{t('jobs.chainTitle')}</h2></div>
     <ul class="card-body">
       {#each links as link (link.key)}
         <li style:padding-inline-start="{Math.min(link.depth, 8) * 22}px" aria-current={link.job?.id === job.id}>
           {#if link.depth > 0}<CornerDownRight size={14} />{/if}
-          {#if link.job === null}<span class="chip">{t`to come`}</span><strong>{link.name}</strong><span class="hint"
-              >{translated(link.waits)}</span
+          {#if link.job === null}<span class="chip">{t('jobs.toCome')}</span><strong>{link.name}</strong><span
+              class="hint">{translated(link.waits)}</span
             >
           {:else}<TaskStateBadge state={link.job.state} />
             {#if link.job.id === job.id}<strong>{link.name}</strong>{:else}<a href="#/tasks/{link.job.id}"
                 >{link.name}</a
-              >{/if}<span class="hint">{t`job ${link.job.id}`}</span>{/if}
+              >{/if}<span class="hint">{t('common.jobId', { id: link.job.id })}</span>{/if}
         </li>
       {/each}
     </ul>

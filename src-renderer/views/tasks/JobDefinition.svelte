@@ -5,71 +5,71 @@
   import { toSizeOption } from '../../../shared/domain/byte-sizes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { formatDuration } from '../../format/time.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { detail }: { detail: JobDetail } = $props();
   const command = $derived(quoteShellCommand(detail.argv));
   const env = $derived(Object.entries(detail.env));
 </script>
 
-<section class="card card-body grid gap-4" aria-label={t`Definition`}>
+<section class="card card-body grid gap-4" aria-label={t('jobs.definition')}>
   <div class="flex items-start gap-2">
     <pre class="code-block grow">{command}</pre>
-    <CopyButton text={command} label={t`Copy the command`} />
+    <CopyButton text={command} label={t('common.copyTheCommand')} />
   </div>
   <dl class="facts">
-    <dt>{t`Brings back`}</dt>
+    <dt>{t('jobs.bringsBack')}</dt>
     <dd>
-      {#if detail.createdFiles}{t`all files that its tasks create`}{:else if detail.outputs.length === 0}{t`nothing`}{:else}<code
-          >{detail.outputs.join('  ')}</code
-        >{/if}
+      {#if detail.createdFiles}{t('jobs.allOutputs')}{:else if detail.outputs.length === 0}{t(
+          'jobs.nothing',
+        )}{:else}<code>{detail.outputs.join('  ')}</code>{/if}
     </dd>
-    <dt>{t`Runs on`}</dt>
+    <dt>{t('jobs.runsOn')}</dt>
     <dd>
       {detail.on === undefined
-        ? t`any machine`
+        ? t('jobs.anyMachine')
         : formatNameSummary(
             detail.on.map((node) => node.name),
             detail.on.length,
           )}
     </dd>
-    {#if detail.needs !== undefined}<dt>{t`Needs`}</dt>
+    {#if detail.needs !== undefined}<dt>{t('jobs.needs')}</dt>
       <dd>{detail.needs}</dd>{/if}
-    {#if detail.prefer !== undefined}<dt>{t`Prefers`}</dt>
+    {#if detail.prefer !== undefined}<dt>{t('jobs.prefers')}</dt>
       <dd>{detail.prefer.join(', ')}</dd>{/if}
-    {#if detail.notOn !== undefined}<dt>{t`Never on`}</dt>
+    {#if detail.notOn !== undefined}<dt>{t('common.neverOn')}</dt>
       <dd>{detail.notOn.map((node) => node.name).join(', ')}</dd>{/if}
-    <dt>{t`Chosen by`}</dt>
+    <dt>{t('jobs.chosenBy')}</dt>
     <dd>{translated(detail.job.assign ?? detail.job.policy)}</dd>
-    {#if detail.job.after !== undefined}<dt>{t`Begins after`}</dt>
+    {#if detail.job.after !== undefined}<dt>{t('jobs.beginsAfter')}</dt>
       <dd>{detail.job.after.join(', ')}</dd>{/if}
-    <dt>{t`Priority`}</dt>
+    <dt>{t('common.priority')}</dt>
     <dd>{translated(detail.job.priority ?? 'normal')}</dd>
-    <dt>{t`Files and output`}</dt>
-    <dd>{detail.job.private === true ? t`private` : t`for every machine`}</dd>
-    <dt>{t`Lock`}</dt>
-    <dd>{detail.job.lock ?? t`none`}</dd>
-    <dt>{t`Tries after a failure`}</dt>
+    <dt>{t('common.filesAndOutput')}</dt>
+    <dd>{detail.job.private === true ? t('jobs.private') : t('jobs.forEveryMachine')}</dd>
+    <dt>{t('common.lock')}</dt>
+    <dd>{detail.job.lock ?? t('common.none')}</dd>
+    <dt>{t('common.retries')}</dt>
     <dd>{detail.retries}</dd>
-    {#if detail.job.stopAfter !== undefined}<dt>{t`Stops after`}</dt>
+    {#if detail.job.stopAfter !== undefined}<dt>{t('jobs.stopsAfter')}</dt>
       <dd>{detail.job.stopAfter}</dd>{/if}
-    <dt>{t`Time limit`}</dt>
-    <dd>{detail.timeoutMs === null ? t`none` : formatDuration(detail.timeoutMs)}</dd>
-    {#if detail.memoryBytes !== undefined}<dt>{t`Memory per task`}</dt>
+    <dt>{t('jobs.timeLimit')}</dt>
+    <dd>{detail.timeoutMs === null ? t('common.none') : formatDuration(detail.timeoutMs)}</dd>
+    {#if detail.memoryBytes !== undefined}<dt>{t('common.memoryPerTask')}</dt>
       <dd>{toSizeOption(detail.memoryBytes)}</dd>{/if}
-    {#if detail.cores !== undefined}<dt>{t`Cores per task`}</dt>
+    {#if detail.cores !== undefined}<dt>{t('common.coresPerTask')}</dt>
       <dd>{detail.cores}</dd>{/if}
-    <dt>{t`Slots per task`}</dt>
+    <dt>{t('common.slotsPerTask')}</dt>
     <dd>{detail.slots}</dd>
-    <dt>{t`Environment`}</dt>
+    <dt>{t('common.environment')}</dt>
     <dd>
-      {#if env.length === 0}{t`nothing added`}{:else}{#each env as [name, value] (name)}<code class="block"
+      {#if env.length === 0}{t('jobs.nothingAdded')}{:else}{#each env as [name, value] (name)}<code class="block"
             >{name}={value}</code
           >{/each}{/if}
     </dd>
-    <dt>{t`Submitted from`}</dt>
+    <dt>{t('jobs.submittedFrom')}</dt>
     <dd>{detail.job.submitter.name}</dd>
-    <dt>{t`Manifest`}</dt>
+    <dt>{t('jobs.manifest')}</dt>
     <dd><code>{detail.manifest}</code></dd>
   </dl>
 </section>

@@ -11,7 +11,7 @@
   import Meter from '../../components/Meter.svelte';
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
-  import { formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatNumber } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { formatAge, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -31,18 +31,18 @@
   import TaskOutputPane from './TaskOutputPane.svelte';
   import UnreturnedFiles from './UnreturnedFiles.svelte';
   import TaskTable from './TaskTable.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { selector }: { selector: string } = $props();
   const app = useApp();
   const tabs = ['tasks', 'results', 'timeline', 'output', 'explain', 'definition'] as const;
   const tabWords = {
-    tasks: t`Tasks`,
-    results: t`Results`,
-    timeline: t`Timeline`,
-    output: t`Output`,
-    explain: t`Why`,
-    definition: t`Definition`,
+    tasks: t('common.tasks'),
+    results: t('jobs.results'),
+    timeline: t('common.timeline'),
+    output: t('jobs.output'),
+    explain: t('common.why'),
+    definition: t('jobs.definition'),
   } as const;
 
   const detail = $derived(app.jobFollowed?.selector === selector ? app.job.view : null);
@@ -80,7 +80,7 @@
   async function retry(): Promise<void> {
     const answer = await app.notices.attempt(() => app.client.tasks.retry({ selector: `${selector}` }));
     if (answer === null) return;
-    app.notices.good(t`${formatCount(answer.retried, 'task')} will run again.`);
+    app.notices.good(t('jobs.tasksRetried', { tasks: answer.retried }));
     changedInputs = answer.changedInputs?.paths ?? [];
   }
 
@@ -97,7 +97,7 @@
   async function runAgain(): Promise<void> {
     const submitted = await app.notices.attempt(async () => {
       const { submission } = await app.client.tasks.asked({ selector });
-      if (submission === null) throw new Error('Only the machine that submitted a job can run it again.');
+      if (submission === null) throw new Error(t('jobs.runAgainNotSubmitter'));
       return app.client.tasks.submit({ ...submission, skipOwnResults: true });
     });
     changedInputs = [];
@@ -125,39 +125,42 @@
 {#snippet runAgainButton()}<button
     type="button"
     class="button"
-    title={t`The whole job, with the files as they are now`}
-    onclick={() => void runAgain()}><Repeat size={15} />{t`Run again`}</button
+    title={t('jobs.runAgainTooltip')}
+    onclick={() => void runAgain()}><Repeat size={15} />{t('jobs.runAgain')}</button
   >{/snippet}
 
 <div class="page" class:filled={tab === 'output' && job !== null}>
-  <PageHead title={job === null ? t`Job ${selector}` : job.name} source={app.job}>
+  <PageHead title={job === null ? t('common.jobTitle', { id: selector }) : job.name} source={app.job}>
     <button type="button" class="button button-quiet" onclick={() => app.router.go('tasks')}
-      ><ArrowLeft size={15} />{t`All jobs`}</button
+      ><ArrowLeft size={15} />{t('common.allJobs')}</button
     >
     <button type="button" class="button" disabled={detail === null} onclick={() => void duplicate()}
-      ><Copy size={15} />{t`Duplicate and edit`}</button
+      ><Copy size={15} />{t('jobs.duplicateAndEdit')}</button
     >
     {#if ended && again === 0}{@render runAgainButton()}{/if}
     {#if job !== null && !ended}<JobPriority {job} /><button
         type="button"
         class="button button-danger"
-        onclick={() => (cancelling = true)}><Ban size={15} />{t`Cancel…`}</button
+        onclick={() => (cancelling = true)}><Ban size={15} />{t('jobs.cancel')}</button
       >{/if}
   </PageHead>
-  {#if app.job.failure}<FailureCard title={t`This job could not be read`} failure={app.job.failure} />{/if}
+  {#if app.job.failure}<FailureCard title={t('jobs.jobLoadFailed')} failure={app.job.failure} />{/if}
 
   {#if detail === null || job === null}
     {#if !app.job.failure}<section class="card"><Skeleton rows={6} /></section>{/if}
   {:else}
-    <section class="card summary" aria-label={t`Summary`}>
+    <section class="card summary" aria-label={t('jobs.summary')}>
       <div class="flex flex-wrap items-center gap-x-4 gap-y-2">
         <TaskStateBadge state={job.state} />
         <p class="reason">{translated(job.reason)}</p>
         {#if job.transfer && !ended}<Meter share={job.transfer.bytes / job.transfer.total} widthPx={140} glides />{/if}
         <span class="hint"
           >{job.endedAt === null
-            ? t`for ${formatAge(app.clock.wallTime - job.submittedAt)}`
-            : t`took ${formatDuration(job.endedAt - job.submittedAt)}, ended ${formatClock(job.endedAt, app.clock.wallTime)}`}</span
+            ? t('common.forDuration', { age: formatAge(app.clock.wallTime - job.submittedAt) })
+            : t('jobs.tookAndEnded', {
+                duration: formatDuration(job.endedAt - job.submittedAt),
+                time: formatClock(job.endedAt, app.clock.wallTime),
+              })}</span
         >
       </div>
       {#if detail.owner !== undefined}<OwnerSwitch {detail} owner={detail.owner} />
@@ -168,48 +171,50 @@
         <div class="again">
           <span
             ><button type="button" class="button" onclick={() => void retry()}
-              ><RotateCcw size={15} />{t`Retry ${formatNumber(again)} not done`}</button
+              ><RotateCcw size={15} />{t('jobs.retryUnfinished', { count: formatNumber(again) })}</button
             >
-            {t`with the files as they were when it was sent`}</span
+            {t('jobs.retryHint')}</span
           >
-          <span>{@render runAgainButton()} {t`the whole job, with the files as they are now`}</span>
+          <span>{@render runAgainButton()} {t('jobs.runAgainHint')}</span>
         </div>
       {/if}
       {#if changedInputs.length > 0}
         <div class="caution flex flex-wrap items-center gap-x-4 gap-y-2">
           <p class="grow basis-80">
-            {t`The retry uses the files as they were submitted. Changed since: ${formatNameSummary(changedInputs)}.`}
+            {t('jobs.retryChangedFiles', { names: formatNameSummary(changedInputs) })}
           </p>
           {@render runAgainButton()}
         </div>
       {/if}
       <dl class="counts">
         <div>
-          <dt>{t`Succeeded`}</dt>
-          <dd>{t`${formatNumber(job.counts.succeeded)} of ${formatNumber(job.taskCount)}`}</dd>
+          <dt>{t('jobs.succeeded')}</dt>
+          <dd>
+            {t('common.partOfTotal', { part: formatNumber(job.counts.succeeded), total: formatNumber(job.taskCount) })}
+          </dd>
         </div>
         <div>
-          <dt>{t`Active`}</dt>
+          <dt>{t('jobs.active')}</dt>
           <dd>{formatNumber(job.counts.active)}</dd>
         </div>
         <div>
-          <dt>{t`Waiting`}</dt>
+          <dt>{t('common.waiting')}</dt>
           <dd>{formatNumber(job.counts.waiting)}</dd>
         </div>
         <div>
-          <dt>{t`Failed`}</dt>
+          <dt>{t('common.failed')}</dt>
           <dd class:bad={job.counts.failed > 0}>{formatNumber(job.counts.failed)}</dd>
         </div>
         <div>
-          <dt>{t`Run again`}</dt>
+          <dt>{t('jobs.runAgain')}</dt>
           <dd>{formatNumber(job.extraAttempts)}</dd>
         </div>
         <div>
-          <dt title={t`Results that came with an old token and were not accepted`}>{t`Refused results`}</dt>
+          <dt title={t('jobs.refusedResultsTooltip')}>{t('jobs.refusedResults')}</dt>
           <dd>{formatNumber(job.refusedResults)}</dd>
         </div>
         <div>
-          <dt>{t`Where`}</dt>
+          <dt>{t('common.where')}</dt>
           <dd>
             {job.where.length === 0
               ? '—'
@@ -225,9 +230,9 @@
           class="hint"
           hidden={job.delivery.deferred !== undefined && job.delivery.delivered + job.delivery.pending === 0}
         >
-          {t`${formatCount(job.delivery.delivered, 'task')} back in`} <code>{job.delivery.folder}</code>{job.delivery
+          {t('jobs.deliveredTo', { tasks: job.delivery.delivered })} <code>{job.delivery.folder}</code>{job.delivery
             .pending > 0
-            ? t`, ${formatNumber(job.delivery.pending)} on the way`
+            ? t('jobs.deliveryPending', { pending: formatNumber(job.delivery.pending) })
             : ''}.{#if job.delivery.error !== ''}<span class="bad"> {translated(job.delivery.error)}</span>{/if}
         </p>
         {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint">{translated(remark)}</p>{/each}
@@ -237,7 +242,7 @@
 
     <JobChain {job} />
 
-    <div class="segments tabs" role="tablist" aria-label={t`Parts of the job`}>
+    <div class="segments tabs" role="tablist" aria-label={t('jobs.detailTabs')}>
       {#each tabs as entry (entry)}
         <button
           type="button"

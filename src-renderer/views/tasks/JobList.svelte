@@ -7,7 +7,7 @@
   import FailureCard from '../../components/FailureCard.svelte';
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
-  import { formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatNumber } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { formatAge, formatAgo, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -25,7 +25,7 @@
     jobTabLabels,
     sortJobs,
   } from './job-filters.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const shownStep = 50;
@@ -47,18 +47,18 @@
 </script>
 
 <div class="page">
-  <PageHead title={t`Tasks`} source={app.jobs}>
+  <PageHead title={t('common.tasks')} source={app.jobs}>
     <button type="button" class="button" onclick={() => app.router.go('peers', null, { as: 'timeline' })}
-      ><ChartNoAxesGantt size={15} />{t`Timeline`}</button
+      ><ChartNoAxesGantt size={15} />{t('common.timeline')}</button
     >
     <button type="button" class="button" onclick={() => app.router.go('tasks', 'saved')}
-      ><Bookmark size={15} />{t`Saved jobs`}</button
+      ><Bookmark size={15} />{t('common.savedJobs')}</button
     >
     <button type="button" class="button button-primary" onclick={() => app.router.go('tasks', 'new')}
-      ><Plus size={16} />{t`New job`}</button
+      ><Plus size={16} />{t('common.newJob')}</button
     >
   </PageHead>
-  {#if app.jobs.failure}<FailureCard title={t`The jobs could not be read`} failure={app.jobs.failure} />{/if}
+  {#if app.jobs.failure}<FailureCard title={t('jobs.loadFailed')} failure={app.jobs.failure} />{/if}
 
   <PlannedJobs />
   {#if jobs === null}<section class="card"><Skeleton rows={6} /></section>
@@ -66,21 +66,20 @@
     <section class="card">
       <EmptyState
         icon={ListChecks}
-        title={t`No work yet`}
+        title={t('jobs.noWorkYet')}
         command="skein submit --each-file '*.png' --output '*.webp' -- cwebp {'{file}'} -o {'{stem}'}.webp"
       >
-        {t`A job runs one command on many files, lines or numbers, spread over the machines of the swarm, and brings the
-        results back here.`}
+        {t('jobs.emptyHint')}
         {#snippet action()}<button
             type="button"
             class="button button-primary"
-            onclick={() => app.router.go('tasks', 'new')}>{t`New job`}</button
+            onclick={() => app.router.go('tasks', 'new')}>{t('common.newJob')}</button
           >{/snippet}
       </EmptyState>
     </section>
   {:else}
     <div class="flex flex-wrap items-center gap-3">
-      <div class="segments" role="group" aria-label={t`Which jobs`}>
+      <div class="segments" role="group" aria-label={t('jobs.whichJobs')}>
         {#each jobTabs as entry (entry)}
           <button
             type="button"
@@ -93,37 +92,39 @@
       <input
         type="search"
         class="field search"
-        placeholder={t`Name, command, state:failed, peer:…`}
-        aria-label={t`Filter jobs`}
+        placeholder={t('jobs.filterPlaceholder')}
+        aria-label={t('jobs.filterJobs')}
         value={search}
         oninput={(event) => app.router.filter('q', event.currentTarget.value)}
       />
       <select
         class="field order"
-        aria-label={t`Order`}
+        aria-label={t('common.order')}
         value={order}
         onchange={({ currentTarget: { value } }) => app.router.filter('sort', value === 'newest' ? '' : value)}
       >
         {#each jobOrders as entry (entry)}<option value={entry}>{jobOrderLabels[entry]}</option>{/each}
       </select>
     </div>
-    <section class="card" aria-label={t`JobManager`}>
+    <section class="card" aria-label={t('common.jobs')}>
       {#if found.length === 0}
         <NothingMatches
           icon={ListChecks}
-          title={t`No job matches`}
-          hidden={formatCount(jobs.length, 'job')}
+          title={t('jobs.noJobMatches')}
+          hidden={t('common.jobCount', { count: jobs.length })}
           onclear={clear}
         />
       {:else}
         <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-        <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t`Table of jobs`}>
+        <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t('jobs.tableOfJobs')}>
           <table class="table table-rows jobs">
             <thead
               ><tr
-                ><th scope="col">{t`Job`}</th><th scope="col">{t`State`}</th><th scope="col">{t`ProgressReport`}</th><th
-                  scope="col">{t`Why`}</th
-                ><th scope="col">{t`Where`}</th><th scope="col">{t`From`}</th><th scope="col">{t`Age`}</th></tr
+                ><th scope="col">{t('jobs.job')}</th><th scope="col">{t('common.state')}</th><th scope="col"
+                  >{t('jobs.progress')}</th
+                ><th scope="col">{t('common.why')}</th><th scope="col">{t('common.where')}</th><th scope="col"
+                  >{t('common.from')}</th
+                ><th scope="col">{t('jobs.age')}</th></tr
               ></thead
             >
             <tbody>
@@ -139,9 +140,11 @@
                   <td class="progress wide">
                     <SegmentedBar segments={jobSegments(job.counts)} total={job.taskCount} />
                     <span class="hint"
-                      >{t`${formatNumber(job.counts.succeeded)} of ${formatNumber(job.taskCount)}`}{job.counts.failed >
-                      0
-                        ? t`, ${formatNumber(job.counts.failed)} failed`
+                      >{t('common.partOfTotal', {
+                        part: formatNumber(job.counts.succeeded),
+                        total: formatNumber(job.taskCount),
+                      })}{job.counts.failed > 0
+                        ? t('jobs.failedSuffix', { failed: formatNumber(job.counts.failed) })
                         : ''}</span
                     >
                   </td>
@@ -155,7 +158,7 @@
                         )}</td
                   >
                   <td class="from" class:minor={job.submitter.id === self}
-                    >{job.submitter.id === self ? t`here` : job.submitter.name}</td
+                    >{job.submitter.id === self ? t('common.here') : job.submitter.name}</td
                   >
                   <td class="nowrap" title={formatClock(job.submittedAt, now)}
                     >{job.endedAt === null ? formatAge(now - job.submittedAt) : formatAgo(job.endedAt, now)}</td
@@ -168,9 +171,10 @@
         {#if found.length > shownMax}
           <p class="more">
             <button type="button" class="button button-small" onclick={() => (shownMax += shownStep)}
-              >{t`Show ${Math.min(shownStep, found.length - shownMax)} more of ${formatNumber(
-                found.length - shownMax,
-              )}`}</button
+              >{t('jobs.showMoreJobs', {
+                count: Math.min(shownStep, found.length - shownMax),
+                total: formatNumber(found.length - shownMax),
+              })}</button
             >
           </p>
         {/if}

@@ -3,13 +3,13 @@
   import Play from '@lucide/svelte/icons/play';
   import type { Job } from '../../../shared/contract/tasks.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Controls for an unfinished job: its priority, and whether it is held. */
   const { job }: { job: Job } = $props();
   const app = useApp();
   const selector = $derived(String(job.id));
-  const priorities = { high: t`Before others`, normal: t`In turn`, low: t`After others` } as const;
+  const priorities = { high: t('jobs.beforeOthers'), normal: t('jobs.inTurn'), low: t('jobs.afterOthers') } as const;
 
   const arrange = (wish: { held?: boolean; priority?: keyof typeof priorities }): unknown =>
     app.notices.attempt(() => app.client.tasks.arrange({ selector, ...wish }));
@@ -18,7 +18,7 @@
 
 <select
   class="field turn"
-  aria-label={t`Its place among other jobs`}
+  aria-label={t('jobs.priorityTooltip')}
   value={job.priority ?? 'normal'}
   onchange={({ currentTarget: { value } }) => isPriority(value) && void arrange({ priority: value })}
 >
@@ -27,9 +27,9 @@
 <button
   type="button"
   class="button"
-  title={job.held === true ? undefined : t`Nothing more of it begins; what runs goes on`}
+  title={job.held === true ? undefined : t('jobs.holdTooltip')}
   onclick={() => void arrange({ held: job.held !== true })}
-  >{#if job.held === true}<Play size={15} />{t`Let it go on`}{:else}<Pause size={15} />{t`Hold`}{/if}</button
+  >{#if job.held === true}<Play size={15} />{t('jobs.resumeJob')}{:else}<Pause size={15} />{t('jobs.hold')}{/if}</button
 >
 
 <style>

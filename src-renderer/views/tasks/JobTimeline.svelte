@@ -6,7 +6,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { TimelinePoller } from '../../state/timeline-poller.svelte.ts';
   import TimelinePane from './TimelinePane.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     detail: JobDetail;
@@ -37,8 +37,6 @@
 
 <TimelinePane {timeline} failure={source.failure} {now} onopen={({ task }) => onopen(task)}>
   {#snippet nothing()}
-    <EmptyState icon={ChartNoAxesGantt} title={t`Nothing has run yet`}
-      >{t`Each task appears here once a machine has it.`}</EmptyState
-    >
+    <EmptyState icon={ChartNoAxesGantt} title={t('jobs.timelineEmpty')}>{t('common.timelineEmptyHint')}</EmptyState>
   {/snippet}
 </TimelinePane>

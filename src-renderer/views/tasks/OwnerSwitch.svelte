@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Shown when a job waits because of settings that only a machine's owner can change. */
   const { detail, owner }: { detail: JobDetail; owner: NonNullable<JobDetail['owner']> } = $props();
@@ -20,19 +20,16 @@
 
 <div class="caution switch">
   {#if isHere}
-    <span>{t`This machine could run it, but its settings keep it from that.`}</span>
+    <span>{t('jobs.blockedByOwnPolicy')}</span>
     <button type="button" class="button button-small" onclick={() => app.router.go('settings')}
-      >{t`Change what may run here`}</button
+      >{t('jobs.changePolicy')}</button
     >
   {:else}
-    <span
-      >{t`${owner.name} could run it once its owner lets it: on ${owner.name}, under Settings, “Run work from”. It begins by
-      itself then.`}</span
-    >
+    <span>{t('jobs.blockedByOwner', { name: owner.name })}</span>
     {#if detail.on !== undefined && detail.job.submitter.id === app.overview.view?.self.id}<button
         type="button"
         class="button button-small"
-        onclick={() => void elsewhere()}>{t`Submit it for any machine…`}</button
+        onclick={() => void elsewhere()}>{t('jobs.submitForAny')}</button
       >{/if}
   {/if}
 </div>

@@ -14,7 +14,7 @@
   import { formatMoment } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const runsShown = 5;
@@ -41,7 +41,7 @@
   const runNow = (plan: Plan): Promise<void> =>
     change(plan, async (selector) => {
       const { job } = await app.client.plans.now({ selector });
-      app.notices.good(t`Job ${job} of “${nameOf(plan)}” is on its way.`);
+      app.notices.good(t('jobs.planStarted', { job, name: nameOf(plan) }));
     });
 
   const pauseOrResume = (plan: Plan): Promise<void> =>
@@ -49,7 +49,7 @@
 
   async function remove(plan: Plan): Promise<void> {
     await app.client.plans.remove({ selector: String(plan.id) });
-    app.notices.good(t`“${nameOf(plan)}” is planned no more.`);
+    app.notices.good(t('jobs.planRemoved', { name: nameOf(plan) }));
   }
 
   const marks = { good: Check, bad: X, busy: Ellipsis, quiet: Minus };
@@ -62,10 +62,10 @@
     `${formatMoment(run.dueAt)}: ${translated(planRunLabels[run.state])}${run.reason === '' ? '' : `. ${translated(run.reason)}`}`;
 </script>
 
-{#if app.plans.failure}<FailureCard title={t`The planned jobs could not be read`} failure={app.plans.failure} />{/if}
+{#if app.plans.failure}<FailureCard title={t('jobs.plansLoadFailed')} failure={app.plans.failure} />{/if}
 {#if plans.length > 0}
   <section class="card" aria-labelledby="planned-title">
-    <div class="card-head"><h2 id="planned-title">{t`Planned on this machine`}</h2></div>
+    <div class="card-head"><h2 id="planned-title">{t('jobs.plansTitle')}</h2></div>
     <ul>
       {#each plans as plan (plan.id)}
         {@const last = plan.runs[0]}
@@ -76,12 +76,16 @@
           </div>
           <div class="next">
             {#if plan.nextAt === null}<span class="hint"
-                >{plan.state === 'paused' ? t`Paused` : plan.state === 'over' ? t`Over` : t`Waits for its turn`}</span
+                >{plan.state === 'paused'
+                  ? t('common.paused')
+                  : plan.state === 'over'
+                    ? t('jobs.over')
+                    : t('jobs.planWaiting')}</span
               >
-            {:else}<span class="hint">{t`Next`}</span> {formatMoment(plan.nextAt)}{/if}
+            {:else}<span class="hint">{t('jobs.next')}</span> {formatMoment(plan.nextAt)}{/if}
           </div>
           <div class="past">
-            {#if last === undefined}<span class="hint">{translated(plan.step?.waits ?? '') || t`No run yet`}</span
+            {#if last === undefined}<span class="hint">{translated(plan.step?.waits ?? '') || t('jobs.noRunYet')}</span
               >{:else}
               <span class="runs">
                 {#each plan.runs.slice(0, runsShown).toReversed() as run (run.dueAt)}
@@ -107,22 +111,22 @@
               type="button"
               class="button button-small"
               disabled={busy === plan.id}
-              onclick={() => void runNow(plan)}><Zap size={14} />{t`Run now`}</button
+              onclick={() => void runNow(plan)}><Zap size={14} />{t('jobs.runNow')}</button
             >
             {#if plan.state !== 'over'}<button
                 type="button"
                 class="button button-small"
                 disabled={busy === plan.id}
                 onclick={() => void pauseOrResume(plan)}
-                >{#if plan.state === 'paused'}<Play size={14} />{t`Resume`}{:else}<Pause
-                    size={14}
-                  />{t`Pause`}{/if}</button
+                >{#if plan.state === 'paused'}<Play size={14} />{t('common.resume')}{:else}<Pause size={14} />{t(
+                    'common.pause',
+                  )}{/if}</button
               >{/if}
             <button
               type="button"
               class="button button-small button-quiet"
-              aria-label={t`Remove ${nameOf(plan)}`}
-              title={t`Remove`}
+              aria-label={t('common.removeNamed', { name: nameOf(plan) })}
+              title={t('common.remove')}
               onclick={() => (removing = plan)}><Trash size={14} /></button
             >
           </div>
@@ -135,13 +139,13 @@
 {#if removing}
   {@const plan = removing}
   <ConfirmDialog
-    title={t`Remove “${nameOf(plan)}”`}
-    words={{ keep: t`Keep it`, act: t`Remove`, acting: t`Removing…` }}
-    failureTitle={t`It is still planned`}
+    title={t('common.removeQuoted', { name: nameOf(plan) })}
+    words={{ keep: t('common.keepIt'), act: t('common.remove'), acting: t('common.removing') }}
+    failureTitle={t('jobs.removePlanFailed')}
     run={() => remove(plan)}
     onclose={() => (removing = null)}
   >
-    <p>{t`It runs no more. Jobs that it has submitted stay, and go on if they run.`}</p>
+    <p>{t('jobs.removePlanWarning')}</p>
   </ConfirmDialog>
 {/if}
 

@@ -11,14 +11,14 @@
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
-  import { formatBytes, formatCount } from '../../format/bytes.ts';
+  import { formatBytes } from '../../format/bytes.ts';
   import { testSummary } from '../../format/junit-report.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { JobResultList, saveResults } from '../../state/job-result-list.svelte.ts';
   import type { ResultPreviewData } from '../../state/result-preview.ts';
   import ResultPreview from './ResultPreview.svelte';
   import TestResults from './TestResults.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { detail }: { detail: JobDetail } = $props();
   const app = useApp();
@@ -42,35 +42,36 @@
     app.notices.attempt(() => saveResults(app.client, wanted));
 </script>
 
-<section class="card" aria-label={t`Results`}>
-  {#if results.failure}<FailureCard title={t`The results could not be listed`} failure={results.failure} />
+<section class="card" aria-label={t('jobs.results')}>
+  {#if results.failure}<FailureCard title={t('jobs.resultsLoadFailed')} failure={results.failure} />
   {:else if !results.isRead}<Skeleton rows={4} />
   {:else if results.files.length === 0}
-    <EmptyState icon={PackageOpen} title={t`No files yet`}>
+    <EmptyState icon={PackageOpen} title={t('jobs.noFilesYet')}>
       {detail.outputs.length === 0 && detail.createdFiles !== true
-        ? t`This job was not asked to bring files back.`
-        : t`Files appear here as the tasks bring them back.`}
+        ? t('jobs.noOutputsRequested')
+        : t('jobs.resultsPending')}
     </EmptyState>
   {:else}
     <div class="head">
       <span
-        >{formatCount(results.files.length, 'file')}{results.next === null ? '' : t` and more`}
-        {#if results.folder === null}{t`on ${results.at}`}{:else}{t`in`} <code>{results.folder}</code>{/if}</span
+        >{t('common.fileCount', { count: results.files.length })}{results.next === null ? '' : ` ${t('jobs.andMore')}`}
+        {#if results.folder === null}{t('jobs.resultsOn', { machine: results.at })}{:else}{t('jobs.in')}
+          <code>{results.folder}</code>{/if}</span
       >
-      {#if results.folder !== null}<CopyButton text={results.folder} label={t`Copy the path of the folder`} />{/if}
+      {#if results.folder !== null}<CopyButton text={results.folder} label={t('jobs.copyFolderPath')} />{/if}
       {#if !desktop}<button
           type="button"
           class="button button-small"
-          title={t`As one ZIP file`}
-          onclick={() => void save({ selector })}><Download size={14} />{t`Download all`}</button
+          title={t('jobs.zipTooltip')}
+          onclick={() => void save({ selector })}><Download size={14} />{t('jobs.downloadAll')}</button
         >
       {:else if results.folder !== null}<button
           type="button"
           class="button button-small"
           onclick={() => void desktop.showFile(results.files[0]?.place ?? '', false)}
-          ><FolderOpen size={14} />{t`Open folder`}</button
+          ><FolderOpen size={14} />{t('jobs.openFolder')}</button
         >
-      {:else}<span class="hint">{t`To save them here, open Skein in a browser:`} <code>skein open</code></span>{/if}
+      {:else}<span class="hint">{t('jobs.downloadInBrowser')} <code>skein open</code></span>{/if}
     </div>
     <ul>
       {#each results.files as file (keyOf(file))}
@@ -94,8 +95,8 @@
               >{formatBytes(file.bytes)}{file.state === 'there'
                 ? ''
                 : file.state === 'changed'
-                  ? t` · changed since it came`
-                  : t` · moved or removed since it came`}{preview?.type === 'tests'
+                  ? ` ${t('jobs.resultChanged')}`
+                  : ` ${t('jobs.resultMissing')}`}{preview?.type === 'tests'
                 ? ` · ${testSummary(preview.report)}`
                 : ''}</span
             >
@@ -106,22 +107,22 @@
                 {#if safeMediaType(file.name) !== null}<button
                     type="button"
                     class="button button-small button-icon"
-                    title={t`Open ${file.name}`}
-                    aria-label={t`Open ${file.name}`}
+                    title={t('jobs.openFile', { name: file.name })}
+                    aria-label={t('jobs.openFile', { name: file.name })}
                     onclick={() => void desktop.showFile(file.place, true)}><ExternalLink size={14} /></button
                   >{/if}
                 <button
                   type="button"
                   class="button button-small button-icon"
-                  title={t`Show in its folder`}
-                  aria-label={t`Show ${file.name} in its folder`}
+                  title={t('jobs.revealTooltip')}
+                  aria-label={t('jobs.revealFile', { name: file.name })}
                   onclick={() => void desktop.showFile(file.place, false)}><FolderOpen size={14} /></button
                 >
               {:else if !desktop}<button
                   type="button"
                   class="button button-small button-icon"
-                  title={t`PieceDownload`}
-                  aria-label={t`Download ${file.name}`}
+                  title={t('jobs.download')}
+                  aria-label={t('jobs.downloadFile', { name: file.name })}
                   onclick={() => void save({ selector, task: file.task, path: file.path })}
                   ><Download size={14} /></button
                 >{/if}
@@ -138,7 +139,7 @@
         <button
           type="button"
           class="button button-small"
-          onclick={() => void results.read(app.client, selector, results.next ?? 0)}>{t`Show more`}</button
+          onclick={() => void results.read(app.client, selector, results.next ?? 0)}>{t('jobs.showMore')}</button
         >
       </p>{/if}
   {/if}

@@ -15,7 +15,7 @@
   import ChosenFiles from './ChosenFiles.svelte';
   import FolderField from './FolderField.svelte';
   import { submitJobs } from './submit-jobs.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   type Read = Awaited<ReturnType<SkeinClient['jobFiles']['read']>>;
 
@@ -109,7 +109,7 @@
 
   async function forget(): Promise<void> {
     await app.client.jobFiles.forget({ name: job.name });
-    app.notices.good(t`“${job.name}” is saved no more.`);
+    app.notices.good(t('newJob.savedJobRemoved', { name: job.name }));
     onforgotten();
   }
 </script>
@@ -135,7 +135,7 @@
           files.leave(app.client);
         }
       }
-      label={t`Folder on this machine`}
+      label={t('newJob.localFolder')}
     />
     {#if takesFiles || files.chosen.length > 0}<ChosenFiles
         {files}
@@ -158,7 +158,11 @@
     {/each}
     {#if read}
       <div class="grid gap-1" aria-live="polite">
-        <span class="label">{t`Runs ${read.later ? translated(describePlanTrigger(read.later.when)) : ''}`}</span>
+        <span class="label"
+          >{t('newJob.runsCommand', {
+            command: read.later ? translated(describePlanTrigger(read.later.when)) : '',
+          })}</span
+        >
         {#each read.steps as step (step.name)}<code class="code-block">{quoteShellCommand(step.submission.argv)}</code
           >{/each}
       </div>
@@ -166,13 +170,13 @@
     {#if failure}<p class="bad" role="alert">{translated(failure.message)} {translated(failure.hint ?? '')}</p>{/if}
     <div class="flex flex-wrap items-center gap-2">
       <button type="submit" class="button button-primary" disabled={busy || read === null || files.coming !== null}
-        ><Send size={15} />{busy ? t`Submitting…` : t`Submit`}</button
+        ><Send size={15} />{busy ? t('newJob.submitting') : t('newJob.submit')}</button
       >
       {#if read?.steps.length === 1}<button type="button" class="button" onclick={() => read && edit(read)}
-          ><Pencil size={15} />{t`Change more…`}</button
+          ><Pencil size={15} />{t('newJob.changeMore')}</button
         >{/if}
       {#if job.by !== null}<button type="button" class="button button-quiet" onclick={() => (forgetting = true)}
-          ><Trash size={15} />{t`Remove…`}</button
+          ><Trash size={15} />{t('newJob.remove')}</button
         >{/if}
     </div>
   </div>
@@ -180,13 +184,13 @@
 
 {#if forgetting}
   <ConfirmDialog
-    title={t`Remove “${job.name}”`}
-    words={{ keep: t`Keep it`, act: t`Remove`, acting: t`Removing…` }}
-    failureTitle={t`It is still saved`}
+    title={t('common.removeQuoted', { name: job.name })}
+    words={{ keep: t('common.keepIt'), act: t('common.remove'), acting: t('common.removing') }}
+    failureTitle={t('newJob.removeSavedFailed')}
     run={forget}
     onclose={() => (forgetting = false)}
   >
-    <p>{t`It is gone for all machines. Jobs that were made of it stay.`}</p>
+    <p>{t('newJob.removeSavedWarning')}</p>
   </ConfirmDialog>
 {/if}
 

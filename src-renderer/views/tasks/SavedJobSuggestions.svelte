@@ -2,7 +2,7 @@
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { suggestSavedJobs } from './suggest-saved-jobs.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** `names` are the names of the files that the user dropped or picked. */
   const { names }: { names: readonly string[] } = $props();
@@ -29,12 +29,12 @@
 
 {#if fitting.length > 0}
   <div class="offers" role="group" aria-labelledby="offers-title">
-    <span class="hint" id="offers-title">{t`Saved jobs for such files:`}</span>
+    <span class="hint" id="offers-title">{t('newJob.suggestions')}</span>
     {#each fitting as job (job.name)}<button
         type="button"
         class="button button-small"
         title={job.by === null ? translated(job.about) : job.about}
-        onclick={() => use(job)}>{t`Use “${job.name}”`}</button
+        onclick={() => use(job)}>{t('newJob.useSavedJob', { name: job.name })}</button
       >{/each}
   </div>
 {/if}

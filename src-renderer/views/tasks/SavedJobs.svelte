@@ -8,7 +8,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import SavedJobForm from './SavedJobForm.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   let jobs = $state.raw<readonly SavedJob[] | null>(null);
@@ -30,12 +30,12 @@
 </script>
 
 <div class="page">
-  <PageHead title={t`Saved jobs`}>
+  <PageHead title={t('common.savedJobs')}>
     <button type="button" class="button button-quiet" onclick={() => app.router.go('tasks')}
-      ><ArrowLeft size={15} />{t`All jobs`}</button
+      ><ArrowLeft size={15} />{t('common.allJobs')}</button
     >
   </PageHead>
-  {#if failure}<FailureCard title={t`The saved jobs could not be read`} {failure} />{/if}
+  {#if failure}<FailureCard title={t('newJob.savedJobsLoadFailed')} {failure} />{/if}
   {#if jobs === null}{#if !failure}<section class="card"><Skeleton rows={6} /></section>{/if}
   {:else}
     <div class="columns">
@@ -47,14 +47,15 @@
               aria-current={job === chosen}
               onclick={() => app.router.filter('job', job === chosen ? '' : job.name)}
               ><strong>{job.name}</strong><span>{job.by === null ? translated(job.about) : job.about}</span><span
-                class="hint">{job.by === null ? t`comes with Skein` : t`from ${job.by.name}`}</span
+                class="hint"
+                >{job.by === null ? t('newJob.comesWithSkein') : t('newJob.savedBy', { name: job.by.name })}</span
               ></button
             >
           </li>
         {/each}
       </ul>
       {#if chosen === null}<p class="hint start">
-          {t`Choose one, fill in its fields, and run it. To add yours: “New job”, “File”, “Save for all machines”, or`}
+          {t('newJob.savedJobsHint')}
           <code>skein save FILE</code>.
         </p>
       {:else}{#key chosen}<SavedJobForm job={chosen} onforgotten={load} />{/key}{/if}

@@ -8,20 +8,20 @@
   import SavedJobSuggestions from './SavedJobSuggestions.svelte';
   import WhenFields from './WhenFields.svelte';
   import type { DraftProblem, EachKind, SubmitDraft } from '../../state/submit-draft.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
   const app = useApp();
   const { kind: retries } = jobFields.retries;
   const { kind: slots } = jobFields.slots;
   const eachKinds: readonly { kind: EachKind; word: string }[] = [
-    { kind: 'once', word: t`Once` },
-    { kind: 'files', word: t`Each file` },
-    { kind: 'lines', word: t`Each line` },
-    { kind: 'rows', word: t`Each row` },
-    { kind: 'range', word: t`Numbers` },
-    { kind: 'machines', word: t`Each machine` },
-    { kind: 'messages', word: t`Each message` },
+    { kind: 'once', word: t('newJob.once') },
+    { kind: 'files', word: t('newJob.eachFile') },
+    { kind: 'lines', word: t('newJob.eachLine') },
+    { kind: 'rows', word: t('newJob.eachRow') },
+    { kind: 'range', word: t('newJob.numbers') },
+    { kind: 'machines', word: t('newJob.eachMachine') },
+    { kind: 'messages', word: t('newJob.eachMessage') },
   ];
   const wrong = (field: string): boolean => problems.some((problem) => problem.field === field);
   let isUnread = $state(false);
@@ -36,9 +36,9 @@
 
 <div class="grid gap-4 min-w-0">
   <section class="card part">
-    <h2>{t`What to run`}</h2>
+    <h2>{t('newJob.whatToRun')}</h2>
     <label>
-      <span class="label">{t`Command`}</span>
+      <span class="label">{t('common.command')}</span>
       <input
         class="field mono"
         bind:value={draft.command}
@@ -50,33 +50,33 @@
       />
     </label>
     {#if draft.argv.ok && draft.argv.argv.length > 0}
-      <ol class="argv" aria-label={t`Arguments as the program gets them`}>
+      <ol class="argv" aria-label={t('newJob.parsedArguments')}>
         {#each draft.argv.argv as argument, at (at)}<li class:hole={/\{[\w .]*\}/.test(argument)}>
-            {argument === '' ? t`(empty)` : argument}
+            {argument === '' ? t('common.empty') : argument}
           </li>{/each}
       </ol>
     {:else if !draft.argv.ok}<p class="bad">{translated(draft.argv.message)}</p>
     {:else}<p class="hint">
-        {t`Runs as it is, without a shell. Placeholders:`} <code>{'{}'}</code>
-        {t`for the file, line or number;`}
+        {t('newJob.commandHint')} <code>{'{}'}</code>
+        {t('newJob.itemPlaceholderHint')}
         <code>{'{file} {noext} {dir} {name} {stem} {ext} {line} {index}'}</code>
       </p>{/if}
     <div>
       <label
-        ><span class="label">{t`Name`} <span class="hint">{t`(optional)`}</span></span><input
+        ><span class="label">{t('common.name')} <span class="hint">{t('newJob.optional')}</span></span><input
           class="field"
           bind:value={draft.name}
           maxlength="120"
-          placeholder={t`Holiday photos`}
+          placeholder={t('newJob.holidayPhotos')}
         /></label
       >
     </div>
-    <FolderField bind:value={draft.cwd} label={t`Folder on this machine`} invalid={wrong('cwd')} />
+    <FolderField bind:value={draft.cwd} label={t('newJob.localFolder')} invalid={wrong('cwd')} />
   </section>
 
   <section class="card part">
     <div class="flex flex-wrap items-center justify-between gap-3">
-      <h2 id="each-title">{t`How often`}</h2>
+      <h2 id="each-title">{t('newJob.howOften')}</h2>
       <div class="segments" role="group" aria-labelledby="each-title">
         {#each eachKinds as entry (entry.kind)}<button
             type="button"
@@ -94,7 +94,7 @@
       />
       <SavedJobSuggestions names={draft.hasFiles || draft.files.coming ? draft.files.names : []} />
       <label
-        ><span class="label">{t`Files or patterns, one per line`}</span><textarea
+        ><span class="label">{t('newJob.filesLabel')}</span><textarea
           class="field mono"
           rows="2"
           bind:value={draft.globs}
@@ -103,12 +103,12 @@
           spellcheck="false"></textarea></label
       >
       <p class="hint">
-        {t`Each file goes to the machine that works on it, and`} <code>{'{file}'}</code>
-        {t`is its path there.`}
+        {t('newJob.filesHintStart')} <code>{'{file}'}</code>
+        {t('newJob.filesHintEnd')}
       </p>
     {:else if draft.each === 'lines'}
       <label
-        ><span class="label">{t`Lines; each becomes`} <code>{'{line}'}</code></span><textarea
+        ><span class="label">{t('newJob.linesEachBecomes')} <code>{'{line}'}</code></span><textarea
           class="field mono"
           rows="4"
           bind:value={draft.lines}
@@ -117,7 +117,7 @@
       >
     {:else if draft.each === 'rows'}
       <label
-        ><span class="label">{t`Rows below the names of their columns`}</span><textarea
+        ><span class="label">{t('newJob.rowsLabel')}</span><textarea
           class="field mono"
           rows="4"
           bind:value={draft.rows}
@@ -125,13 +125,9 @@
           placeholder="name,size&#10;holiday,1200"
           spellcheck="false"></textarea></label
       >
-      <CheckBox
-        checked={draft.hasHeader}
-        text={t`The first row names the columns`}
-        onchange={(on) => (draft.hasHeader = on)}
-      />
+      <CheckBox checked={draft.hasHeader} text={t('newJob.headerRow')} onchange={(on) => (draft.hasHeader = on)} />
       <label
-        ><span class="label">{t`Or take them from a file`}</span><input
+        ><span class="label">{t('newJob.rowsFromFile')}</span><input
           type="file"
           class="field"
           accept=".csv,.tsv,.txt,.json,.jsonl"
@@ -139,26 +135,26 @@
         /></label
       >
       {#if isUnread}<p class="bad" role="alert">
-          {t`This file is not in UTF-8. Save it as “CSV UTF-8”, and choose it again.`}
+          {t('newJob.rowsNotUtf8')}
         </p>{/if}
       <p class="hint">
-        {t`CSV, cells copied from a spreadsheet, or JSON Lines.`} <code>{'{name}'}</code>
-        {t`is the cell in the column “name”.`}
+        {t('newJob.rowsFormats')} <code>{'{name}'}</code>
+        {t('newJob.rowsPlaceholderHint')}
       </p>
     {:else if draft.each === 'range'}
       <label
-        ><span class="label">{t`Numbers`}</span><input
+        ><span class="label">{t('newJob.numbers')}</span><input
           class="field mono"
           bind:value={draft.numbers}
           aria-invalid={wrong('numbers')}
-          placeholder={t`1-100, 1-100:2 for every second, or 1,3,5`}
+          placeholder={t('newJob.numbersPlaceholder')}
           autocomplete="off"
         /></label
       >
-      <p class="hint"><code>{'{index}'}</code> {t`is the number.`}</p>
+      <p class="hint"><code>{'{index}'}</code> {t('newJob.isTheNumber')}</p>
     {:else if draft.each === 'messages'}
       <label
-        ><span class="label">{t`Queue`}</span><input
+        ><span class="label">{t('common.queue')}</span><input
           class="field"
           bind:value={draft.queue}
           aria-invalid={wrong('queue')}
@@ -168,24 +164,22 @@
         /></label
       >
       <p class="hint">
-        {t`Each message that waits there now is the standard input of a task. It is done when that succeeds, and goes back
-        if not.`}
+        {t('newJob.queueHint')}
       </p>
     {:else if draft.each === 'machines'}
       <p class="hint">
-        {t`Once on every machine that may run it.`} <code>{'{machine}'}</code>
-        {t`is its name. Who is away has its turn when it is
-        back.`}
+        {t('newJob.eachMachineHint')} <code>{'{machine}'}</code>
+        {t('newJob.eachMachineHintEnd')}
       </p>
-    {:else}<p class="hint">{t`One task, on one machine.`}</p>{/if}
+    {:else}<p class="hint">{t('newJob.onceHint')}</p>{/if}
     {#if draft.each !== 'once' && draft.each !== 'messages'}<CheckBox
         checked={draft.newOnly}
-        text={t`Only what is new: leave out what succeeded before and has not changed since`}
+        text={t('newJob.onlyNew')}
         onchange={(on) => (draft.newOnly = on)}
       />{/if}
     {#if draft.firstOnly}<CheckBox
         checked
-        text={t`Only the first one, to try the command`}
+        text={t('newJob.onlyFirst')}
         onchange={() => (draft.firstOnly = false)}
       />{/if}
   </section>
@@ -193,10 +187,10 @@
   <WhenFields {draft} invalid={wrong('time')} />
 
   <section class="card part">
-    <h2>{t`Files`}</h2>
+    <h2>{t('newJob.files')}</h2>
     <div class="two">
       <label
-        ><span class="label">{t`Every task also needs`}</span><textarea
+        ><span class="label">{t('newJob.sharedInputs')}</span><textarea
           class="field mono"
           rows="2"
           bind:value={draft.inputs}
@@ -204,91 +198,86 @@
           spellcheck="false"></textarea></label
       >
       <label
-        ><span class="label">{t`Bring back`}</span><textarea
+        ><span class="label">{t('newJob.bringBack')}</span><textarea
           class="field mono"
           rows="2"
           bind:value={draft.outputs}
           disabled={draft.noOutput}
-          placeholder={draft.noOutput ? '' : t`all files that the tasks create`}
+          placeholder={draft.noOutput ? '' : t('newJob.allOutputs')}
           spellcheck="false"></textarea></label
       >
     </div>
     <div class="two">
-      <CheckBox
-        checked={draft.gitignore}
-        text={t`Leave out what git ignores`}
-        onchange={(on) => (draft.gitignore = on)}
-      />
-      <CheckBox
-        checked={draft.noOutput}
-        text={t`No files, only what the tasks print`}
-        onchange={(on) => (draft.noOutput = on)}
-      />
+      <CheckBox checked={draft.gitignore} text={t('newJob.useGitignore')} onchange={(on) => (draft.gitignore = on)} />
+      <CheckBox checked={draft.noOutput} text={t('newJob.noOutputs')} onchange={(on) => (draft.noOutput = on)} />
     </div>
     <label
-      ><span class="label"
-        >{t`Do not send`} <span class="hint">{t`(one pattern per line, as in .gitignore)`}</span></span
-      ><textarea class="field mono" rows="1" bind:value={draft.exclude} placeholder="node_modules" spellcheck="false"
-      ></textarea></label
+      ><span class="label">{t('newJob.doNotSend')} <span class="hint">{t('newJob.excludeHint')}</span></span><textarea
+        class="field mono"
+        rows="1"
+        bind:value={draft.exclude}
+        placeholder="node_modules"
+        spellcheck="false"></textarea></label
     >
     <label
       ><span class="label"
-        >{t`And the results of job`} <span class="hint">{t`(${'{results}'} stands for them)`}</span></span
+        >{t('newJob.resultsOfJob')}
+        <span class="hint">{t('newJob.resultsOfJobHint', { placeholder: '{results}' })}</span></span
       ><input
         class="field"
         bind:value={draft.gather}
-        placeholder={t`81, once it has succeeded`}
+        placeholder={t('newJob.resultsOfJobPlaceholder')}
         autocapitalize="off"
         spellcheck="false"
       /></label
     >
     <FolderField
       bind:value={draft.outputFolder}
-      label={t`Put results in`}
-      otherwise={(draft.hasFiles ? draft.files.taken?.results : null) ?? t`the folder above, unless you say`}
+      label={t('newJob.putResultsIn')}
+      otherwise={(draft.hasFiles ? draft.files.taken?.results : null) ?? t('newJob.resultsFolderPlaceholder')}
       mustBeWritable
     />
-    <CheckBox checked={draft.overwrite} text={t`Overwrite what lies there`} onchange={(on) => (draft.overwrite = on)} />
+    <CheckBox checked={draft.overwrite} text={t('newJob.overwrite')} onchange={(on) => (draft.overwrite = on)} />
     <label
-      ><span class="label">{t`Tell a queue of each result`} <span class="hint">{t`(optional)`}</span></span><input
+      ><span class="label">{t('newJob.notifyQueue')} <span class="hint">{t('newJob.optional')}</span></span><input
         class="field"
         bind:value={draft.resultsTo}
         maxlength="200"
-        placeholder={t`its name`}
+        placeholder={t('newJob.itsName')}
         autocomplete="off"
       /></label
     >
   </section>
 
   <section class="card part">
-    <h2>{t`Where`}</h2>
+    <h2>{t('common.where')}</h2>
     <div class="two">
       <label>
-        <span class="label">{t`Machine`}</span>
+        <span class="label">{t('common.machine')}</span>
         <select class="field" bind:value={draft.on}>
-          <option value="">{t`Any that fits`}</option>
-          {#if draft.on.includes(',')}<option value={draft.on}>{t`One of ${draft.on}`}</option>{/if}
+          <option value="">{t('newJob.anyThatFits')}</option>
+          {#if draft.on.includes(',')}<option value={draft.on}>{t('newJob.oneOf', { machines: draft.on })}</option>{/if}
           {#each peers as peer (peer.id)}<option value={peer.name}
-              >{peer.name}{peer.state === 'online' ? '' : t` (not online)`}</option
+              >{peer.name}{peer.state === 'online' ? '' : ` ${t('newJob.notOnline')}`}</option
             >{/each}
         </select>
       </label>
       <label>
-        <span class="label">{t`Choose by`}</span>
+        <span class="label">{t('newJob.chooseBy')}</span>
         <select class="field" bind:value={draft.policy}>
-          <option value="fastest">{t`Fastest: where a task is done soonest`}</option>
-          <option value="least-loaded">{t`Least loaded: the freest machine`}</option>
-          <option value="round-robin">{t`Round robin: in turn, whatever the load`}</option>
-          <option value="spread">{t`Spread: as many tasks on each machine`}</option>
-          <option value="pack">{t`Pack: fill one machine after the other`}</option>
-          <option value="decentralized">{t`Decentralized: each machine takes what is nearest to it`}</option>
-          <option value="balanced">{t`Balanced: this machine gives the tasks out itself`}</option>
+          <option value="fastest">{t('newJob.strategyFastest')}</option>
+          <option value="least-loaded">{t('newJob.strategyLeastLoaded')}</option>
+          <option value="round-robin">{t('newJob.strategyRoundRobin')}</option>
+          <option value="spread">{t('newJob.strategySpread')}</option>
+          <option value="pack">{t('newJob.strategyPack')}</option>
+          <option value="decentralized">{t('newJob.strategyDecentralized')}</option>
+          <option value="balanced">{t('newJob.strategyBalanced')}</option>
         </select>
       </label>
     </div>
 
     <label
-      ><span class="label">{t`It needs`}</span><input
+      ><span class="label">{t('newJob.itNeeds')}</span><input
         class="field mono"
         bind:value={draft.needs}
         placeholder="gpu, ram>=8G, os=linux, tag:studio, ffmpeg>=6"
@@ -298,19 +287,19 @@
     >
     <div class="two">
       <label
-        ><span class="label">{t`Prefer`} <span class="hint">{t`(while there is room)`}</span></span><input
+        ><span class="label">{t('newJob.prefer')} <span class="hint">{t('newJob.preferHint')}</span></span><input
           class="field"
           bind:value={draft.prefer}
-          placeholder={t`a machine, or tag:fast`}
+          placeholder={t('newJob.preferPlaceholder')}
           autocapitalize="off"
           spellcheck="false"
         /></label
       >
       <label
-        ><span class="label">{t`Never on`}</span><input
+        ><span class="label">{t('common.neverOn')}</span><input
           class="field"
           bind:value={draft.notOn}
-          placeholder={t`machines, with commas`}
+          placeholder={t('newJob.machinesWithCommas')}
           autocapitalize="off"
           spellcheck="false"
         /></label
@@ -318,29 +307,29 @@
     </div>
     <div class="two">
       <label
-        ><span class="label">{t`Memory per task`} <span class="hint">{t`(at most)`}</span></span><input
+        ><span class="label">{t('common.memoryPerTask')} <span class="hint">{t('newJob.atMost')}</span></span><input
           class="field"
           bind:value={draft.memory}
           aria-invalid={wrong('memory')}
-          placeholder={t`such as 4G`}
+          placeholder={t('newJob.memoryPlaceholder')}
           autocapitalize="off"
           spellcheck="false"
         /></label
       >
       <label
-        ><span class="label">{t`Cores per task`}</span><input
+        ><span class="label">{t('common.coresPerTask')}</span><input
           type="number"
           class="field"
           min={jobFields.cores.kind.least}
           bind:value={draft.copied.cores}
           aria-invalid={wrong('cores')}
-          placeholder={t`such as 2`}
+          placeholder={t('newJob.coresPlaceholder')}
         /></label
       >
     </div>
     <div class="two">
       <label
-        ><span class="label">{t`Lock`} <span class="hint">{t`(one task at a time holds it)`}</span></span><input
+        ><span class="label">{t('common.lock')} <span class="hint">{t('newJob.lockHint')}</span></span><input
           class="field"
           bind:value={draft.lock}
           aria-invalid={wrong('lock')}
@@ -348,7 +337,7 @@
         /></label
       >
       <label
-        ><span class="label">{t`Slots per task`}</span><input
+        ><span class="label">{t('common.slotsPerTask')}</span><input
           type="number"
           class="field"
           min={slots.least}
@@ -360,50 +349,50 @@
     </div>
     <div class="two">
       <label
-        ><span class="label">{t`Begin after job`}</span><input
+        ><span class="label">{t('newJob.beginAfterJob')}</span><input
           class="field"
           bind:value={draft.after}
           aria-invalid={wrong('after')}
-          placeholder={t`81 when it has succeeded, 81:ended, or 81:failed`}
+          placeholder={t('newJob.afterPlaceholder')}
           autocapitalize="off"
           spellcheck="false"
         /></label
       >
       <label
-        ><span class="label">{t`Tasks at once`} <span class="hint">{t`(on all machines together)`}</span></span><input
+        ><span class="label">{t('newJob.tasksAtOnce')} <span class="hint">{t('newJob.parallelHint')}</span></span><input
           type="number"
           class="field"
           min={jobFields.atOnce.kind.least}
           bind:value={draft.copied.atOnce}
           aria-invalid={wrong('atOnce')}
-          placeholder={t`as many as there is room for`}
+          placeholder={t('newJob.parallelPlaceholder')}
         /></label
       >
     </div>
     <div class="two">
       <label>
-        <span class="label">{t`Priority`}</span>
+        <span class="label">{t('common.priority')}</span>
         <select class="field" bind:value={draft.priority}>
-          <option value="high">{t`High: its tasks go before all others`}</option>
-          <option value="">{t`Normal: in turn with other jobs`}</option>
-          <option value="low">{t`Low: only when nothing else waits`}</option>
+          <option value="high">{t('newJob.priorityHigh')}</option>
+          <option value="">{t('newJob.priorityNormal')}</option>
+          <option value="low">{t('newJob.priorityLow')}</option>
         </select>
       </label>
       <label>
-        <span class="label">{t`Files and output`}</span>
+        <span class="label">{t('common.filesAndOutput')}</span>
         <select class="field" bind:value={() => draft.copied.private === true, (on) => (draft.copied.private = on)}>
-          <option value={false}>{t`Every machine of the swarm can read them`}</option>
-          <option value={true}>{t`Private: only this one and those that run it`}</option>
+          <option value={false}>{t('newJob.visibilitySwarm')}</option>
+          <option value={true}>{t('newJob.visibilityPrivate')}</option>
         </select>
       </label>
     </div>
   </section>
 
   <section class="card part">
-    <h2>{t`If it fails`}</h2>
+    <h2>{t('newJob.ifItFails')}</h2>
     <div class="two">
       <label
-        ><span class="label">{t`Tries after a failure`}</span><input
+        ><span class="label">{t('common.retries')}</span><input
           type="number"
           class="field"
           min={retries.least}
@@ -413,28 +402,28 @@
         /></label
       >
       <label
-        ><span class="label">{t`Stop each after, in minutes`}</span><input
+        ><span class="label">{t('newJob.timeoutLabel')}</span><input
           class="field"
           inputmode="decimal"
           bind:value={draft.timeoutMinutes}
           aria-invalid={wrong('timeout')}
-          placeholder={t`no limit`}
+          placeholder={t('newJob.noLimit')}
         /></label
       >
     </div>
     {#if draft.each !== 'once'}
       <div class="two">
         <label
-          ><span class="label">{t`Cancel what is left after`}</span><input
+          ><span class="label">{t('newJob.haltLabel')}</span><input
             class="field"
             bind:value={draft.stopAfter}
-            placeholder={t`3 failures, 10%, or first success`}
+            placeholder={t('newJob.haltPlaceholder')}
             autocapitalize="off"
             spellcheck="false"
           /></label
         >
         <label
-          ><span class="label">{t`Stop each after so many times the usual`}</span><input
+          ><span class="label">{t('newJob.relativeTimeoutLabel')}</span><input
             type="number"
             class="field"
             min={jobFields.timeoutUsual.kind.least}
@@ -447,18 +436,16 @@
     {/if}
     <CheckBox
       checked={draft.copied.once === true}
-      text={t`Never run a task twice`}
+      text={t('newJob.atMostOnce')}
       onchange={(on) => (draft.copied.once = on)}
     />
     <p class="hint">
-      {draft.copied.once === true
-        ? t`A task whose machine is lost fails, and you decide.`
-        : t`A task whose machine is lost runs again elsewhere without using up a try. Only one result is ever accepted.`}
+      {draft.copied.once === true ? t('newJob.atMostOnceHint') : t('newJob.atLeastOnceHint')}
     </p>
     <details>
-      <summary class="hint">{t`Environment`}</summary>
+      <summary class="hint">{t('common.environment')}</summary>
       <label class="mt-2 block"
-        ><span class="label">{t`NAME=value, one per line`}</span><textarea
+        ><span class="label">{t('newJob.envPlaceholder')}</span><textarea
           class="field mono"
           rows="2"
           bind:value={draft.env}

@@ -13,7 +13,7 @@
   import SubmitSteps from './SubmitSteps.svelte';
   import TrialCard from './TrialCard.svelte';
   import { submitJobs } from './submit-jobs.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const draft = app.draft;
@@ -70,7 +70,7 @@
     if (problems.length > 0) return;
     const { name, command, submission } = draft;
     app.trial.leave(app.client);
-    void app.trial.run(app.client, t`Trial: ${name.trim() || command}`.slice(0, 120), submission);
+    void app.trial.run(app.client, t('newJob.trialName', { name: name.trim() || command }).slice(0, 120), submission);
   }
 
   function closeTrial(): void {
@@ -101,12 +101,12 @@
 </script>
 
 <svelte:window onkeydown={press} ondragover={drag} ondragleave={drag} ondrop={drop} />
-{#if dragging}<div class="drop" aria-hidden="true"><p>{t`Drop to make one task of each file`}</p></div>{/if}
+{#if dragging}<div class="drop" aria-hidden="true"><p>{t('newJob.dropOverlay')}</p></div>{/if}
 
 <div class="page">
-  <PageHead title={t`New job`}>
+  <PageHead title={t('common.newJob')}>
     <button type="button" class="button button-quiet" onclick={() => app.router.go('tasks')}
-      ><ArrowLeft size={15} />{t`All jobs`}</button
+      ><ArrowLeft size={15} />{t('common.allJobs')}</button
     >
   </PageHead>
   <form
@@ -122,7 +122,7 @@
       />{/if}
     <div class="side" {@attach staysInReach}>
       <SubmitPreview {draft} />
-      {#if failure}<FailureCard title={t`The job was not submitted`} {failure} />{/if}
+      {#if failure}<FailureCard title={t('newJob.submitFailed')} {failure} />{/if}
       {#if tried && problems.length > 0 && draft.steps === null}
         <ul class="problems" role="alert">
           {#each problems as problem (problem.field + problem.message)}<li>{problem.message}</li>{/each}
@@ -132,24 +132,22 @@
         <button type="submit" class="button button-primary" disabled={busy}
           ><Send size={15} />{draft.when !== 'now'
             ? busy
-              ? t`Planning…`
-              : t`Plan`
+              ? t('newJob.planning')
+              : t('newJob.plan')
             : busy
-              ? t`Submitting…`
-              : t`Submit`}</button
+              ? t('newJob.submitting')
+              : t('newJob.submit')}</button
         >
         {#if draft.steps === null && draft.each !== 'messages'}<button
             type="button"
             class="button"
-            title={t`Runs only the first, and shows which files it makes`}
+            title={t('newJob.trialTooltip')}
             bind:this={tryButton}
             onclick={tryOne}
-            ><FlaskConical size={15} />{draft.each === 'once' ? t`Try it first` : t`Try with one`}</button
+            ><FlaskConical size={15} />{draft.each === 'once' ? t('newJob.tryItFirst') : t('newJob.tryWithOne')}</button
           >{/if}
-        <span class="hint"><kbd class="kbd">{t`Ctrl`}</kbd> <kbd class="kbd">Enter</kbd></span>
-        {#if app.overview.view?.state === 'no-quorum'}<span class="waits"
-            >{t`No majority now: only jobs without a lock, a queue or a limit can start.`}</span
-          >{/if}
+        <span class="hint"><kbd class="kbd">{t('common.ctrl')}</kbd> <kbd class="kbd">Enter</kbd></span>
+        {#if app.overview.view?.state === 'no-quorum'}<span class="waits">{t('newJob.noMajorityHint')}</span>{/if}
       </div>
       {#if app.trial.job && draft.steps === null}<TrialCard
           {draft}

@@ -4,11 +4,11 @@
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
-  import { formatBytes, formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import JobAsText from './JobAsText.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   type Preview = Awaited<ReturnType<SkeinClient['tasks']['preview']>>;
   const { draft }: { draft: SubmitDraft } = $props();
@@ -46,12 +46,10 @@
 
 {#if draft.steps === null}
   <section class="card" aria-labelledby="placement-title">
-    <div class="card-head"><h2 id="placement-title">{t`What would happen now`}</h2></div>
+    <div class="card-head"><h2 id="placement-title">{t('newJob.previewTitle')}</h2></div>
     <div class="card-body grid gap-3" aria-live="polite">
       {#if shown === null}<p class="hint">
-          {draft.problems.length > 0
-            ? t`Fill in the command and its folder to see the tasks and the machines that fit.`
-            : t`Looking…`}
+          {draft.problems.length > 0 ? t('newJob.previewEmpty') : t('newJob.looking')}
         </p>
       {:else if 'failure' in shown && shown.failure.code === 'precondition-failed' && draft.gather !== ''}<p
           class="caution"
@@ -64,12 +62,12 @@
         </p>
       {:else}
         <p>
-          <strong>{formatCount(shown.preview.taskCount, 'task')}</strong>, {shown.preview.inputBytes === 0
-            ? t`no input files`
-            : t`${formatBytes(shown.preview.inputBytes)} of input`}.
+          <strong>{t('common.taskCount', { count: shown.preview.taskCount })}</strong>, {shown.preview.inputBytes === 0
+            ? t('newJob.noInputFiles')
+            : t('newJob.inputSize', { size: formatBytes(shown.preview.inputBytes) })}.
         </p>
         {#if shown.preview.obstacle !== undefined}<p class="caution">
-            {shown.preview.hopeless === true ? t`It can never run as things are` : t`It would wait`}: {translated(
+            {shown.preview.hopeless === true ? t('newJob.cannotRun') : t('newJob.itWouldWait')}: {translated(
               shown.preview.obstacle,
             )}.
           </p>{/if}
@@ -85,13 +83,15 @@
         </ul>
         {#if shown.preview.first.length > 0}
           <div class="grid gap-1">
-            <h3>{t`First tasks`}</h3>
+            <h3>{t('newJob.firstTasks')}</h3>
             {#each shown.preview.first.slice(0, 4) as task, at (at)}<code
                 class="first"
                 title={quoteShellCommand(task.argv)}>{quoteShellCommand(task.argv)}</code
               >{/each}
             {#if shown.preview.taskCount > 4}<p class="hint">
-                {t`and ${formatNumber(shown.preview.taskCount - Math.min(4, shown.preview.first.length))} more`}
+                {t('common.andCountMore', {
+                  count: formatNumber(shown.preview.taskCount - Math.min(4, shown.preview.first.length)),
+                })}
               </p>{/if}
           </div>
         {/if}

@@ -2,27 +2,31 @@
   import X from '@lucide/svelte/icons/x';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import type { DraftSteps, SubmitDraft } from '../../state/submit-draft.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { draft, steps }: { draft: SubmitDraft; steps: DraftSteps } = $props();
 
   const eachWords = {
     ...{
-      once: t`once`,
-      files: t`for each file`,
-      lines: t`for each line`,
-      rows: t`for each row`,
-      range: t`for each number`,
+      once: t('newJob.onceInline'),
+      files: t('newJob.forEachFile'),
+      lines: t('newJob.forEachLine'),
+      rows: t('newJob.forEachRow'),
+      range: t('newJob.forEachNumber'),
     },
-    ...{ numbers: t`for each number`, messages: t`for each message`, machines: t`on each machine` },
+    ...{
+      numbers: t('newJob.forEachNumber'),
+      messages: t('newJob.forEachMessage'),
+      machines: t('newJob.onEachMachine'),
+    },
   } as const;
 </script>
 
 <section class="card" aria-labelledby="steps-title">
   <div class="card-head justify-between">
-    <h2 id="steps-title">{steps.name === '' ? t`WorkflowSteps` : steps.name}</h2>
+    <h2 id="steps-title">{steps.name === '' ? t('newJob.steps') : steps.name}</h2>
     <button type="button" class="button button-small" onclick={() => (draft.steps = null)}
-      ><X size={14} />{t`Back to one job`}</button
+      ><X size={14} />{t('newJob.backToSingleJob')}</button
     >
   </div>
   <ol class="card-body">
@@ -34,13 +38,13 @@
           <span class="hint">{eachWords[submission.list?.type ?? submission.each?.type ?? 'once']}</span>
         </p>
         <code>{quoteShellCommand(submission.argv)}</code>
-        {#if gathered.length > 0}<p class="hint">{t`with the results of ${gathered.join(', ')}`}</p>{/if}
-        {#if after.length > 0}<p class="hint">{t`after ${after.join(', ')}`}</p>{/if}
+        {#if gathered.length > 0}<p class="hint">{t('newJob.stepUsesResults', { steps: gathered.join(', ') })}</p>{/if}
+        {#if after.length > 0}<p class="hint">{t('newJob.stepAfter', { steps: after.join(', ') })}</p>{/if}
       </li>
     {/each}
   </ol>
   <p class="card-body hint">
-    {t`Each begins when its turn comes, with the files as they are then, while Skein runs on this machine.`}
+    {t('newJob.stepsHint')}
   </p>
 </section>
 

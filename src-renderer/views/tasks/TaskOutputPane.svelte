@@ -5,10 +5,10 @@
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { ansiSpans } from '../../format/ansi.ts';
-  import { formatBytes, formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { findLines, TaskOutput } from '../../state/task-output.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
     detail: JobDetail;
@@ -20,7 +20,7 @@
   const output = new TaskOutput();
   onDestroy(() => output.stop());
 
-  const choices = { both: t`Both`, stdout: 'stdout', stderr: 'stderr' } as const;
+  const choices = { both: t('jobs.both'), stdout: 'stdout', stderr: 'stderr' } as const;
   let stream = $state<keyof typeof choices>('both');
   let picked = $state('latest');
   let search = $state('');
@@ -93,11 +93,11 @@
   }
 </script>
 
-<section class="card pane" aria-label={t`Output`}>
+<section class="card pane" aria-label={t('jobs.output')}>
   <div class="tools">
     {#if detail.tasks.length > 1}
       <label class="pick"
-        ><span class="visually-hidden">{t`Task`}</span>
+        ><span class="visually-hidden">{t('jobs.task')}</span>
         <select class="field" value={String(index)} onchange={(event) => onpick(Number(event.currentTarget.value))}>
           {#if task === undefined}<option value={String(index)}>{detail.job.id}.{index}</option>{/if}
           {#each detail.tasks as entry (entry.index)}<option value={String(entry.index)}
@@ -108,16 +108,20 @@
     {/if}
     {#if attempts.length > 1}
       <label class="pick"
-        ><span class="visually-hidden">{t`Attempt`}</span>
+        ><span class="visually-hidden">{t('jobs.attempt')}</span>
         <select class="field" bind:value={picked}>
-          <option value="latest">{t`Latest attempt`}</option>
+          <option value="latest">{t('jobs.latestAttempt')}</option>
           {#each attempts as entry (entry.number)}<option value={String(entry.number)}
-              >{t`Attempt ${entry.number} on ${entry.node.name}: ${translated(entry.state)}`}</option
+              >{t('jobs.attemptOption', {
+                number: entry.number,
+                name: entry.node.name,
+                state: translated(entry.state),
+              })}</option
             >{/each}
         </select>
       </label>
     {/if}
-    <div class="segments" role="group" aria-label={t`What it wrote`}>
+    <div class="segments" role="group" aria-label={t('common.whatItWrote')}>
       {#each ['both', 'stdout', 'stderr'] as const as choice (choice)}<button
           type="button"
           aria-pressed={stream === choice}
@@ -127,43 +131,42 @@
     <input
       type="search"
       class="field find"
-      placeholder={t`Find in output`}
-      aria-label={t`Find in output`}
+      placeholder={t('jobs.findInOutput')}
+      aria-label={t('jobs.findInOutput')}
       bind:value={search}
       oninput={() => (at = 0)}
       onkeydown={(event) => event.key === 'Enter' && jump(event.shiftKey ? -1 : 1)}
     />
     {#if search !== ''}<span class="hint" role="status"
-        >{found.length === 0 ? t`not found` : t`${formatNumber(at + 1)} of ${formatNumber(found.length)} lines`}</span
+        >{found.length === 0
+          ? t('jobs.notFound')
+          : t('jobs.matchPosition', { position: formatNumber(at + 1), count: formatNumber(found.length) })}</span
       >{/if}
     <button type="button" class="button button-small" aria-pressed={wrap} onclick={() => (wrap = !wrap)}
-      >{wrap ? t`Do not wrap` : t`Wrap`}</button
+      >{wrap ? t('jobs.doNotWrap') : t('jobs.wrap')}</button
     >
     <span class="hint end"
-      >{formatCount(output.lines.length + output.droppedLines, 'line')}, {formatBytes(output.totalBytes)} · {output.ended
-        ? t`ended`
+      >{t('common.lineCount', { count: output.lines.length + output.droppedLines })}, {formatBytes(output.totalBytes)} · {output.ended
+        ? t('jobs.ended')
         : output.started && task?.attempts.length !== 0
-          ? t`live`
-          : t`waiting`}</span
+          ? t('jobs.live')
+          : t('jobs.waiting')}</span
     >
   </div>
   {#if output.source === 'tail'}<p class="note">
-      {t`The machine that ran this is not asked any more: this is the end of its output, kept here.`}
+      {t('jobs.outputTailOnly')}
     </p>{/if}
   {#if output.missingBytes > 0}<p class="note">
       {formatBytes(output.missingBytes)}
-      {output.source === 'worker'
-        ? t`in the middle are not kept.`
-        : t`are missing: they were lost with the machine that held them.`}
+      {output.source === 'worker' ? t('jobs.outputMiddleDropped') : t('jobs.outputLost')}
     </p>{/if}
   {#if output.pastLimitBytes > 0}<p class="note">
-      {t`The program wrote ${formatBytes(output.pastLimitBytes)} more than is kept of one stream.`}
+      {t('jobs.outputTruncated', { size: formatBytes(output.pastLimitBytes) })}
     </p>{/if}
   {#if output.droppedLines > 0}<p class="note">
-      {t`The first ${formatNumber(output.droppedLines)} lines are not kept in the window. “skein logs ${selector}” prints
-      them all.`}
+      {t('jobs.outputLinesDropped', { count: formatNumber(output.droppedLines), task: selector })}
     </p>{/if}
-  {#if output.failure}<FailureCard title={t`The output could not be read`} failure={output.failure} />{/if}
+  {#if output.failure}<FailureCard title={t('jobs.outputLoadFailed')} failure={output.failure} />{/if}
 
   <div
     bind:this={box}
@@ -175,12 +178,12 @@
     {#if output.lines.length === 0}
       <p class="hint none">
         {output.ended
-          ? t`It wrote nothing.`
+          ? t('jobs.itWroteNothing')
           : task?.attempts.length === 0
-            ? t`It has not started: there is no output yet.`
+            ? t('jobs.outputNotStarted')
             : output.started
-              ? t`Nothing yet. Lines appear as they are written.`
-              : t`Reading from the first line…`}
+              ? t('jobs.outputPending')
+              : t('jobs.outputLoading')}
       </p>
     {:else}
       <VList
@@ -192,14 +195,14 @@
         class="log-list"
         role="log"
         aria-live="off"
-        aria-label={t`Output of ${selector}`}
+        aria-label={t('jobs.outputOf', { task: selector })}
         tabindex={0}
       >
         {#snippet children(line, row)}
           <div class="line" class:wrap class:mark={marked.has(row)} class:here={found[at] === row}>
             <span class="gutter">{row + 1 + output.droppedLines}</span>
-            {#if stream === 'both' && line.stream === 'stderr'}<span class="error" title={t`Standard error`}
-                >{t`err`}</span
+            {#if stream === 'both' && line.stream === 'stderr'}<span class="error" title={t('jobs.standardError')}
+                >{t('jobs.err')}</span
               >{/if}
             <span class="text"
               >{#each ansiSpans(line.text) as span, part (part)}<span
@@ -213,7 +216,9 @@
     {/if}
     {#if !following && output.lines.length > 0}
       <button type="button" class="button button-small follow" onclick={toEnd}
-        ><ArrowDown size={14} />{t`Follow`}{fresh > 0 ? t` · ${formatNumber(fresh)} new` : ''}</button
+        ><ArrowDown size={14} />{t('jobs.follow')}{fresh > 0
+          ? ` ${t('common.newCount', { count: formatNumber(fresh) })}`
+          : ''}</button
       >
     {/if}
   </div>

@@ -6,7 +6,7 @@
   import { formatDuration } from '../../format/time.ts';
   import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
     detail: JobDetail;
@@ -25,17 +25,19 @@
   const last = $derived(Math.min(detail.tasksTotal, offset + detail.tasks.length));
 </script>
 
-<section class="card" aria-label={t`Tasks of the job`}>
+<section class="card" aria-label={t('jobs.tasksTitle')}>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t`Table of tasks`}>
+  <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t('jobs.tableOfTasks')}>
     <table class="table table-rows" aria-rowcount={detail.tasksTotal + 1}>
       <thead
         ><tr aria-rowindex={1}
-          ><th scope="col">{t`Task`}</th><th scope="col">{t`State`}</th><th scope="col">{t`Why`}</th><th scope="col"
-            >{t`Machine`}</th
-          ><th scope="col" class="number">{t`Attempt`}</th><th scope="col" class="number">{t`Token`}</th
-          >{#if hasMemory}<th scope="col" class="number">{t`Memory`}</th>{/if}<th scope="col" class="number"
-            >{t`Time`}</th
+          ><th scope="col">{t('jobs.task')}</th><th scope="col">{t('common.state')}</th><th scope="col"
+            >{t('common.why')}</th
+          ><th scope="col">{t('common.machine')}</th><th scope="col" class="number">{t('jobs.attempt')}</th><th
+            scope="col"
+            class="number">{t('common.token')}</th
+          >{#if hasMemory}<th scope="col" class="number">{t('common.memory')}</th>{/if}<th scope="col" class="number"
+            >{t('common.time')}</th
           ></tr
         ></thead
       >
@@ -62,7 +64,7 @@
             <td class="nowrap">{attempt?.node.name ?? '—'}</td>
             <td class="number minor">{attempt?.number ?? '—'}</td>
             <td class="number minor">{attempt?.token ?? '—'}</td>
-            {#if hasMemory}<td class="number nowrap" title={t`The most that it took at a time`}
+            {#if hasMemory}<td class="number nowrap" title={t('jobs.peakMemoryTooltip')}
                 >{attempt?.peakBytes === undefined ? '—' : formatBytes(attempt.peakBytes)}</td
               >{/if}
             <td class="number nowrap"
@@ -71,26 +73,30 @@
                 : '—'}</td
             >
           </tr>
-        {:else}<tr><td colspan={hasMemory ? 8 : 7} class="hint">{t`No tasks on this page.`}</td></tr>{/each}
+        {:else}<tr><td colspan={hasMemory ? 8 : 7} class="hint">{t('jobs.noTasksOnPage')}</td></tr>{/each}
       </tbody>
     </table>
   </div>
   {#if detail.tasksTotal > tasksPerPage}
     <div class="pages">
       <span class="hint"
-        >{t`${formatNumber(offset + 1)} to ${formatNumber(last)} of ${formatNumber(detail.tasksTotal)}`}</span
+        >{t('jobs.taskRange', {
+          first: formatNumber(offset + 1),
+          last: formatNumber(last),
+          total: formatNumber(detail.tasksTotal),
+        })}</span
       >
       <button
         type="button"
         class="button button-small"
         disabled={offset === 0}
-        onclick={() => onpage(Math.max(0, offset - tasksPerPage))}>{t`Earlier`}</button
+        onclick={() => onpage(Math.max(0, offset - tasksPerPage))}>{t('jobs.earlier')}</button
       >
       <button
         type="button"
         class="button button-small"
         disabled={last >= detail.tasksTotal}
-        onclick={() => onpage(offset + tasksPerPage)}>{t`JobSchedule`}</button
+        onclick={() => onpage(offset + tasksPerPage)}>{t('common.later')}</button
       >
     </div>
   {/if}

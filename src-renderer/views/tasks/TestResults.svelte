@@ -1,8 +1,8 @@
 <script lang="ts">
   import CircleCheck from '@lucide/svelte/icons/circle-check';
   import CircleX from '@lucide/svelte/icons/circle-x';
-  import { t } from '../../../shared/language/words.ts';
-  import { formatBytes, formatCount, formatNumber } from '../../format/bytes.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { truncateTestMessage, testsWith, type TestReport, type TestResult } from '../../format/junit-report.ts';
 
   const { report }: { report: TestReport } = $props();
@@ -10,9 +10,12 @@
   let shownMax = $state(20);
   const others = $derived(
     [
-      { tests: testsWith(report, 'flaky'), title: (count: string) => t`${count} passed only when run again` },
-      { tests: testsWith(report, 'skipped'), title: (count: string) => t`${count} skipped` },
-      { tests: testsWith(report, 'passed'), title: (count: string) => t`${count} passed` },
+      { tests: testsWith(report, 'flaky'), title: (count: string) => t('jobs.flakyTests', { count }) },
+      {
+        tests: testsWith(report, 'skipped'),
+        title: (count: string) => t('jobs.testsSkippedCount', { skipped: count }),
+      },
+      { tests: testsWith(report, 'passed'), title: (count: string) => t('jobs.passedTests', { count }) },
     ].filter(({ tests }) => tests.length > 0),
   );
 
@@ -24,9 +27,9 @@
 </script>
 
 <div class="report">
-  {#if failed.length === 0}<p class="verdict good"><CircleCheck size={16} />{t`No test failed`}</p>
+  {#if failed.length === 0}<p class="verdict good"><CircleCheck size={16} />{t('jobs.noTestFailed')}</p>
   {:else}
-    <p class="verdict bad"><CircleX size={16} />{t`${formatCount(failed.length, 'test')} failed`}</p>
+    <p class="verdict bad"><CircleX size={16} />{t('jobs.failedTests', { tests: failed.length })}</p>
     <ol>
       {#each failed.slice(0, shownMax) as { name, group, message }, at (at)}
         {@const part = truncateTestMessage(message)}
@@ -35,14 +38,14 @@
           {#if group !== ''}<p class="hint">{group}</p>{/if}
           {#if message !== ''}<pre>{part}</pre>{/if}
           {#if part.length < message.length}<details>
-              <summary>{t`${formatBytes(message.length - part.length)} more`}</summary>
+              <summary>{t('jobs.moreBytes', { size: formatBytes(message.length - part.length) })}</summary>
               <pre>{message.slice(part.length).trimStart()}</pre>
             </details>{/if}
         </li>
       {/each}
     </ol>
     {#if failed.length > shownMax}<button type="button" class="button button-small" onclick={() => (shownMax += 100)}
-        >{t`Show more of ${formatNumber(failed.length)}`}</button
+        >{t('jobs.showMoreTests', { count: formatNumber(failed.length) })}</button
       >{/if}
   {/if}
   {#each others as { tests, title } (title)}

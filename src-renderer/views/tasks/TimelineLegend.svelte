@@ -1,15 +1,15 @@
 <script lang="ts">
   import { drawBarShape, type TimelineColours } from './timeline-drawing.ts';
   import { barKinds, type BarKind } from './timeline-rows.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { colours }: { colours: TimelineColours } = $props();
   const words: Readonly<Record<BarKind, string>> = {
-    good: t`succeeded`,
-    busy: t`at work`,
-    bad: t`failed`,
-    moved: t`went on elsewhere`,
-    stopped: t`cancelled`,
+    good: t('jobs.succeededInline'),
+    busy: t('jobs.atWork'),
+    bad: t('jobs.failed'),
+    moved: t('jobs.wentOnElsewhere'),
+    stopped: t('jobs.cancelled'),
   };
   const box = { x: 0, y: 0, width: 20, height: 11 };
 
@@ -26,7 +26,7 @@
   {#each barKinds.toReversed() as kind (kind)}<li>
       <canvas aria-hidden="true" {@attach drawn(kind)}></canvas>{words[kind]}
     </li>{/each}
-  <li><span class="before" aria-hidden="true"></span>{t`thin until its program ran`}</li>
+  <li><span class="before" aria-hidden="true"></span>{t('jobs.legendStarting')}</li>
 </ul>
 
 <style>

@@ -5,7 +5,7 @@
   import type { Failure } from '../../../shared/domain/failure.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
-  import { formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatNumber } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { formatClock, formatDuration, formatMinute } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -30,7 +30,7 @@
     type TimelineRange,
   } from './timeline-rows.ts';
   import TimelineLegend from './TimelineLegend.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
     timeline: SwarmTimeline | null;
@@ -234,52 +234,64 @@
   }
 
   function words(bar: TimelineBar): string {
-    const tries = bar.number === 1 ? '' : t`, attempt ${bar.number}`;
+    const tries = bar.number === 1 ? '' : t('jobs.attemptSuffix', { number: bar.number });
     const lasted = formatDuration(Math.min(bar.to, now) - (bar.ran ?? bar.from));
     const how =
-      bar.kind === 'busy' ? t`${translated(bar.state)} for ${lasted}` : t`${translated(bar.state)} after ${lasted}`;
+      bar.kind === 'busy'
+        ? t('jobs.stateFor', { state: translated(bar.state), duration: lasted })
+        : t('jobs.stateAfter', { state: translated(bar.state), duration: lasted });
     const next = bars.find((each) => isSameTask(each, bar) && each.number === bar.number + 1);
-    const what = t`Task ${bar.job}.${bar.task}${tries} on ${rows[bar.row]?.machine ?? '—'}: ${how}, from ${formatClock(bar.from, now)}`;
-    return next === undefined ? what : t`${what}; then on ${rows[next.row]?.machine ?? '—'}`;
+    const what = t('jobs.attemptSummary', {
+      job: bar.job,
+      task: bar.task,
+      attempt: tries,
+      machine: rows[bar.row]?.machine ?? '—',
+      outcome: how,
+      time: formatClock(bar.from, now),
+    });
+    return next === undefined
+      ? what
+      : t('jobs.attemptMoved', { summary: what, machine: rows[next.row]?.machine ?? '—' });
   }
 
   function momentWords(at: number): string {
     const busy = bars.filter((bar) => bar.from <= at && Math.min(bar.to, now) >= at);
     const count = formatNumber(busy.length);
     if (lastMs === null)
-      return t`${formatClock(at, now)}, ${formatDuration(at - begin)} after the first began: ${count} at work`;
-    if (timeline !== null && !timeline.isWhole && at < timeline.since) return t`${formatClock(at, now)}: not shown`;
+      return t('jobs.cursorElapsed', { time: formatClock(at, now), duration: formatDuration(at - begin), count });
+    if (timeline !== null && !timeline.isWhole && at < timeline.since)
+      return t('jobs.cursorNotShown', { time: formatClock(at, now) });
     const idle = rows.filter((_, row) => !busy.some((bar) => bar.row === row)).map(({ machine }) => machine);
     return idle.length === 0
-      ? t`${formatClock(at, now)}: ${count} at work, on all machines`
-      : t`${formatClock(at, now)}: ${count} at work, nothing on ${formatNameSummary(idle)}`;
+      ? t('jobs.cursorAllBusy', { time: formatClock(at, now), count })
+      : t('jobs.cursorSomeIdle', { time: formatClock(at, now), count, names: formatNameSummary(idle) });
   }
 
   function countWords({ counts }: TimelineRow): string {
     const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
     const parts = [
-      counts.bad > 0 ? t`${counts.bad} failed` : '',
-      counts.moved > 0 ? t`${counts.moved} went on elsewhere` : '',
+      counts.bad > 0 ? t('jobs.testsFailedCount', { failed: counts.bad }) : '',
+      counts.moved > 0 ? t('jobs.movedCount', { moved: counts.moved }) : '',
     ];
-    return [formatCount(total, 'attempt'), ...parts.filter((part) => part !== '')].join(', ');
+    return [t('common.attemptCount', { count: total }), ...parts.filter((part) => part !== '')].join(', ');
   }
 
   /** Describes for what share of the shown (and known) time a machine was busy, and how many attempts failed. */
   function shareWords(row: TimelineRow): string {
     const known = { from: Math.max(stretch.from, timeline?.since ?? 0), to: Math.min(stretch.to, now) };
     const share = busyShare(row, known);
-    if (share === 0) return t`nothing ran`;
+    if (share === 0) return t('jobs.nothingRan');
     const failed = row.lanes
       .flat()
       .filter(({ kind, from, to }) => kind === 'bad' && from < known.to && to > known.from);
-    const busy = t`busy ${Math.max(1, Math.round(share * 100))} %`;
-    return failed.length === 0 ? busy : `${busy}${t`, ${failed.length} failed`}`;
+    const busy = t('jobs.busyPercent', { percent: Math.max(1, Math.round(share * 100)) });
+    return failed.length === 0 ? busy : `${busy}${t('jobs.failedSuffix', { failed: failed.length })}`;
   }
 </script>
 
-<section class="card" aria-label={t`Timeline`}>
+<section class="card" aria-label={t('common.timeline')}>
   <span hidden bind:this={probe}></span>
-  {#if failure && timeline === null}<FailureCard title={t`The timeline could not be read`} {failure} />
+  {#if failure && timeline === null}<FailureCard title={t('jobs.timelineLoadFailed')} {failure} />
   {:else if timeline === null}<Skeleton rows={4} />
   {:else}
     {#if choice || bars.length > 0}<div class="head">
@@ -288,26 +300,26 @@
           {@render choice?.()}
           {#if bars.length > 0}<div class="acts">
               <button type="button" class="button button-small" onclick={() => zoom(0.5, chosen?.from)}
-                >{t`Zoom in`}</button
+                >{t('common.zoomIn')}</button
               >
               <button
                 type="button"
                 class="button button-small"
                 disabled={zoomed === null}
-                onclick={() => zoom(2, chosen?.from)}>{t`Zoom out`}</button
+                onclick={() => zoom(2, chosen?.from)}>{t('common.zoomOut')}</button
               >
               <button
                 type="button"
                 class="button button-small"
                 disabled={zoomed === null}
-                onclick={() => (zoomed = null)}>{t`All`}</button
+                onclick={() => (zoomed = null)}>{t('common.all')}</button
               >
             </div>{/if}
         </div>
       </div>{/if}
     {#if bars.length === 0}{@render nothing()}{:else}
       <div class="picture">
-        <ul aria-label={t`Machines`}>
+        <ul aria-label={t('common.machines')}>
           {#each rows as row (row.id)}<li style:height="{rowHeight(row)}px">
               {#if onmachine}<button type="button" class="row-link" onclick={() => onmachine(row.id)}
                   >{row.machine}</button
@@ -319,7 +331,7 @@
         <div
           class="canvas"
           role="application"
-          aria-label={t`Attempts over time. Arrow keys go from one to the next, plus and minus zoom, Enter opens the output.`}
+          aria-label={t('jobs.timelineHelp')}
           aria-describedby="timeline-words"
           tabindex="0"
           bind:clientWidth={width}
@@ -343,13 +355,15 @@
           {#if shown && lastMs !== null}<strong>{jobNames.get(shown.job)}</strong> {words(shown)}
           {:else if shown}{words(shown)}
           {:else if pointed}{momentWords(pointed.at)}
-          {:else}{t`${formatCount(bars.length, 'attempt')} on ${formatCount(rows.filter(({ lanes }) => lanes.length > 0).length, 'machine')} in ${formatDuration(
-              all.to - all.from,
-            )}`}{#if !timeline.isWhole}
-              {t`(the latest, from ${formatClock(timeline.since, now)} on)`}{/if}{/if}
+          {:else}{t('jobs.timelineSummary', {
+              attempts: bars.length,
+              machines: rows.filter(({ lanes }) => lanes.length > 0).length,
+              duration: formatDuration(all.to - all.from),
+            })}{#if !timeline.isWhole}
+              {t('jobs.timelineTruncated', { time: formatClock(timeline.since, now) })}{/if}{/if}
         </p>
         {#if chosen}<button type="button" class="button button-small" onclick={() => chosen && onopen(chosen)}
-            >{t`Its output`}</button
+            >{t('jobs.itsOutput')}</button
           >{/if}
       </div>
     {/if}

@@ -9,7 +9,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
     draft: SubmitDraft;
@@ -38,45 +38,40 @@
 
 <section class="card" aria-labelledby="trial-title" bind:this={card}>
   <div class="card-head">
-    <h2 id="trial-title">{t`Trial run`}</h2>
+    <h2 id="trial-title">{t('newJob.trialRun')}</h2>
     {#if trial.failure === null}<TaskStateBadge state={trial.state} />{/if}
-    {#if trial.job?.id != null}<a class="link" href="#/tasks/{trial.job.id}?tab=output">{t`job ${trial.job.id}`}</a
+    {#if trial.job?.id != null}<a class="link" href="#/tasks/{trial.job.id}?tab=output"
+        >{t('common.jobId', { id: trial.job.id })}</a
       >{/if}
     <button type="button" class="button button-small button-quiet close" onclick={onclose}
-      ><X size={14} />{trial.isOver ? t`Close` : t`Stop`}</button
+      ><X size={14} />{trial.isOver ? t('common.close') : t('newJob.stop')}</button
     >
   </div>
   <div class="card-body grid gap-3">
-    {#if trial.failure}<FailureCard title={t`The trial did not begin`} failure={trial.failure} />
+    {#if trial.failure}<FailureCard title={t('newJob.trialFailed')} failure={trial.failure} />
     {:else}
       <p role="status">
         {#if task?.label && draft.each !== 'once'}<strong class="about">{task.label}:</strong>{/if}{job === undefined
-          ? t`Is on its way…`
+          ? t('newJob.trialStarting')
           : translated(job.reason)}
       </p>
       {#if lines.length > 0}
-        <pre class="code-block" aria-label={t`What it wrote`}>{#each lines as line, at (at)}<span
+        <pre class="code-block" aria-label={t('common.whatItWrote')}>{#each lines as line, at (at)}<span
               class:err={line.stream === 'stderr'}>{withoutAnsi(line.text)}</span
             >{/each}</pre>
       {/if}
       {#if trial.output.lines.length > linesMax}<p class="hint">
-          {t`These are the last of ${formatNumber(trial.output.lines.length)} lines.`}
+          {t('newJob.trialLastLines', { count: formatNumber(trial.output.lines.length) })}
         </p>{/if}
       {#if trial.state === 'succeeded'}
-        {#if trial.made === undefined}<p class="hint">{t`Looking for the files that it made…`}</p>
+        {#if trial.made === undefined}<p class="hint">{t('newJob.trialFindingFiles')}</p>
         {:else if trial.made === null}<p>
-            {trial.output.lines.length === 0
-              ? t`It wrote nothing, and made no files.`
-              : t`It made no files. What the tasks write is kept with the job.`}
+            {trial.output.lines.length === 0 ? t('newJob.trialNoOutput') : t('newJob.trialNoFiles')}
           </p>
         {:else}
           <p>
-            {t`It made or changed`} <strong>{formatNameSummary(trial.made.files, 6)}</strong>.
-            {isAsked
-              ? ''
-              : bringsAll
-                ? t`Such files come back by themselves. To get only some, choose them:`
-                : t`Files come back only where “Bring back” names them:`}
+            {t('newJob.trialFiles')} <strong>{formatNameSummary(trial.made.files, 6)}</strong>.
+            {isAsked ? '' : bringsAll ? t('newJob.trialOutputsAutomatic') : t('newJob.trialOutputsExplicit')}
           </p>
           <div class="flex flex-wrap gap-2">
             {#each patterns as pattern (pattern)}
@@ -87,7 +82,7 @@
                 class:button-primary={!isAsked && !bringsAll}
                 aria-pressed={isOn}
                 onclick={() => draft.bringBack(pattern, !isOn)}
-                >{#if isOn}<Check size={15} />{:else}<Plus size={15} />{/if}{t`Bring back`}
+                >{#if isOn}<Check size={15} />{:else}<Plus size={15} />{/if}{t('newJob.bringBack')}
                 <code>{pattern}</code></button
               >
             {/each}
@@ -96,10 +91,10 @@
       {/if}
       {#if trial.isOver}<p class="hint">
           {!trial.isOf(draft.submission)
-            ? t`The job has changed since.`
+            ? t('newJob.trialOutdated')
             : trial.state === 'succeeded'
-              ? t`The trial’s own files are gone with its folder. Submit runs the whole job.`
-              : t`Nothing else has run. Change the job, and try again.`}
+              ? t('newJob.trialSucceededHint')
+              : t('newJob.trialFailedHint')}
         </p>{/if}
     {/if}
   </div>

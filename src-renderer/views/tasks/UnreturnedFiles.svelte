@@ -3,7 +3,7 @@
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { pollUncollectedFiles, type UncollectedFiles } from '../../state/uncollected-files.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { job }: { job: Job } = $props();
   const app = useApp();
@@ -34,12 +34,11 @@
   {@const { files, patterns } = unasked}
   <div class="caution unasked">
     <p>
-      {t`This job was not asked to bring files back. It made or changed`}
-      <strong>{formatNameSummary(files)}</strong>{t`, and that went
-      with the folders of its tasks.`}
+      {t('jobs.unreturnedStart')}
+      <strong>{formatNameSummary(files)}</strong>{t('jobs.unreturnedEnd')}
     </p>
     <button type="button" class="button button-small" onclick={() => void askFor(patterns)}
-      >{t`Run again and bring back ${formatNameSummary(patterns)}…`}</button
+      >{t('jobs.rerunWithOutputs', { patterns: formatNameSummary(patterns) })}</button
     >
   </div>
 {/if}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { formatNumber } from '../../format/bytes.ts';
   import { formatDuration } from '../../format/time.ts';
   import type { VideoPreview } from '../../state/video-frames.ts';
@@ -9,7 +9,10 @@
 
 <div class="video">
   {#if video.width > 0}<p>
-      {formatDuration(video.seconds * 1_000)} · {t`${formatNumber(video.width)} × ${formatNumber(video.height)} pixels`}
+      {formatDuration(video.seconds * 1_000)} · {t('jobs.videoSize', {
+        width: formatNumber(video.width),
+        height: formatNumber(video.height),
+      })}
     </p>{/if}
   {#if video.frames.length > 0}<ol>
       {#each video.frames as { seconds, image } (seconds)}

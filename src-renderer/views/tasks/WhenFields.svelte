@@ -4,19 +4,24 @@
   import { formatMoment } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { draft, invalid }: { draft: SubmitDraft; invalid: boolean } = $props();
   const app = useApp();
   const quietMs = 250;
   const kinds = [
-    { kind: 'now', word: t`Now` },
-    { kind: 'at', word: t`Once, later` },
-    { kind: 'every', word: t`Again and again` },
+    { kind: 'now', word: t('newJob.now') },
+    { kind: 'at', word: t('newJob.onceLater') },
+    { kind: 'every', word: t('newJob.againAndAgain') },
   ] as const;
   const examples = {
-    at: [t`tomorrow 7:00`, t`in 2 hours`, t`friday 18:30`],
-    every: [t`day at 02:00`, t`weekday at 18:30`, t`monday at 9:00`, t`hour`],
+    at: [t('newJob.exampleTomorrow'), t('newJob.exampleInTwoHours'), t('newJob.exampleFriday')],
+    every: [
+      t('newJob.exampleDaily'),
+      t('newJob.exampleWeekdays'),
+      t('newJob.exampleMonday'),
+      t('newJob.exampleHourly'),
+    ],
   };
   let answer = $state.raw<{ readonly next: readonly number[] } | { readonly wrong: string } | null>(null);
 
@@ -47,7 +52,7 @@
 
 <section class="card part">
   <div class="flex flex-wrap items-center justify-between gap-3">
-    <h2 id="when-title">{t`When`}</h2>
+    <h2 id="when-title">{t('common.when')}</h2>
     <div class="segments" role="group" aria-labelledby="when-title">
       {#each kinds as { kind, word } (kind)}<button
           type="button"
@@ -58,7 +63,7 @@
   </div>
   {#if draft.when !== 'now'}
     <label
-      ><span class="label">{draft.when === 'at' ? t`At` : t`Every`}</span><input
+      ><span class="label">{draft.when === 'at' ? t('newJob.at') : t('newJob.every')}</span><input
         class="field"
         bind:value={draft.time}
         aria-invalid={invalid}
@@ -77,20 +82,17 @@
         >{/each}
     </div>
     <p class="hint" class:bad={answer !== null && 'wrong' in answer} aria-live="polite">
-      {#if answer === null}{t`The files are read at that time, from the folder above.`}
+      {#if answer === null}{t('newJob.scheduleFilesHint')}
       {:else if 'wrong' in answer}{translated(answer.wrong)}
-      {:else}{t`Next: ${answer.next.map((at) => formatMoment(at)).join(' · ')}`}{draft.when === 'every'
+      {:else}{t('newJob.nextRuns', { times: answer.next.map((at) => formatMoment(at)).join(' · ') })}{draft.when ===
+        'every'
           ? ' · …'
           : ''}{/if}
     </p>
-    <CheckBox
-      checked={!draft.skipMissed}
-      text={t`If this machine is off or asleep then, run once when it is back`}
-      onchange={(on) => (draft.skipMissed = !on)}
-    />
+    <CheckBox checked={!draft.skipMissed} text={t('newJob.catchUp')} onchange={(on) => (draft.skipMissed = !on)} />
     {#if draft.when === 'every'}<CheckBox
         checked={draft.overlap}
-        text={t`Begin also while the run before is still going`}
+        text={t('newJob.allowOverlap')}
         onchange={(on) => (draft.overlap = on)}
       />{/if}
   {/if}

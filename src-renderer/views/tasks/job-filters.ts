@@ -1,25 +1,25 @@
 import type { Job } from '../../../shared/contract/tasks.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 
 export const jobTabs = ['all', 'mine', 'active', 'failed'] as const;
 export type JobTab = (typeof jobTabs)[number];
 export const jobTabLabels: Readonly<Record<JobTab, string>> = {
-  all: t`All`,
-  mine: t`From here`,
-  active: t`Not finished`,
-  failed: t`With failures`,
+  all: t('common.all'),
+  mine: t('jobs.fromHere'),
+  active: t('jobs.notFinished'),
+  failed: t('jobs.withFailures'),
 };
 
 export const jobOrders = ['newest', 'oldest', 'name', 'failures', 'longest'] as const;
 export type JobOrder = (typeof jobOrders)[number];
 export const jobOrderLabels: Readonly<Record<JobOrder, string>> = {
-  newest: t`Newest first`,
-  oldest: t`Oldest first`,
-  name: t`By name`,
-  failures: t`Most failures first`,
-  longest: t`Longest first`,
+  newest: t('jobs.newestFirst'),
+  oldest: t('jobs.oldestFirst'),
+  name: t('jobs.byName'),
+  failures: t('jobs.mostFailuresFirst'),
+  longest: t('jobs.longestFirst'),
 };
 
 /**
@@ -125,9 +125,9 @@ export function jobSegments(
   counts: Job['counts'],
 ): readonly { label: string; count: number; pattern: 'good' | 'busy' | 'bad' | 'quiet' }[] {
   return [
-    { label: t`succeeded`, count: counts.succeeded, pattern: 'good' },
-    { label: t`active`, count: counts.active, pattern: 'busy' },
-    { label: t`failed`, count: counts.failed, pattern: 'bad' },
-    { label: t`cancelled`, count: counts.cancelled, pattern: 'quiet' },
+    { label: t('jobs.succeededInline'), count: counts.succeeded, pattern: 'good' },
+    { label: t('jobs.activeInline'), count: counts.active, pattern: 'busy' },
+    { label: t('jobs.failed'), count: counts.failed, pattern: 'bad' },
+    { label: t('jobs.cancelled'), count: counts.cancelled, pattern: 'quiet' },
   ];
 }

@@ -1,10 +1,10 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { fileDefaults } from '../../../shared/domain/job-fields.ts';
 import { isWorkflow, type JobSchedule } from '../../../shared/domain/plan.ts';
-import { formatBytes, formatCount } from '../../format/bytes.ts';
+import { formatBytes } from '../../format/bytes.ts';
 import { formatMoment } from '../../format/time.ts';
 import type { App } from '../../state/app.svelte.ts';
-import { t, translated } from '../../../shared/language/words.ts';
+import { t, translated } from '../../../shared/language/i18n.ts';
 
 /** One job or several steps, with an optional schedule, as `jobFiles.read` returns them. */
 export interface JobsToSubmit {
@@ -25,21 +25,25 @@ export async function submitJobs(
   if (later) {
     const when = { ...later.when, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone };
     const { plan, warnings } = await client.plans.add({ ...later, submission, when });
-    const next = plan.nextAt === null ? t`It is planned.` : t`It runs next on ${formatMoment(plan.nextAt)}.`;
+    const next =
+      plan.nextAt === null ? t('newJob.itIsPlanned') : t('newJob.nextRunAt', { time: formatMoment(plan.nextAt) });
     notices.good(next, warnings.map(translated).join(' '));
     router.go('tasks');
   } else if (isWorkflow(steps)) {
     const { going, warnings } = await client.plans.follow({ name, steps });
     notices.good(
-      going ? t`These steps are going already.` : t`The steps are on their way.`,
+      going ? t('newJob.stepsAlreadyRunning') : t('newJob.stepsSubmitted'),
       warnings.map(translated).join(' '),
     );
     router.go('tasks');
   } else {
     const { job, taskCount, inputBytes, warnings = [] } = await client.tasks.submit(submission);
     notices.good(
-      t`Job ${job} is on its way: ${formatCount(taskCount, 'task')}.`,
-      [...(inputBytes > 0 ? [t`${formatBytes(inputBytes)} of input.`] : []), ...warnings.map(translated)].join(' '),
+      t('newJob.submitted', { job, tasks: taskCount }),
+      [
+        ...(inputBytes > 0 ? [t('newJob.submittedInputSize', { size: formatBytes(inputBytes) })] : []),
+        ...warnings.map(translated),
+      ].join(' '),
     );
     router.go('tasks', String(job));
   }

@@ -8,7 +8,7 @@
   import { formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { TopicFeed } from '../../state/topic-feed.svelte.ts';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { name }: { name: string } = $props();
   const app = useApp();
@@ -71,11 +71,11 @@
   }
 </script>
 
-<DetailPane title={name} label={t`What is told in ${name}`} onclose={() => app.router.go('topics')}>
-  {#if heardOn.length > 0}<p class="hint">{t`Listening now: ${listeners}`}</p>{/if}
-  {#if feed.failure}<FailureCard title={t`The topic could not be heard`} failure={feed.failure} />{/if}
+<DetailPane title={name} label={t('topics.paneLabel', { name })} onclose={() => app.router.go('topics')}>
+  {#if heardOn.length > 0}<p class="hint">{t('topics.listeners', { listeners })}</p>{/if}
+  {#if feed.failure}<FailureCard title={t('topics.subscribeFailed')} failure={feed.failure} />{/if}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <ol bind:this={list} tabindex="0" aria-label={t`News of ${name}`} aria-live="polite">
+  <ol bind:this={list} tabindex="0" aria-label={t('topics.messagesOf', { name })} aria-live="polite">
     {#each feed.items as { id, news } (id)}
       {#if news.type === 'post'}
         <li>
@@ -84,28 +84,30 @@
         </li>
       {:else}<li class="hint">
           {news.sender
-            ? t`${news.count} of ${news.sender.name} did not come through`
-            : t`${news.count} did not come through`}
+            ? t('topics.missedFrom', { count: news.count, name: news.sender.name })
+            : t('topics.missed', { count: news.count })}
         </li>{/if}
-    {:else}<li class="hint">{t`Nothing yet. What is told from now on appears here.`}</li>{/each}
+    {:else}<li class="hint">{t('topics.noMessages')}</li>{/each}
   </ol>
   <form class="grid gap-3" onsubmit={(event) => void publish(event)}>
     <label
-      ><span class="label">{t`Tell everybody who listens`}</span><textarea
+      ><span class="label">{t('topics.publishPlaceholder')}</span><textarea
         class="field"
         rows="2"
         maxlength="12000"
         bind:value={body}></textarea></label
     >
-    {#if failure}<FailureCard title={t`It was not told`} {failure} />{/if}
+    {#if failure}<FailureCard title={t('topics.publishFailed')} {failure} />{/if}
     <div class="flex flex-wrap items-center gap-2">
       <label class="grow"
-        ><span class="sr-only">{t`Order`}</span><select class="field" bind:value={order}
+        ><span class="sr-only">{t('common.order')}</span><select class="field" bind:value={order}
           >{#each topicOrders as one (one)}<option value={one}>{translated(topicOrderLabels[one])}</option
             >{/each}</select
         ></label
       >
-      <button type="submit" class="button button-primary" disabled={busy || body.trim() === ''}>{t`Tell`}</button>
+      <button type="submit" class="button button-primary" disabled={busy || body.trim() === ''}
+        >{t('topics.tell')}</button
+      >
     </div>
   </form>
 </DetailPane>

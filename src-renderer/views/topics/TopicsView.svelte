@@ -10,7 +10,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import TopicPane from './TopicPane.svelte';
-  import { t, translated } from '../../../shared/language/words.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const topics = $derived(app.topics.view?.topics ?? null);
@@ -20,32 +20,26 @@
 </script>
 
 <div class="page">
-  <PageHead
-    title={t`Topics`}
-    about={t`What programs and people tell whoever listens. Nobody has to, and nothing waits for a reader.`}
-    source={app.topics}
-  />
-  {#if app.topics.failure}<FailureCard title={t`The topics could not be read`} failure={app.topics.failure} />{/if}
-  <ListWithDetail label={t`Topics`} split={item !== null} detailPx={460}>
+  <PageHead title={t('common.topics')} about={t('topics.about')} source={app.topics} />
+  {#if app.topics.failure}<FailureCard title={t('topics.loadFailed')} failure={app.topics.failure} />{/if}
+  <ListWithDetail label={t('common.topics')} split={item !== null} detailPx={460}>
     {#if topics === null}{#if !app.topics.failure}<Skeleton rows={4} />{/if}
     {:else if topics.length === 0}
-      <EmptyState
-        icon={RadioTower}
-        title={t`Nobody has told anything lately`}
-        command="skein topic pub builds “all green”"
-      >
-        {t`A build is ready, a sensor has a value, somebody is at the door: one program tells it, any number of others hear
-        it.`}
+      <EmptyState icon={RadioTower} title={t('topics.emptyTitle')} command="skein topic pub builds “all green”">
+        {t('topics.emptyHint')}
       </EmptyState>
     {:else}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="table-scroll" tabindex="0" role="region" aria-label={t`Table of topics`}>
+      <div class="table-scroll" tabindex="0" role="region" aria-label={t('topics.tableOfTopics')}>
         <table class="table table-rows">
           <thead
             ><tr
-              ><th scope="col">{t`Topic`}</th><th scope="col">{t`Order`}</th><th scope="col" class="number"
-                >{t`A minute`}</th
-              ><th scope="col" class="number spare">{t`DiskUsage`}</th><th scope="col" class="spare">{t`Last`}</th></tr
+              ><th scope="col">{t('topics.topic')}</th><th scope="col">{t('common.order')}</th><th
+                scope="col"
+                class="number">{t('topics.aMinute')}</th
+              ><th scope="col" class="number spare">{t('topics.kept')}</th><th scope="col" class="spare"
+                >{t('topics.last')}</th
+              ></tr
             ></thead
           >
           <tbody>
@@ -61,7 +55,7 @@
                 <td class="number spare">{formatNumber(topic.kept)}</td>
                 <td class="nowrap spare"
                   >{formatAgo(topic.lastAt, app.clock.wallTime)}
-                  <span class="hint">{t`by ${topic.lastBy.name}`}</span></td
+                  <span class="hint">{t('common.byName', { name: topic.lastBy.name })}</span></td
                 >
               </tr>
             {/each}

@@ -8,7 +8,7 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     /** The key, or `+` to create a new one. */
@@ -65,25 +65,30 @@
   }
 </script>
 
-<DetailPane title={isNew ? t`New key` : name} label={isNew ? t`New key` : t`Details of ${name}`} code onclose={close}>
+<DetailPane
+  title={isNew ? t('values.newKey') : name}
+  label={isNew ? t('values.newKey') : t('common.detailsOf', { name })}
+  code
+  onclose={close}
+>
   {#if entry}
     <dl class="facts">
-      <dt>{t`Revision`}</dt>
+      <dt>{t('values.revision')}</dt>
       <dd class="tabular-nums">
-        {formatNumber(entry.revision)} <span class="hint">{t`version ${entry.version}`}</span>
+        {formatNumber(entry.revision)} <span class="hint">{t('values.version', { version: entry.version })}</span>
       </dd>
-      <dt>{t`Made`}</dt>
-      <dd class="tabular-nums">{t`at slot ${formatNumber(entry.created)}`}</dd>
-      <dt>{t`Changed`}</dt>
-      <dd>{t`${formatClock(entry.at, app.clock.wallTime)} by ${entry.by.name}`}</dd>
-      <dt>{t`Stays`}</dt>
-      <dd>{entry.endsWith === null ? t`until somebody removes it` : t`while ${entry.endsWith.name} is here`}</dd>
+      <dt>{t('values.made')}</dt>
+      <dd class="tabular-nums">{t('values.createdAtSlot', { slot: formatNumber(entry.created) })}</dd>
+      <dt>{t('values.changed')}</dt>
+      <dd>{t('values.changedBy', { time: formatClock(entry.at, app.clock.wallTime), name: entry.by.name })}</dd>
+      <dt>{t('values.stays')}</dt>
+      <dd>{entry.endsWith === null ? t('values.persistent') : t('values.ephemeral', { name: entry.endsWith.name })}</dd>
     </dl>
-  {:else if !isNew}<p class="hint">{t`There is no key of this name, or it is not among those listed.`}</p>{/if}
+  {:else if !isNew}<p class="hint">{t('values.keyNotFound')}</p>{/if}
   {#if entry !== null || isNew}
     <form class="grid gap-3" onsubmit={(event) => void save(event)}>
       {#if isNew}<label
-          ><span class="label">{t`Key`}</span><input
+          ><span class="label">{t('common.key')}</span><input
             class="field mono"
             bind:value={key}
             maxlength="512"
@@ -94,7 +99,7 @@
           /></label
         >{/if}
       <label
-        ><span class="label">{t`Value`}</span><textarea
+        ><span class="label">{t('values.value')}</span><textarea
           class="field mono"
           rows="6"
           maxlength="16384"
@@ -105,11 +110,11 @@
         ></textarea></label
       >
       {#if overtaken}<p class="caution" role="status">
-          {t`It was changed to “${entry?.value.slice(0, 80) ?? ''}” while you typed. Saving is refused until you`}
-          <button type="button" class="link" onclick={() => (edited = null)}>{t`take that over`}</button>.
+          {t('values.editConflict', { value: entry?.value.slice(0, 80) ?? '' })}
+          <button type="button" class="link" onclick={() => (edited = null)}>{t('values.takeThatOver')}</button>.
         </p>{/if}
       {#if failure}<FailureCard
-          title={failure.code === 'precondition-failed' ? t`Somebody was faster` : t`Nothing was changed`}
+          title={failure.code === 'precondition-failed' ? t('values.somebodyWasFaster') : t('values.nothingWasChanged')}
           {failure}
         />{/if}
       <div class="flex flex-wrap items-center gap-2">
@@ -117,16 +122,16 @@
           type="submit"
           class="button button-primary"
           disabled={disabled || busy || (isNew ? key.trim() === '' : edited === null)}
-          >{busy ? t`Saving…` : t`Save`}</button
+          >{busy ? t('common.saving') : t('common.save')}</button
         >
         {#if entry}<button
             type="button"
             class="button button-danger"
             disabled={disabled || busy}
-            onclick={() => void remove()}><Trash size={14} />{t`Delete`}</button
+            onclick={() => void remove()}><Trash size={14} />{t('common.delete')}</button
           >{/if}
       </div>
-      {#if disabled}<p class="hint">{t`No majority is heard, so nothing can be changed now.`}</p>{/if}
+      {#if disabled}<p class="hint">{t('values.readOnlyHint')}</p>{/if}
     </form>
   {/if}
 </DetailPane>

@@ -6,14 +6,14 @@
   import FailureCard from '../../components/FailureCard.svelte';
   import ListWithDetail from '../../components/ListWithDetail.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
-  import { formatCount, formatNumber } from '../../format/bytes.ts';
+  import { formatNumber } from '../../format/bytes.ts';
   import { formatAge, formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { KeyValues } from '../../state/key-values.svelte.ts';
   import FilterField from '../parts/FilterField.svelte';
   import PageHead from '../parts/PageHead.svelte';
   import ValueDrawer from './ValueDrawer.svelte';
-  import { t } from '../../../shared/language/words.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const values = new KeyValues();
@@ -35,46 +35,45 @@
 </script>
 
 <div class="page">
-  <PageHead
-    title={t`Values`}
-    about={t`Small values that all machines agree on. Each change has the slot of the log as its revision.`}
-  >
-    <FilterField of="prefix" placeholder={t`Keys that begin with…`} label={t`Beginning of the keys`} />
+  <PageHead title={t('common.values')} about={t('values.about')}>
+    <FilterField of="prefix" placeholder={t('values.prefixPlaceholder')} label={t('values.prefixLabel')} />
     <button
       type="button"
       class="button button-primary"
-      onclick={() => app.router.go('values', '+', app.router.route.filters)}><Plus size={15} />{t`New key`}</button
+      onclick={() => app.router.go('values', '+', app.router.route.filters)}
+      ><Plus size={15} />{t('values.newKey')}</button
     >
   </PageHead>
-  {#if values.failure}<FailureCard title={t`The values could not be read`} failure={values.failure} />{/if}
+  {#if values.failure}<FailureCard title={t('values.loadFailed')} failure={values.failure} />{/if}
   {#if stale}<p class="stale" role="status">
-      {t`Last known`}{(values.provenance?.ageMs ?? 0) > 1_000
-        ? t`, ${formatAge(values.provenance?.ageMs ?? 0)} old`
+      {t('common.lastKnown')}{(values.provenance?.ageMs ?? 0) > 1_000
+        ? t('values.ageSuffix', { age: formatAge(values.provenance?.ageMs ?? 0) })
         : ''}:
-      {t`no majority is heard, so nothing can be changed now.`}
+      {t('values.readOnlyInline')}
     </p>{/if}
 
-  <ListWithDetail label={t`Keys`} split={item !== null} detailPx={400}>
+  <ListWithDetail label={t('values.keys')} split={item !== null} detailPx={400}>
     {#if !values.loaded}{#if !values.failure}<Skeleton rows={5} />{/if}
     {:else if values.entries.length === 0}
       <EmptyState
         icon={Database}
-        title={prefix === '' ? t`No values yet` : t`No key begins with that`}
+        title={prefix === '' ? t('values.noValuesYet') : t('values.noMatchTitle')}
         command="skein kv put config/colour green"
       >
-        {prefix === ''
-          ? t`Configuration, who is on call, which release is out: small texts that every machine sees the same way, and changes in the same order.`
-          : t`Shorten the beginning, or make a key of this name.`}
+        {prefix === '' ? t('values.emptyHint') : t('values.noMatchHint')}
       </EmptyState>
     {:else}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="table-scroll" tabindex="0" role="region" aria-label={t`Table of keys`}>
+      <div class="table-scroll" tabindex="0" role="region" aria-label={t('values.tableOfKeys')}>
         <table class="table table-rows">
           <thead
             ><tr
-              ><th scope="col">{t`Key`}</th><th scope="col">{t`Value`}</th><th scope="col" class="number"
-                >{t`Revision`}</th
-              ><th scope="col" class="number spare">{t`Version`}</th><th scope="col" class="spare">{t`Changed`}</th></tr
+              ><th scope="col">{t('common.key')}</th><th scope="col">{t('values.value')}</th><th
+                scope="col"
+                class="number">{t('values.revision')}</th
+              ><th scope="col" class="number spare">{t('common.version')}</th><th scope="col" class="spare"
+                >{t('values.changed')}</th
+              ></tr
             ></thead
           >
           <tbody>
@@ -85,15 +84,16 @@
                     type="button"
                     class="row-link key"
                     onclick={() => app.router.go('values', entry.key, app.router.route.filters)}>{entry.key}</button
-                  >{#if entry.endsWith}<span class="chip" title={t`Removed when the session of its machine ends`}
-                      >{t`until ${entry.endsWith.name} goes`}</span
+                  >{#if entry.endsWith}<span class="chip" title={t('values.ephemeralTooltip')}
+                      >{t('values.ephemeralUntil', { name: entry.endsWith.name })}</span
                     >{/if}</td
                 >
-                <td class="value">{entry.value === '' ? t`(empty)` : short(entry.value)}</td>
+                <td class="value">{entry.value === '' ? t('common.empty') : short(entry.value)}</td>
                 <td class="number">{formatNumber(entry.revision)}</td>
                 <td class="number spare">{formatNumber(entry.version)}</td>
                 <td class="nowrap spare"
-                  >{formatAgo(entry.at, app.clock.wallTime)} <span class="hint">{t`by ${entry.by.name}`}</span></td
+                  >{formatAgo(entry.at, app.clock.wallTime)}
+                  <span class="hint">{t('common.byName', { name: entry.by.name })}</span></td
                 >
               </tr>
             {/each}
@@ -101,8 +101,7 @@
         </table>
       </div>
       {#if values.next !== null}<p class="hint foot">
-          {t`The first ${formatNumber(values.entries.length)} of ${formatCount(values.total, 'key')}. A longer beginning
-          shows the others.`}
+          {t('values.firstShown', { count: formatNumber(values.entries.length), keys: values.total })}
         </p>{/if}
     {/if}
     {#snippet detail()}
@@ -116,7 +115,7 @@
 
   {#if values.changes.length > 0}
     <section class="card" aria-labelledby="changes-title">
-      <div class="card-head"><h2 id="changes-title">{t`Changes while you look`}</h2></div>
+      <div class="card-head"><h2 id="changes-title">{t('values.liveChanges')}</h2></div>
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <ol class="changes" tabindex="0" aria-labelledby="changes-title">
         {#each values.changes as change (`${change.type === 'put' ? change.entry.revision : change.revision} ${change.type === 'put' ? change.entry.key : change.key}`)}
@@ -124,14 +123,14 @@
             <span class="place">{formatNumber(change.type === 'put' ? change.entry.revision : change.revision)}</span>
             {#if change.type === 'put'}<span class="grow"
                 ><code>{change.entry.key}</code> = {short(change.entry.value)}
-                <span class="hint">{t`by ${change.entry.by.name}`}</span></span
+                <span class="hint">{t('common.byName', { name: change.entry.by.name })}</span></span
               >
             {:else}<span class="grow"
                 ><code>{change.key}</code>
                 <span class="hint"
                   >{change.cause === 'deleted'
-                    ? t`deleted by ${change.by.name}`
-                    : t`gone with its machine’s session`}</span
+                    ? t('values.deletedBy', { name: change.by.name })
+                    : t('values.deletedWithSession')}</span
                 ></span
               >{/if}
           </li>

@@ -1,7 +1,7 @@
 import { mount } from 'svelte';
 import { createFakeClient } from '../../../src-renderer/api/fake-transport.ts';
 import { initWindowLanguage } from '../../../src-renderer/language/language-preference.ts';
-import { t } from '../../../shared/language/words.ts';
+import { t } from '../../../shared/language/i18n.ts';
 import '../../../src-renderer/styles/base.css';
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import { demoHandlers } from '../../renderer/fake/demo-handlers.ts';
@@ -15,11 +15,7 @@ if (target === null) throw new Error('The page has no element with the id "app".
 const never = new Promise<string>(() => undefined);
 const connect = async () =>
   variant === 'down'
-    ? fail(
-        'not-running',
-        t`The Skein process on this machine does not answer.`,
-        t`See whether it runs with “skein status”.`,
-      )
+    ? fail('not-running', t('app.nodeNotAnswering'), t('app.nodeStatusHint'))
     : ok({
         client: createFakeClient(demoHandlers(variant as DemoVariant | RecoveryVariant | ActivityVariant)),
         ended: never,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ansiSpans, withoutAnsi } from '../../../src-renderer/format/ansi.ts';
-import { formatBytes, formatCount } from '../../../src-renderer/format/bytes.ts';
+import { formatBytes } from '../../../src-renderer/format/bytes.ts';
 import { initials, formatNameSummary, shortId } from '../../../src-renderer/format/names.ts';
 import { formatAge, formatAgo, formatDuration } from '../../../src-renderer/format/time.ts';
 
@@ -37,10 +37,6 @@ describe('sizes and names', () => {
       '1.2 GiB',
       '250 KiB',
     ]);
-  });
-
-  test('counts agree with their noun', () => {
-    expect([formatCount(1, 'task'), formatCount(1_204, 'task')]).toEqual(['1 task', '1,204 tasks']);
   });
 
   test('machine names and ids are abbreviated but stay distinguishable', () => {

@@ -1,13 +1,15 @@
-import { expect, test } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { german } from '../../../shared/language/german/german.ts';
 import { readersLanguage } from '../../../shared/language/languages.ts';
 import { Sentences } from '../../../shared/language/sentences.ts';
-import { phrase, speak, understood } from '../../../shared/language/words.ts';
+import { setLanguage, t, toEnglishTime } from '../../../shared/language/i18n.ts';
 import { parseSchedule } from '../../../src-main/services/plans/parse-schedule.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
 
 const sentences = new Sentences(german.sentences, ',');
+
+afterEach(() => setLanguage('en', null));
 
 test.each([
   [
@@ -43,22 +45,40 @@ test('uses the first supported language of the user, unless one was chosen', () 
   expect(readersLanguage(['en-US'], 'de')).toEqual({ language: 'de', locale: 'de' });
 });
 
+test('formats a message in the current language, with the plural form and digit grouping of a count', () => {
+  const counts = (): string[] => [1, 1_204].map((count) => t('common.taskCount', { count }));
+  expect(counts()).toEqual(['1 task', '1,204 tasks']);
+  setLanguage('de', german);
+  expect(counts()).toEqual(['1 Aufgabe', '1.204 Aufgaben']);
+});
+
+test('uses English plural forms for English texts in any locale', () => {
+  setLanguage('fr', null);
+  expect(t('common.taskCount', { count: 0 })).toBe('0 tasks');
+});
+
+test('inserts ids and names unchanged', () => {
+  expect(t('common.jobId', { id: 12_345 })).toBe('job 12345');
+  expect(t('jobs.openFile', { name: "<b>{it's}#" })).toBe("Open <b>{it's}#");
+});
+
 test.each([
-  ['at', 'tomorrow 7:00'],
-  ['at', 'in 2 hours'],
-  ['at', 'friday 18:30'],
-  ['every', 'day at 02:00'],
-  ['every', 'weekday at 18:30'],
-  ['every', 'monday at 9:00'],
-  ['every', 'hour'],
-] as const)('parses a German time expression like its English equivalent: %s %s', (type, english) => {
-  speak('de', german);
+  ['at', 'newJob.exampleTomorrow'],
+  ['at', 'newJob.exampleInTwoHours'],
+  ['at', 'newJob.exampleFriday'],
+  ['every', 'newJob.exampleDaily'],
+  ['every', 'newJob.exampleWeekdays'],
+  ['every', 'newJob.exampleMonday'],
+  ['every', 'newJob.exampleHourly'],
+] as const)('parses a German time expression like its English equivalent: %s %s', (type, id) => {
+  const english = t(id);
+  setLanguage('de', german);
   const since = wallTime(Date.UTC(2026, 0, 1));
   const next = (text: string): unknown =>
     unwrapResult(parseSchedule({ type, text, timeZone: 'Europe/Berlin' }, since)).after(since);
-  expect(phrase(english)).not.toBe(english);
-  expect(next(understood(phrase(english)))).toBe(next(english));
-  expect(understood('am 24.12.2026 um 18:00 Uhr')).toBe('2026-12-24 at 18:00');
+  expect(t(id)).not.toBe(english);
+  expect(next(toEnglishTime(t(id)))).toBe(next(english));
+  expect(toEnglishTime('am 24.12.2026 um 18:00 Uhr')).toBe('2026-12-24 at 18:00');
 });
 
 test('translates task output quickly, however many ways there are to split it', () => {

@@ -15,9 +15,16 @@ const nonProseElements = /^(code|kbd|style|script)$/;
 const sameEverywhere =
   /^(Skein|Language \/ Sprache|V|GiB|&[a-z]+;|skein[ :].*|ffmpeg.*|\*\..*|settings\.json|name,size\nholiday,1200|photos|node_modules|nightly-backup|config\/colour|studio, fast|gpu, ram.*|command: .*|cwebp .*|\{stem\}.*)$/s;
 
+/** A call of `t`. */
+interface MessageUse {
+  readonly file: string;
+  readonly id: string;
+  /** The names of the values passed, sorted. */
+  readonly values: readonly string[];
+}
+
 export interface WindowTexts {
-  /** The English source of every translated text, with a file that contains it. */
-  readonly keys: ReadonlyMap<string, string>;
+  readonly uses: readonly MessageUse[];
   /** Texts that are shown without translation. */
   readonly bare: readonly string[];
 }
@@ -25,7 +32,7 @@ export interface WindowTexts {
 type Node = Readonly<Record<string, unknown>> & { readonly type: string };
 
 export function windowTexts(): WindowTexts {
-  const keys = new Map<string, string>();
+  const uses: MessageUse[] = [];
   const bare: string[] = [];
   const files = folders.flatMap((folder) =>
     readdirSync(`${root}${folder}`, { recursive: true, encoding: 'utf8' }).map((file) => `${folder}/${file}`),
@@ -34,39 +41,29 @@ export function windowTexts(): WindowTexts {
     const text = readFileSync(`${root}${file}`, 'utf8');
     const source = file.endsWith('.ts') ? `<script lang="ts">${text}</script>` : text;
     const parsed: AST.Root = parse(source, { modern: true });
-    const add = (key: string): unknown => keys.has(key) || keys.set(key, file);
-    visit([parsed.module, parsed.instance, parsed.fragment], add, (found) => bare.push(`${file}: ${found}`));
+    visit([parsed.module, parsed.instance, parsed.fragment], false, (node, isCode) => {
+      if (node.type === 'CallExpression' && nameOf(node['callee']) === 't') uses.push(messageUse(file, node));
+      if (!isCode) bare.push(...bareIn(node).map((found) => `${file}: ${found}`));
+    });
   }
-  return { keys, bare };
+  return { uses, bare };
 }
 
-function visit(value: unknown, add: (key: string) => void, reportBare: (text: string) => void): void {
-  if (Array.isArray(value)) return value.forEach((each) => visit(each, add, reportBare));
+function visit(value: unknown, isCode: boolean, onNode: (node: Node, isCode: boolean) => void): void {
+  if (Array.isArray(value)) return value.forEach((each) => visit(each, isCode, onNode));
   if (!isNode(value)) return;
-  for (const key of keysIn(value)) add(key);
-  for (const text of bareIn(value)) reportBare(text);
-  if (value.type === 'RegularElement' && nonProseElements.test(String(value['name'])))
-    return visit(value['attributes'], add, reportBare);
-  for (const [name, child] of Object.entries(value)) if (name !== 'metadata') visit(child, add, reportBare);
+  onNode(value, isCode);
+  const holdsCode = value.type === 'RegularElement' && nonProseElements.test(String(value['name']));
+  for (const [name, child] of Object.entries(value))
+    if (name !== 'metadata') visit(child, isCode || (holdsCode && name === 'fragment'), onNode);
 }
 
 const isNode = (value: unknown): value is Node => typeof value === 'object' && value !== null && 'type' in value;
 
-/** Returns the translation keys of t`…` and `formatCount(3, 'task')`. */
-function keysIn(node: Node): readonly string[] {
-  if (node.type === 'TaggedTemplateExpression' && nameOf(node['tag']) === 't') {
-    const { quasis } = node['quasi'] as { readonly quasis: readonly { readonly value: { readonly cooked: string } }[] };
-    const parts = quasis.map(({ value }) => value.cooked);
-    return [
-      parts
-        .reduce((text, part, at) => `${text}{${at}}${part}`)
-        .replace(/\s+/g, ' ')
-        .trim(),
-    ];
-  }
-  if (node.type !== 'CallExpression' || nameOf(node['callee']) !== 'formatCount') return [];
-  const [, one, many] = node['arguments'] as readonly ({ readonly value?: string } | undefined)[];
-  return one?.value === undefined ? [] : [`{1} ${one.value}`, `{1} ${many?.value ?? `${one.value}s`}`];
+function messageUse(file: string, call: Node): MessageUse {
+  const [id, values] = call['arguments'] as readonly (Node | undefined)[];
+  const properties = (values?.['properties'] ?? []) as readonly Node[];
+  return { file, id: String(id?.['value']), values: properties.map(({ key }) => String(nameOf(key))).sort() };
 }
 
 const nameOf = (node: unknown): unknown => (isNode(node) ? node['name'] : undefined);

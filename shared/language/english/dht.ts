@@ -1,0 +1,23 @@
+export const dht = {
+  'dht.noAnswer': 'no answer',
+  'dht.hopNoCloser': 'answered in {took} ms, knew nobody closer',
+  'dht.hopKnew': 'answered in {took} ms, knew {names}',
+  'dht.lookupPath': 'How a lookup goes',
+  'dht.lookupAlone': 'Nobody is asked: this machine knows no other.',
+  'dht.about':
+    'Small notes of each machine, kept by those whose ids are closest to their keys. No majority is needed, and none agrees.',
+  'dht.searchPlaceholder': 'Name of a note, or hash of a content',
+  'dht.lookUp': 'Look up',
+  'dht.providers': 'Who has this content',
+  'dht.latency': '{roundTripMs} ms away',
+  'dht.noProviders': 'No machine that can be reached has told of it.',
+  'dht.noRecord': 'No machine has a note of this name.',
+  'dht.whereItLies': 'Where it lies',
+  'dht.closestFirst': ', the closest machine first',
+  'dht.commonBits': '{bits, plural, one {# bit} other {# bits}} in common',
+  'dht.recordValue': 'Note of this machine',
+  'dht.ownRecord': 'This machine’s own note',
+  'dht.put': 'Put',
+  'dht.localRecords': 'Notes of this machine',
+  'dht.noLocalRecords': 'This machine has no notes here. Look up a name to see who would keep it, or put one with',
+};

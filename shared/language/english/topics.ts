@@ -1,0 +1,22 @@
+export const topics = {
+  'topics.paneLabel': 'What is told in {name}',
+  'topics.listeners': 'Listening now: {listeners}',
+  'topics.subscribeFailed': 'The topic could not be heard',
+  'topics.messagesOf': 'News of {name}',
+  'topics.missedFrom': '{count} of {name} did not come through',
+  'topics.missed': '{count} did not come through',
+  'topics.noMessages': 'Nothing yet. What is told from now on appears here.',
+  'topics.publishPlaceholder': 'Tell everybody who listens',
+  'topics.publishFailed': 'It was not told',
+  'topics.tell': 'Tell',
+  'topics.about': 'What programs and people tell whoever listens. Nobody has to, and nothing waits for a reader.',
+  'topics.loadFailed': 'The topics could not be read',
+  'topics.emptyTitle': 'Nobody has told anything lately',
+  'topics.emptyHint':
+    'A build is ready, a sensor has a value, somebody is at the door: one program tells it, any number of others hear it.',
+  'topics.tableOfTopics': 'Table of topics',
+  'topics.topic': 'Topic',
+  'topics.aMinute': 'A minute',
+  'topics.kept': 'Kept',
+  'topics.last': 'Last',
+};

@@ -1,0 +1,25 @@
+import type { queues as english } from '../english/queues.ts';
+
+export const queues: Record<keyof typeof english, string> = {
+  'queues.inWork': 'In Arbeit',
+  'queues.messagesOf': 'Nachrichten von {name}',
+  'queues.queueGone': 'Diese Warteschlange ist leer und verschwunden. Die nächste Nachricht legt sie neu an.',
+  'queues.tryAllAgain': 'Alle noch einmal',
+  'queues.takeAway': 'Wegnehmen',
+  'queues.noText': '(kein Text)',
+  'queues.claimedBy': 'Bei {name}.',
+  'queues.attemptOfMax': 'Versuch {tries} von {triesMax}.',
+  'queues.messageOrigin': 'Von {name}, {ago}',
+  'queues.retryMessage': 'Noch einmal: Nachricht {id}',
+  'queues.oldestShown': 'Die ältesten: {messages, plural, one {# Nachricht} other {# Nachrichten}}.',
+  'queues.newMessage': 'Neue Nachricht',
+  'queues.about':
+    'Nachrichten, die warten, bis ein Programm sich um sie gekümmert hat. Jede geht immer nur an ein Programm, und an ein anderes, wenn es scheitert.',
+  'queues.loadFailed': 'Die Warteschlangen konnten nicht gelesen werden',
+  'queues.noQueuesYet': 'Noch keine Warteschlangen',
+  'queues.emptyHint':
+    'Arbeit, die nach und nach kommt: Ein Rechner legt Nachrichten hinein, Programme auf anderen nehmen sie heraus, und nichts geht verloren, wenn eines davon stehen bleibt.',
+  'queues.tableOfQueues': 'Tabelle der Warteschlangen',
+  'queues.programsThatWait': 'Wartende Programme',
+  'queues.delayedCount': '({count} später)',
+};

@@ -1,0 +1,42 @@
+import type { values as english } from '../english/values.ts';
+
+export const values: Record<keyof typeof english, string> = {
+  'values.newKey': 'Neuer Schlüssel',
+  'values.revision': 'Revision',
+  'values.version': 'Version {version}',
+  'values.made': 'Angelegt',
+  'values.createdAtSlot': 'mit Eintrag {slot}',
+  'values.changed': 'Geändert',
+  'values.changedBy': '{time} von {name}',
+  'values.stays': 'Bleibt',
+  'values.persistent': 'bis jemand ihn entfernt',
+  'values.ephemeral': 'solange {name} da ist',
+  'values.keyNotFound': 'Es gibt keinen Schlüssel mit diesem Namen, oder er ist nicht unter den aufgelisteten.',
+  'values.value': 'Wert',
+  'values.editConflict': 'Er wurde in „{value}“ geändert, während du getippt hast. Speichern geht erst, wenn du',
+  'values.takeThatOver': 'das übernimmst',
+  'values.somebodyWasFaster': 'Jemand war schneller',
+  'values.nothingWasChanged': 'Nichts wurde geändert',
+  'values.readOnlyHint': 'Es ist keine Mehrheit zu hören, darum kann gerade nichts geändert werden.',
+  'values.about':
+    'Kleine Werte, auf die sich alle Rechner einigen. Jede Änderung hat ihren Eintrag im Protokoll als Revision.',
+  'values.prefixPlaceholder': 'Schlüssel, die beginnen mit…',
+  'values.prefixLabel': 'Anfang der Schlüssel',
+  'values.loadFailed': 'Die Werte konnten nicht gelesen werden',
+  'values.ageSuffix': ', {age} alt',
+  'values.readOnlyInline': 'Es ist keine Mehrheit zu hören, darum kann gerade nichts geändert werden.',
+  'values.keys': 'Schlüssel',
+  'values.noValuesYet': 'Noch keine Werte',
+  'values.noMatchTitle': 'Kein Schlüssel beginnt so',
+  'values.emptyHint':
+    'Einstellungen, wer Bereitschaft hat, welche Version draußen ist: kleine Texte, die jeder Rechner gleich sieht, mit Änderungen in derselben Reihenfolge.',
+  'values.noMatchHint': 'Kürze den Anfang, oder leg einen Schlüssel mit diesem Namen an.',
+  'values.tableOfKeys': 'Tabelle der Schlüssel',
+  'values.ephemeralTooltip': 'Entfernt, wenn die Sitzung seines Rechners endet',
+  'values.ephemeralUntil': 'bis {name} geht',
+  'values.firstShown':
+    'Die ersten {count} von {keys, plural, one {# Schlüssel} other {# Schlüssel}}. Ein längerer Anfang zeigt die anderen.',
+  'values.liveChanges': 'Änderungen, während du zusiehst',
+  'values.deletedBy': 'gelöscht von {name}',
+  'values.deletedWithSession': 'mit der Sitzung seines Rechners verschwunden',
+};

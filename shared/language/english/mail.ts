@@ -1,7 +1,7 @@
 export const mail = {
   'mail.messagesIn': 'Messages in {name}',
   'mail.messagesLoadFailed': 'The messages could not be read',
-  'mail.mailboxEmpty': 'Nothing waits in this box.',
+  'mail.mailboxEmpty': 'This mailbox is empty.',
   'mail.newestShown': 'The newest {shown} of {messages, plural, one {# message} other {# messages}}.',
   'mail.theNewestFirst': 'The newest first.',
   'mail.clear': 'Clear…',
@@ -11,9 +11,9 @@ export const mail = {
   'mail.clearing': 'Clearing…',
   'mail.clearFailed': 'The messages are still there',
   'mail.clearWarning':
-    '{messages, plural, one {# message} other {# messages}} that no program has dealt with will be gone. Their senders are not told.',
+    '{messages, plural, one {# message} other {# messages}} not yet processed will be deleted. The senders are not notified.',
   'mail.about':
-    'Messages that programs on other machines have sent to programs on this one. Each stays until a program has dealt with it.',
+    'Messages that programs on other machines have sent to programs on this one. Each stays until a program has processed it.',
   'mail.loadFailed': 'The mailboxes could not be read',
   'mail.nothingWaitsHere': 'Nothing waits here',
   'mail.emptyHint':
@@ -23,7 +23,7 @@ export const mail = {
   'mail.oldest': 'Oldest',
   'mail.beingRead': 'Read by a program',
   'mail.forOtherMachines': 'For other machines',
-  'mail.outboxHint': 'They wait here, for up to a week, and go by themselves.',
+  'mail.outboxHint': 'They are kept here for up to a week and delivered automatically.',
   'mail.outboxTable': 'Messages for other machines',
   'mail.to': 'To',
   'mail.sent': 'Sent',

@@ -1,7 +1,7 @@
 export const queues = {
-  'queues.inWork': 'In work',
+  'queues.inWork': 'In progress',
   'queues.messagesOf': 'Messages of {name}',
-  'queues.queueGone': 'This queue is empty and gone. The next message makes it anew.',
+  'queues.queueGone': 'This queue is empty and no longer exists. The next message creates it again.',
   'queues.tryAllAgain': 'Try all again',
   'queues.takeAway': 'Take away',
   'queues.noText': '(no text)',
@@ -12,12 +12,12 @@ export const queues = {
   'queues.oldestShown': 'The oldest {messages, plural, one {# message} other {# messages}}.',
   'queues.newMessage': 'New message',
   'queues.about':
-    'Messages that wait until a program has dealt with them. Each goes to one program at a time, and to another when that fails.',
+    'Messages that wait until a program has processed them. Each goes to one program at a time, and to another if that one fails.',
   'queues.loadFailed': 'The queues could not be read',
   'queues.noQueuesYet': 'No queues yet',
   'queues.emptyHint':
-    'Work that comes in bit by bit: one machine puts messages, programs on others take them, and nothing is lost when one of them stops.',
+    'For work that arrives over time: one machine adds messages, programs on others process them, and nothing is lost when one of them stops.',
   'queues.tableOfQueues': 'Table of queues',
-  'queues.programsThatWait': 'Programs that wait',
+  'queues.programsThatWait': 'Waiting programs',
   'queues.delayedCount': '({count} later)',
 };

@@ -4,7 +4,7 @@ export const services = {
   'services.portTooltip': 'A port on this machine that leads to {name}, while this window is open',
   'services.openPort': 'Open a port here',
   'services.about':
-    'Programs that machines offer to each other. Calls and ports find one that answers, and go on at another when it does not.',
+    'Programs that machines offer to each other. Calls and ports go to an instance that answers, and fail over to another when it stops.',
   'services.loadFailed': 'The services could not be read',
   'services.emptyTitle': 'No program is offered',
   'services.emptyHint':
@@ -12,8 +12,8 @@ export const services = {
   'services.instancesOf': 'Where {name} runs',
   'services.release': 'Release',
   'services.away': 'Away',
-  'services.backoffTooltip': 'It failed, so others are asked first',
-  'services.backoff': 'left out for {duration}',
+  'services.backoffTooltip': 'It failed, so others are tried first',
+  'services.backoff': 'skipped for {duration}',
   'services.answers': 'answers',
   'services.countersHint': 'Open, done and failed count the calls and connections of this machine.',
 };

@@ -39,7 +39,7 @@ export const app: Record<keyof typeof english, string> = {
   'app.paletteNoMatch': 'So heißt hier nichts.',
   'app.typeToConfirm': 'Tippe {what}:',
   'app.notSignedIn': 'Nicht angemeldet',
-  'app.disconnected': 'Keine Verbindung zu Skein',
+  'app.disconnected': 'Nicht mit Skein verbunden. Neuer Versuch…',
   'app.tryNow': 'Jetzt versuchen',
   'app.nextRetry': 'Nächster Versuch in {age}',
   'app.trying': 'Wird versucht…',
@@ -102,7 +102,7 @@ export const app: Record<keyof typeof english, string> = {
   'app.neverCoordinatesLabel': 'Koordiniert nie',
   'app.neverCoordinatesHint':
     'Für einen Rechner, der viel schläft oder eine langsame Platte hat. Er entscheidet nur, wenn sonst niemand da ist.',
-  'app.automaticRank': 'Wie der Schwarm es sieht',
+  'app.automaticRank': 'Automatisch',
   'app.automaticRankHint': 'Je öfter er wach zu sehen ist, desto mehr entscheidet er.',
   'app.online': 'Online',
   'app.unreachable': 'Nicht erreichbar',

@@ -93,7 +93,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.afterOthers': 'Nach anderen',
   'jobs.priorityTooltip': 'Sein Platz unter den anderen Aufträgen',
   'jobs.holdTooltip': 'Nichts mehr davon beginnt; was läuft, läuft weiter',
-  'jobs.resumeJob': 'Weitermachen lassen',
+  'jobs.resumeJob': 'Fortsetzen',
   'jobs.hold': 'Anhalten',
   'jobs.timelineEmpty': 'Noch ist nichts gelaufen',
   'jobs.blockedByOwnPolicy': 'Dieser Rechner könnte es ausführen, aber seine Einstellungen halten ihn davon ab.',

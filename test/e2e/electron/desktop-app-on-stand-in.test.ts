@@ -299,7 +299,7 @@ describe.skipIf(chromium === null)(
       await accept('--from', 'everyone', '--when', 'on mains');
       await app.until(
         () => app.recorded('tray-tip'),
-        (tips) => String(tips.at(-1)).endsWith('; nothing for others now: runs on battery'),
+        (tips) => String(tips.at(-1)).endsWith('; unavailable to others: runs on battery'),
       );
       await accept('--when', 'always');
     });
@@ -307,7 +307,7 @@ describe.skipIf(chromium === null)(
     test('the app notifies the node when its user is back', async () => {
       await app.ask('idleFor', 0);
       await computer.skein('accept', 'commands', '--when', 'nobody here');
-      await app.traySays('nothing for others now: somebody is at it');
+      await app.traySays('unavailable to others: somebody is at it');
       await computer.skein('accept', 'commands', '--when', 'always');
     });
 

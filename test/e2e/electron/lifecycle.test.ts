@@ -68,7 +68,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
 
     await nextNode(app, pid);
     await app.traySays('in flock');
-    expect(await app.recorded('tray-tip')).toContain('Skein starts again after a crash');
+    expect(await app.recorded('tray-tip')).toContain('Skein is restarting after a crash');
     await other('run', '--name', 'after the crash', '--', 'true');
     await app.ask('pickFromTray', 'Open Skein');
     await app.ask('evaluate', 'location.hash = "#/tasks"');
@@ -182,7 +182,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
   test('a node that cannot start reports why, and can be retried', async () => {
     await writeFile(computer.home, 'a file where the home belongs');
     const app = await computer.open();
-    await app.traySays('Skein does not run');
+    await app.traySays('Skein is not running');
     await rm(computer.home);
     expect(await app.answer('Try again')).toContain('cannot write to the home folder');
     await app.sees('Create a swarm');

@@ -126,12 +126,12 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
       ready: 'Everybody waits for',
       variant: 'no-quorum',
     });
-    await page.getByRole('button', { name: 'Go on without them…' }).click();
+    await page.getByRole('button', { name: 'Continue without them…' }).click();
     await page.getByText('have votes and cannot be reached').waitFor();
     const force = page.getByRole('button', { name: 'Ask for a new quorum' });
     expect(await force.isDisabled()).toBe(true);
     const expected = (await page.locator('dialog label code').textContent()) ?? '';
-    await page.getByLabel(/Type who is given up/).fill(expected);
+    await page.getByLabel(/Type the machines to give up/).fill(expected);
     const found = await violationsOf(page);
     await page.screenshot({ path: `${screenshotFolder}/force-quorum-light.png` });
     await force.click();
@@ -144,7 +144,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     const { page, complaints } = await open({
       name: 'confirm-quorum',
       route: '#/consensus',
-      ready: 'attic asks to go on without studio-mac and render-box',
+      ready: 'attic asks to continue without studio-mac and render-box',
       variant: 'asked',
     });
     await page.getByRole('button', { name: 'Confirm…' }).click();
@@ -153,7 +153,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     const found = await violationsOf(page);
     await page.screenshot({ path: `${screenshotFolder}/confirm-quorum-light.png` });
     await confirm.click();
-    await page.getByText('The swarm goes on in epoch 1, from entry 48,212.').waitFor();
+    await page.getByText('The swarm continues in epoch 1, from entry 48,212.').waitFor();
     await page.context().close();
     expect({ found, complaints }).toEqual({ found: [], complaints: [] });
   }, 120_000);
@@ -220,10 +220,10 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
   });
 
   test('asks for notification permission once, and remembers which notifications are disabled', async () => {
-    const { page, complaints } = await open({ name: 'news', route: '#/settings', ready: 'Tell me while' });
-    const card = page.getByRole('region', { name: 'Tell me while I look at something else' });
+    const { page, complaints } = await open({ name: 'news', route: '#/settings', ready: 'Notify me while' });
+    const card = page.getByRole('region', { name: 'Notify me while the window is in the background' });
     await page.context().grantPermissions(['notifications']);
-    await card.getByRole('button', { name: 'Let Skein tell me' }).click();
+    await card.getByRole('button', { name: 'Turn on notifications' }).click();
     await card.getByLabel('A machine asks to join').uncheck();
     await card.screenshot({ path: `${screenshotFolder}/news-light.png` });
     await page.reload();
@@ -234,7 +234,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
   }, 120_000);
 
   test('navigates the timeline of a job by keyboard, and opens the selected task', async () => {
-    const { page } = await open({ name: 'timeline', route: '#/tasks/214?tab=timeline', ready: 'went on elsewhere' });
+    const { page } = await open({ name: 'timeline', route: '#/tasks/214?tab=timeline', ready: 'moved elsewhere' });
     await page.getByRole('application').focus();
     await page.keyboard.press('ArrowRight');
     await page.getByText('Task 214.0 on render-box: succeeded after').waitFor();

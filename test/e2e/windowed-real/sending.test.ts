@@ -46,7 +46,7 @@ describe.skipIf(!hasChromium)('sending between the windows of two machines', () 
     await ada.page.getByRole('textbox', { name: 'Text' }).fill('the code is 4711');
     await ada.page.getByRole('button', { name: 'Send: ben' }).click();
     await ben.sees('the code is 4711');
-    await ada.sees('ben is asked');
+    await ada.sees('Waiting for ben to accept');
     await ben.page.getByRole('button', { name: 'Accept', exact: true }).click();
     await ben.sees(`In ${join(swarm.folder, 'ben', 'person', 'Downloads')}`);
     expect((await readFile(downloads('Straße 1.jpg'))).equals(bytes)).toBe(true);

@@ -71,7 +71,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       const joiner = await RealWindow.open(browser, node.address);
       await joiner.page.getByLabel('Invitation', { exact: true }).fill(`here you are: ${link} see you`);
       await joiner.page.getByRole('button', { name: 'Join', exact: true }).click();
-      await joiner.sees('Its screen shows these words too');
+      await joiner.sees('Its screen should show the same words');
       await studio.sees(`${node.name} asks to join`);
       const words = await wordsOf(joiner);
       expect(words.length).toBeGreaterThan(2);
@@ -156,7 +156,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await of(1).kill();
     await studio.go(`#/tasks/${oddJob}?tab=timeline`);
     await studio.sees('all 60 tasks succeeded');
-    await studio.sees(/\d went on elsewhere/);
+    await studio.sees(/\d moved elsewhere/);
     expect.soft(await studio.screenshot('timeline')).toEqual([]);
     const result = (name: string) => () =>
       readFile(join(folder, 'odd names', `${name}.done`), 'utf8').catch(() => null);
@@ -288,8 +288,8 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       await studio.sees('backup.sh --full');
       await studio.sees('backup.sh --photos');
       expect.soft(await studio.screenshot('locks')).toEqual([]);
-      await page.getByRole('button', { name: 'Take it away…' }).click();
-      const release = page.getByRole('button', { name: 'Take it away', exact: true });
+      await page.getByRole('button', { name: 'Force release…' }).click();
+      const release = page.getByRole('button', { name: 'Force release', exact: true });
       expect(await release.isDisabled()).toBe(true);
       await page.getByLabel('Why').fill('The machine hangs');
       await page.getByLabel(/Type the lock’s name/).fill('nightly-backup');
@@ -349,7 +349,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       on: 'attic',
     });
     await studio.go(`#/tasks/${job}`);
-    await studio.sees('attic could run it once its owner lets it');
+    await studio.sees('attic could run it if its owner allows it');
     await page.getByRole('button', { name: 'Submit it for any machine…' }).click();
     await studio.sees('What to run');
     await studio.press('Control+Enter');
@@ -370,7 +370,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.go('#/locks');
     await page.getByRole('button', { name: 'Take a lock' }).click();
     await page.getByLabel('Lock', { exact: true }).fill('archive disk');
-    await page.getByLabel('For what (optional)').fill('I sort the old tapes');
+    await page.getByLabel('Purpose (optional)').fill('I sort the old tapes');
     await page.getByRole('button', { name: 'Take it', exact: true }).click();
     await studio.sees('“archive disk” is yours.');
     const { api } = of(2);
@@ -380,8 +380,8 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     });
     await expect(api.locks.acquire({ name: 'archive disk' })).rejects.toThrow();
     expect.soft(await studio.screenshot('lock-by-hand')).toEqual([]);
-    await page.getByRole('button', { name: 'Give it back' }).click();
-    await studio.sees('“archive disk” was given back.');
+    await page.getByRole('button', { name: 'Release', exact: true }).click();
+    await studio.sees('“archive disk” was released.');
     const { token } = await api.locks.acquire({ name: 'archive disk' });
     await api.locks.release({ names: ['archive disk'], token });
   });
@@ -397,15 +397,15 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await of(1).api.kv.put({ key: 'release/current', value: 'trailer-7b' });
     await studio.sees('while you typed');
     await page.getByRole('button', { name: 'Save', exact: true }).click();
-    await studio.sees('Somebody was faster');
-    await page.getByRole('button', { name: 'take that over' }).click();
+    await studio.sees('Somebody else changed it first');
+    await page.getByRole('button', { name: 'accept that change' }).click();
     await page.getByLabel('Value').fill('trailer-8');
     await page.getByRole('button', { name: 'Save', exact: true }).click();
     await until('the value', 60_000, async () => {
       const { entry } = await of(2).api.kv.get({ key: 'release/current' });
       return entry?.value === 'trailer-8' ? entry : null;
     });
-    await studio.sees('Changes while you look');
+    await studio.sees('Live changes');
     expect.soft(await studio.screenshot('values')).toEqual([]);
   });
 
@@ -479,12 +479,12 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.sees(/Everybody waits for/);
     await studio.sees(/1 of 3 voters can be reached and 2 are needed/);
     expect.soft(await studio.screenshot('consensus-no-majority')).toEqual([]);
-    await page.getByRole('button', { name: 'Go on without them…' }).click();
+    await page.getByRole('button', { name: 'Continue without them…' }).click();
     await studio.sees(/have votes and cannot be reached/);
     expect.soft(await studio.screenshot('force-quorum')).toEqual([]);
     await page.getByRole('button', { name: 'Keep waiting' }).click();
     await studio.go('#/locks/nightly-backup');
-    expect(await page.getByRole('button', { name: 'Take it away…' }).isDisabled()).toBe(true);
+    expect(await page.getByRole('button', { name: 'Force release…' }).isDisabled()).toBe(true);
     await Promise.all([of(1).start(), of(2).start()]);
     await page
       .getByText(/No majority/)
@@ -501,7 +501,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByLabel(/Type the machine’s name/).fill('attic');
     expect.soft(await studio.screenshot('remove-member')).toEqual([]);
     await remove.click();
-    await studio.sees('attic is no member any more.');
+    await studio.sees('attic is no longer a member.');
     await until('the removal everywhere', 60_000, async () => {
       const { view } = await of(1).api.swarm.overview();
       return view.members.total === 2 ? view : null;

@@ -84,7 +84,7 @@ describe('files for a new job', () => {
   test('that cannot be used report why', async () => {
     const draft = draftAt('/home');
     await draft.takeFiles(nodeWith(null).node, pickedFiles([browserFile('a.txt', 'one')]));
-    expect(draft.files.failure?.message).toBe('These files lie nowhere on this machine.');
+    expect(draft.files.failure?.message).toBe('These files are not stored on this machine.');
   });
 
   test('can be passed on to another job', async () => {

@@ -380,8 +380,8 @@ describe('the description of a lock', () => {
       formatLockWait(named('scanner')),
     ]).toEqual([
       'ada-desk waits for studio-mac.',
-      'ada-desk waits until the place of ben-laptop is given free; it asks for scanner at the same time.',
-      'No majority is heard, so nobody can be given the lock.',
+      'ada-desk waits for the lock delay of ben-laptop to end; it asks for scanner at the same time.',
+      'No majority is reachable, so the lock cannot be granted.',
       '',
     ]);
   });

@@ -11,7 +11,7 @@ it.runIf(process.platform === 'linux')(
   'preserves the bytes of arguments and a working directory that are not UTF-8',
   () => {
     const module = JSON.stringify(new URL('../../../src-main/hosts/cli/raw-argv.ts', import.meta.url));
-    const program = `import { givenFolder, givenWords } from ${module}; console.log(JSON.stringify([givenFolder(), ...givenWords()]));`;
+    const program = `import { rawCwd, rawArgv } from ${module}; console.log(JSON.stringify([rawCwd(), ...rawArgv()]));`;
     // A shell produces the bytes, because Node cannot pass non-UTF-8 arguments to a child process.
     const line = `cd "$1" && d=$(printf 'caf\\351') && mkdir "$d" && cd "$d" && exec "$2" --input-type=module -e "$3" run "na$(printf '\\357')ve" é`;
     const told = execFileSync('sh', ['-c', line, 'sh', root, process.execPath, program], { encoding: 'utf8' });

@@ -17,14 +17,15 @@ files:
   - assets/icons/256x256.png
   - '!node_modules/**/*'
 asar: true
-# Those of shared/language. Without its files Chromium has no menus in a language, and app.getLocale() does not report it.
+# The languages in shared/language. Without a locale's files, Chromium has no menus in it and app.getLocale() does not
+# report it.
 electronLanguages: [en, de]
 npmRebuild: false
 buildDependenciesFromSource: false
 protocols:
   - name: Skein invitation
     schemes: [skein]
-# The app runs nothing but itself: it cannot be used as a Node, be debugged from outside, or load another app's code.
+# These fuses prevent using the app as a Node runtime, attaching a debugger, and loading another app's code.
 electronFuses:
   runAsNode: false
   enableNodeOptionsEnvironmentVariable: false
@@ -35,14 +36,15 @@ electronFuses:
   grantFileProtocolExtraPrivileges: false
 linux:
   executableName: skein-desktop
-  # The menu entry has the name that package.json gives to windows, so that the desktop knows whose they are.
+  # Names the desktop entry after desktopName in package.json, so that the desktop associates the app's windows with
+  # it.
   syncDesktopName: true
   category: Network
   synopsis: Share work across the machines you already own
   maintainer: The Skein authors
   icon: assets/icons
   target: [AppImage, deb, tar.gz]
-# The package "skein" is the one without Electron.
+# The package name "skein" belongs to the headless package.
 deb:
   packageName: skein-desktop
 appImage:
@@ -56,7 +58,7 @@ nsis:
   perMachine: false
   allowToChangeInstallationDirectory: true
   include: assets/windows/installer.nsh
-  # The include has messages in these; a language without them fails the build.
+  # installer.nsh has messages in these languages; adding one without messages fails the build.
   installerLanguages: [en_US, de_DE]
 mac:
   icon: assets/icon.icns

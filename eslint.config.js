@@ -3,7 +3,7 @@ import svelte from 'eslint-plugin-svelte';
 import tseslint from 'typescript-eslint';
 import svelteConfig from './src-renderer/svelte.config.js';
 
-/** What the language itself offers and a protocol may not touch: every one of them breaks replay from a seed. */
+/** Nondeterministic globals. Protocol code must not use them, because they break replay from a seed. */
 const impureGlobals = [
   'Date',
   'Promise',
@@ -98,10 +98,11 @@ export default defineConfig(
   {
     files: ['src-renderer/**/*.svelte', 'src-renderer/**/*.svelte.ts'],
     extends: [...svelte.configs.recommended],
-    // Components without types: svelte-check has them, and a second kind of file makes the typed linter load all anew.
+    // Components are linted without type information: svelte-check covers types, and a second file type makes the
+    // typed linter reload the project.
     languageOptions: { parserOptions: { parser: tseslint.parser, svelteConfig } },
     rules: {
-      // These classes parse an address once; nothing on the screen changes with them.
+      // URL objects are only used for parsing, so they need not be reactive.
       'svelte/prefer-svelte-reactivity': 'off',
       'svelte/no-at-html-tags': 'error',
       // Pages are same-origin fragments of one file; there is no base path to resolve.

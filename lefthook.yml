@@ -1,4 +1,5 @@
-# Optional: `npx lefthook install` (from a lefthook of your own) formats and lints what is staged before each commit.
+# Optional pre-commit hooks that format and lint staged files. Enable with `npx lefthook install` (lefthook is not a
+# dependency).
 pre-commit:
   parallel: false
   commands:

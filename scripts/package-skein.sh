@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts Skein with the Node beside it. The search path may hold a link to this file.
+# Starts Skein with the bundled Node. This file may be invoked through a symlink on the PATH.
 self=$0
 [ -L "$self" ] && self=$(readlink -f "$self")
 exec "${self%/*}/lib/node" "${self%/*}/lib/out/cli/main.cjs" "$@"

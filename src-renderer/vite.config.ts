@@ -17,8 +17,8 @@ const withSources: Plugin = {
 };
 
 /**
- * Everything is a file of the same origin: the pages run under `script-src 'self'; style-src 'self'`, so no
- * asset may be inlined and no polyfill may be written into the page.
+ * The pages run under `script-src 'self'; style-src 'self'`, so assets and polyfills must be separate same-origin
+ * files, never inlined.
  */
 export default defineConfig({
   root: fileURLToPath(new URL('.', import.meta.url)),

@@ -1,8 +1,8 @@
-# When a version is tagged: builds what people install, tries it on each system, and drafts a release for a person to publish.
+# On a version tag: builds the packages, tests them on each system, and drafts a release for a maintainer to publish.
 #
-# This file has never run; it is only linted with actionlint. The steps of "build", and scripts/smoke.ts with the headless package,
-# were run elsewhere, on Debian 12. No real Electron, macOS or Windows has started Skein yet: expect "try" and "desktop" to find
-# something.
+# This workflow has never run; it is only linted with actionlint. The steps of "build", and scripts/smoke.ts with the
+# headless package, were run separately on Debian 12. Skein has not yet been started on real Electron, macOS or
+# Windows, so expect "try" and "desktop" to find problems.
 name: release
 on:
   push:
@@ -53,7 +53,7 @@ jobs:
       - if: runner.os == 'Windows'
         run: .cache/headless/skein.cmd version
 
-  # Builds the desktop app, installs it, and has it work with a headless node, also after installing again while it runs.
+  # Builds and installs the desktop app, then tests it against a headless node, including a reinstall while it runs.
   desktop:
     needs: build
     strategy:
@@ -79,7 +79,7 @@ jobs:
         run: |
           case $FILE in *.zip) unzip -q skein-*-"$FILE" ;; *) tar -xf skein-*-"$FILE" ;; esac
           mv skein-*/ ../headless
-      # The first task installs the packages; Electron's own executable comes only when asked for.
+      # The first build task installs the npm packages; the Electron binary is downloaded only on demand.
       - run: npm run build
       - run: npx install-electron
       - run: npm run package

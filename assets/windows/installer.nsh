@@ -9,7 +9,7 @@
 Var pid
 
 !define SKEIN_PACKAGE "resources\skein"
-# Not electron-builder's key, which every update deletes.
+# A separate registry key, because every update deletes electron-builder's.
 !define SKEIN_KEY "Software\Skein\Installer"
 !define SKEIN_RUN_KEY "Software\Microsoft\Windows\CurrentVersion\Run"
 
@@ -68,7 +68,7 @@ Var pid
 
   # Versions without a bundled Node do not know --quit.
   ${If} ${FileExists} "$R0\${SKEIN_PACKAGE}\lib\node.exe"
-    # The app goes first, because it would start the node again.
+    # Stop the app first, because it would restart the node.
     !insertmacro skeinIsRunning "$R0\${APP_EXECUTABLE_FILENAME}"
     ${If} $R1 == 1
       !ifndef BUILD_UNINSTALLER
@@ -92,7 +92,7 @@ Var pid
     ${EndIf}
   ${EndIf}
 
-  # Kills what is left, such as a node on another home, after asking.
+  # Kills the remaining processes, such as a node on another home, after asking the user.
   !insertmacro IS_POWERSHELL_AVAILABLE
   !insertmacro _CHECK_APP_RUNNING
 !macroend
@@ -124,7 +124,7 @@ Var pid
 !macroend
 
 !macro customInstall
-  # Before the node listens, or Windows asks its own firewall question.
+  # Add the rules before the node listens, or Windows shows its own firewall prompt.
   !insertmacro skeinOfferFirewallRules
   ${If} $skeinWasRunning == 1
     # The app starts the node. It must not inherit the rights of an installer that was run as administrator.

@@ -1,6 +1,6 @@
-"""Counts the words of files with the service of words_service.py: python3 count_notes.py FILE...
+"""Counts the words in files using words_service.py: python3 count_notes.py FILE...
 
-The sum is kept as a value that all machines see, and only one of them counts at a time.
+The total is stored in the swarm's key-value store, and a lock lets only one machine update it at a time.
 """
 
 import pathlib

@@ -1,6 +1,6 @@
-"""Counts the primes below a million, on all machines: python3 count_primes.py
+"""Counts the primes below a million across all machines: python3 count_primes.py
 
-Put your own function in the place of `work`. This file goes along with the job, so the others need nothing but Python.
+Replace `work` with your own function. This file is sent with the job, so the workers only need Python.
 """
 
 import pathlib

@@ -1,7 +1,7 @@
-"""Collects on one machine how much room the disks of all others have.
+"""Collects the free disk space of all machines on one of them.
 
-    python3 disk_reports.py send desk            on each machine, as often as you like: “desk” may be asleep
-    python3 disk_reports.py collect disks.csv    on “desk”: adds what has come to a table
+python3 disk_reports.py send desk            on each machine, at any time, even while “desk” is asleep
+python3 disk_reports.py collect disks.csv    on “desk”: appends the received reports to a CSV file
 """
 
 import csv
@@ -27,7 +27,7 @@ def collect(path):
             report = json.loads(news["body"])
             with open(path, "a", newline="") as table:
                 csv.writer(table).writerow([news["from"]["name"], report["at"], report["freeBytes"]])
-            # Only now it goes: if this program dies before, the next one gets the message again.
+            # Confirm last: if this program dies earlier, the message is delivered again.
             skein.ask("mail/confirm", id=news["id"])
 
 

@@ -1,4 +1,4 @@
-"""Talk to the Skein node of this machine: plain HTTP, nothing but the standard library of Python 3.8 or later.
+"""A client for the local Skein node, over plain HTTP. Needs only the standard library of Python 3.8 or later.
 
     from skein import Skein
 
@@ -9,10 +9,10 @@
     for task in skein.submit(["wc", "-w", "{file}"], files="*.txt").results():
         print(task.label, task.machine, task.text())     # one task for each file, on whichever machine is free
 
-    with skein.lock("printer") as lock:                  # one program at a time, on all machines
+    with skein.lock("printer") as lock:                  # mutual exclusion across all machines
         print("page 1")
 
-    skein.take("photos", lambda message: print(message["body"]))    # one message of a queue after the other
+    skein.take("photos", lambda message: print(message["body"]))    # consumes a queue, one message at a time
 """
 
 import base64
@@ -33,7 +33,7 @@ OVER = {"succeeded", "failed", "cancelled", "timed-out"}
 
 
 class SkeinError(Exception):
-    """What went wrong. Compare `code`, show `str()`."""
+    """An error from Skein. Check `code` in programs; show `str()` to users."""
 
     def __init__(self, code, message, hint=""):
         super().__init__(f"{message.rstrip('.')}. {hint}".strip())
@@ -41,7 +41,7 @@ class SkeinError(Exception):
 
 
 def home_folder():
-    """The same folder that the command line uses."""
+    """Returns the default home folder, the same one that the CLI uses."""
     home = pathlib.Path.home()
     if os.environ.get("SKEIN_HOME"):
         return pathlib.Path(os.environ["SKEIN_HOME"])
@@ -60,24 +60,24 @@ class Skein:
         self._connect(patience=0).close()
 
     def ask(self, procedure, **given):
-        """The answer of one procedure, such as `kv/get`."""
+        """Calls a procedure, such as `kv/get`, and returns its result."""
         with _whole(), self._begin(procedure, given) as answer:
             return json.load(answer)
 
     def watch(self, procedure, **given):
-        """The frames of a procedure that goes on, such as `kv/watch`. It ends when you stop reading."""
+        """Yields the frames of a streaming procedure, such as `kv/watch`, until you stop reading."""
         with self._begin(procedure, given) as answer:
             yield from _frames(answer)
 
     def follow(self, procedure, **given):
-        """The same, from the beginning again when the node was started again."""
+        """Yields the frames of a streaming procedure, and subscribes again from the start after a node restart."""
         while True:
             with contextlib.suppress(ConnectionError, http.client.HTTPException):
                 yield from self.watch(procedure, **given)
             time.sleep(0.2)
 
     def submit(self, command, files=None, lines=None, cwd=".", **more):
-        """Submits a job: one task, or one for each file that matches, or for each line. `more` is what `tasks/submit` takes."""
+        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`."""
         if files is not None:
             more["each"] = {"type": "files", "globs": [files] if isinstance(files, str) else [str(one) for one in files]}
         elif lines is not None:
@@ -87,10 +87,10 @@ class Skein:
 
     @contextlib.contextmanager
     def lock(self, name, **more):
-        """Waits for the lock. It is given back at the end of the block, and when this program dies."""
+        """Waits for the lock. It is released at the end of the block, or when this program dies."""
         grant, frames, line = self._granted({"name": name, **more})
         lock = Lock(grant["token"])
-        # The node says something every five seconds: one that is silent for two of them hangs, and renews no lease.
+        # The node sends a heartbeat every five seconds. If two are missed, it is hung and no longer renews the lease.
         line.settimeout(10)
         threading.Thread(target=lock.attend, args=(frames,), daemon=True).start()
         try:
@@ -101,7 +101,7 @@ class Skein:
             _hang_up(line)
 
     def _granted(self, wish):
-        """Waits in a new line when the node was started again meanwhile."""
+        """Waits for the grant, and requests the lock again if the node restarts meanwhile."""
         began = time.monotonic()
         while True:
             left = {"waitMs": max(0, wish["waitMs"] - 1000 * (time.monotonic() - began))} if "waitMs" in wish else {}
@@ -114,10 +114,10 @@ class Skein:
             time.sleep(0.2)
 
     def take(self, queue, work):
-        """Hands one message after the other to `work`. It is done when that returns; when it raises, the message comes again."""
+        """Calls `work` with each message in turn. Returning acknowledges the message; raising has it redelivered."""
         for message in self.follow("queues/take", queue=queue, callsBegin=True):
             delivery = {"queue": queue, "id": message["id"], "token": message["token"]}
-            # From `begin` on, a message that brings down this process uses up a try. Older nodes have no `begin`, and send no mark.
+            # After `begin`, a message that crashes this process uses up a try. Older nodes have no `begin` and send no mark.
             if "mark" in message and not self._report("queues/begin", **delivery):
                 continue
             try:
@@ -131,7 +131,7 @@ class Skein:
             self._report("queues/settle", **delivery, outcome=outcome)
 
     def _report(self, procedure, **given):
-        """False if the message may be another taker's by now, as after a restart of the node."""
+        """Returns False if the message may belong to another consumer by now, for example after a node restart."""
         try:
             self.ask(procedure, **given)
             return True
@@ -141,13 +141,15 @@ class Skein:
             return False
 
     def call(self, service, request=b"", path="/", timeout=None):
-        """Asks a service and answers the bytes it answers."""
+        """Calls a service and returns the response body as bytes."""
         return b"".join(self.stream(service, request, path, timeout))
 
     def stream(self, service, request=b"", path="/", timeout=None):
-        """The answer of a service in parts, as they come. `request` is bytes, text, or an iterable of either, such as a file."""
+        """Yields a service's response in chunks as they arrive. `request` is bytes, text, or an iterable of either, such as a
+        file.
+        """
         headers = {} if timeout is None else {"skein-timeout-ms": str(int(timeout * 1000))}
-        # Escapes that are already there stay as they are.
+        # Existing percent-escapes are preserved.
         target = urllib.parse.quote(re.sub("%(?![0-9A-Fa-f]{2})", "%25", path), safe="%/?#[]@!$&'()*+,;=:")
         target = f"/api/call/{urllib.parse.quote(service, safe='')}/{target.lstrip('/')}"
         began, problems = time.monotonic(), []
@@ -168,7 +170,7 @@ class Skein:
             raise SkeinError("unknown-outcome", message, "See what “skein serve” has printed there.") from None
 
     def offer(self, service, port, **more):
-        """Offers an HTTP server at this port to the other machines, until this program ends. Returns when they know."""
+        """Registers the HTTP server on this port as a service until this program exits. Returns once the service is announced."""
         frames = self.follow("services/offer", name=service, target={"port": port}, **more)
         for standing in frames:
             if standing["isOffered"]:
@@ -179,7 +181,9 @@ class Skein:
         return self._open(f"/api/v1/{procedure}", json.dumps(given).encode(), {"content-type": "application/json"})
 
     def _open(self, path, body, headers, problems=None):
-        """Given a list for `problems`, the body is sent while the answer is read: a service may answer before it has read all."""
+        """Sends a request. If `problems` is a list, the body is sent concurrently, since a service may respond before reading
+        all of it.
+        """
         connection = self._connect(patience=30)
         headers = {"authorization": f"Bearer {self.token}", **headers}
         line = connection.sock
@@ -200,7 +204,7 @@ class Skein:
         return answer
 
     def _connect(self, patience):
-        """A restart of the node is waited for, for so many seconds."""
+        """Connects to the node, waiting up to `patience` seconds for it to restart."""
         until = time.monotonic() + patience
         while True:
             try:
@@ -216,7 +220,7 @@ class Skein:
 
 
 class Lock:
-    """`token` grows with each grant: give it to what you write to. `lost` is set once somebody else may have the lock."""
+    """A held lock. `token` is the fencing token: pass it to the resource you write to. `lost` is set once the lock may be lost."""
 
     def __init__(self, token):
         self.token = token
@@ -233,14 +237,14 @@ class Lock:
 
 
 class Job:
-    """A job that was submitted. `skein show` knows it by its `id`."""
+    """A submitted job. Its `id` can be passed to `skein show`."""
 
     def __init__(self, skein, id):
         self.skein = skein
         self.id = id
 
     def results(self):
-        """Its tasks in their order, each as soon as it is over and so are all before it."""
+        """Yields the tasks in order, each as soon as it and all earlier ones have finished."""
         told, total = 0, 1
         while told < total:
             offset = told
@@ -253,7 +257,7 @@ class Job:
                     break
 
     def done(self):
-        """Waits until it is over and its results are in their folder. Answers what is known of it; `state` says how it ended."""
+        """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome."""
         for frame in self.skein.follow("tasks/watchOne", selector=str(self.id), limit=1):
             job = frame["view"]["job"]
             delivery = job["delivery"]
@@ -266,7 +270,7 @@ class Job:
 
 
 class Task:
-    """What came of one task. `label` is its file or line."""
+    """The outcome of one task. `label` is its input file or line."""
 
     def __init__(self, skein, task):
         last = task["attempts"][-1] if task["attempts"] else None
@@ -277,7 +281,7 @@ class Task:
         self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}
 
     def text(self, stream="stdout"):
-        """All that it wrote, or with "stderr" all that it complained about."""
+        """Returns the task's standard output, or its standard error if given "stderr"."""
         parts, offset, until, code_page = [], 0, time.monotonic() + 30, None
         while self._output:
             part = self.skein.ask("tasks/readLog", **self._output, stream=stream, offset=offset, bytesMax=2**20, encoding="base64")
@@ -305,7 +309,7 @@ def _decoded(line, code_page):
 
 
 def _framed(body):
-    """The header that delimits a request body, and the parts to send."""
+    """Returns the header that frames a request body, and the chunks to send."""
     if isinstance(body, dict):
         raise TypeError("a request is bytes or text: use json.dumps()")
     if body is None or isinstance(body, (str, bytes, bytearray, memoryview)):
@@ -326,7 +330,7 @@ def _send(line, parts, problems):
             try:
                 line.sendall(part)
             except OSError:
-                return  # The answer, or its absence, says why.
+                return  # The response, or the failure to read one, reports the cause.
     except Exception as error:
         problems.append(error)
         _hang_up(line)

@@ -1,6 +1,6 @@
-"""Counts words for every machine of the swarm: python3 words_service.py
+"""A word-count service for the whole swarm: python3 words_service.py
 
-Run it on as many machines as you like; calls are shared among them.
+Run it on any number of machines; calls are load-balanced.
 """
 
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer

@@ -1,7 +1,7 @@
 /**
- * Counts the words of each text in a folder, on all machines, and prints one table: node count-words.ts FOLDER
+ * Counts the words in each text file of a folder across all machines, and prints a table: node count-words.ts FOLDER
  *
- * Put your own program in the place of “wc”.
+ * Replace “wc” with your own program.
  */
 import { connect } from 'skein/client';
 

@@ -1,7 +1,7 @@
 /**
- * Answers with the SHA-256 of whatever it is sent, for all machines: node digest-service.ts
+ * A service that returns the SHA-256 of the request body: node digest-service.ts
  *
- * Run it on as many as you like, calls are shared among them. From any: skein call digest < FILE
+ * Run it on any number of machines; calls are load-balanced. Call it from any member: skein call digest < FILE
  */
 import { createHash } from 'node:crypto';
 import { connect } from 'skein/client';

@@ -1,6 +1,4 @@
-/**
- * Gives out numbers, each of them once, whichever machines ask at the same time: node next-number.ts invoices
- */
+/** Issues unique sequence numbers, even when several machines ask at once: node next-number.ts invoices */
 import { connect } from 'skein/client';
 
 const [series = 'numbers'] = process.argv.slice(2);
@@ -9,7 +7,7 @@ const key = `numbers/${series}`;
 const skein = await connect();
 const number = await skein.lock(key, async (lock) => {
   const next = Number((await skein.get(key)) ?? 0) + 1;
-  // Had this machine slept and lost the lock meanwhile, this would write nothing and fail.
+  // A fenced write: it fails if this machine has lost the lock meanwhile, for example by sleeping.
   await skein.put(key, String(next), { lock });
   return next;
 });

@@ -1,6 +1,6 @@
 #!/bin/sh
-# boot.sh ROOT: starts the Debian in a folder with its own processes, network and services, as a container, until it switches
-# itself off. Runs as root, in mounts of its own: unshare --mount.
+# boot.sh ROOT: boots the Debian tree in ROOT as a container with its own processes, network and services, until it
+# powers off. Run as root in a private mount namespace (unshare --mount).
 set -e
 root=$1
 if [ "$2" = inside ]; then
@@ -12,7 +12,7 @@ if [ "$2" = inside ]; then
   cd "$root"
   exec env -i container=skein PATH=/usr/local/bin:/usr/sbin:/usr/bin chroot . /lib/systemd/systemd --system
 fi
-# A branch of the tree of control groups, of which the container sees nothing else.
+# A cgroup subtree for the container, which sees no other cgroups.
 groups=$(mktemp -d)
 mount -t cgroup2 cgroup2 "$groups"
 mkdir "$groups/skein-install-$$"

@@ -1,9 +1,10 @@
 #!/bin/sh
-# Runs in the booted Debian, without a network, beside README.md and the packed files: installs, uses, updates and removes Skein.
+# Installs, uses, upgrades and removes Skein. Runs offline in the Debian container, next to README.md and the
+# packages.
 set -ex
 cd /root
 export HOME=/root XDG_RUNTIME_DIR=/run/user/0
-# The lines of the README below a comment.
+# Prints the block of README commands that starts with the given comment.
 typed() { sed -n "/^# $1/,/^\$/p" README.md; }
 answers() { timeout 30 sh -c 'until skein daemon status; do sleep 0.1; done' 2>/dev/null; }
 process() { skein --json daemon status | sed 's/.*"pid":\([0-9]*\).*/\1/'; }
@@ -26,19 +27,19 @@ answers
 [ "$(process)" != "$before" ]
 skein show 1 | grep succeeded
 
-# What the package brings for people who use the system's own commands.
+# Tests the packaged service through the system's own commands.
 skein service off
 [ "$(skein service status)" = off ]
 skein daemon stop
 systemctl --user daemon-reload
 systemctl --user enable --now skein
 answers
-# Logs out and in.
+# Simulates logging out and in again.
 systemctl restart user@0
 answers
 
 dpkg --remove skein
-# What a node does last when it stops in order is to give up its home, which stays.
+# A clean shutdown releases the home's lock as its last step, and the home itself is preserved.
 [ -d .local/share/skein ] && [ ! -e .local/share/skein/node.lock ]
 
 hash -r

@@ -1,10 +1,10 @@
-// Runs before the first paint, as a file of its own because the content policy allows no inline script.
+// Runs before the first paint. A separate file, because the Content Security Policy forbids inline scripts.
 (function applyStoredTheme() {
   let stored = null;
   try {
     stored = window.localStorage.getItem('skein.theme');
   } catch {
-    // Storage can be switched off; then the system's choice stands.
+    // Storage may be disabled; the system theme then applies.
     stored = null;
   }
   if (stored === 'light' || stored === 'dark') document.documentElement.dataset.theme = stored;

@@ -1,31 +1,31 @@
 /*
- * One lock, machines S and B. S passes the lock on from claim to claim of its own before the log says so, and may be behind
- * with the log. Claims are numbered in the order in which the log takes them in, whoever they belong to.
+ * One lock and two machines, S and B. S hands the lock over between its own claims before the log records that, and may
+ * lag behind the log. The claims of both machines are numbered in log order.
  *
- * SHOWS
- *   alone            no two claims use the lock at one moment; but for one taken by force, until S knows of it
- *   in_line          nobody begins to use the lock before every claim of the other machine that came earlier has ended
- *   tokens_grow      each use begins with a token above all before; but for that of a claim that was taken by force before
- *   same_token       when the log grants a claim that has been passed on to, it does so with the token that was used
- * STEPS AND THE CODE
- *   join             core/locks/lock-table.ts requestAll: granted or put in line, with a ticket or without
+ * PROPERTIES
+ *   alone            mutual exclusion, except for a force-released claim until S learns of the release
+ *   in_line          no claim starts using the lock before all earlier claims of the other machine have ended
+ *   tokens_grow      each use starts with a token above all earlier ones, unless its claim was already force-released
+ *   same_token       the log grants a handed-over claim the same token that the claim has already used
+ * STEPS AND THEIR IMPLEMENTATION
+ *   join             core/locks/lock-table.ts requestAll: granted or queued, with or without a ticket
  *   leave            #endAll for lock-abandoned: S's entries come at any time after the end of the use, in any order
- *   force            forceRelease of whoever holds the lock in the log, with a delay after it or without
+ *   force            forceRelease of the holder recorded in the log, with or without a lock delay
  *   expire           endSession; that it is never early is shown by session-lock.pml
  *   next, grant      #grantWaiting, #grantFirst: the token is the ticket, or else the slot of the grant
  *   MAY_USE          core/locks/local-handoff.ts findLocalHolder, on what S has applied, and only while S trusts its lease
- *   see              S applies one more entry, and stops what the log took away: runtime/lock-claims.ts #ended
- *   ended            lock-claims.ts leave and #end, also of a place that nobody used
+ *   see              S applies one more entry and stops the claims that it revokes: runtime/lock-claims.ts
+ *   ended            lock-claims.ts: a claim ends, even one that was never used
  *   tick             as in session-lock.pml: when its trust ends, S has stopped what it runs
  * ABSTRACTED
- *   The log is one sequence of applied entries (paxos.pml), S up to LAG of them behind. B uses the lock as the log says. S is
- *   awake, and has no new session after an expiry. No delay follows that: a machine that sleeps through the loss of its
- *   session is left to delays and tokens (session-lock.pml), and whether the delay is that of the claim in use is not asked
- *   here. Slots are counted for requests, and for grants without a ticket.
- * TWINS (each must fail)
- *   PASS_ANY         S passes over claims of others to its own next one
- *   PASS_BEFORE_END  S passes on what is still in use
- *   PASS_UNTRUSTED   S passes on without trust in its lease
+ *   The log is one sequence of applied entries (paxos.pml), and S lags by up to LAG entries. B uses the lock only as the
+ *   log grants it. S never sleeps and opens no new session after an expiry. No lock delay follows an expiry:
+ *   session-lock.pml covers a machine that sleeps through the loss of its session. Whether the delay is that of the claim
+ *   in use is not checked. Slots are counted only for requests and for grants without a ticket.
+ * TWINS (faulty variants; each must fail)
+ *   PASS_ANY         S skips other machines' claims to reach its own next one
+ *   PASS_BEFORE_END  S hands over a lock that is still in use
+ *   PASS_UNTRUSTED   S hands over the lock although it no longer trusts its lease
  *   TOKEN_AT_GRANT   the token of every waiter is the slot of its grant, while S uses that of the request
  *   TICKET_BEHIND_NONE  a claim gets a ticket behind one that has none
  */
@@ -44,7 +44,7 @@
 hidden byte alone, in_line, tokens_grow, same_token; /* claims: never set, they only label the assertions */
 hidden byte n;
 
-/* the line: two bits for each claim */
+/* the wait queue: two bits per claim */
 #define WAITS 1
 #define HOLDS 2
 #define OVER 3
@@ -56,19 +56,19 @@ hidden byte n;
 short line;
 bool delayed;
 bool alive = true;         /* the session of S */
-byte token[CLAIMS];        /* the ticket, or else that of the grant; 0 none yet */
+byte token[CLAIMS];        /* the ticket, or else the grant's token; 0 if none yet */
 byte joined, slots, forces;
-byte ofS, ticketed, taken; /* bits by claim: those of S, with a ticket, taken by force */
-/* S: what it has applied, and what it has still to apply */
+byte ofS, ticketed, taken; /* bitmasks by claim: owned by S, has a ticket, force-released */
+/* S: its applied state, and the entries it has yet to apply */
 short seen;
 chan news = [LAG] of { short };
-byte ended;                /* bits by claim: S has stopped using it, whatever the log says */
-/* uses of the lock, bits by claim: all so far, and those of this moment */
+byte ended;                /* bitmask by claim: S has stopped using it, whatever the log says */
+/* bitmasks by claim: has ever used the lock, is using it now */
 byte had, uses;
-byte largest;              /* token so far */
-/* true time since a renewal of S was last applied; since the one that S trusts was sent, and the one under way */
+byte largest;              /* largest token so far */
+/* real time since S's last renewal was applied, since its trusted renewal was sent, and since the pending one was sent */
 byte age, trustAge, sentAge;
-byte sent;                 /* 1 on its way, 2 applied */
+byte sent;                 /* 1 in flight, 2 applied */
 
 #define OLDER(x,most) if :: x < most -> x++ :: else fi
 #define ANY(p) (p(0) || p(1) || p(2) || p(3) || p(4))
@@ -77,7 +77,7 @@ byte sent;                 /* 1 on its way, 2 applied */
 #define WAITS_WITHOUT(c) (AT(line,c) == WAITS && !(ticketed & BIT(c)))
 #define IS_FREE (!delayed && !ANY(HOLDS_IT))
 
-/* Slots count by their order alone: up to 7 grants between two requests. */
+/* Only the order of slots matters: up to 7 grants fit between two requests. */
 #define REQUEST(c) (8 * ((c) + 1))
 
 inline put(c, place) { line = (line & ~(3 << (2 * (c)))) | (place << (2 * (c))) }
@@ -147,7 +147,7 @@ inline expire() {
   next()
 }
 
-/* for claims of S before another one, as far as S knows */
+/* the condition on S's earlier claims for a hand-over, in S's view of the log */
 #ifdef PASS_BEFORE_END
 #define HAS_ENDED(c) ((ended | had) & BIT(c))
 #else
@@ -186,7 +186,7 @@ inline use(c) {
   had = had | BIT(c); uses = uses | BIT(c)
 }
 
-/* ends the use, if it goes on; the rest is never looked at again, and makes fewer states */
+/* ends the claim's use, if any, and clears its unused variables to reduce the state space */
 inline forget(c) {
   uses = uses & ~BIT(c); had = had & ~BIT(c); ended = ended & ~BIT(c); taken = taken & ~BIT(c);
   ofS = ofS & ~BIT(c); ticketed = ticketed & ~BIT(c); token[c] = 0

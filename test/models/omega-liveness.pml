@@ -1,38 +1,37 @@
 /*
- * The election in time, once the network is quiet: within LIMIT (default 60) tenths of a second somebody coordinates,
- * and a quorum that it reaches follows.
+ * Election liveness once the network is stable: within LIMIT (default 60) tenths of a second there is a coordinator,
+ * followed by a quorum that it can reach.
  *
- * SHOWS
+ * PROPERTIES
  *   in_time   at LIMIT a coordinator leads and a quorum of the voters it is linked with follows its ballot (E4)
- *   rounds_stay  a voter that is not linked with a quorum never begins phase 1, so it raises no round (E2)
+ *   rounds_stay  a voter that is not connected to a quorum never starts phase 1, so it raises no round (E2)
  *   few_rounds  no round above ROUNDS (default 14) is tried in that time; rounds 1 and 2 are old, each try skips up to one
- * FROM EVERY START of this kind: each voter follows, hears a coordinator that is gone (for another second) or nobody,
+ * INITIAL STATES: each voter follows, hears a coordinator that is gone (for another second) or nobody,
  *   its suspicion timer has any of some values, and it has promised nothing or one of two old ballots.
  * SCENARIOS (links do not change)
  *   default      3 voters, all linked
  *   CHAIN        3 voters, 0 - 1 - 2: the two ends do not see each other
  *   HIGHEST_GONE 3 voters, the one of highest rank is away
  *   CONSTRAINED  5 voters: 0, 1, 2 linked, 3 away, 4 (the highest rank) linked with 2 alone
- * STEPS AND THE CODE (src-main/core/election/bully.ts, one function each)
+ * STEPS AND THEIR IMPLEMENTATION (src-main/core/election/bully.ts, one function each)
  *   pre_vote, challenge, try, follow, lost, defer_to, coordinator_heard, won; on_pre_vote and on_pre_vote_answer,
  *   on_election and on_answer, timers as in timerFired and onSuspectTimer; core/paxos/replica.ts for on_prepare (onPrepare,
  *   onRefuse) and on_heartbeat; durations of core/machine/timing.ts in tenths of a second, random parts chosen freely.
  *   ASKED_BY is notCoordinating in bully.ts; REFUSED is onRefusedByFollower in core/paxos/proposer.ts.
- *   node.ts: a promise to another ends the own attempt first and defers then, or hears.
+ *   node.ts: promising another ballot first ends the node's own attempt; it then defers or follows.
  * ABSTRACTED
- *   Quiet means: a message arrives before any timer fires, and none is lost between linked voters, also not when its sender
- *   has given up meanwhile. An answer arrives with its question. Catching up, the log and the disk take no time.
- *   Candidates that meet again and again are parted by chance alone, which this model does not have: behaviours in which
- *   the suspicion timers of two voters run out in the same tenth of a second, after the start, are followed MEETINGS times
- *   (default 0) and then left out.
- * TWINS (each must fail)
- *   NO_NOT_FIT with RESTART  the classic rule: a stronger voter always says it takes over, and whoever waits for it starts
- *                            over when it does not. The weak ones never stop asking (CONSTRAINED)
- *   NO_PRE_VOTE              a voter that suspects tries at once
+ *   Stable means that messages arrive before any timer fires, and none is lost between connected voters, even if its
+ *   sender has given up meanwhile. Replies are instant, as are catch-up, the log and the disk. Duelling candidates are
+ *   separated only by randomness, which the model lacks: a run in which two suspicion timers expire in the same tenth of
+ *   a second, after the start, is explored MEETINGS times (default 0) and then pruned.
+ * TWINS (faulty variants; each must fail)
+ *   NO_NOT_FIT with RESTART  the classic rule: a higher-ranked voter always offers to take over, and a waiting voter starts
+ *                            over when it does not. Lower ranks never stop asking (CONSTRAINED)
+ *   NO_PRE_VOTE              a voter that suspects the coordinator starts phase 1 at once
  *   NO_STEP_UP               rounds are not raised above those that refusals show
  *   FIRST_REFUSAL            the first voter that hears a coordinator ends phase 1, though a quorum would promise
  * WITHOUT (the election is slower, within the limit; test/unit/core/node/preempted-coordinator.test.ts shows by how much)
- *   OWN_ECHO                 a voter tells the former coordinator that it hears a coordinator: the one that asks
+ *   OWN_ECHO                 a voter tells the former coordinator that a coordinator is alive, meaning the asker itself
  *   RETRY_AT_ONCE            a candidate that promised another does not wait for it
  */
 #if defined(CONSTRAINED)
@@ -79,29 +78,29 @@
 hidden byte in_time, rounds_stay, few_rounds; /* claims: never set, they only label the assertions */
 
 byte state[N];
-byte suspect[N] = OFF;     /* timers: what is left, OFF when not set */
+byte suspect[N] = OFF;     /* timers: time remaining, or OFF */
 byte election[N] = OFF;
 byte heartbeat[N] = OFF;
 byte hears[N];             /* how much longer a coordinator is believed alive */
 byte promised[N];
 byte seen[N];              /* highest round */
 byte own[N];
-byte agree[N];             /* answers that count, bits */
-byte asked[N];             /* voters of higher rank that have not answered yet, bits */
+byte agree[N];             /* bitmask of counted replies */
+byte asked[N];             /* voters of higher rank that have not answered yet (bitmask) */
 byte follows[N];           /* ballot of the coordinator heard last */
-byte refusals[N];          /* voters that refused phase 1 because they hear a coordinator, bits */
-byte meetings;             /* moments at which suspicion timers of two voters ran out together */
-/* messages under way, bits of their receivers */
+byte refusals[N];          /* voters that refused phase 1 because they hear a coordinator (bitmask) */
+byte meetings;             /* how often two voters' suspicion timers expired together */
+/* messages in flight, as bitmasks of receivers */
 byte preVote[N];
 byte elect[N];
 byte prepare[N];
-byte prepareOf[N];         /* under this ballot */
+byte prepareOf[N];         /* ballot of the prepare in flight */
 byte beat[N];
 byte beatOf[N];
 byte now;
 hidden byte a, k, n, least;
 
-inline links(x) {          /* k = bits of the voters x is linked with, n = how many with x */
+inline links(x) {          /* k = bitmask of the voters connected to x, n = their number including x */
   k = 0; n = 1; a = 0;
   do
   :: a < N -> if :: a != x && LINKED(x,a) && !AWAY(a) -> k = k | (1 << a); n++ :: else fi; a++
@@ -157,7 +156,7 @@ inline pre_vote(x) {
 #endif
 }
 
-/* Whoever asks is not believed to coordinate any more: it would not ask. */
+/* A voter that sends a pre-vote is evidently no longer the coordinator. */
 #ifdef OWN_ECHO
 #define ASKED_BY(x,p) skip
 #else
@@ -296,7 +295,7 @@ inline settled() {         /* n = voters that follow a coordinator that leads */
   a = 0; n = 0; k = 0
 }
 
-/* nothing is due and no message is under way: time passes to the next timer */
+/* no timer is due and no message is in flight: advance time to the next timer */
 inline pass() {
   least = LIMIT - now; a = 0;
   do

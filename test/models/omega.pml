@@ -1,13 +1,13 @@
 /*
- * Bully as Omega ("you may try") composed with ballots (the truth): 3 voters, rank = number, R rounds (default 1),
- * at most STARTS phase-1 starts, HAND_OVERS hand-overs and CRASHES crashes in one run.
+ * Bully as the leader oracle Omega (who may try to lead), combined with Paxos ballots (which provide safety): 3 voters,
+ * rank = number, R rounds (default 1), at most STARTS phase-1 starts, HAND_OVERS hand-overs and CRASHES crashes per run.
  *
- * SHOWS
+ * PROPERTIES
  *   one_completion  a ballot completes phase 1 at most once (E1)
  *   agreement       one slot, written by every coordinator, never has two chosen values (P1)
- *   undeposed       no phase 1 completes over a coordinator that leads and that a quorum hears, except by
- *                   a hand-over that this very coordinator began under this very ballot (E3)
- * STEPS AND THE CODE
+ *   undeposed       no phase 1 displaces an active coordinator that a quorum hears, except by a hand-over that the same
+ *                   coordinator started under the same ballot (E3)
+ * STEPS AND THEIR IMPLEMENTATION
  *   SILENCE     core/election/bully.ts hearsCoordinator: nothing heard for suspectMs; here at any time, also wrongly
  *   SUSPECT     bully.ts onSuspectTimer, preVote
  *   ANSWER      bully.ts receive, onPreVoteAnswer: one "alive" ends the try, a quorum of "no" continues it
@@ -18,22 +18,22 @@
  *   COMPLETE    replica.ts continueAttempt, proposer.ts lead
  *   RECEIPT     replica.ts onHeartbeat, acceptor.ts onHeartbeat: there is no COORDINATOR message, a heartbeat under
  *               a ballot not below the promise is the receipt; obeying it raises the promise
- *   HAND_OVER   the coordinator lets one voter try at once; its prepare names the ballot that gave leave, and only
- *               voters that hear that ballot (or nobody) promise
+ *   HAND_OVER   the coordinator authorises one voter to start at once; its prepare names the authorising ballot, and only
+ *               voters that hear that ballot (or none) promise
  *   STEP_DOWN   core/node/node.ts beat, onWoke
- *   CRASH       promise and vote are on disk, everything else is gone
+ *   CRASH       the promise and vote survive on disk; all other state is lost
  * ABSTRACTED
  *   Messages as in paxos.pml. One slot, no commit index, no reads (paxos.pml has them). No change of voters.
  *   -DNO_LOG leaves the slot out, for larger bounds.
  *   No time and no liveness (omega-liveness.pml). Rank does not change within a configuration.
- * TWINS (each must fail)
- *   OBEY_WITHOUT_BALLOT  a receipt is obeyed whatever its ballot
+ * TWINS (faulty variants; each must fail)
+ *   OBEY_WITHOUT_BALLOT  a heartbeat is obeyed regardless of its ballot
  *   NO_REFUSAL           a voter that hears a coordinator promises all the same: the pre-vote alone is not enough
  *   PREEMPT_BY_RANK      a voter of higher rank skips the pre-vote and is promised over a coordinator of lower rank
- *   UNASKED              the mark of a hand-over needs nobody's leave
- *   ANY_LEAVE            the mark of a hand-over does not say which ballot gave leave
- *   LATE_LEAVE           a leave is used though another ballot is heard by now
- *   OWN_PROMISE_LATE     prepare leaves before the own promise is on disk
+ *   UNASKED              a prepare may claim a hand-over without authorisation
+ *   ANY_LEAVE            a hand-over prepare does not name the authorising ballot
+ *   LATE_LEAVE           an authorisation is used although another ballot is heard by now
+ *   OWN_PROMISE_LATE     prepare is sent before the candidate's own promise is on disk
  */
 #ifndef R
 #define R 1
@@ -66,18 +66,18 @@ byte promised[3];
 byte vote[3];
 /* in memory */
 byte state[3];
-byte heard[3];           /* ballot of the coordinator believed alive, 0 nobody */
+byte heard[3];           /* ballot of the coordinator believed alive, 0 if none */
 byte own[3];             /* own ballot while TRYING or LEADING */
-byte got[3];             /* answers that count, bits */
+byte got[3];             /* bitmask of counted replies */
 byte best[3];            /* highest vote reported */
-byte leave[3];           /* ballot that let this voter take over, 0 none */
-byte named[3];           /* leave shown in the own prepare */
-/* sent, and what an onlooker sees */
+byte leave[3];           /* ballot that authorised this voter to take over, 0 if none */
+byte named[3];           /* authorising ballot named in this voter's prepare */
+/* sent messages and history variables */
 bool prepared[NB+1];
 bool done[NB+1];
 byte value[NB+1];
 byte votes[NB+1];
-byte gave[NB+1];         /* voter that this ballot let take over, +1 */
+byte gave[NB+1];         /* voter that this ballot authorised to take over, +1 */
 byte chosen;
 byte starts, crashes, handOvers;
 

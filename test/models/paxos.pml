@@ -1,20 +1,20 @@
 /*
  * Multi-Paxos: 3 acceptors, 3 ballots, S slots (default 2), one crash.
  *
- * SHOWS
+ * PROPERTIES
  *   agreement         a slot never has two chosen values, and nobody applies anything else
- *   acked_survives    what a coordinator told a client it has is what the slot holds (P3)
+ *   acked_survives    a value acknowledged to a client is the value that the slot holds (P3)
  *   one_completion    a ballot completes phase 1 at most once, with one value per slot (E1)
  *   fresh_reads       a coordinator past its barrier that confirms its ballot knows all that was
  *                     acknowledged before (P5, P6)
- * STEPS AND THE CODE (src-main/core/paxos)
- *   START      replica.ts tryToLead; acceptor.ts promiseSelf: own promise on disk, then prepare leaves
+ * STEPS AND THEIR IMPLEMENTATION (src-main/core/paxos)
+ *   START      replica.ts tryToLead; acceptor.ts promiseSelf: own promise on disk, then prepare is sent
  *   PROMISE    acceptor.ts onPrepare, proposer.ts onPromise: votes above the sender's commit index
  *   LEAD       replica.ts continueAttempt (catch up first), proposer.ts lead, repropose.ts
- *   PROPOSE    proposer.ts propose, only behind the chosen barrier (room)
+ *   PROPOSE    proposer.ts propose, only after the chosen barrier (room)
  *   ACCEPT     acceptor.ts onAccept: never below the promise
  *   COUNT      proposer.ts takeChosen, replica.ts commitAll
- *   FOLLOW     replica.ts follow, acceptor.ts chosenByVote: only own votes of that very ballot
+ *   FOLLOW     replica.ts follow, acceptor.ts chosenByVote: only own votes of the same ballot
  *   LEARN      learner.ts onLearnReply
  *   READ       a quorum still at or below the ballot (the ReadIndex round)
  *   CRASH      replica.ts recover: promise and votes come back; the commit index was recorded without a
@@ -25,14 +25,14 @@
  *   acknowledged. A value is the number of the ballot that made it; NO_OP fills gaps. No time, no snapshots,
  *   no change of voters (stopsign.pml), no election (omega.pml): any node may start its ballot at any time.
  *   Ballots 1, 2, 3 belong to nodes 0, 1, 2; with -DAGAIN ballot 3 is node 0's second one.
- * TWINS (each must fail)
+ * TWINS (faulty variants; each must fail)
  *   AMNESIA            node 0 loses promise and votes once
- *   OWN_PROMISE_LATE   prepare leaves before the own promise is on disk
+ *   OWN_PROMISE_LATE   prepare is sent before the candidate's own promise is on disk
  *   FIRST_VOTE         phase 1 takes the first vote reported instead of the highest
  *   ACK_EARLY          acknowledged with one vote short of a quorum
  *   NO_CATCH_UP        gaps are filled without the prefix that the quorum knows
  *   FOLLOW_ANY_VOTE    a follower commits its vote of whatever ballot
- *   NO_BARRIER         reads before the own ballot's first entry is chosen
+ *   NO_BARRIER         reads before its own ballot's first entry is chosen
  */
 #define N 3
 #define B 3
@@ -65,16 +65,16 @@ byte committed[N];       /* slots below are known chosen; recorded without a bar
 /* in memory, per node */
 byte phase[N];
 byte ballot[N];
-byte got[N];             /* promises, bits */
+byte got[N];             /* promises (bitmask) */
 byte best[N*S];          /* highest vote reported */
 byte need[N];            /* highest commit index in the phase-1 quorum */
 byte open[N];            /* slot of the barrier */
 byte next[N];
-/* sent, and what an onlooker sees */
+/* sent messages and history variables */
 bool prepared[B+1];
 bool led[B+1];
 byte value[B*S];         /* what ballot b proposes for slot s, 0 nothing */
-byte votes[B*S];         /* who voted for it, bits */
+byte votes[B*S];         /* bitmask of the acceptors that voted for it */
 byte chosen[S];
 byte acked[S];
 byte ackedCount, crashes;
@@ -114,7 +114,7 @@ inline start(i, b) {
 #endif
 }
 
-/* a higher promise ends an own attempt below it (replica.ts yieldTo) */
+/* promising a higher ballot abandons this node's own lower one (replica.ts) */
 inline promise(a, b) {
   promised[a] = b;
   if :: ballot[a] != 0 && ballot[a] < b -> forget(a) :: else fi

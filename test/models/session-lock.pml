@@ -2,13 +2,13 @@
  * One lock, two owners: the session of A is renewed and may expire, the one of B stays alive. A resource checks tokens.
  * Time in ticks: TTL 2, A trusts its lease for 1, the delay after an invalidation is 1.
  *
- * SHOWS
+ * PROPERTIES
  *   never_early      a session expires only when its last renewal in the log is a whole TTL old (L4)
  *   exclusive        a lock is granted only while nobody holds it, with a token above all before (L1, L2)
  *   delay_kept       no grant within the delay after an invalidation (L5)
- *   stopped_first    while A is awake, what it runs under the lock has ended before B is granted it
+ *   stopped_first    while A is awake, its work under the lock has stopped before B is granted the lock
  *   fenced           the tokens that the resource accepts never go down (L3)
- * STEPS AND THE CODE
+ * STEPS AND THEIR IMPLEMENTATION
  *   RENEW, TRUST     services/replica/session-manager.ts: trust is counted from the moment a successful renewal was sent
  *   apply_renew      core/locks/sessions.ts renew: an older number changes nothing
  *   WATCH, EXPIRE    core/node/coordinator-monitor.ts watch, overdueSessions: counted from when this coordinator applied the
@@ -16,14 +16,14 @@
  *   apply_expire     core/state-machine/apply-sessions.ts expire: void when the session was renewed since
  *   grant, end       core/locks/lock-table.ts request, release, endSession, vacate: a token is the slot of the grant
  *   DELAY            core/locks: the coordinator ends a delay by an entry that names the slot of the invalidation
- *   WRITE            the holder's write travels on its own and may arrive at any later time; the resource remembers the
- *                    largest token it has seen (L3 is the resource's part of the bargain)
- *   SLEEP            A's own looks at the clock stop, time does not; after waking it looks before it writes
+ *   WRITE            the holder's write may arrive at any later time; the resource remembers the largest token it has
+ *                    seen (L3 relies on that check)
+ *   SLEEP            A stops checking its clock while time passes; after waking it checks before it writes
  * ABSTRACTED
- *   The log is one sequence of applied entries (paxos.pml); entries on their way may be lost, come late, twice and in any
- *   order. All clocks run at one speed. One waiter. Slots are counted for grants and invalidations alone.
+ *   The log is one sequence of applied entries (paxos.pml); entries in flight may be lost, delayed, duplicated or
+ *   reordered. All clocks run at one speed. One waiter. Slots are counted for grants and invalidations alone.
  *   -DNO_WRITES leaves the resource out, for a second session.
- * TWINS (each must fail)
+ * TWINS (faulty variants; each must fail)
  *   UNCONDITIONAL    an expiry takes effect although the session was renewed since it was proposed
  *   WALL_CLOCK       the coordinator counts on a clock that may jump
  *   NO_FULL_LEASE    a new coordinator counts from before its term
@@ -54,30 +54,30 @@ hidden byte never_early, exclusive, delay_kept, stopped_first, fenced; /* claims
 
 /* the replicated state */
 bool alive = true;
-byte renewal;              /* of A's session; goes on over sessions, so that a number is one of one session */
+byte renewal;              /* renewal number of A's session; never reset, so each number belongs to one session */
 byte firstRenewal;
 byte holder, token, slots;
 bool waitsA, waitsB;
-byte delayed;              /* slot of the invalidation whose delay runs, 0 none */
-/* true time */
+byte delayed;              /* slot of the invalidation whose lock delay is running, 0 if none */
+/* real time */
 byte age;                  /* since the last renewal was applied */
 byte delayAge;
 /* the coordinator */
-byte watched;              /* renewal it watches, +1 */
+byte watched;              /* renewal being monitored, +1 */
 byte watchAge;
 byte delayWatched;
 byte delayWatchAge;
-/* entries on their way: bits by renewal number, by slot, or one each */
+/* entries in flight: bitmasks by renewal number or by slot, or a single entry */
 byte renews, expires, delayEnds;
-byte releases;             /* token that A gives back */
+byte releases;             /* token that A releases */
 /* A's machine */
 bool asleep;
 byte sentAge, trustAge;
-byte sent;                 /* renewal on its way whose answer is awaited, +1 */
+byte sent;                 /* renewal in flight whose reply is awaited, +1 */
 bool answered;
-byte holdsA, holdsB;       /* token under which each works, 0 none */
+byte holdsA, holdsB;       /* token that each holder uses, 0 if none */
 byte sessions = 1;
-/* writes on their way, bits by token, and the resource */
+/* writes in flight (bitmask by token), and the resource */
 byte writes;
 byte largest;
 
@@ -142,7 +142,7 @@ inline tick() {
   OLDER(age, TTL); OLDER(watchAge, TTL); OLDER(sentAge, TRUST); OLDER(trustAge, TRUST);
   if :: delayed != 0 -> OLDER(delayAge, DELAY) :: else fi;
   if :: delayWatched != 0 -> OLDER(delayWatchAge, DELAY) :: else fi;
-  /* awake, A looks at its clocks and ends what it runs in time */
+  /* while awake, A checks its clocks and stops its work in time */
   if :: !asleep && trustAge >= TRUST -> holdsA = 0 :: else fi
 }
 
@@ -209,7 +209,7 @@ init {
 #if SLOTS > 4
   SLOT(5)
 #endif
-  /* the coordinator watches; a new one begins anew */
+  /* the coordinator monitors the lease; a new coordinator restarts the count */
   :: d_step { alive && watched != renewal + 1 -> watched = renewal + 1; watchAge = 0 }
   :: d_step { delayed != 0 && delayWatched != delayed -> delayWatched = delayed; delayWatchAge = 0 }
   :: d_step { delayed != 0 && delayWatched == delayed && delayWatchAge >= DELAY -> delayEnds = delayEnds | (1 << delayed) }

@@ -3,31 +3,31 @@
  * with two rival ballots in the first configuration or in the second.
  * -DTAKE_OVER: one change, 3 -> 1, with three ballots in the old configuration and entries in flight.
  *
- * SHOWS
+ * PROPERTIES
  *   agreement      a slot never has two chosen values, whatever configuration chose them (P1, M2)
- *   nothing_behind a configuration chooses nothing behind its chosen stop-sign (M1)
+ *   nothing_behind a configuration chooses nothing after its chosen stop-sign (M1)
  *   prefix_held    when a configuration chooses, a quorum of its voters holds everything before it (M1)
- * STEPS AND THE CODE (src-main/core/paxos)
+ * STEPS AND THEIR IMPLEMENTATION (src-main/core/paxos)
  *   ASK        acceptor.ts onPrepare: a voter takes part in the configuration that its own log has reached,
  *              in no other (refusal: behind, stopped, not-a-voter)
  *   LEAD       proposer.ts lead, repropose.ts: a stop-sign is void if a later slot holds a vote of a higher
- *              ballot, else everything behind it goes; no barrier behind a stop-sign
- *   PROPOSE    proposer.ts propose: client entries, several in flight, behind the chosen barrier
+ *              ballot, else everything after it goes; no barrier after a stop-sign
+ *   PROPOSE    proposer.ts propose: client entries, several in flight, after the chosen barrier
  *   STOP       proposer.ts proposeStopSign: only with nothing in flight, and nothing after it
  *   ACCEPT     acceptor.ts onAccept
  *   LEARN      replica.ts follow and commitAll, learner.ts onLearnReply, slot-log.ts beginConfig
  *   RESTART    replica.ts recover: commit indexes that no promise or vote followed may be lost, and with them
  *              the knowledge that a configuration ended
  * ABSTRACTED
- *   As in paxos.pml, and: whoever learns may do so the moment something is chosen (more than messages allow), and
- *   learns all of it up to the next stop-sign in one step (paxos.pml has the steps in between). One proposer per ballot, which may stop for ever at any step. The voters of the next
- *   configuration are fixed by the scenario; that they are caught up first (voter-selection.ts) is not relied on.
- *   Incarnations, snapshots and epochs are left out.
- * TWINS (each must fail)
+ *   As in paxos.pml. In addition, a node may learn a value the moment it is chosen (earlier than messages allow), and
+ *   learns everything up to the next stop-sign in one step (paxos.pml has the intermediate steps). There is one proposer
+ *   per ballot, which may halt at any step. The scenario fixes the voters of the next configuration; the model does not
+ *   rely on their catching up first (voter-selection.ts). Incarnations, snapshots and epochs are omitted.
+ * TWINS (faulty variants; each must fail)
  *   EFFECT_ON_RECEIVE  the next configuration counts from the vote for a stop-sign, not from its choice
- *   OPEN_AFTER_STOP    a coordinator that proposes a stop-sign again puts its barrier behind it
- *   CUT_ALWAYS         everything behind any stop-sign seen is cut, it is never void  (with TAKE_OVER)
- *   CUT_NEVER          every slot keeps its highest vote, also behind a stop-sign     (with TAKE_OVER)
+ *   OPEN_AFTER_STOP    a coordinator that proposes a stop-sign again puts its barrier after it
+ *   CUT_ALWAYS         everything after any stop-sign seen is cut, it is never void  (with TAKE_OVER)
+ *   CUT_NEVER          every slot keeps its highest vote, also after a stop-sign     (with TAKE_OVER)
  *   NO_PREFIX          voters take part in a configuration that their log has not reached
  */
 #define NONE 15
@@ -84,8 +84,8 @@ hidden byte agreement, nothing_behind, prefix_held; /* claims: never set, they o
 byte promised[N];
 byte vote[N*S];
 byte committed[N];        /* slots below are known chosen */
-byte config[N];           /* the configuration in force behind them */
-byte kept[N];             /* commit index that is surely on disk */
+byte config[N];           /* the configuration in force after the committed slots */
+byte kept[N];             /* commit index known to be durable */
 /* per ballot: its proposer */
 byte phase[B+1];
 byte got[B+1];
@@ -95,9 +95,9 @@ byte open[B+1];
 byte next[B+1];
 byte value[B*S];
 byte votes[B*S];
-/* seen by an onlooker */
+/* history variables */
 byte chosen[S];
-byte chooser[S];          /* configuration */
+byte chooser[S];          /* configuration that chose the slot */
 byte restarts;
 hidden byte k, p, w, last;
 
@@ -202,7 +202,7 @@ inline accept(a, b, s) {
   fi
 }
 
-/* everything that is known chosen, up to the next stop-sign, in one step */
+/* learns all chosen slots up to the next stop-sign in one step */
 inline learn(a) {
   do
   :: committed[a] < S && chosen[committed[a]] != 0 && chosen[committed[a]] != STOP -> committed[a]++
@@ -214,7 +214,7 @@ inline learn(a) {
   fi
 }
 
-/* falls back to what is surely on disk; promise and votes stay */
+/* reverts to the durable commit index; the promise and votes survive */
 inline restart(a) {
   restarts++;
   do
@@ -245,7 +245,7 @@ inline restart(a) {
 #define MAY_STOP(b) (committed[OWNER(b)] == next[b])
 #define BARRIER(b) (open[b] == NONE || committed[OWNER(b)] > open[b])
 #endif
-/* A single voter leaves nothing open, so 1 -> 3 begins with the stop-sign at once. */
+/* A single voter has no undecided slots, so 1 -> 3 starts with the stop-sign. */
 #if defined(TAKE_OVER)
 #define MAY_SERVE(b) true
 #elif defined(REPLACE)
@@ -253,8 +253,10 @@ inline restart(a) {
 #else
 #define MAY_SERVE(b) ((b) != 1)
 #endif
-/* -DNARROW: ballot 1 reaches only voter 0, ballot 2 only 1 and 2, ballot 3 asks 0 and 1. A fault found in a part of
- * the behaviours is one of the whole. */
+/*
+ * -DNARROW: ballot 1 reaches only voter 0, ballot 2 only 1 and 2, ballot 3 only 0 and 1. A violation found in this
+ * subset of runs is also one of the full model.
+ */
 #ifdef NARROW
 #define REACH(a,b) ((b)==1 -> (a)==0 : ((b)==2 -> (a)!=0 : true))
 #define ASKS(a,b) ((b)==2 -> (a)!=0 : ((b)==3 -> (a)!=2 : true))
@@ -298,7 +300,7 @@ inline restart(a) {
 init {
   d_step {
     k = 0; do :: k < N -> config[k] = 1; k++ :: else -> break od; k = 0;
-    /* ballot 1 leads from the start, its barrier lies before the slots looked at */
+    /* ballot 1 leads from the start; its barrier precedes the modelled slots */
     phase[1] = LEADING; open[1] = NONE; next[1] = 0
   }
   do

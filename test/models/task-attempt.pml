@@ -2,29 +2,29 @@
  * One task, two workers, up to ATTEMPTS attempts: assigned, lost with its session, assigned again, finished, cancelled.
  * This is the life of an exclusive task. Ordinary attempts outlive their sessions, which test/simulator/jobs checks.
  *
- * SHOWS
- *   one_result    at most one result is accepted, and it is that of the live attempt of a living session (T2)
+ * PROPERTIES
+ *   one_result    at most one result is accepted, and it is that of the live attempt of a live session (T2)
  *   lease_first   an attempt is assigned only while none is live: the one before ended in the log (T3)
  *   fresh_token   tokens of attempts grow
- *   never_twice   a machine begins the program of an attempt at most once
+ *   never_twice   a machine starts the process of an attempt at most once
  *   cancelled_stays  after a cancellation in the log no result is accepted (T5, the log's part)
- *   not_lost      the task is waiting, live or final, and live means a living session (T1, the log's part)
- * STEPS AND THE CODE
- *   PLACE         services/jobs/assign/scheduler.ts: decided on a state that may be old by the time of the entry
+ *   not_lost      the task is waiting, live or final, and live means a live session (T1, the log's part)
+ * STEPS AND THEIR IMPLEMENTATION
+ *   PLACE         services/jobs/assign/scheduler.ts: decided on a state that may be stale when the entry is applied
  *   apply_assign  core/tasks/task-table.ts assign, core/state-machine/apply-tasks.ts assign: it still waits, the session
  *                 lives, the number is the next; the token is the slot
  *   apply_end     apply-sessions.ts endSession, task-table.ts endSession
  *   apply_finish  task-table.ts finish, reported: number, token and session of the live attempt
  *   apply_cancel  task-table.ts cancel
- *   SEE, BEGIN    services/jobs/run/attempt-supervisor.ts: a worker knows the log up to some entry, begins what is
- *                 its own there, and ends what no longer is
+ *   SEE, BEGIN    services/jobs/run/attempt-supervisor.ts: a worker knows the log up to some entry, starts the
+ *                 attempts assigned to it there, and stops the others
  *   END           attempt-supervisor.ts run, attempt-reporter.ts: the report names attempt and token, and is sent until it is answered
  *   RESTART       a new run of the machine opens a new session, which ends the old one (core/locks/sessions.ts open)
  * ABSTRACTED
- *   The log is one sequence of applied entries (paxos.pml); entries on their way may be lost, come late, twice and in any
- *   order. Files, retries by verdict and consent are left out. That two programs never run at the same moment is not
+ *   The log is one sequence of applied entries (paxos.pml); entries in flight may be lost, delayed, duplicated or
+ *   reordered. Files, retries by verdict and consent are left out. That two programs never run at the same moment is not
  *   claimed: a machine that vanished may still run one.
- * TWINS (each must fail)
+ * TWINS (faulty variants; each must fail)
  *   NO_LEASE_END      a second attempt is assigned while the first is live
  *   NO_MATCH          a result counts without the number and token of the live attempt
  *   OVER_FORGOTTEN    a machine forgets that an attempt ended here while the log still has it live
@@ -44,24 +44,24 @@ hidden byte one_result, lease_first, fresh_token, never_twice, cancelled_stays, 
 
 /* the replicated state */
 byte state = WAITING;
-byte attempt;              /* number of the latest */
-byte token;                /* and its slot */
+byte attempt;              /* number of the latest attempt */
+byte token;                /* slot of its assignment */
 byte worker;
-byte boot[W];               /* which run of the machine its session belongs to; */
-bool alive[W] = true;      /* whether it lives */
+byte boot[W];               /* which run of the machine its session belongs to */
+bool alive[W] = true;      /* whether the session is alive */
 byte session;              /* run of the live attempt */
 byte slots, accepted;
 bool cancelled;
-/* entries on their way */
-byte places[W];            /* bits by attempt number */
-byte reports[W];           /* bits by token */
-byte ends[W];              /* bits by run */
+/* entries in flight */
+byte places[W];            /* bitmask by attempt number */
+byte reports[W];           /* bitmask by token */
+byte ends[W];              /* bitmask by run */
 bool cancels;
 /* machines */
-byte self[W];              /* the own run */
-byte seen[W];              /* token of the live attempt of its own, as far as it knows; 0 none */
+byte self[W];              /* the machine's current run */
+byte seen[W];              /* token of its own live attempt, as far as it knows; 0 if none */
 byte running[W];
-byte begun[W], over[W];    /* bits by token */
+byte begun[W], over[W];    /* bitmask by token */
 byte restarts;
 
 inline apply_assign(w, n) {

@@ -4,7 +4,7 @@ import { versionMutants } from './version-mutants.ts';
 
 const paxos = 'src-main/core/paxos';
 
-/** Every deliberate fault; those of protocols and disks stand here. */
+/** All mutants. Those for the protocols and storage are defined in this file. */
 export const mutants: readonly Mutant[] = [
   ...stateMutants,
   ...versionMutants,

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-/** Faults in what entries do: sessions, locks, keys, tasks, and what a snapshot keeps of them. */
+/** Mutants of the state machine: sessions, locks, keys, tasks and their snapshots. */
 export const stateMutants: readonly Mutant[] = [
   {
     name: 'role-not-asked',

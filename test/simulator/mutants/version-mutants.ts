@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-/** Faults in how two versions live in one swarm. */
+/** Mutants that break compatibility between versions in one swarm. */
 export const versionMutants: readonly Mutant[] = [
   {
     name: 'level-raised-by-majority',

@@ -14,7 +14,7 @@ export function assert(condition: boolean, message: string | (() => string)): as
   if (!condition) throw new AssertionError(typeof message === 'string' ? message : message());
 }
 
-/** Makes a forgotten case of a union a compile error. */
+/** Turns an unhandled union member into a compile error. */
 export function assertNever(value: never): never {
   throw new AssertionError(`unhandled case: ${JSON.stringify(value)}`);
 }

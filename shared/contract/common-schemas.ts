@@ -23,7 +23,7 @@ export const provenanceSchema = z.object({
   consistency: z.enum(['quorum', 'local', 'gossip', 'stale']),
   /** Milliseconds since the source was last heard from. */
   ageMs: z.number(),
-  /** The log slot up to which this view is built. */
+  /** The last log slot that this view reflects. */
   slot: z.number(),
 });
 

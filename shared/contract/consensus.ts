@@ -113,7 +113,7 @@ export const logEntrySchema = z.object({
   slot: z.number(),
   /** When the entry was applied on this machine. */
   at: wallTimeSchema,
-  /** The command, such as `lock-requested`; `barrier` for entries without one. */
+  /** The command type, such as `lock-requested`; `barrier` for entries without a command. */
   type: z.string(),
   /** The machine that submitted the command. */
   node: z.nullable(nodeRefSchema),

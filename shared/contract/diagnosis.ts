@@ -15,7 +15,7 @@ export const findingSchema = z.object({
   text: z.string(),
   /** The suggested next step; empty if there is none. */
   next: z.string(),
-  /** Present if the next step is to open this machine's firewall. */
+  /** Present if the suggested fix is to open this machine's firewall. */
   rules: z.optional(z.array(firewallRuleSchema)),
 });
 export type Finding = z.infer<typeof findingSchema>;

@@ -1,14 +1,17 @@
 import * as z from 'zod/mini';
 import { procedure } from './common-schemas.ts';
 
-/** The node's process and the machine under it. The desktop app uses these, because only it gets some events from the system. */
+/**
+ * Procedures for the node process and its host machine. The desktop app uses them to report system events that only it
+ * receives.
+ */
 export const host = {
   process: procedure.output(
     z.object({
       version: z.string(),
-      /** An installer has replaced the node's program since it started. */
+      /** Whether an installer has replaced the node's executable since the node started. */
       isReplaced: z.boolean(),
-      /** The command-line arguments it was started with. */
+      /** The node's command-line arguments. */
       args: z.array(z.string()),
     }),
   ),

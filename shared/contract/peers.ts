@@ -222,9 +222,12 @@ const ownerPolicySchema = z.object({
   slots: z.number(),
   /** When the machine runs other members' tasks. Its own jobs always run. */
   when: z._default(sharingConditionsSchema, noSharingConditions),
-  /** Other machines may wake this one when work waits for it. */
+  /** Whether other machines may wake this one when work is waiting for it. */
   wakes: z._default(z.boolean(), false),
-  /** Prevents idle sleep while the machine runs tasks or transfers files on mains. Absent from older nodes, which cannot. */
+  /**
+   * Prevents idle sleep while the machine runs tasks or transfers files on mains power. Absent on older nodes, which
+   * lack the feature.
+   */
   staysAwake: z.optional(z.boolean()),
   /** While paused, the machine takes no new tasks, regardless of the other settings. */
   paused: z._default(pauseSchema, null),

@@ -56,7 +56,7 @@ const takenSchema = z.object({
   tries: z.number(),
   by: nodeRefSchema,
   at: wallTimeSchema,
-  /** For `SKEIN_TREE` of a guarded process, as with locks. Absent on nodes that do not have `begin`. */
+  /** The `SKEIN_TREE` value for a guarded process, as with locks. Absent on nodes that do not have `begin`. */
   mark: z.optional(z.string()),
   /**
    * This is the last try and the previous consumer died on the message: process no other message in the same process

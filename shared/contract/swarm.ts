@@ -65,7 +65,7 @@ export const overviewSchema = z.object({
     undecided: z._default(z.boolean(), false),
   }),
   swarm: z.nullable(z.object({ id: z.string(), name: z.string() })),
-  /** This machine has no swarm because an admin removed it; `message` says who and why. */
+  /** Set if this machine has no swarm because an admin removed it; `message` says who and why. */
   removed: z.optional(z.boolean()),
   state: z.enum(swarmStates),
   /** One sentence for the status banner: the problem, since when, and what is blocked. Empty when all is well. */

@@ -37,11 +37,14 @@ export const submissionSchema = z.object({
   cwd: text(4_096),
   /** Files or folders placed into every attempt's folder under their path relative to `cwd`. */
   inputs: z._default(z.array(text(4_096)), []),
-  /** Also sends the regular files under `cwd` that the command names. The command line and the window set this. */
+  /** Also sends the regular files under `cwd` that the command mentions. The CLI and the UI set this. */
   namedFiles: z.optional(z.boolean()),
-  /** Patterns in the syntax of `.gitignore`: what they match is left out of folders and globs, as is what `.skeinignore` files match. */
+  /**
+   * Patterns in `.gitignore` syntax. Matching paths are excluded from folders and globs, as are those matched by
+   * `.skeinignore` files.
+   */
   exclude: z.optional(z.array(text(4_096)).check(z.maxLength(1_000))),
-  /** Also leaves out what git ignores, and `.git`. */
+  /** Also excludes `.git` and the files that git ignores. */
   gitignore: z.optional(z.boolean()),
   /**
    * Creates one task per element, which replaces `{}`; the default is a single task. Globs are expanded on the
@@ -128,7 +131,10 @@ export const submissionSchema = z.object({
    * left.
    */
   newOnly: z.optional(z.boolean()),
-  /** Results of earlier runs of the same job get no task of their own. Implied by `newOnly`, schedules and steps. */
+  /**
+   * Creates no tasks for files that are results of earlier runs of the same job. Implied by `newOnly`, schedules and
+   * steps.
+   */
   skipOwnResults: z.optional(z.boolean()),
   /** Runs only the first element, as a trial of the command. */
   firstOnly: z.optional(z.boolean()),
@@ -224,7 +230,7 @@ export const jobSchema = z.object({
   counts: countsSchema,
   /** The number of reruns: attempts beyond the first of each task. */
   extraAttempts: z.number(),
-  /** Results that came with a stale token and were refused. */
+  /** Results that were rejected for a stale fencing token. */
   refusedResults: z.number(),
   submitter: nodeRefSchema,
   submittedAt: wallTimeSchema,
@@ -238,12 +244,12 @@ export const jobSchema = z.object({
   timeoutUsual: z.optional(z.number()),
   private: z.optional(z.boolean()),
   assign: z.optional(z.enum(assigners)),
-  /** As in a submission. */
+  /** The `stopAfter` value that the job was submitted with. */
   stopAfter: z.optional(z.string()),
   /** The job's dependencies, such as `81:succeeded`. */
   after: z.optional(z.array(z.string())),
   lock: z.nullable(z.string()),
-  /** Machines its tasks run or ran on. */
+  /** The machines that run or ran the job's tasks. */
   where: z.array(nodeRefSchema),
   /** One sentence that explains the job's current state. */
   reason: z.string(),
@@ -322,11 +328,11 @@ export type Task = z.infer<typeof taskSchema>;
 
 export const jobsViewSchema = z.object({ jobs: z.array(jobSchema) });
 
-/** Jobs that are new or have changed, and the numbers of those that the swarm no longer remembers. */
+/** New and changed jobs, and the numbers of jobs that the swarm no longer retains. */
 export const jobChangesSchema = z.extend(jobsViewSchema, { gone: z.array(z.number()) });
 export type JobChanges = z.infer<typeof jobChangesSchema>;
 
-/** A selector as typed: `81`, `81.3`, `last`. */
+/** A job or task selector: `81`, `81.3` or `last`. */
 export const selectorSchema = text(100);
 
 const pageSchema = z.object({
@@ -350,7 +356,7 @@ export const jobDetailSchema = z.object({
   retries: z.number(),
   timeoutMs: z.nullable(z.number()),
   slots: z.number(),
-  /** As in a submission. */
+  /** The `stopAfter` value that the job was submitted with. */
   cores: z.optional(z.number()),
   memoryBytes: z.optional(z.number()),
   /** The only machines that may run the job; absent if any may. */
@@ -420,7 +426,7 @@ export const outputSchema = z.object({
 });
 export type Output = z.infer<typeof outputSchema>;
 
-/** A week. */
+/** The longest timeline window: one week. */
 const timelineMinutesMax = 10_080;
 
 /**
@@ -498,14 +504,14 @@ export const tasks = {
       taskCount: z.number(),
       inputBytes: z.number(),
       warnings: z.array(z.string()),
-      /** Sent to every task. */
+      /** The shared input files, which are sent to every task. */
       files: sentFilesSchema,
       tasks: z.array(z.object({ label: z.string(), argv: z.array(z.string()), files: sentFilesSchema })),
-      /** Where results would go; null for a job that brings back no files. */
+      /** The destination of the results; null for a job that returns no files. */
       resultsFolder: z.nullable(z.string()),
     }),
   ),
-  /** What `submit` would do, without doing it: how many tasks, their first labels, bytes to move, machines that match. */
+  /** A preview of `submit`: the task count, the first labels, the bytes to transfer and the matching machines. */
   preview: procedure.input(submissionSchema).output(
     z.object({
       taskCount: z.number(),
@@ -524,12 +530,12 @@ export const tasks = {
   /** For clients that maintain their own job list: streams all jobs in batches, newest first, and then only changes. */
   watchChanges: procedure.output(eventIterator(viewOf(jobChangesSchema))),
   show: procedure.input(showInputSchema).output(viewOf(jobDetailSchema)),
-  /** `attached`: cancels the job if the caller goes away before its first task has started. */
+  /** With `attached`, the job is cancelled if the caller disconnects before the first task has started. */
   watchOne: procedure
     .input(z.extend(showInputSchema, { attached: z.optional(z.boolean()) }))
     .output(eventIterator(viewOf(jobDetailSchema))),
   timeline: procedure.input(z.object({ selector: selectorSchema })).output(timelineSchema),
-  /** What ran on which machine in the last minutes. */
+  /** The attempts that ran on each machine in the last `minutes` minutes. */
   swarmTimeline: procedure
     .input(z.object({ minutes: z._default(z.int().check(z.gte(1), z.lte(timelineMinutesMax)), 60) }))
     .output(swarmTimelineSchema),

@@ -1,4 +1,4 @@
-/** Raised when a client and a node process no longer understand each other. */
+/** Incremented on incompatible changes between client and node. */
 export const contractVersion = 1;
 
 /** The HTTP header in which a node reports `contractVersion` when a client connects. */

@@ -4,7 +4,7 @@ export const isLoopbackOnly = (addresses: readonly string[]): boolean =>
 
 /** TCP ports. They form one range, so that one firewall rule covers them; of each list the first free one is used. */
 export const defaultPorts = {
-  /** For joining without an invitation. */
+  /** The TCP ports for joining without an invitation. */
   meeting: 41_730,
   member: [41_731, 41_732, 41_733, 41_734],
   invitation: [41_735, 41_736, 41_737, 41_738, 41_739],

@@ -19,7 +19,7 @@ export const returnsFiles = ({ outputs, createdFiles }: Outputs): boolean =>
 export const outputPatterns = ({ outputs, createdFiles }: Outputs): readonly string[] =>
   createdFiles === true ? ['.'] : outputs;
 
-/** Whether results of this size wait on their worker. Files named by `outputs` never do. */
+/** Whether results of this size stay on their worker until fetched. Files named by `outputs` are never deferred. */
 export const isDeferred = (
   { createdFiles }: Outputs,
   size: { readonly bytes: number; readonly fileCount: number } | null,

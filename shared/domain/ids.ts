@@ -6,7 +6,7 @@ type Branded<Base, Name extends string> = Base & { readonly [brand]: Name };
 export type NodeId = Branded<string, 'NodeId'>;
 /** A swarm: the hash of its signed genesis record, in lower-case hex. */
 export type SwarmId = Branded<string, 'SwarmId'>;
-/** A run of a node process: `<NodeId>#<incarnation>.<boot>`. Locks and attempts belong to one. */
+/** One run of a node process: `<NodeId>#<incarnation>.<boot>`. Locks and attempts belong to a session. */
 export type SessionId = Branded<string, 'SessionId'>;
 /** A position in the replicated log; the first entry has slot 1. */
 export type Slot = Branded<number, 'Slot'>;

@@ -196,5 +196,5 @@ export const copiedFieldsOf = (source: Readonly<CopiedFields>): CopiedFields =>
 /** Returns the flag without its value, such as `--name`. */
 export const flagName = ({ flag }: Pick<JobField, 'flag'>): string => flag.split(' ', 1)[0] ?? flag;
 
-/** What the command line and the window add to a submission. For API calls and older plans these are off. */
+/** Defaults that the CLI and the UI add to a submission. They are off for API calls and older plans. */
 export const fileDefaults = { namedFiles: true, createdFiles: true } as const;

@@ -43,7 +43,7 @@ export const planRunLabels: Readonly<Record<PlanRunState, string>> = {
   unknown: 'no longer known',
 };
 
-/** “every day at 02:00”, “once”, “after shrink”. */
+/** Formats a plan's trigger: “every day at 02:00”, “once”, “after shrink”. */
 export function describePlanTrigger({
   type,
   text,

@@ -105,7 +105,7 @@ export interface JobSpec extends Readonly<CopiedFields> {
   /** Instead of `outputs`, returns whatever a task created or changed. Supported from feature level 34. */
   readonly createdFiles?: boolean | undefined;
   readonly lock: LockName | null;
-  /** Further attempts after a failure, 0 to 100. A lost machine or a refusal does not use one up. */
+  /** Additional attempts after a failure, 0 to 100. A lost machine or a refusal does not count as a retry. */
   readonly retries: number;
   readonly timeoutMs: number | null;
   /** The only machine that may run the job. */
@@ -214,7 +214,7 @@ export interface JobManifest {
   readonly version: 1;
   /** Unique per submission, so that two identical submissions have different manifests and separate output folders. */
   readonly submission: string;
-  /** Placed into every attempt's folder. */
+  /** Input files placed into every attempt's folder. */
   readonly shared: readonly StagedEntry[];
   /** The blob that lists `shared` if that list is long, so that later jobs with the same files can reuse it. */
   readonly sharedIn?: ContentHash | undefined;
@@ -264,7 +264,7 @@ export interface Attempt {
   readonly number: number;
   readonly node: NodeId;
   readonly session: SessionId;
-  /** The slot of the assignment: a result that carries another token is refused. */
+  /** The fencing token, which is the log slot of the assignment. A result with another token is rejected. */
   readonly token: FencingToken;
   readonly assignedAt: WallTime;
   readonly startedAt: WallTime | null;

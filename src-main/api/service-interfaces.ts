@@ -59,7 +59,7 @@ export interface ServiceEndpoint {
     closeWrite(): Promise<void>;
     abort(reason: string): void;
   }>;
-  /** No other instance could take the call. */
+  /** Set if no other service instance could take the call. */
   readonly isOnlyOne: boolean;
   /** Call once, when the call has finished. Null means that the instance was busy and did not start it. */
   end(succeeded: boolean | null): void;

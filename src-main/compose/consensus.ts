@@ -73,7 +73,7 @@ export interface SkeinOptions {
   readonly reserveBytes?: number;
 }
 
-/** Every voter starts with the same rank; evidence about machines changes it later. */
+/** The initial rank of every voter. Ranks are later adjusted from observations of the machines. */
 const foundingRank = 100;
 
 /** The components of this machine that are independent of its swarm membership. */

@@ -51,6 +51,6 @@ function prepareRetry(error: unknown, to: string | Buffer): void {
     const target = lstatSync(to);
     if (target.isFile() && (target.mode & 0o200) === 0) chmodSync(to, target.mode | 0o200);
   } catch {
-    // The next try reports what is wrong.
+    // Ignore the error: the next attempt reports it.
   }
 }

@@ -1,10 +1,10 @@
-/** Notices that another program is still writing a file which Skein is about to read. */
+/** Detects that another process is still writing a file that Skein is about to read. */
 import { fstatSync, statSync } from 'node:fs';
 import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readableName } from '../../shared/domain/file-name-encoding.ts';
 
-/** A file counts as finished when it has not changed for this long. Only one that was just written delays anything. */
+/** A file counts as complete once it has been unchanged for this long, so only recently written files cause a delay. */
 const quietMs = 250;
 /** How many periods of `quietMs` a writer gets to finish. */
 const roundsMax = 6;

@@ -3,7 +3,7 @@ import type { LoggedRequest, Request } from '../core/state-machine/command.ts';
 import { decode, encode } from '../wire/codec.ts';
 import { loggedRequest, request } from '../wire/command-codecs.ts';
 
-/** Job logs encode their entries and requests as the consensus log does. */
+/** Job logs use the same encoding for entries and requests as the consensus log. */
 export const encodeLogEntry = (value: LoggedRequest): Uint8Array => encode(loggedRequest, value);
 export const decodeLogEntry = (bytes: Uint8Array): Result<LoggedRequest> => decode(loggedRequest, bytes);
 export const encodeLogRequest = (value: Request): Uint8Array => encode(request, value);

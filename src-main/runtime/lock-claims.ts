@@ -46,7 +46,7 @@ export interface LockClaimsOptions {
 }
 
 /**
- * This machine's claims on exclusive locks. As long as the next waiter is also local (`turnOf`), the lock is handed
+ * This machine's claims on exclusive locks. As long as the next waiter is also local (`findLocalHolder`), the lock is handed
  * over without waiting for the log. For clients that lock repeatedly, standby claims are kept in the wait queue until
  * another machine wants the lock. Every use is still a request and a release in the log with its own token, but no
  * client has to wait for them.

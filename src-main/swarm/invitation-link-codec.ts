@@ -5,18 +5,18 @@ import type { Failure, Result } from '../../shared/domain/failure.ts';
 import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
 
 /**
- * What a link tells the machine that joins with it. The shorter it is, the easier its code is to scan: all else the inviter
- * says itself, over a channel that has proved its key.
+ * The contents of an invitation link. A shorter link gives a QR code that is easier to scan, so the inviter sends
+ * everything else over the authenticated channel.
  */
 export interface InvitationLink {
   readonly inviter: NodeId;
-  /** Where the inviter listens for pairing, without its id. */
+  /** The inviter's pairing addresses, without its peer id. */
   readonly addresses: readonly string[];
-  /** 128 bits in hex. Whoever has them before they are used may ask to join: they are a secret for minutes. */
+  /** A 128-bit secret in hex. It is short-lived, but anyone who has it before it is used can ask to join. */
   readonly secret: string;
-  /** A link has it in whole seconds. */
+  /** Encoded in the link in whole seconds. */
   readonly expiresAt: WallTime;
-  /** Named by older links only. */
+  /** Present only in older links. */
   readonly swarm?: SwarmId;
 }
 

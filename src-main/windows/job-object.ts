@@ -22,7 +22,7 @@ const limits = { kind: 9, bytes: 144, flags: 16, affinity: 48 };
 const pidList = { kind: 3, count: 4, first: 8, pidsMax: 4_096 };
 const adoptionRoundsMax = 10;
 
-// Loaded now, not between the start of a program and its assignment to a job.
+// Load the bindings now, to avoid a delay between spawning a process and assigning it to a job object.
 win32();
 
 interface Tree {

@@ -99,7 +99,7 @@ function isFile(path: string): boolean {
   }
 }
 
-/** Null for a file that needs an interpreter. */
+/** Returns the spawn arguments for a directly runnable file; null if it needs an interpreter. */
 function directLaunch(file: string, args: readonly string[]): SpawnArguments | null {
   const extension = extensionOf(file);
   if (batchExtensions.includes(extension)) {

@@ -59,7 +59,9 @@ function writeFrame(writer: BinaryWriter, messages: readonly NodeMessage[], firs
   return next;
 }
 
-/** Small messages go straight into the frame; those with entries are measured, because only they can be large. */
+/**
+ * Writes small messages straight into the frame. Only messages with entries can be large, so only those are measured.
+ */
 function writeMessage(writer: BinaryWriter, message: NodeMessage): number {
   if (!isLarge(message)) {
     nodeMessage.write(writer, message);

@@ -65,7 +65,7 @@ function receivePort(page: Window, bridge: DesktopBridge): Promise<MessagePort |
       resolve(port);
     };
     const receive = (event: MessageEvent): void => {
-      // Only the page itself (the preload shares its window) may hand over a port; a frame never may.
+      // Accept a port only from the page itself (the preload shares its window), never from a frame.
       if (event.source !== page || event.data !== portMessage) return;
       finish(event.ports[0] ?? null);
     };

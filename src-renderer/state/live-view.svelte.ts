@@ -28,13 +28,13 @@ const never = new AbortController().signal;
  * sequence number loses nothing. A number that goes backwards means that the order broke, and the view resubscribes.
  */
 export class LiveView<View> {
-  /** The latest view, or null until the first frame came. Replaced as a whole, so it need not be deeply reactive. */
+  /** The latest view, or null before the first frame. It is replaced as a whole, so it need not be deeply reactive. */
   view = $state.raw<View | null>(null);
   provenance = $state.raw<Provenance | null>(null);
-  /** Monotonic milliseconds at which the shown frame came in. */
+  /** The monotonic time, in milliseconds, at which the displayed frame arrived. */
   receivedAtMs = $state(0);
   failure = $state.raw<Failure | null>(null);
-  /** Frames that came in while the view was paused. */
+  /** The number of frames received while the view was paused. */
   heldBack = $state(0);
 
   /** The newest frame that arrived while another was rendering. Older ones are skipped. */

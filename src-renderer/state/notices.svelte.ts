@@ -26,7 +26,7 @@ export class Notices {
     this.#add({ tone: 'bad', text: translated(failure.message), hint: translated(failure.hint ?? '') });
   }
 
-  /** Runs an action and shows what went wrong. Resolves to null on failure, so the caller only handles success. */
+  /** Runs an action and shows a notice if it fails. Resolves to null on failure, so the caller only handles success. */
   async attempt<Value>(action: () => Promise<Value>): Promise<Value | null> {
     try {
       return await action();

@@ -14,7 +14,7 @@ import {
 import { failureOf } from '../../shared/contract/client.ts';
 import { t, translated } from '../../shared/language/i18n.ts';
 
-/** What is known of a video so far. */
+/** The metadata and frames of a video that have been read so far. */
 export interface VideoPreview {
   /** The duration; 0 if unknown, as are `width` and `height`. */
   readonly seconds: number;

@@ -17,7 +17,7 @@
  *   pre_vote, challenge, try, follow, lost, defer_to, coordinator_heard, won; on_pre_vote and on_pre_vote_answer,
  *   on_election and on_answer, timers as in timerFired and onSuspectTimer; core/paxos/replica.ts for on_prepare (onPrepare,
  *   onRefuse) and on_heartbeat; durations of core/machine/timing.ts in tenths of a second, random parts chosen freely.
- *   ASKED_BY is notCoordinating in bully.ts; REFUSED is onRefusedByFollower in core/paxos/proposer.ts.
+ *   ASKED_BY is suspectIfCoordinator in bully.ts; REFUSED is onRefusedByFollower in core/paxos/proposer.ts.
  *   node.ts: promising another ballot first ends the node's own attempt; it then defers or follows.
  * ABSTRACTED
  *   Stable means that messages arrive before any timer fires, and none is lost between connected voters, even if its

@@ -112,7 +112,7 @@ class FileContentStore implements ContentStore {
   /** Serialises commits per hash, so that a blob that arrives twice at once is counted once. */
   readonly #commits = new Map<ContentHash, Promise<void>>();
   readonly #ensureSpace: EnsureSpace;
-  /** Bytes that are being written or are about to be. */
+  /** Bytes reserved for writes that are in progress or about to start. */
   #incomingBytes = 0;
   readonly #pool = new FileWorkerPool();
   readonly looks = new ThreadedStat(this.#pool);

@@ -41,7 +41,7 @@ export interface NodeOptions {
   readonly swarm: SwarmId;
   /** Whether a machine may connect or be dialled. Checked before any protocol runs. */
   readonly admit: (peer: PeerId) => boolean;
-  /** What to send a removed machine before refusing it; null for other machines. */
+  /** Returns the proof of removal to send to a removed machine before rejecting it; null for other machines. */
   readonly removalProof?: (id: NodeId) => string | null;
   /** Which peers the DHT may keep records about; all peers if omitted. */
   readonly isMember?: (id: NodeId) => boolean;

@@ -74,7 +74,7 @@ export class DialSchedule {
     const waitMs = Math.min(capMs, intervalMs.first * this.#targets.size * 3 ** target.attempts);
     target.attempts += 1;
     target.attemptedAt = performance.now();
-    // Jitter keeps machines that lost power together from retrying in step.
+    // Jitter keeps machines that lost power together from retrying in lockstep.
     this.#arm(peer, target, target.attemptedAt + waitMs * (0.8 + Math.random() * 0.4));
     attempt(peer);
   }

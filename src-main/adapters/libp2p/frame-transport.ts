@@ -65,7 +65,7 @@ export class Libp2pFrames implements FrameTransport {
     return this.#links.has(peer);
   }
 
-  /** The connection that carries the frames of this peer. */
+  /** Returns the connection that carries this peer's frames. */
   connectionTo(peer: NodeId): Connection | undefined {
     return this.#links.get(peer)?.connection;
   }

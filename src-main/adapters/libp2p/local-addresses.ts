@@ -10,7 +10,7 @@ const interfacesMax = 16;
 
 export interface LocalAddress extends NetworkLink {
   readonly family: 'IPv4' | 'IPv6';
-  /** What follows the `%` of a link-local address on this interface. */
+  /** The zone id: the part after `%` in a link-local address on this interface. */
   readonly zone: string;
 }
 

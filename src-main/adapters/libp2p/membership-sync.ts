@@ -42,7 +42,7 @@ export class MembershipSync {
     this.#parts = parts;
     parts.streams.handle(service, (stream) => this.#respond(stream));
     parts.frames.watchPeers((peer, connected) => {
-      // One side is enough, since an exchange goes both ways.
+      // Only the peer with the lower id starts the exchange, since it syncs both ways.
       if (connected && parts.frames.self < peer) this.#exchange(peer);
     });
   }

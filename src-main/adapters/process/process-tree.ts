@@ -122,7 +122,7 @@ export class ProcessTable {
   }
 }
 
-/** Members of `tree` among `processes`. */
+/** Returns the processes that belong to `tree`. */
 export const membersOf = (tree: ProcessTreeRef, processes: readonly LiveProcess[]): readonly LiveProcess[] =>
   processes.filter((one) => one.marks.includes(tree.mark) || one.group === tree.pid || one.session === tree.pid);
 

@@ -182,7 +182,7 @@ export class SandboxToolMounts {
 const modifiedMs = async (path: string): Promise<number | null> =>
   (await stat(path).catch(() => null))?.mtimeMs ?? null;
 
-/** As realpath(3), and also returns the links that it followed. Null if the path does not exist. */
+/** Like realpath(3), but also returns the symlinks that it followed. Null if the path does not exist. */
 async function resolveLinks(path: string): Promise<{ real: string; links: [string, string][] } | null> {
   const links: [string, string][] = [];
   const parts = path.split('/');

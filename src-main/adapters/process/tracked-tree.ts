@@ -79,7 +79,10 @@ export const ownGroup = (): number =>
  */
 export class TrackedTree {
   readonly #tree: ProcessTreeRef;
-  /** Start time by pid at the last scan. A member stays one when its parent dies. Null before the first scan. */
+  /**
+   * Start time by pid at the last scan, so that a process stays tracked after its parent dies. Null before the first
+   * scan.
+   */
   #known: ReadonlyMap<number, string> | null = null;
 
   constructor(tree: ProcessTreeRef) {

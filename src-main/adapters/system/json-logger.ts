@@ -92,7 +92,7 @@ class RotatingFile implements DestinationStream {
       try {
         renameSync(this.#nameOf(age), this.#nameOf(age + 1));
       } catch {
-        // No file of that age yet.
+        // No rotated log file of that generation exists yet.
         continue;
       }
     }

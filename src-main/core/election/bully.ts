@@ -29,9 +29,9 @@ export type ElectionOutput =
 type State =
   /** Waiting, whether or not a coordinator is known. */
   | 'following'
-  /** Asking all voters whether they hear a coordinator. */
+  /** Pre-vote: asking all voters whether they still hear from a coordinator. */
   | 'pre-voting'
-  /** Asked voters of higher rank to go first; waiting for their answers. */
+  /** An election message was sent to the higher-ranked voters, and their replies are pending. */
   | 'challenging'
   /** A fit voter of higher rank has answered; waiting for it to announce its phase-1 quorum. */
   | 'deferring'

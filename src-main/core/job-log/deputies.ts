@@ -14,6 +14,6 @@ export function outranks(owner: NodeId, left: NodeId, right: NodeId): boolean {
 export function takeoverDelayMs({ owner, isResilient }: LogCopy, self: NodeId, connected: readonly NodeId[]): number {
   const ahead = connected.filter((node) => node !== owner && outranks(owner, node, self)).length;
   if (!isResilient) return leaseMs + ahead * 5_000;
-  // An owner that is connected is most likely about to open its stream again.
+  // A connected owner gets longer, because it is probably about to reopen its stream.
   return (connected.includes(owner) ? 5_000 : 1_000) + ahead * 1_000;
 }

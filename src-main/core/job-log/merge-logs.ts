@@ -94,7 +94,7 @@ function mergeJobs(own: MutableJob, other: MutableJob, context: MergeContext): M
     const merged = mergeTasks(local, remote, context);
     const { state } = merged;
     if (merged === local) continue;
-    // Unpacking a block only to extend the history of a success would cost too much.
+    // Skip packed tasks that succeeded on both sides: unpacking a block only to extend their history costs too much.
     if (state === 'succeeded' && local.state === state && job.packed.covers(index)) continue;
     job.extraAttempts += Math.max(1, merged.attemptCount) - Math.max(1, local.attemptCount);
     const task = cloneTask(merged);

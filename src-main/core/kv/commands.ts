@@ -20,7 +20,9 @@ export type KvCompare =
   | { readonly type: 'lock'; readonly name: LockName; readonly token: FencingToken };
 
 export type KvOperation =
-  /** With a session, the key is removed when that session ends. Without one, it stays until somebody deletes it. */
+  /**
+   * With a session, the key is ephemeral: it is deleted when that session ends. Without one, it stays until deleted.
+   */
   | { readonly type: 'put'; readonly key: KvKey; readonly value: string; readonly session: SessionId | null }
   | { readonly type: 'delete'; readonly key: KvKey }
   | { readonly type: 'get'; readonly key: KvKey };

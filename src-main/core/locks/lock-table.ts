@@ -80,7 +80,7 @@ export class LockTable {
     return this.#locks.get(name)?.holders.some((holder) => holder.token === token) === true;
   }
 
-  /** The grant of this claim, if it has one. */
+  /** Returns this claim's grant, if it has one. */
   holderOf(name: LockName, claim: { readonly session: SessionId; readonly owner: LockOwner }): LockHolder | null {
     return this.#locks.get(name)?.holders.find((holder) => isSameClaim(holder, claim)) ?? null;
   }
@@ -132,7 +132,7 @@ export class LockTable {
     return this.#endAll([{ session, owner, name }], released, moment);
   }
 
-  /** Releases what `session` holds of `name` with `token`, whoever its owner is. */
+  /** Releases the grant of lock `name` that `session` holds with `token`, regardless of its owner. */
   release(
     name: LockName,
     session: SessionId,
@@ -266,7 +266,7 @@ export class LockTable {
     return ok(changes);
   }
 
-  /** Locks in the order that restores this table: used ones by name, then free ones, longest free first. */
+  /** Locks in restore order: those in use by name, then free ones, longest free first. */
   toSnapshot(): readonly Lock[] {
     const used = this.list().filter((lock) => !isUnused(lock));
     const free = [...this.#free].flatMap((name) => this.#locks.get(name) ?? []);

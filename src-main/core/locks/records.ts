@@ -59,10 +59,10 @@ export interface LockTenure extends LockClaim {
 
 export interface Lock {
   readonly name: LockName;
-  /** In the order of their grants. */
+  /** The holders, in grant order. */
   readonly holders: readonly LockHolder[];
   readonly delays: readonly LockDelay[];
-  /** First come, first served. */
+  /** The wait queue, in FIFO order. */
   readonly waiters: readonly LockWaiter[];
   /** Newest first, at most `lockHistoryMax`. */
   readonly history: readonly LockTenure[];

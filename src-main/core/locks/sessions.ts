@@ -13,9 +13,9 @@ export interface Session<Capacity> {
   readonly node: NodeId;
   /** The machine's display name. */
   readonly name: string;
-  /** How long after its last renewal the coordinator may propose its expiry. */
+  /** How long after the last renewal the coordinator may propose the session's expiry. */
   readonly ttlMs: number;
-  /** Number of its last renewal; 0 until the first. */
+  /** The number of the last renewal; 0 before the first. */
   readonly renewal: number;
   /** Wall time on the machine that opened the session; for display only. */
   readonly openedAt: WallTime;
@@ -117,7 +117,7 @@ export const sessionNotAlive = (
   },
 });
 
-/** Whether `left` and `right` are runs of one state directory and `left` came later. */
+/** Whether both sessions come from the same state directory and `left` is the later run. */
 function isLaterRun(left: SessionId, right: SessionId): boolean {
   const [leftBoot, rightBoot] = [parseSessionId(left), parseSessionId(right)];
   return leftBoot !== null && rightBoot !== null && leftBoot.of === rightBoot.of && leftBoot.boot > rightBoot.boot;

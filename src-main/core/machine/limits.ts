@@ -1,6 +1,6 @@
 /** The bounds on every queue, buffer and length in core, with the reason for each value. */
 
-/** Slots a proposer keeps in flight. At 0.1 to 20 ms per round, 1,024 keep any disk and LAN busy. */
+/** The most slots that a proposer keeps in flight. At 0.1 to 20 ms per round, 1,024 saturate any disk and LAN. */
 export const slotsInFlightMax = 1_024;
 
 /**
@@ -18,10 +18,10 @@ export const bytesPerProposalMax = 1_024 * 1_024;
  */
 export const frameBytesMax = 32 * 1_024 * 1_024;
 
-/** How far past its own commit index an acceptor votes: twice the window, so that a promise stays bounded. */
+/** How far past its commit index an acceptor votes: twice the window, which bounds the size of a promise. */
 export const votesAheadMax = 2 * slotsInFlightMax;
 
-/** Requests a coordinator holds while the window is full; more are refused as `limit-reached`. */
+/** The most requests that a coordinator queues while the window is full; more are rejected with `limit-reached`. */
 export const pendingRequestsMax = 20_000;
 
 /** Unanswered requests per node; more are refused before they are sent. Also bounds the de-duplication table. */
@@ -33,10 +33,10 @@ export const outstandingReadsMax = 4_096;
 /** Clients retained for de-duplication, one per node process. The least recently used is evicted first. */
 export const clientsMax = 1_000;
 
-/** Entries in one accept or learn message: keeps a frame well under its byte limit. */
+/** The most entries in one accept or learn message, which keeps a frame well under its byte limit. */
 export const entriesPerMessageMax = 256;
 
-/** Characters of a snapshot in one message. */
+/** The size of a snapshot chunk, in characters. */
 export const snapshotChunkCharsMax = 256 * 1_024;
 
 /**
@@ -131,7 +131,7 @@ export const largeMessageCopiesMax = 3;
 export const messagesPerCommandMax = 64;
 export const takersPerQueueMax = 1_000;
 
-/** Members in a swarm. Built and tested for 50. */
+/** The largest swarm size. Skein is designed and tested for 50 members. */
 export const membersMax = 500;
 
 /** Larger blobs are hashed, sent and verified in pieces of this size. Their hashes depend on this value. */

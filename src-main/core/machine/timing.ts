@@ -2,7 +2,7 @@
 export interface NodeTiming {
   /** Interval between a coordinator's heartbeats. */
   readonly heartbeatMs: number;
-  /** Silence after which a coordinator is suspected. */
+  /** How long a coordinator may be silent before it is suspected to have failed. */
   readonly suspectMs: number;
   /** How long a candidate waits for answers in each step of the election. */
   readonly answerMs: number;
@@ -19,9 +19,9 @@ export interface NodeTiming {
   readonly crowdNewsMs: number;
   /** Number of connected machines from which learners receive entries that do not concern them in batches. */
   readonly crowdFrom: number;
-  /** An unanswered request is sent again after this. */
+  /** The retry interval for unanswered requests. */
   readonly retryMs: number;
-  /** Between reviews of the voters, their ranks and the feature level. */
+  /** The interval between reviews of the voters, their ranks and the feature level. */
   readonly placementMs: number;
   /** Interval between checks for expired sessions. */
   readonly sessionsMs: number;

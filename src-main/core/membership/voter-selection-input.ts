@@ -11,7 +11,7 @@ export interface VoterCandidate {
   readonly rank: number;
   /** The role preference that a user set for the machine. */
   readonly pin: RankPin;
-  /** Slots behind the coordinator. */
+  /** How many slots the machine lags behind the coordinator. */
   readonly lag: number;
   /** How long the machine has answered without a gap, in milliseconds. */
   readonly steadyMs: number;

@@ -108,7 +108,7 @@ export class Checkpoints {
     const best = mostCommon(own, ofVoters, [...all.values()]);
     const votes = countMatching(best, ofVoters);
     const agreed = votes >= quorumOf(config);
-    // More voters may yet report and settle it.
+    // Wait: the remaining voters' reports may still produce an agreement.
     if (!agreed && !late && ofVoters.length < config.voters.length) return [];
     const settled = agreed && countMatching(best, [...all.values()]) > 1;
     return [...all].flatMap(([node, theirOwn]) => {

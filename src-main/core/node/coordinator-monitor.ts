@@ -20,7 +20,7 @@ interface WatchedSession {
   expiryProposedAt: Instant | null;
 }
 
-/** A session expiry that has not been applied after this is proposed again. */
+/** A session expiry that has not been applied within this time is proposed again. */
 const expiryRepeatMs = 2_000;
 
 /**
@@ -44,7 +44,10 @@ export class CoordinatorMonitor {
     this.#liveness = new LivenessTracker(timing.quorumMs);
   }
 
-  /** A new coordinator gives every session a full lease: it can only err late (Gray and Cheriton 1989, section 5). */
+  /**
+   * A new coordinator gives every session a full lease, so expiry can be late but never early (Gray and Cheriton 1989,
+   * section 5).
+   */
   beginTerm(now: Instant): void {
     this.#sessions.clear();
     this.timers.beginTerm();
@@ -114,7 +117,10 @@ export class CoordinatorMonitor {
     return fresh;
   }
 
-  /** Milliseconds left of a session's lease by this coordinator's clock; null for sessions it has not watched yet. */
+  /**
+   * Returns the milliseconds left of a session's lease by this coordinator's clock; null for sessions not yet
+   * monitored.
+   */
   leaseLeftMs(now: Instant, session: SessionId, ttlMs: number): number | null {
     const watched = this.#sessions.get(session);
     return watched === undefined ? null : Math.max(0, ttlMs - (now - watched.since));

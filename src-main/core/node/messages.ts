@@ -85,7 +85,7 @@ export type NodeTimer =
   | 'crowd-news'
   | 'group-commit';
 
-/** What a node process finds on its disk when it starts. */
+/** The durable state that a node loads at startup. */
 export interface RecoveredNodeData {
   /** The latest snapshot; a founder's first one is at slot 0, a joiner has none. */
   readonly snapshot: Snapshot | null;
@@ -100,7 +100,7 @@ export type NodeInput =
   | { readonly type: 'peer-connected'; readonly peer: NodeId }
   /** A closed connection is a strong hint that the peer is gone. */
   | { readonly type: 'peer-disconnected'; readonly peer: NodeId }
-  /** The signed membership set as this node knows it: other machines are ignored. */
+  /** The signed membership set known to this node. Messages from other machines are ignored. */
   | { readonly type: 'members-changed'; readonly members: readonly MemberRole[] }
   /** Requests of this node's own services, in order. Those of one event-loop turn are batched on their way to the log. */
   | { readonly type: 'requested'; readonly requests: readonly Request[] }
@@ -120,7 +120,7 @@ export type NodeInput =
    * epoch.
    */
   | { readonly type: 'promise-epoch'; readonly epoch: number; readonly to: NodeId }
-  /** Open that epoch with these voters, once all of `from` have promised it to this machine. */
+  /** Opens `epoch` with these voters, once every machine in `from` has promised the epoch to this one. */
   | {
       readonly type: 'open-epoch';
       readonly epoch: number;

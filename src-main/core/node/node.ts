@@ -108,7 +108,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   get state(): SwarmState {
     return this.#replicated.state;
   }
-  /** Entries up to here are chosen and applied. */
+  /** The commit index: entries up to this slot are chosen and applied. */
   get committed(): Slot {
     return this.#replica.committed;
   }

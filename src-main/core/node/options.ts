@@ -20,7 +20,7 @@ export interface NodeOptions {
   readonly wall: () => WallTime;
 }
 
-/** Estimated bytes of a logged request, never too low by much; only submitted jobs and stored values are ever large. */
+/** Estimates a logged request's size in bytes, never much too low. Only submitted jobs and stored values are large. */
 export const estimateRequestBytes = ({ request }: LoggedRequest): number => estimateCommandBytes(request.command);
 
 export function estimateCommandBytes(command: Command): number {

@@ -19,7 +19,7 @@ interface OutstandingRequest {
   readonly request: Request;
   sentAt: Instant | null;
   sentTo: NodeId | null;
-  /** Times sent to this coordinator without having been applied here. */
+  /** How often the request was sent to the current coordinator without being applied here. */
   sends: number;
   /** Whether the request was refused since it was last sent, so that no answer is on its way. */
   isRefused: boolean;

@@ -4,7 +4,7 @@ import { outstandingReadsMax } from '../machine/limits.ts';
 import type { Instant } from '../machine/time.ts';
 import type { NodeEvent } from './messages.ts';
 
-/** A read that no coordinator has answered for this long fails; reading has no effect, so nothing is lost. */
+/** A read fails if no coordinator answers within this time. That is safe, since reads have no side effects. */
 export const linearizableReadTimeoutMs = 10_000;
 
 interface ReadIndexAttempt {

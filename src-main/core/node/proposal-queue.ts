@@ -26,7 +26,7 @@ export class ProposalQueue {
    * it, and many learners mean many inputs and requests.
    */
   #delayCache: { readonly list: readonly Request[]; count: number; least: AllowedDelay } | null = null;
-  /** The voters to change to once nothing is in flight; requests wait behind it. */
+  /** The next voter set, proposed once nothing is in flight. Requests queue behind it. */
   wantedVoters: readonly Voter[] | null = null;
   /** Set while the disk is full; commands that start something new are then refused. */
   essentialOnly = false;

@@ -6,9 +6,9 @@ import { sameBallot, type Ballot } from '../paxos/ballot.ts';
 export interface ReadableReplica {
   readonly committed: Slot;
   readonly ballot: Ballot | null;
-  /** The own-ballot barrier is chosen. */
+  /** Whether the barrier entry of this coordinator's ballot is chosen. */
   readonly serving: boolean;
-  /** The latest heartbeat that a quorum of voters has answered under the own ballot. */
+  /** The latest heartbeat that a quorum of voters has acknowledged under this coordinator's ballot. */
   readonly confirmedBeat: number;
   /** Sends a new heartbeat to all voters and returns its number. */
   confirm(now: Instant): number;
@@ -17,7 +17,7 @@ export interface ReadableReplica {
 export interface ReadIndexReply {
   readonly to: NodeId;
   readonly attempt: number;
-  /** Null: this node cannot answer. */
+  /** The read index; null if this node cannot serve the read. */
   readonly slot: Slot | null;
 }
 

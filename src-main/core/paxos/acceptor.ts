@@ -26,8 +26,8 @@ export interface FollowedCoordinator {
 }
 
 /**
- * The memory of Paxos. It never accepts below a promise it ever sent, across restarts: each promise and vote is
- * persisted before the answer that shows it leaves ("Paxos Made Simple", section 2.2, P1a and the end of 2.2).
+ * The Paxos acceptor. It never accepts a ballot below one it has promised, even across restarts: each promise and vote
+ * is persisted before the reply is sent ("Paxos Made Simple", section 2.2, P1a and the end of 2.2).
  */
 export class Acceptor<Payload> {
   readonly #self: AcceptorSelf;
@@ -56,7 +56,10 @@ export class Acceptor<Payload> {
     if (this.#promised === null || compareBallots(ballot, this.#promised) > 0) this.#promised = ballot;
   }
 
-  /** A candidate's own promise, on disk before its first prepare leaves; otherwise a restart could reuse the ballot. */
+  /**
+   * Persists a candidate's promise to itself before its first prepare is sent; otherwise a restart could reuse the
+   * ballot.
+   */
   promiseSelf(ballot: Ballot): void {
     this.#promised = ballot;
     this.#out.persist({ type: 'promised', ballot });
@@ -71,7 +74,7 @@ export class Acceptor<Payload> {
     const { ballot } = message;
     const reason = this.#refusal(from, ballot);
     if (reason !== null) return this.#refuse(from, ballot, reason);
-    // Pre-votes go stale while a candidate waits for answers, so stickiness needs this refusal as well.
+    // Pre-vote results can go stale while a candidate waits for replies, so leader stickiness needs this refusal too.
     const isPermitted = message.leave !== null && sameBallot(message.leave, followed?.leave ?? null);
     if (followed !== null && followed.node !== from && !isPermitted) {
       return this.#refuse(from, ballot, 'coordinator-alive');

@@ -64,7 +64,7 @@ export class BackupCopies {
     if (from === this.#holder) this.#isResponsive = false;
   }
 
-  /** Milliseconds for which an entry must still wait for its copy; 0 for none. */
+  /** Returns how many more milliseconds an entry must wait for its backup copy; 0 if it need not wait. */
   waitLeftMs(now: Instant, at: Slot, proposedAt: Instant): number {
     if (this.#holder === null || !this.#isResponsive || at <= (this.#copiedThrough ?? 0)) return 0;
     return Math.max(0, proposedAt + copyWaitMs - now);

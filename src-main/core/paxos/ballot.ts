@@ -1,13 +1,13 @@
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 
 /**
- * Orders attempts to lead: by swarm epoch, configuration, round, rank, voter, in that order.
- * Unique by construction: a voter never uses a round twice, because it persists its own promise first.
+ * A Paxos ballot, ordered by swarm epoch, configuration, round, rank and voter. Ballots are unique: a voter never
+ * reuses a round, because it persists its own promise first.
  */
 export interface Ballot {
-  /** Raised only by a forced new quorum. */
+  /** Incremented only by a forced quorum recovery. */
   readonly epoch: number;
-  /** The configuration whose voters may promise it. */
+  /** The configuration whose voters may promise this ballot. */
   readonly config: number;
   readonly round: number;
   readonly rank: number;

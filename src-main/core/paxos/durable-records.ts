@@ -21,7 +21,7 @@ export type PaxosDurableRecord<Payload> =
   | { readonly type: 'set-aside'; readonly epoch: number; readonly entries: readonly Entry<Payload>[] }
   /** A user has reviewed all set-aside entries. */
   | { readonly type: 'reviewed' }
-  /** The votes of this node up to here are chosen. Recorded without a barrier. */
+  /** This node's votes up to this slot are chosen. Written without a barrier. */
   | { readonly type: 'committed'; readonly slot: Slot };
 
 /** Replaces every record about slots up to `slot`. `state` is the serialised state machine. */

@@ -33,7 +33,7 @@ interface Opening {
  * with the most advanced log among them. Only a user decides this, never a machine.
  */
 export class Epochs<Payload> {
-  /** The epoch promised last, and to whom. */
+  /** The most recently promised epoch, and the node that it was promised to. */
   #promised: { readonly epoch: number; readonly to: NodeId } | null = null;
   #opening: Opening | null = null;
   readonly #promises = new Map<NodeId, EpochPromise<Payload>>();
@@ -81,7 +81,7 @@ export class Epochs<Payload> {
     this.#setAside = [];
   }
 
-  /** Asks for the epoch to be opened with these voters once all of `from` have promised it. */
+  /** Requests opening the epoch with these voters once every machine in `from` has promised it. */
   open(opening: Opening): void {
     this.#opening = opening;
   }

@@ -34,7 +34,7 @@ interface FollowerOptions<Payload> {
 /** Handles a coordinator's accepts and heartbeats: votes, acknowledges, and advances the commit index. */
 export class Follower<Payload> {
   readonly #options: FollowerOptions<Payload>;
-  /** The beat last answered, so that a repeated commit notice is not answered again. */
+  /** The last acknowledged heartbeat, so that a repeated commit notice is not acknowledged again. */
   #answered: { readonly ballot: Ballot; readonly beat: number } | null = null;
   #deferredAck: (() => void) | null = null;
 
@@ -66,8 +66,8 @@ export class Follower<Payload> {
     this.#advanceCommit(now, from, ballot, committed);
     if (this.#answered?.beat === beat && sameBallot(this.#answered.ballot, ballot)) return;
     this.#answered = { ballot, beat };
-    // A voter that lags behind the configuration has not compared the ballot with its promise; one with a new state
-    // directory has forgotten its promise. Neither shows that no quorum follows a higher ballot.
+    // A voter that lags behind the configuration has not compared the ballot with its promise, and one with a new state
+    // directory has forgotten its promise. Neither ack can prove that no quorum follows a higher ballot.
     const seated = !behind && hasSeat();
     this.#deferredAck = () => this.#sendAck(from, ballot, beat, seated);
     // A voter acks at once, because its ack vouches for its current promise and may not be true later.

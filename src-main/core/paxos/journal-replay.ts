@@ -19,7 +19,7 @@ export interface ReplicaPosition {
   readonly incarnation: string;
   readonly config: VoterConfig | null;
   readonly promised: Ballot | null;
-  /** The epoch promised last; that of the configuration when none was. */
+  /** The most recently promised epoch, or the configuration's epoch if none was promised. */
   readonly epochPromised: number;
   /** The node that was to open the promised epoch; null if none was promised. */
   readonly epochPromisedTo: NodeId | null;
@@ -28,7 +28,7 @@ export interface ReplicaPosition {
   readonly votedThrough: Slot;
 }
 
-/** What a replay found: the chosen entries after the snapshot, in order, and the highest round of any ballot. */
+/** The result of a replay: the chosen entries after the snapshot, in order, and the highest round of any ballot. */
 export interface JournalReplayResult<Payload> {
   readonly chosen: readonly ChosenEntry<Payload>[];
   readonly highestRound: number;
@@ -85,7 +85,9 @@ export function replayJournal<Payload>(
   return { chosen, highestRound };
 }
 
-/** What the journal must hold beside the snapshot: the promise, the chosen entries after it, the votes above them. */
+/**
+ * The records that the journal needs besides the snapshot: the promise, later chosen entries, and the votes above them.
+ */
 export function durableRecordsOf<Payload>({
   log,
   acceptor,

@@ -20,7 +20,7 @@ const learnWeightMax = 1_000_000;
 /** Entries pushed unrequested when a configuration ends. A peer that lags further requests the rest. */
 const pushedEntries = 8;
 
-/** A snapshot may take up to this many characters; a larger claim is ignored. */
+/** The largest snapshot, in characters. One that is announced as larger is ignored. */
 const snapshotCharsMax = 256 * 1_024 * 1_024;
 
 interface EntryBatch<Payload> {
@@ -37,7 +37,7 @@ interface PeerProgress {
   readonly weight: number;
 }
 
-/** Pulls chosen entries, or a snapshot where they are compacted, from any replica; and serves them. */
+/** Fetches chosen entries from any replica, or a snapshot if they were compacted, and serves them to other learners. */
 export class Learner<Payload> {
   readonly #log: SlotLog<Payload>;
   readonly #out: EffectList<Payload>;

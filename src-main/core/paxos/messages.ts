@@ -3,14 +3,17 @@ import type { Ballot } from './ballot.ts';
 import type { LogChain } from './hash-chain.ts';
 import type { Voter, VoterConfig } from './voters.ts';
 
-/** What a slot holds. `Payload` is the state machine's; Paxos never looks inside. */
+/** The contents of a log slot. `Payload` belongs to the state machine and is opaque to Paxos. */
 export type Entry<Payload> =
   | { readonly type: 'payload'; readonly payload: Payload }
   /** Fills a gap that a new coordinator found. */
   | { readonly type: 'no-op' }
-  /** A coordinator's own-ballot barrier: once chosen, it serves. */
+  /** The barrier entry of a new coordinator's ballot. The coordinator serves requests once it is chosen. */
   | { readonly type: 'open'; readonly ballot: Ballot }
-  /** Ends its configuration: the next begins at the following slot with its own ballots (Stoppable Paxos, 2008). */
+  /**
+   * A stop-sign ends its configuration; the next one starts at the following slot with its own ballots (Stoppable
+   * Paxos, 2008).
+   */
   | { readonly type: 'stop-sign'; readonly voters: readonly Voter[] };
 
 export interface Vote<Payload> {
@@ -22,16 +25,16 @@ export interface Vote<Payload> {
 export type RefusalReason =
   /** A higher ballot was promised. */
   | 'lower-ballot'
-  /** The refuser hears a live coordinator (stickiness). */
+  /** The acceptor still hears from a live coordinator (leader stickiness). */
   | 'coordinator-alive'
-  /** The refuser's log does not reach the slot: it is catching up. */
+  /** The acceptor's log has not reached the slot: it is catching up. */
   | 'behind'
   /** The configuration of the ballot has ended. */
   | 'stopped'
-  /** The refuser has no seat in the configuration of the ballot. */
+  /** The acceptor is not a voter in the ballot's configuration. */
   | 'not-a-voter';
 
-/** The messages of Multi-Paxos, named as in "Paxos Made Simple" (2001), and those that spread what was chosen. */
+/** The Multi-Paxos messages, named as in "Paxos Made Simple" (2001), plus those that disseminate chosen entries. */
 export type PaxosMessage<Payload> =
   | {
       readonly type: 'prepare';
@@ -84,7 +87,10 @@ export type PaxosMessage<Payload> =
       readonly beat: number;
       readonly committed: Slot;
       readonly incarnation: string;
-      /** The sender has promised no higher ballot and holds its seat in that configuration: it counts towards a quorum. */
+      /**
+       * Whether the sender counts towards a quorum: it has promised no higher ballot and is a voter in that
+       * configuration.
+       */
       readonly seated: boolean;
     }
   /** Asks any replica for chosen entries from a slot on. */

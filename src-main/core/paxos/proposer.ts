@@ -40,7 +40,7 @@ interface Leading<Payload> {
   readonly config: VoterConfig;
   /** Whether the barrier is chosen, so that the coordinator serves requests. */
   open: boolean;
-  /** A stop-sign is proposed: nothing may follow it in this configuration. */
+  /** Whether a stop-sign has been proposed, after which this configuration allows no further entries. */
   closing: boolean;
   nextSlot: Slot;
   /** Proposed and not yet chosen: the entry, and which voters (by index) hold it on disk. */
@@ -62,7 +62,7 @@ interface Leading<Payload> {
 
 type State<Payload> = { readonly type: 'idle' } | Preparing<Payload> | Leading<Payload>;
 
-/** Beats whose sending time is remembered while their answers are awaited. */
+/** How many unacknowledged heartbeats have their send time recorded. */
 const trackedBeatsMax = 32;
 
 /** What a proposer needs from the node that embeds it. */
@@ -77,7 +77,7 @@ export interface ProposerContext {
   readonly feed: (node: NodeId) => void;
 }
 
-/** The active role: a candidate in phase 1, then the coordinator of its ballot in phase 2. */
+/** The Paxos proposer: a candidate in phase 1, then the coordinator of its ballot in phase 2. */
 export class Proposer<Payload> {
   readonly #self: NodeId;
   readonly #log: SlotLog<Payload>;
@@ -100,7 +100,7 @@ export class Proposer<Payload> {
     return this.#state.type === 'idle' ? null : this.#state.ballot;
   }
 
-  /** The own-ballot barrier is chosen: requests may be proposed. */
+  /** Whether this ballot's barrier entry is chosen, so that requests may be proposed. */
   get open(): boolean {
     return this.#state.type === 'leading' && this.#state.open;
   }
@@ -109,7 +109,7 @@ export class Proposer<Payload> {
     return this.#state.type === 'leading' && this.#state.closing;
   }
 
-  /** Slots that may still be proposed now. */
+  /** How many more slots fit in the proposal window. */
   get freeSlots(): number {
     if (this.#state.type !== 'leading' || !this.#state.open || this.#state.closing) return 0;
     return slotsInFlightMax - this.#state.inFlight.size;
@@ -164,8 +164,8 @@ export class Proposer<Payload> {
   }
 
   /**
-   * The highest commit index in a phase-1 quorum and who has it; null without a quorum. A candidate must hold
-   * that prefix before it fills gaps, or it would put no-ops over chosen entries.
+   * Returns the highest commit index in a phase-1 quorum and the node that has it; null without a quorum. A candidate
+   * must have that prefix before it fills gaps, or it would overwrite chosen entries with no-ops.
    */
   catchUpTarget(): { readonly committed: Slot; readonly node: NodeId } | null {
     const state = this.#state;
@@ -177,7 +177,7 @@ export class Proposer<Payload> {
     return target;
   }
 
-  /** Phase 2 begins: what a quorum may have chosen is proposed again under this ballot, then the barrier. */
+  /** Starts phase 2: re-proposes under this ballot every value that may have been chosen, then proposes the barrier. */
   lead(now: Instant): void {
     const state = this.#state;
     if (state.type !== 'preparing') return;
@@ -216,8 +216,9 @@ export class Proposer<Payload> {
   }
 
   /**
-   * Ends this configuration. Only behind the own-ballot barrier (Ongaro's correction of 2015 to one-step changes),
-   * with no other change under way, and when nothing is in flight, so that the stop-sign is the last entry of its ballot.
+   * Proposes a stop-sign, which ends this configuration. Allowed only after this ballot's barrier is chosen (Ongaro's
+   * 2015 fix for single-server changes), with no other change in progress and nothing in flight, so that the stop-sign
+   * is the last entry of its ballot.
    */
   proposeStopSign(now: Instant, voters: readonly Voter[]): boolean {
     const state = this.#state;
@@ -275,7 +276,7 @@ export class Proposer<Payload> {
     return this.#state.type === 'leading' && this.#state.thrifty.heldCount > 0;
   }
 
-  /** Sends the skipped voters what was held back for them. */
+  /** Sends the entries that were held back from the skipped voters. */
   sendHeld(now: Instant): void {
     if (this.#state.type === 'leading') this.#sendHeld(this.#state, now);
   }
@@ -348,7 +349,10 @@ export class Proposer<Payload> {
     return chosen;
   }
 
-  /** An entry was chosen, counted here or learned elsewhere: it is no longer in flight, and it may be this ballot's barrier. */
+  /**
+   * Records that an entry was chosen, by votes counted here or by learning. It leaves the in-flight window, and may be
+   * this ballot's barrier.
+   */
   onChosen(at: Slot, entry: Entry<Payload>): void {
     const state = this.#state;
     if (state.type === 'leading') state.inFlight.delete(at);
@@ -462,7 +466,7 @@ export class Proposer<Payload> {
       const run: Entry<Payload>[] = [];
       for (const [at, flight] of state.inFlight) {
         const wanted = flight.sentAt < before && (flight.heldBy & (1 << seat)) === 0;
-        // One message names its first slot only, so a run ends at the first gap.
+        // A message carries only its first slot number, so a batch ends at the first gap.
         const continues = firstSlot === null || at === firstSlot + run.length;
         if (wanted && continues && run.length < entriesPerMessageMax) {
           firstSlot ??= at;
@@ -478,7 +482,7 @@ export class Proposer<Payload> {
     for (const flight of repeated) flight.sentAt = now;
   }
 
-  /** Whether a refusal shows that another ballot has won over this one. */
+  /** Whether a refusal shows that another ballot has preempted this one. */
   isOutbid(message: MessageOfType<Payload, 'refuse'>): boolean {
     const ballot = this.ballot;
     return (

@@ -47,7 +47,7 @@ export class ReplicaOutcomeBuilder<Payload> {
     this.#chosen.push(one);
   }
 
-  /** The snapshot covers whatever was chosen before it. */
+  /** The snapshot supersedes all entries chosen before it. */
   install(snapshot: Snapshot): void {
     this.#installed = snapshot;
     this.#chosen = [];

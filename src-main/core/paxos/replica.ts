@@ -31,8 +31,8 @@ type MessageOfType<Payload, Type extends PaxosMessage<Payload>['type']> = Extrac
 >;
 
 /**
- * One machine's part in Multi-Paxos: acceptor, learner and, when the election lets it, proposer. Roles keep to
- * their own files; this one routes messages and keeps the commit index moving.
+ * One machine's Multi-Paxos replica: acceptor, learner and, when elected, proposer. Each role has its own file; this
+ * class routes messages between them and advances the commit index.
  */
 export class Replica<Payload> {
   readonly #self: AcceptorSelf;
@@ -131,7 +131,10 @@ export class Replica<Payload> {
     return chosen;
   }
 
-  /** What the journal must hold beside the snapshot: the promise, the chosen entries after it, the votes above them. */
+  /**
+   * The records that the journal needs besides the snapshot: the promise, later chosen entries, and the votes above
+   * them.
+   */
   durableRecords(): PaxosDurableRecord<Payload>[] {
     return durableRecordsOf(this.#durable);
   }
@@ -184,7 +187,7 @@ export class Replica<Payload> {
     return this.#proposer.proposeStopSign(now, voters);
   }
 
-  /** Entries that have waited long enough for their second copy are chosen with one. */
+  /** Commits entries with a single copy once the wait for their backup copy has timed out. */
   stopWaitingForCopies(now: Instant): void {
     this.#commitAll(this.#proposer.copiesOverdue(now));
   }
@@ -214,7 +217,7 @@ export class Replica<Payload> {
     this.#learner.pull(now, peer);
   }
 
-  /** Offers the latest entries to peers that may not have heard that a configuration ended. */
+  /** Pushes the latest entries to peers that may have missed the end of a configuration. */
   push(to: readonly NodeId[]): void {
     for (const node of to) this.#learner.push(node);
   }
@@ -383,7 +386,7 @@ export class Replica<Payload> {
     return isPromised;
   }
 
-  /** Opens the epoch promised to this machine as soon as all of `from` have promised it. */
+  /** Opens the epoch as soon as every machine in `from` has promised it to this one. */
   openEpoch(now: Instant, epoch: number, voters: readonly Voter[], from: ReadonlySet<NodeId>): void {
     if (this.#epochChange.requestOpen(epoch, voters, from)) this.#continueOpening(now);
   }

@@ -3,11 +3,11 @@ import { compareBallots } from './ballot.ts';
 import type { Entry, Vote } from './messages.ts';
 
 /**
- * What a new coordinator must propose from `first` on, given every vote its phase-1 quorum reported: for each slot
- * the vote of the highest ballot ("Paxos Made Simple", section 2.2, P2c), and a no-op where nobody voted.
+ * Returns the entries that a new coordinator must propose from `first` on, given the votes of its phase-1 quorum: for
+ * each slot the vote with the highest ballot ("Paxos Made Simple", section 2.2, P2c), or a no-op if there is none.
  *
- * A stop-sign is void if a later slot holds a vote of a higher ballot, because whoever cast that ballot had seen
- * that the stop-sign could not be chosen; otherwise it stays, and everything behind it goes (Stoppable Paxos, 2008).
+ * A stop-sign is void if a later slot has a vote with a higher ballot, because that ballot's proposer had seen that the
+ * stop-sign could not be chosen. Otherwise it stays, and all later slots are dropped (Stoppable Paxos, 2008).
  */
 export function entriesToRepropose<Payload>(
   first: Slot,

@@ -25,7 +25,7 @@ export class SlotLog<Payload> {
   #config: VoterConfig | null = null;
   #snapshot: Snapshot | null = null;
   #committed = slot(0);
-  /** The lowest slot whose entry is still kept. */
+  /** The lowest slot whose entry has not been compacted. */
   #firstKept = slot(1);
   readonly #chosen = new Map<Slot, Entry<Payload>>();
   readonly #votes = new Map<Slot, Vote<Payload>>();
@@ -147,7 +147,7 @@ export class SlotLog<Payload> {
       voters,
       cuts: this.#config.cuts,
     };
-    // Votes of the ended configuration behind its stop-sign can never be chosen (Stoppable Paxos, section 3).
+    // The ended configuration's votes after its stop-sign can never be chosen (Stoppable Paxos, section 3).
     for (let at = stopSlot + 1; at <= this.#highestVote; at++) this.#votes.delete(slot(at));
     this.#highestVote = stopSlot;
   }

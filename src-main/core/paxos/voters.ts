@@ -1,10 +1,13 @@
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
 import { majority } from '../machine/quorum.ts';
 
-/** A seat: a machine together with the incarnation of its state directory, so that a wiped disk is another voter. */
+/**
+ * A voter: a machine plus the incarnation of its state directory, so that a machine with a wiped disk is a different
+ * voter.
+ */
 export interface Voter {
   readonly node: NodeId;
-  /** Minted when the state directory was created. */
+  /** Generated when the state directory was created. */
   readonly incarnation: string;
   /** Higher ranks are preferred as coordinator. Fixed within a configuration. */
   readonly rank: number;
@@ -16,7 +19,7 @@ export interface EpochCut {
   readonly lastSlot: Slot;
 }
 
-/** The voters of a stretch of the log: from `firstSlot` to the stop-sign that ends it. */
+/** The voter set for a range of the log: from `firstSlot` to the stop-sign that ends it. */
 export interface VoterConfig {
   readonly epoch: number;
   readonly id: number;
@@ -26,7 +29,7 @@ export interface VoterConfig {
   readonly cuts: readonly EpochCut[];
 }
 
-/** 1, 3 or 5: an even number needs one more machine up and survives no more losses. */
+/** 1, 3 or 5 voters: an even number needs a larger quorum without tolerating more failures. */
 export const voterCounts: readonly number[] = [1, 3, 5];
 
 /** Whether a configuration may have these voters: an allowed number of them, and each machine once. */

@@ -37,7 +37,7 @@ export interface LargeBody {
 }
 
 export interface QueueMessage {
-  /** Counts from 1 in its queue. */
+  /** The message's sequence number in its queue, from 1. */
   readonly id: number;
   /** For a large message, only its first line. */
   readonly body: string;
@@ -47,7 +47,7 @@ export interface QueueMessage {
   readonly priority: number;
   /** De-duplication key: a second message with the same key is dropped. Empty for none. */
   readonly key: string;
-  /** Further tries after a failure. */
+  /** The number of retries after a failure. */
   readonly retries: number;
   readonly by: NodeId;
   readonly at: WallTime;

@@ -12,7 +12,7 @@ const middleBand = 2;
 /** Rank distance between neighbouring bands. The middle band is the initial rank of a voter. */
 export const rankPerBand = 50;
 
-/** A machine moves by one band at most, and then not again for this long. */
+/** A machine moves by at most one band at a time, and then stays in it for at least this long. */
 export const bandMoveCooldownMs = 24 * 3_600_000;
 
 export interface RankMove {
@@ -38,7 +38,7 @@ export class RankTable {
   readonly #records = new Map<NodeId, RankRecord>();
   #version = 0;
 
-  /** Grows with every change. */
+  /** Increases with every change to the table. */
   get version(): number {
     return this.#version;
   }

@@ -59,7 +59,10 @@ export function closeSession(context: ApplyContext, command: CommandOf<'session-
   return doneWith(endSession(context, ended, 'closed'));
 }
 
-/** A renewal that was logged before this entry wins: then the session was alive after all (invariant L4). */
+/**
+ * Expires a session, unless a renewal was logged before this entry, which shows that the session was alive (invariant
+ * L4).
+ */
 export function expireSession(context: ApplyContext, command: CommandOf<'session-expired'>): ApplyResult {
   const { sessions } = context.state;
   const session = sessions.get(command.session);

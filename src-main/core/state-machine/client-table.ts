@@ -7,7 +7,7 @@ interface Client {
   /** The slot of the client's latest request. The client with the smallest one is evicted when the table is full. */
   lastSlot: Slot;
   answeredBelow: number;
-  /** Results of sequences from `answeredBelow` on. */
+  /** Cached results by sequence number, from `answeredBelow` on. */
   readonly results: Map<number, CommandResult>;
 }
 
@@ -49,7 +49,7 @@ export class ClientTable {
     return client.results.size >= outstandingRequestsMax ? tooMany(request) : null;
   }
 
-  /** Whether this request took effect, as far as is still known. */
+  /** Whether this request has been applied, as far as the table still records. */
   hasApplied(name: string, sequence: number): boolean {
     const client = this.#clients.get(name);
     return client !== undefined && (sequence < client.answeredBelow || client.results.has(sequence));

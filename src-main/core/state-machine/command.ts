@@ -42,7 +42,7 @@ export type SessionCommand =
   | { readonly type: 'session-renewed'; readonly session: SessionId; readonly renewal: number }
   /** The next renewal number of each session, sorted by machine; 0 for a session that requested none. */
   | { readonly type: 'sessions-renewed'; readonly renewals: readonly number[] }
-  /** Takes effect only while the session's last renewal is still this one: expiry may be late, never early. */
+  /** Applies only if `renewal` is still the session's last renewal, so expiry may be late but never early. */
   | { readonly type: 'session-expired'; readonly session: SessionId; readonly renewal: number }
   | { readonly type: 'session-closed'; readonly session: SessionId }
   | { readonly type: 'capacity-changed'; readonly session: SessionId; readonly capacity: Capacity };
@@ -60,7 +60,7 @@ export interface Request {
   /** One run of a node process; its proposals are numbered from 1. */
   readonly client: string;
   readonly sequence: number;
-  /** Every lower sequence has been answered: their results may be forgotten. */
+  /** The client has received the results of all lower sequence numbers, so they may be discarded. */
   readonly answeredBelow: number;
   readonly command: Command;
 }
@@ -70,7 +70,7 @@ export type CommandResult =
   | { readonly type: 'done' }
   | { readonly type: 'job-accepted'; readonly job: JobId }
   | { readonly type: 'lock-granted'; readonly token: FencingToken }
-  /** `position` counts from 1. */
+  /** The claim is queued; `position` counts from 1. */
   | { readonly type: 'lock-waiting'; readonly position: number }
   /**
    * `succeeded`: every comparison held. `answers` has one result per operation of the branch taken; changes have this

@@ -7,7 +7,7 @@ import type { QueueDelivery } from '../queues/records.ts';
 import type { RankMove, RankPin } from '../ranks/rank-table.ts';
 import type { AttemptKey } from '../tasks/commands.ts';
 
-/** What applying one entry changed: the same list on every node that applies it. */
+/** The changes made by applying one entry. Every node produces the same list. */
 export type StateEvent =
   | { readonly type: 'session-opened'; readonly session: SessionId; readonly node: NodeId }
   | { readonly type: 'session-ended'; readonly session: SessionId; readonly node: NodeId; readonly expired: boolean }

@@ -44,7 +44,7 @@ const schema = <Value>(form: SchemaType, is: Shape<never> | Shape<unknown>): Sch
 export const text = <Value extends string = string>(charsMax: number): Schema<Value> =>
   schema({ type: 'text', charsMax }, isText);
 export const count: Schema<number> = schema({ type: 'count' }, isCount);
-/** Finite, of either sign. */
+/** A finite number, positive or negative. */
 export const number: Schema<number> = schema({ type: 'number' }, isNumber);
 export const flag: Schema<boolean> = schema({ type: 'flag' }, isFlag);
 /**

@@ -61,7 +61,7 @@ export const optional =
   (value): value is Value | undefined =>
     value === undefined || shape(value);
 
-/** One of several object forms, told apart by `type` or `from`. */
+/** A discriminated union of object shapes, tagged by `type` or `from`. */
 export const anyOf =
   <Value>(...shapes: readonly Shape<Value>[]): Shape<Value> =>
   (value): value is Value =>

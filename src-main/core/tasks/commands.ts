@@ -4,7 +4,7 @@ import type { AttemptOutcome, JobPriority, JobSpec } from '../../../shared/domai
 export interface Assignment {
   readonly job: JobId;
   readonly index: number;
-  /** The number this attempt gets: one above the task's last. */
+  /** The attempt's number: one above the task's previous attempt. */
   readonly attempt: number;
   readonly node: NodeId;
   readonly session: SessionId;
@@ -51,7 +51,7 @@ export interface InputCopy {
   /** The machine has all inputs for the tasks below this index. */
   readonly tasks: number;
   readonly bytesLeft: number;
-  /** Why the last try to copy more failed; empty if it did not. */
+  /** The error of the last copy attempt; empty if it did not fail. */
   readonly error: string;
 }
 

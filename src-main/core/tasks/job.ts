@@ -24,7 +24,7 @@ export interface Job {
   readonly counts: TaskCounts;
   /** Attempts beyond the first of each task. */
   readonly extraAttempts: number;
-  /** Results that came with a stale token. */
+  /** The number of results rejected for a stale fencing token. */
   readonly refusedResults: number;
   /** Machines on which the job's tasks run or ran. */
   readonly where: ReadonlySet<NodeId>;
@@ -68,7 +68,7 @@ export const mayReadJob = (
   node: NodeId,
 ): boolean => spec.private !== true || submitter === node || where.has(node);
 
-/** A task as every node knows it. A task that nothing has happened to yet has no attempts and an empty reason. */
+/** A task's replicated state. An untouched task has no attempts and an empty reason. */
 export interface Task {
   readonly job: JobId;
   readonly index: number;

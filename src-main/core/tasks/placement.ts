@@ -65,7 +65,7 @@ const skippedTasksMax = 256;
 
 /** Where a job's tasks may go. Built lazily, because in a full swarm most jobs never get a turn. */
 interface JobPlacementPlan {
-  /** Machines that may run the job, free or not. */
+  /** The machines eligible to run the job, whether or not they have free slots. */
   readonly mayRun: ReadonlySet<NodeId>;
   readonly seats: readonly WorkerAllocation[];
   readonly chooser: WorkerChooser;
@@ -265,7 +265,7 @@ function nextPlaceable(
 
 /** Returns the machines that the task failed on, or none if it failed on every eligible machine. */
 function avoidedFor({ mayRun, seats }: JobPlacementPlan, task: Task): ReadonlySet<NodeId> {
-  // A task that was handed back must not be queued behind others again.
+  // A task that a worker returned must not be queued behind other tasks again.
   if (task.attempts.at(-1)?.outcome?.type === 'returned')
     return new Set(seats.flatMap(({ worker, used }) => (used.slots < worker.slots ? [] : worker.node)));
   if (task.avoided.length === 0) return noMachines;

@@ -10,7 +10,7 @@ const delayMsMax = 3_600_000;
 const unstartedMs = 5_000;
 /** About how long it takes to notice that a machine is gone. */
 const detectionMs = 5_000;
-/** Attempts that could not start are repeated at once this often, so that a task moves past a broken machine without delay. */
+/** How many failed starts are retried immediately, so that a task moves past a broken machine without delay. */
 const promptRestarts = 3;
 
 /**

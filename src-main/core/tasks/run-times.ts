@@ -129,7 +129,7 @@ export class RunTimes {
     // Two coordinators may have different clocks.
     const from = latest === undefined ? 0 : runTimeStartOf(spec, latest);
     if (latest === undefined || latest.endedAt === null || latest.endedAt < from) return;
-    // Its machine may have slept, which says nothing about its speed.
+    // A machine that went silent may have slept, so the duration does not reflect its speed.
     if (latest.silentSince !== undefined) return;
     const { node } = latest;
     const ranMs = Math.max(1, latest.endedAt - from);

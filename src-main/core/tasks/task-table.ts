@@ -91,8 +91,8 @@ export type TaskTableView = Pick<
 >;
 
 /**
- * Jobs, their tasks and attempts. Only a report that carries an attempt's token and comes from its machine changes it, and the
- * first result ends the task. Tasks that nothing has happened to cost nothing.
+ * Jobs, their tasks and attempts. An attempt accepts only reports with its token from its machine, and the first result
+ * finishes the task. Untouched tasks take no memory.
  */
 export class TaskTable {
   readonly #jobs = new Map<JobId, MutableJob>();
@@ -190,7 +190,7 @@ export class TaskTable {
     return live !== null && live.number === attempt && live.session === session;
   }
 
-  /** Hands out a number for a job that may be stored in another log. */
+  /** Reserves a number for a job that may be stored in another log. */
   reserveNumber(above: number): JobId {
     this.#nextJob = Math.max(this.#nextJob, above + 1) + 1;
     return jobId(this.#nextJob - 1);
@@ -262,7 +262,7 @@ export class TaskTable {
     return describeAttempt(job, task, attempt);
   }
 
-  /** Records how far an attempt has come, and reinstates one that was `unknown`. False if it is not open. */
+  /** Records an attempt's progress, and reinstates an `unknown` attempt. Returns false if the attempt is not open. */
   progress(session: SessionId, change: AttemptProgress, rules: TaskRules, at: WallTime): boolean {
     const found = this.#findReportedAttempt(session, change, rules);
     if (found === null) return false;

@@ -21,7 +21,7 @@ export interface Worker {
   readonly node: NodeId;
   readonly name: string;
   readonly slots: number;
-  /** A hint: the owner's policy decides at the start. */
+  /** Only a scheduling hint: the worker checks its owner's policy again when the task starts. */
   readonly accepts: AcceptPolicy;
   /** Limits on the work that the machine accepts; absent if there are none. */
   readonly limits?: AcceptLimits | undefined;

@@ -10,7 +10,7 @@ export class AttemptPrinter {
   readonly #signal: AbortSignal;
   /** Per attempt number, the controller that aborts printing that attempt. */
   readonly #queued = new Map<number, AbortController>();
-  /** The attempts whose output was printed completely. */
+  /** The attempts whose output has been printed in full. */
   readonly #fullyPrinted = new Set<number>();
   #attempts: readonly AttemptView[] = [];
   #onFrame: (() => void) | null = null;

@@ -44,7 +44,7 @@ const byFailure: Readonly<Partial<Record<FailureCode, number>>> = {
 
 export const exitCodeOf = (failure: Failure): number => byFailure[failure.code] ?? exitCodes.error;
 
-/** True when the same command may work a little later, unchanged. */
+/** Whether the failure is transient, so that retrying the same command may succeed. */
 export function isRetryable(failure: Failure): boolean {
   const code = exitCodeOf(failure);
   return code === exitCodes.unavailable || code === exitCodes.timedOut;

@@ -22,7 +22,7 @@ export interface SubmissionFlags extends EachOptions, ScheduleOptions {
   /** Skips the confirmation for a job saved by another machine. */
   readonly yes?: boolean;
   readonly dryRun?: boolean;
-  /** False with `-n`. */
+  /** False if `-n` is given. */
   readonly stdin?: boolean;
 }
 

@@ -28,7 +28,7 @@ import { AppWindow } from './window.ts';
 const built = join(import.meta.dirname, '..');
 const assets = join(built, '..', 'assets');
 
-/** The shell around the node of one home: a window, a tray icon and menus. The app must be ready. */
+/** The desktop shell for one home's node: a window, a tray icon and menus. Electron's app must be ready. */
 export class DesktopApp {
   readonly #launch: AppLaunchOptions;
   readonly #commandLine: BundledCli;

@@ -21,7 +21,7 @@ const requestsPerSecondMax = 20;
 const pathsMax = 10_000;
 const notificationsMax = 50;
 
-/** A notification that has been garbage-collected no longer reports clicks. */
+/** Holds references to notifications, because one that is garbage-collected no longer reports clicks. */
 const notifications: Notification[] = [];
 
 export interface DesktopRequestsOptions {

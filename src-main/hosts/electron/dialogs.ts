@@ -24,7 +24,7 @@ export const showMessage = (message: string, detail: string, type: 'info' | 'err
 
 const detailOf = ({ message, hint = '' }: Failure): string => [message, hint].map(translated).join('\n\n').trim();
 
-/** Waits for something that the user asked for, and shows its failure under `title`. */
+/** Awaits a user-initiated action, and shows any failure in a dialog under `title`. */
 export async function reportFailure(title: string, action: Promise<unknown>): Promise<void> {
   await action.catch((error: unknown) => showMessage(title, detailOf(failureOf(error)), 'error'));
 }

@@ -3,7 +3,7 @@ import type { TraySnapshot } from './tray-model.ts';
 
 const pollMs = 3_000;
 
-/** Polls one node for what the tray shows. */
+/** Polls the node for the status shown in the tray. */
 export class TrayPoller {
   readonly #client: SkeinClient;
   readonly #onSnapshot: (snapshot: TraySnapshot) => void;

@@ -15,7 +15,7 @@ export class AppTray {
   #menu: Menu | null = null;
   readonly #repaint = (): void => this.#tray.setImage(this.#image(trayShape(this.#model)));
 
-  /** `images` is the folder that holds the images of the tray. */
+  /** `images` is the folder of tray icons. */
   constructor(images: string, actions: TrayActions) {
     this.#images = images;
     this.#actions = actions;

@@ -19,7 +19,7 @@ export interface ServiceQuery {
 export interface SelectedInstance {
   readonly instance: ServiceInstance;
   readonly reason: string;
-  /** No other instance could take the call. */
+  /** Set if no other service instance could take the call. */
   readonly isOnlyOne: boolean;
   /** Reports the outcome; null means that the instance was busy. */
   end(succeeded: boolean | null): void;

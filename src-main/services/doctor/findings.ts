@@ -131,7 +131,7 @@ function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
   ];
 }
 
-/** A machine cannot see its own firewall; it relies on what other members report. */
+/** A machine cannot test its own firewall, so this relies on other members' reports. */
 function checkReachability({ reached, links, port, system }: DoctorObservations): readonly Finding[] {
   const namesOf = (arrives: boolean): string[] =>
     reached.filter((one) => one.arrives === arrives).map(({ name }) => name);

@@ -87,7 +87,7 @@ export class JobManager {
       return this.#submitLegacy(job, options);
     const [number] = await Promise.all([this.#reserveNumber(spec, options), own.prepare()]);
     if (!number.ok) return number;
-    // With a majority, --once tasks can start while the submitter is away. Its job log could not allow that.
+    // The consensus log lets --once tasks start while the submitter is offline, which its job log cannot allow.
     const prefersConsensus = spec.once === true && spec.assign !== 'balanced' && job.attended !== true;
     const isAgreed = needsConsensus(spec) || (prefersConsensus && number.value !== undefined);
     const store = isAgreed || own.writer === null || !taskRulesOf(own.state).isResilient ? consensus : own;

@@ -129,7 +129,7 @@ export function createTasksService(
     preview: async (input) => preview(requirePeer(holder), input),
     dryRun: async (input) => dryRunOf(await planOnly(requirePeer(holder), input)),
     list: async () => listFrame(),
-    // A window that is open while the machine joins or leaves simply sees the list fill or empty.
+    // If the machine joins or leaves a swarm, subscribers just see the list fill or empty.
     watch: (call) => changes.watch(() => (holder.current === null ? emptyFrame() : listFrame()), call.signal),
     watchChanges: (call) => changesOf(call.signal),
     show: async (input) => detailFrame(input),

@@ -72,7 +72,10 @@ export class OutgoingMail {
     return outgoing.isGivenUp ? this.#whyGivenUp(outgoing).message : (this.#reasons.get(outgoing.id) ?? '');
   }
 
-  /** The reason is not stored. Only a removal ends a message early, even if its recipient has joined again since. */
+  /**
+   * Infers why a message was dropped, since the reason is not stored. Only the recipient's removal drops a message
+   * before it expires, even if the recipient has since rejoined.
+   */
   #whyGivenUp({ to, at }: OutboxMessage): Failure {
     const { clock, roleOf, nameOf } = this.#options;
     return roleOf(to) === null || clock.wall() - at < deliveryMsMax ? memberRemoved(nameOf(to)) : expired;

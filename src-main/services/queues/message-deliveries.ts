@@ -129,7 +129,7 @@ export class MessageDeliveries {
     return true;
   }
 
-  /** The node is about to stop: lets short commands finish, and no longer blames a message when its client is cut off. */
+  /** Prepares for shutdown: lets short commands finish, and stops counting client disconnects as failed tries. */
   async drain(): Promise<void> {
     this.#isDraining = true;
     const busy = [...this.#open.values()].filter(({ state }) => state === 'begun');

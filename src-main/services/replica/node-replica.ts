@@ -18,7 +18,7 @@ export interface NodeReplicaOptions {
   readonly reads: ReadIndex;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Why only essential commands may be proposed now; null if all may. */
+  /** Returns the reason why only essential commands may be proposed now; null if all are allowed. */
   readonly refusal: () => Failure | null;
   /** This machine's role in the swarm; null if it is no longer a member. */
   readonly role: () => Role | null;

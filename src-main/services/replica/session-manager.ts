@@ -26,7 +26,7 @@ const checksPerTtl = 20;
 const reopenWaitMs = 500;
 /** Retries forever, because without a session this machine cannot take part. */
 const recordRetry = { firstMs: 500, longestMs: 10_000, triesMax: Number.POSITIVE_INFINITY };
-/** How long a stopping node waits for its session to be closed in the log; expiry does the same later. */
+/** How long a stopping node waits for its session to be closed in the log. Otherwise the session expires later. */
 const closeWaitMs = 1_500;
 /** A killed process is gone within this time after its grace period. */
 const killWaitMs = 500;
@@ -85,12 +85,12 @@ export class SessionManager {
     return this.#state;
   }
 
-  /** The session this machine may act under right now, or null. */
+  /** The session that is currently valid for this machine, or null. */
   get held(): SessionId | null {
     return this.#state === 'held' ? this.#session : null;
   }
 
-  /** The session opened last, whether or not it can still be relied on. */
+  /** The most recently opened session, even if its lease is no longer trusted. */
   get session(): SessionId | null {
     return this.#session;
   }
@@ -194,7 +194,7 @@ export class SessionManager {
         this.#trust(sent);
         this.#setState('held');
         this.#check();
-        // The owner may have changed the policy while the opening was under way.
+        // The owner may have changed the policy while the session was being opened.
         this.#correctCapacity(session);
         return;
       }

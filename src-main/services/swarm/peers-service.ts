@@ -250,7 +250,7 @@ function resolveAcceptPolicy(
 ): AcceptPolicy {
   if (accepts.from !== 'listed') return accepts;
   const { current } = holder;
-  // The window sends the stored list back, which may hold machines that have been removed since.
+  // The UI sends back the stored list, which may include machines that have since been removed.
   const members: NodeId[] = accepts.members
     .filter((member) => current?.membership.formerMember(nodeId(member)) === undefined)
     .map((member) => (current === null ? nodeId(member) : unwrapResult(resolveMember(current.membership, member))));

@@ -71,7 +71,10 @@ export class InputPatterns {
     return this.#byMatch.get(folder)?.rulesIn(folder) ?? null;
   }
 
-  /** Outside the current folder, `--exclude` is relative to the parent of what is named: that is how it arrives in a task. */
+  /**
+   * Outside the current folder, `--exclude` is relative to the input's parent folder, which matches the input's path in
+   * a task.
+   */
   #exclusionsFor(start: string): Exclusions {
     const base = start === this.#cwd || pathWithin(this.#cwd, start) !== null ? this.#cwd : dirname(start);
     const exclusions = this.#byBase.get(base) ?? new Exclusions(base, this.#options);

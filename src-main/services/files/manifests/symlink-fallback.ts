@@ -63,7 +63,7 @@ export async function withLinkFallback(
 ): Promise<{ readonly entries: readonly StagedEntry[]; readonly remarks: readonly string[] }> {
   const links = entries.filter((entry) => entry.type === 'link');
   if (links.length === 0 || (await canCreateLinks(folder))) return { entries, remarks: [] };
-  // Links last, so that the limit never drops anything but copies.
+  // Links go last, so that the entry limit only ever drops copies.
   const ordered = [...entries.filter((entry) => entry.type !== 'link'), ...links];
   const copied = copyLinkTargets(ordered, entries.length + tasksPerJobMax);
   const remarks = links

@@ -53,7 +53,7 @@ async function executablesAmong(
   // Small files share a blob, which is opened once for all of them.
   for (const [hash, sharing] of Map.groupBy(files, (file) => file.hash)) {
     const path = await store.pathOf(hash);
-    // A blob that is missing is reported by whoever writes the file.
+    // A missing blob is reported later, when the file is written.
     await using blob = path === null ? null : await open(path).catch(() => null);
     if (blob === null) continue;
     for (const file of sharing) {

@@ -253,7 +253,10 @@ export class ResultFolder {
     return first !== path;
   }
 
-  /** Without patterns, nobody can foresee that two tasks create the same name. Neither result may be lost, even with `overwrite`. */
+  /**
+   * Whether another task created `path`. Without output patterns such collisions cannot be predicted, and both results
+   * must be kept, even with `overwrite`.
+   */
   async #isFromOtherTask(path: string): Promise<boolean> {
     const { isUnnamed, submittedAt } = this.#source;
     return isUnnamed && (await lstat(toFsPath(path))).ctimeMs > submittedAt;

@@ -25,7 +25,9 @@ export interface TaskTransferProgress {
   readonly bytesPerSecond: number;
 }
 
-/** “1.2 GiB of 3.0 GiB, 30.1 MiB/s, 60 s left”. What is only beginning has no rate yet. */
+/**
+ * Formats progress as “1.2 GiB of 3.0 GiB, 30.1 MiB/s, 60 s left”. A transfer that has just started has no rate yet.
+ */
 export function transferText({ bytes, total, bytesPerSecond }: TaskTransferProgress): string {
   const far = `${formatIecSize(bytes)} of ${formatIecSize(total)}`;
   if (bytesPerSecond === 0) return far;

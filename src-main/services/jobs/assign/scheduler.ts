@@ -87,7 +87,7 @@ export class Scheduler {
     this.#isShared =
       own.length > 0 && (own.length < jobs.length || new Set(jobs.map(({ spec }) => strategyOf(spec))).size > 1);
     if (own.length === 0) return;
-    // Machines plan with different hints, so each may believe that it is another's turn.
+    // Machines plan with different hints, so each may be waiting for another to propose.
     const isStalled = this.#yieldedAt !== null && clock.now() - this.#yieldedAt >= tickMs;
     const planned = this.#plan(isStalled ? own : jobs, !isStalled);
     this.#yieldedAt = planned.length === 0 || isStalled ? null : (this.#yieldedAt ?? clock.now());
@@ -143,6 +143,8 @@ export class Scheduler {
   }
 }
 
-/** Values, queues and renewals make up most of the consensus log, and never let a task start. */
+/**
+ * Key-value writes, queue operations and renewals make up most of the consensus log, and never make a task schedulable.
+ */
 const mayAffectScheduling = (event: StoreEvent): boolean =>
   event.type !== 'applied' || !/^(kv-|message|sessions?-renewed)/.test(event.request?.command.type ?? '');

@@ -41,11 +41,12 @@ export class SchedulingView {
   workers(job?: Pick<Job, 'id'>): readonly Worker[] {
     const { stores, consensus } = this.#options;
     const store = job && stores.of(job.id);
-    // Until somebody has submitted a job, only the consensus log knows the machines, with or without a coordinator.
+    // Before the first job is submitted, only the consensus log lists the workers, with or without a coordinator.
     const sources = store ? [store] : stores.all.filter(({ writer, owner }) => writer !== null || owner === null);
     const { inventory } = consensus.state;
     const workers = new Map<NodeId, Worker>();
-    // A machine may offer no slots in one log only. A log without a writer only fills the gaps.
+    // A machine may advertise zero slots in just one log. A log without a writer only supplies machines missing from
+    // the others.
     const isBetter = ({ writer }: JobStore, { node, capacity }: Session<Capacity>): boolean =>
       !workers.has(node) || (writer !== null && capacity.slots > (workers.get(node)?.slots ?? 0));
     for (const source of sources.toReversed())
@@ -131,7 +132,8 @@ export class SchedulingView {
   }
 
   *#readyTasks(job: MutableJob): Generator<Task, undefined> {
-    // A submitter that is only cut off starts tasks from the beginning of the list, so the others start from its end.
+    // A submitter that is merely partitioned starts tasks from the front of the list, so the other machines start from
+    // the back.
     const isSplit =
       this.#options.stores.of(job.id)?.owner !== null && !this.isSubmitterPresent(job) && this.isResilient(job);
     for (const task of (isSplit ? waitingTasksFromEnd : waitingTasks)(job, this.startableTasks(job)))

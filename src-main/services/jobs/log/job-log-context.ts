@@ -5,7 +5,7 @@ import type { Logger } from '../../../ports/logger.ts';
 import type { ByteStreams } from '../../../ports/streams.ts';
 import type { JobStore } from './job-store.ts';
 
-/** What all job logs need from the machine that they run on. */
+/** The local dependencies shared by all job logs. */
 export interface JobLogContext {
   readonly self: NodeId;
   /** Identifies this run of the process. It is also the machine's session in every job log. */

@@ -15,7 +15,7 @@ export interface JoinedReplicaOptions {
   readonly log: Replica;
   readonly stores: JobStores;
   readonly knowsOwnJobs: () => boolean;
-  /** Why only essential commands may be proposed now; null if all may. */
+  /** Returns the reason why only essential commands may be proposed now; null if all are allowed. */
   readonly refusal: () => Failure | null;
 }
 

@@ -65,7 +65,7 @@ export class WriterStream {
 
   send(requests: readonly Request[]): void {
     if (this.#isClosed) return;
-    // Requests that get lost are repeated on the next stream.
+    // Lost requests are resent on the next stream.
     this.#sent = this.#sent.then(() => writeRequests(this.#stream, requests)).catch(() => this.close());
     this.#cancelKeepAlive ??= this.#clock.setTimer(keepAliveMs, () => {
       this.#cancelKeepAlive = null;

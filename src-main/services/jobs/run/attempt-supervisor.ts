@@ -13,7 +13,7 @@ import { AttemptReporter } from './attempt-reporter.ts';
 import type { AttemptEnd } from './run-attempt.ts';
 import { queuedTooLong } from './task-backlog.ts';
 
-/** An attempt that this machine has taken on. */
+/** An attempt that this machine has accepted. */
 export interface SupervisedAttempt {
   readonly work: AttemptWork;
   readonly stop: AbortController;
@@ -136,7 +136,7 @@ export class AttemptSupervisor {
     const { submitter, spec, taskCount, manifest, signature } = job;
     const work = { key, session: attempt.session, submitter, spec, taskCount, manifest, signature };
     if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: 'another job has the same number' });
-    // An attempt that was out of contact no longer counts towards `atOnce`, so its place may be taken.
+    // An attempt that was unreachable no longer counts towards `atOnce`, so another may have taken its place.
     if (lacksLease(store, work) || (isExclusive(spec) && attempt.state === 'unknown'))
       return decline(returnedOutcome(leaseLost, isResilient));
     if (mayBeInterrupted(store, work)) return decline(returnedOutcome(callerAway, isResilient));

@@ -18,7 +18,10 @@ const headBytes = 4_096;
 const scriptsMax = 8;
 const wrapper = /^(?:env|exec|nice|nohup|time|timeout|stdbuf|setsid)$/;
 
-/** Why one of the task's own scripts that the command starts cannot work on this system; null if nothing speaks against it. */
+/**
+ * Returns why a script that the command runs from the task's inputs cannot work on this system; null if no problem is
+ * found.
+ */
 export async function windowsScriptFailure(
   argv: readonly string[],
   folder: string,

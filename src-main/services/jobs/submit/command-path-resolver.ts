@@ -9,7 +9,7 @@ import { containsPrivateKey, looksSecret } from '../../files/inputs/secret-files
 import { globMatches, pathWithin } from '../../files/inputs/path-matching.ts';
 import type { InputOptions } from './input-files.ts';
 
-/** Why something that a command names is not sent. */
+/** The reason why a path mentioned in a command is not sent. */
 export type WithheldReason = 'folder' | 'secret' | 'excluded' | 'link' | 'outside' | 'absolute';
 
 /** The file to send, or a path with the reason why it is withheld; null if there is nothing to send or report. */
@@ -23,7 +23,7 @@ const keyOf = ['win32', 'darwin'].includes(process.platform)
   ? (path: string): string => path.normalize().toLowerCase()
   : (path: string): string => path;
 
-/** Looks up the words of a command as paths, and decides which of them may be sent without being asked for. */
+/** Resolves a command's arguments as paths, and decides which of them may be sent automatically. */
 export class CommandPathResolver {
   readonly #options: InputOptions;
   readonly #entries: readonly SelectedEntry[];

@@ -22,7 +22,7 @@ const tokens = {
 };
 const quoted = { posix: /'([^']*)'|"((?:\\[^]|[^"\\])*)"|\\([^])/g, windows: /'([^']*)'|"([^"]*)"/g };
 const hereDocument = /<<-?[ \t]*(['"]?)(\w+)\1(.*)\n[^]*?^\t*\2$/gm;
-/** Words after which the name of a program is still to come. */
+/** Words that are followed by the name of the program to run. */
 const beforeProgram = /^(if|then|elif|else|while|until|do|time|exec|env|nohup|[!{])$|^\w+=/;
 
 /**

@@ -6,7 +6,7 @@ import { downloadsFolder } from '../../files/results/downloads-folder.ts';
 import { checkResultsFolder } from '../../files/results/results-folder-errors.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
-/** Makes a job without output patterns bring back the files that its tasks create, if the submission asks for that. */
+/** Makes a job without output patterns return the files that its tasks create, if the submission requests it. */
 export async function withCreatedFiles(
   plan: SubmissionPlan,
   { createdFiles, noOutput, outputs, outputFolder }: CheckedSubmission,

@@ -11,7 +11,7 @@ export const literalOutputs = (outputs: readonly string[], task: PlaceholderValu
 
 const normalize = (pattern: string): string => posix.normalize(pattern).replace(/\/$/, '');
 
-/** A pattern such as `*` says nothing about the names of results. */
+/** Whether a pattern, such as `*`, matches everything and so predicts no result names. */
 const isCatchAll = (pattern: string): boolean => /^[*./]*$/.test(pattern);
 
 /** Predicts from a job's spec and manifest which files it will produce, by path within its results folder. */

@@ -21,7 +21,7 @@ export const withoutRenameSuffix = (path: string): string => path.replace(rename
 export const isSameCommand = (one: JobSpec, other: JobSpec): boolean =>
   isDeepStrictEqual([one.argv, one.env, one.outputs], [other.argv, other.env, other.outputs]);
 
-/** Whether two jobs are runs of the same thing, perhaps with an edited command. */
+/** Whether two jobs are runs of the same work, possibly with an edited command. */
 export const isSameJob = (one: JobSpec, other: JobSpec): boolean =>
   isSameCommand(one, other) ||
   (one.name === other.name && one.outputs.length > 0 && isDeepStrictEqual(one.outputs, other.outputs));
@@ -53,7 +53,7 @@ export class ResultIndex {
     return index;
   }
 
-  /** Whether a file is a result that nobody has edited since. */
+  /** Whether a file is an unmodified result of an earlier job. */
   has(file: SelectedFile): boolean {
     return this.#resultsAt(file).some((result) => isUnmodifiedResult(result, file));
   }

@@ -21,7 +21,7 @@ interface Producer {
   readonly sharedPatterns: readonly ((name: string) => boolean)[];
 }
 
-/** How a submission came to select a file: by its own path, within a folder that it names, or by a glob or a word of the command. */
+/** How a submission selected a file: by its path, through a parent folder, or by a glob or a command argument. */
 export type SelectedBy = 'path' | 'folder' | 'match';
 
 /** Overlays the submitter's files with the results that upstream steps produced in this run. */
@@ -80,7 +80,10 @@ export class UpstreamOverlay {
     );
   }
 
-  /** Whether a renamed result had to give way to another task of the same step, so that both are current. */
+  /**
+   * Whether a result was renamed because of a name collision with another task of the same step, so that both are
+   * current.
+   */
   #isSibling(file: SelectedFile): boolean {
     const made = this.#byCurrentPath.get(pathKey(file.absolute));
     const winner = made === undefined ? undefined : this.#byTarget.get(pathKey(made.result.target));
@@ -116,7 +119,7 @@ export class UpstreamOverlay {
     const before = this.#byTarget.get(key);
     if (file !== null) this.#byCurrentPath.set(pathKey(file.absolute), made);
     if (before?.file && areSiblings(before, made) && pathKey(before.file.absolute) === key) return;
-    // A step that brought back its input unchanged has written no second copy of it.
+    // A step that returned its input unchanged wrote no second copy of it.
     if (file === null && before?.file && (await isSameFile(before.file.absolute, result.entry, store))) return;
     this.#byTarget.set(key, made);
   }

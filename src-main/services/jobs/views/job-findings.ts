@@ -4,7 +4,7 @@ import type { RetainedResults } from '../../files/results/retained-results.ts';
 import type { JobManager } from '../job-manager.ts';
 import type { LocalFaultBreaker } from '../run/fault-breaker.ts';
 
-/** What is wrong with this machine as a worker or submitter, in a sentence; empty if nothing is. */
+/** Describes this machine's problem as a worker or submitter in one sentence; empty if there is none. */
 export function faultNotice({
   faults,
   jobs,

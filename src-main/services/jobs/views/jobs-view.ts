@@ -199,7 +199,7 @@ export interface WaitReasonDependencies extends AbsenceDependencies {
   readonly hints: PeerHints;
 }
 
-/** Why the waiting tasks of a job have no machine yet, in one sentence; empty when none waits. */
+/** Explains in one sentence why a job's waiting tasks are unassigned; empty if none is waiting. */
 export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
   if (whole.counts.waiting === 0) return '';
   const job = asFirstWaiting(peer, whole);

@@ -11,7 +11,7 @@ const machinesNamed = 3;
 type PlaceableJob = Parameters<typeof whyIneligible>[0];
 
 export interface UnschedulableReason {
-  /** Why no machine may run the job, the deciding reason first. */
+  /** The reasons why no machine is eligible for the job, the decisive one first. */
   readonly reason: string;
   /** The machine that could run the job if its owner's settings were different. */
   readonly owner: NodeId | null;

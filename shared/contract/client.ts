@@ -39,8 +39,8 @@ export function failureOf(error: unknown): Failure {
     if (error.code === 'NOT_FOUND')
       return {
         code: 'unsupported-version',
-        message: 'The node process was started before the last update and does not know this.',
-        hint: 'Start it again: skein daemon stop, then skein daemon start',
+        message: 'The running node was started before the last update and does not support this.',
+        hint: 'Restart it: skein daemon stop, then skein daemon start',
       };
     if (error.code === 'UNAUTHORIZED') return { code: 'not-authorised', message: error.message };
     return { code: 'internal', message: error.message };

@@ -57,10 +57,7 @@ export async function parseEachOptions(options: EachOptions, context: EachOption
     const name = `${dashes}each-row`;
     const text = await context.readList({ name, source: eachRow, encoding });
     if (text.trim() === '')
-      throw usageError(
-        `${name} ${eachRow} is empty`,
-        'Give a table with the names of its columns and at least one row.',
-      );
+      throw usageError(`${name} ${eachRow} is empty`, 'Give a table with a header and at least one row.');
     return { type: 'rows', text, ...(options.header === false ? { header: false } : {}) };
   }
   if (eachMessage !== undefined) return { type: 'messages', queue: eachMessage };
@@ -74,7 +71,7 @@ async function readLines(source: string, encoding: string | undefined, context: 
   if (lines.length === 0) throw usageError(`${name} ${source} has no lines`, 'Give a file with at least one line.');
   if (lines.length > linesMax) {
     throw usageError(
-      `${name} ${source} has ${lines.length} lines: a job may have ${linesMax} tasks`,
+      `${name} ${source} has ${lines.length} lines: a job can have at most ${linesMax} tasks`,
       `Split it, and submit a job for each part: split -l ${linesMax} FILE`,
     );
   }
@@ -98,7 +95,10 @@ export function parseArrayOption(text: string, name: string): NonNullable<Submis
   if (only !== undefined && second === undefined) return { type: 'range', ...only };
   const count = ranges.reduce((sum, { from, to, step }) => sum + Math.floor((to - from) / step) + 1, 0);
   if (count > tasksMax)
-    throw usageError(`${name} ${text} has ${count} numbers: a job may have ${tasksMax} tasks`, 'Split the job.');
+    throw usageError(
+      `${name} ${text} has ${count} numbers: a job can have at most ${tasksMax} tasks`,
+      'Split the job.',
+    );
   const digitsOf = new Map<number, number>();
   for (const { from, to, step, digits = 0 } of ranges)
     for (let number = from; number <= to; number += step) digitsOf.set(number, digitsOf.get(number) ?? digits);

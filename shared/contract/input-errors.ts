@@ -43,7 +43,7 @@ export function badInputFailure(issues: readonly ValidationIssue[]): Failure {
     const names = path.map((part) => (typeof part === 'object' ? part.key : part));
     return `${formatFieldPath(names)}: ${message}`;
   });
-  return { code: 'bad-input', message: lines.join('; '), hint: 'Correct it and ask again.' };
+  return { code: 'bad-input', message: lines.join('; '), hint: 'Correct it and try again.' };
 }
 
 const fieldLabel = (name: string): string =>

@@ -29,8 +29,8 @@ export const serviceCallHeaders = {
 /** The failure for a call whose request or response was interrupted. */
 export const callInterruptedFailure = (service: string): Failure => ({
   code: 'unknown-outcome',
-  message: `the call of ${service} broke off, and may have taken effect`,
-  hint: 'See who offers it now with “skein services”, and look before you ask again.',
+  message: `the call to ${service} was interrupted and may have taken effect`,
+  hint: 'See which machines offer it with “skein services”, and check the outcome before you try again.',
 });
 
 export const callTimedOutFailure = (timeoutMs: number): Failure => ({
@@ -41,6 +41,6 @@ export const callTimedOutFailure = (timeoutMs: number): Failure => ({
 /** The failure for a response whose command failed after it had started writing output. */
 export const truncatedResponseFailure = (service: string, exitCode: string): Failure => ({
   code: 'malformed',
-  message: `the answer of ${service} is not whole: its command ended with exit code ${exitCode}`,
-  hint: 'What the command wrote to standard error is where “skein serve” runs.',
+  message: `the answer from ${service} is incomplete: its command exited with code ${exitCode}`,
+  hint: 'The standard error of the command is shown where “skein serve” runs.',
 });

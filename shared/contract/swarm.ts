@@ -57,7 +57,7 @@ export const overviewSchema = z.object({
     /** Set while this machine takes no new tasks. */
     paused: z._default(pauseSchema, null),
     /**
-     * Why the machine is unavailable for other members' tasks, such as “rests until 22:00”; absent while it is
+     * Why the machine is unavailable for other members' tasks, such as “is unavailable until 22:00”; absent while it is
      * available.
      */
     rests: z.optional(z.string()),

@@ -110,7 +110,7 @@ export function parseScheduleOptions(
   if (fallback !== null) return { ...fallback, missed: known, overlap };
   if (options.missed === undefined && !overlap) return null;
   throw usageError(
-    `${dashes}missed and ${dashes}overlap are for jobs that run later`,
-    `Say when, with ${dashes}every.`,
+    `${dashes}missed and ${dashes}overlap apply only to scheduled jobs`,
+    `Set a schedule with ${dashes}every.`,
   );
 }

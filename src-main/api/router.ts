@@ -45,7 +45,7 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
         throw failureToRpcError({
           code: 'limit-reached',
           message: `this connection already has ${openCallsMax} calls open`,
-          hint: 'End a subscription first, or open another connection.',
+          hint: 'Close a subscription first, or open another connection.',
         });
       }
       caller.openCalls += 1;

@@ -21,7 +21,7 @@ export function toRpcError(error: unknown, procedure: string, signal: AbortSigna
   if (error instanceof FailureError) return failureToRpcError(error.failure);
   if (error instanceof ORPCError && error.code !== 'INTERNAL_SERVER_ERROR') return withInputFailure(error);
   if (signal.aborted) {
-    return failureToRpcError({ code: 'cancelled', message: `${procedure} was given up by its caller` });
+    return failureToRpcError({ code: 'cancelled', message: `${procedure} was cancelled by its caller` });
   }
   log.error('a call failed in a way it must not', { procedure, error: describeDefect(error) });
   return failureToRpcError({

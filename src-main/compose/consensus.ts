@@ -210,7 +210,7 @@ function buildConsensusStack(machine: MachineContext, opened: OpenedStorage): Co
     onFailed: (failure) => {
       logger.error('the node has halted', { ...failure });
       coordination.recordHalt(failure.message);
-      activity.record('refused', `This machine has stopped taking part: ${failure.message}`);
+      activity.record('refused', `This machine has stopped participating in the swarm: ${failure.message}`);
       requests.end(failure);
       reads.end(failure);
       const { config } = node;

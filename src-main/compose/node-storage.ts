@@ -73,7 +73,7 @@ async function whyJournalUntrusted(
 
 /** Nothing is discarded automatically: the user may have a backup, or salvage data from the damaged journal. */
 const hintForTheOnlyMember = (home: SwarmHome): string =>
-  `No other machine has a copy. Put ${home.journal} back from a backup; or, to begin with a new swarm, move it and ${join(home.root, 'swarm.json')} to another folder.`;
+  `No other machine has a copy. Restore ${home.journal} from a backup, or, to start a new swarm, move it and ${join(home.root, 'swarm.json')} to another folder.`;
 
 async function startWithEmptyJournal(disk: DiskMonitor, home: SwarmHome, reason: Failure): Promise<NodeStorage> {
   const record = await quarantineJournal(home, systemClock.wall());

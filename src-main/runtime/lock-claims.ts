@@ -308,7 +308,7 @@ export class LockClaims {
     const queue = this.#queues.get(name);
     const claim = queue?.claims.find((each) => isSameClaim(each, ended));
     if (queue === undefined) return;
-    if (claim !== undefined) this.#lose(queue, claim, `the lock was ended: ${cause}`);
+    if (claim !== undefined) this.#lose(queue, claim, `the lock was revoked: ${cause}`);
     else if (queue.ended.has(ended.owner)) this.#onReleaseCommitted(ended.owner);
     this.#advance(queue);
   }
@@ -354,4 +354,4 @@ export class LockClaims {
   }
 }
 
-const outOfTouch = 'the lock was ended while this machine was out of touch';
+const outOfTouch = 'the lock was revoked while this machine was disconnected';

@@ -74,4 +74,4 @@ export class ReadIndex {
   }
 }
 
-const readCancelled = fail('cancelled', 'Waiting for the read was given up.');
+const readCancelled = fail('cancelled', 'The read was cancelled.');

@@ -59,7 +59,7 @@ export class RequestTracker {
   ): Promise<Result<CommandResult>> {
     return new Promise((resolve) => {
       if (signal?.aborted === true) {
-        resolve(fail('cancelled', 'The request was given up before it was sent.'));
+        resolve(fail('cancelled', 'The request was cancelled before it was sent.'));
         return;
       }
       let stopWaiting: ((failure: Failure) => void) | null = null;
@@ -147,16 +147,16 @@ export class RequestTracker {
     const seconds = Math.ceil(timeoutMs / 1_000);
     if (this.#options.hasCoordinator()) {
       const message = `No answer to ${command.type} within ${seconds} s: it may have taken effect or may still do so.`;
-      return { code: 'unknown-outcome', message, hint: 'Look at the current state before you ask again.' };
+      return { code: 'unknown-outcome', message, hint: 'Check the current state before you try again.' };
     }
-    const message = `No coordinator was found within ${seconds} s for ${command.type}. It takes effect when there is one, if this machine still runs then.`;
+    const message = `No coordinator was found within ${seconds} s for ${command.type}. It takes effect once a coordinator is elected, if this machine is still running.`;
     return { code: 'no-coordinator', message, hint: 'Wait until a majority of the voters is reachable.' };
   }
 }
 
 const cancelled: Failure = {
   code: 'cancelled',
-  message: 'Waiting for the answer was given up; the request may still take effect.',
+  message: 'Stopped waiting for the answer; the request may still take effect.',
 };
 
 const tooMany: Failure = {
@@ -168,5 +168,5 @@ const tooMany: Failure = {
 const unknownAfter = (failure: Failure): Failure => ({
   code: 'unknown-outcome',
   message: `The node stopped before the answer came: ${failure.message}`,
-  hint: 'Look at the current state after a restart before you ask again.',
+  hint: 'After a restart, check the current state before you try again.',
 });

@@ -178,7 +178,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   async enter(granted: GrantedMembership): Promise<Result<null>> {
     try {
       return await this.#exclusively(async () => {
-        if (this.current !== null) return fail('already-exists', 'This machine belongs to a swarm already.');
+        if (this.current !== null) return fail('already-exists', 'This machine already belongs to a swarm.');
         await this.#adoptMembership(granted);
         return ok(null);
       });
@@ -195,7 +195,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   }
 
   async invite(request: InviteParameters): Promise<Result<Invitation>> {
-    if (this.#opened === null) return fail('not-a-member', 'This machine belongs to no swarm yet.');
+    if (this.#opened === null) return fail('not-a-member', 'This machine is not in a swarm yet.');
     return this.#options.invite(this.#opened, request);
   }
 
@@ -224,7 +224,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
 
   revoke(member: string, reason: string): Result<null> {
     const peer = this.current;
-    if (peer === null) return fail('not-a-member', 'This machine belongs to no swarm yet.');
+    if (peer === null) return fail('not-a-member', 'This machine is not in a swarm yet.');
     const found = resolveMember(peer.membership, member);
     return found.ok ? this.#options.revoke(peer.membership, found.value, reason) : found;
   }

@@ -68,12 +68,12 @@ export async function writeFileAtomically(
     await files.remove(temporary).catch(() => undefined);
     const code = errorCode(cause);
     if (code === 'ENOSPC' || code === 'EDQUOT') {
-      return fail('disk-full', `There is no room left to write ${path}.`, 'Free some space and try again.');
+      return fail('disk-full', `There is not enough disk space to write ${path}.`, 'Free some space and try again.');
     }
     return fail(
       'disk-failed',
       `${path} could not be written (${code}).`,
-      'Check that the folder exists and is yours to write.',
+      'Check that the folder exists and that you can write to it.',
     );
   }
 }
@@ -122,7 +122,7 @@ export async function readSmallFile(path: string, bytesMax: number): Promise<Res
     if (bytes.length > bytesMax) {
       return fail(
         'corrupt',
-        `${path} has ${String(bytes.length)} bytes; at most ${String(bytesMax)} make sense.`,
+        `${path} has ${String(bytes.length)} bytes; the limit is ${String(bytesMax)}.`,
         'Restore it from a backup.',
       );
     }
@@ -130,7 +130,11 @@ export async function readSmallFile(path: string, bytesMax: number): Promise<Res
   } catch (cause) {
     const code = errorCode(cause);
     if (code === 'ENOENT') return ok(null);
-    return fail('disk-failed', `${path} could not be read (${code}).`, 'Check that the file is yours to read.');
+    return fail(
+      'disk-failed',
+      `${path} could not be read (${code}).`,
+      'Check that you have permission to read the file.',
+    );
   }
 }
 

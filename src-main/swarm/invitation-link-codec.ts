@@ -49,12 +49,12 @@ export function encodeInvitationLink(bytes: Uint8Array): string {
 export function decodeLinkPayload(link: string): Result<Buffer> {
   const text = link.trim().toLowerCase();
   if (text.length > linkCharsMax || !text.startsWith(prefix))
-    return malformedInvitation('it does not begin with skein://join/ or is too long');
+    return malformedInvitation('it does not start with skein://join/ or is too long');
   let bytes;
   try {
     bytes = Buffer.from(base32.baseDecode(text.slice(prefix.length).replace(/\/$/, '')));
   } catch {
-    return malformedInvitation('it holds characters that no invitation has, or is cut short');
+    return malformedInvitation('it contains invalid characters or is truncated');
   }
   const content = bytes.subarray(0, -checksumBytes);
   const isIntact = checksumOf(content).equals(bytes.subarray(-checksumBytes));
@@ -77,13 +77,13 @@ const checksumOf = (content: Uint8Array): Buffer =>
 
 export const newerInvitationFailure: { ok: false; failure: Failure } = fail(
   'unsupported-version',
-  'The invitation was made by a newer program.',
+  'The invitation was created by a newer version of Skein.',
   'Update Skein on this machine, then use the link again.',
 );
 
 export const malformedInvitation = (why: string): { ok: false; failure: Failure } =>
   fail(
     'invitation-malformed',
-    `This is not a whole invitation: ${why}.`,
+    `This invitation is incomplete or invalid: ${why}.`,
     'Copy the whole link again, or ask for a new invitation.',
   );

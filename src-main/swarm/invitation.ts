@@ -46,7 +46,7 @@ export function parseInvitation(link: string): Result<InvitationLink> {
   if (bytes === null) return parseLegacyInvitation(content.value);
   if (bytes[0] !== version) return newerInvitationFailure;
   const addresses = unpackAddresses(bytes.subarray(53));
-  if (addresses === null) return malformedInvitation('its content makes no sense');
+  if (addresses === null) return malformedInvitation('its contents are invalid');
   return ok({
     inviter: nodeIdOf(bytes.subarray(1, 33)),
     addresses,

@@ -12,11 +12,11 @@ import { isNodeId } from './signature.ts';
  */
 export function parseLegacyInvitation(content: Buffer): Result<InvitationLink> {
   const fields = parseJson(content.toString('utf8'));
-  if (!Array.isArray(fields)) return malformedInvitation('its content makes no sense');
+  if (!Array.isArray(fields)) return malformedInvitation('its contents are invalid');
   const [version, swarm, , inviter, addresses, secret, , expiresAt] = fields as readonly unknown[];
   if (version !== 1) return newerInvitationFailure;
   if (!isHex(swarm, 64) || !isNodeId(inviter) || !isAddresses(addresses) || !isHex(secret, 32) || !isTime(expiresAt))
-    return malformedInvitation('its content makes no sense');
+    return malformedInvitation('its contents are invalid');
   return ok({ swarm: swarmId(swarm), inviter, addresses, secret, expiresAt: wallTime(expiresAt) });
 }
 

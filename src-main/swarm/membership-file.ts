@@ -40,7 +40,7 @@ export function foundSwarm(
     if (!valid) {
       return fail(
         'bad-input',
-        `${JSON.stringify(name.slice(0, 80))} cannot be a name.`,
+        `${JSON.stringify(name.slice(0, 80))} is not a valid name.`,
         `Use 1 to ${String(nameCharsMax)} characters, none of them control characters.`,
       );
     }

@@ -165,7 +165,7 @@ export class MembershipSet {
       return fail(
         'limit-reached',
         `The membership list would exceed ${String(membershipRecordsMax)} records.`,
-        'Found a new swarm with the present members.',
+        'Create a new swarm with the current members.',
       );
     }
     const records = new Map(kept.map((record) => [keyOf(record.signed), record]));
@@ -195,7 +195,7 @@ export function decodeMembership(text: string): Result<MembershipSet> {
 function parseDocument(text: string): Result<{ readonly genesis: unknown; readonly records: readonly unknown[] }> {
   const document = text.length <= membershipBytesMax ? parseJson(text) : null;
   if (!isObject(document) || !Array.isArray(document['records']))
-    return fail('malformed', 'What was received is not a membership list.');
+    return fail('malformed', 'The received data is not a membership list.');
   if (document['version'] !== 1) {
     return fail(
       'unsupported-version',
@@ -222,7 +222,7 @@ const notAdmin = (what: string): { ok: false; failure: { code: 'not-authorised';
   ok: false,
   failure: {
     code: 'not-authorised',
-    message: `This machine may not ${what}: it is no admin of the swarm.`,
+    message: `This machine may not ${what}: it is not an admin of the swarm.`,
     hint: 'Ask an admin to do it.',
   },
 });

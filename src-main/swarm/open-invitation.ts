@@ -59,16 +59,16 @@ export class OpenInvitation {
     if (swarm !== this.invitation.swarm) {
       return fail(
         'invitation-foreign',
-        'The invitation is for another swarm than this machine is in.',
+        'The invitation is for a different swarm than the one this machine is in.',
         'Ask a member of that swarm for an invitation.',
       );
     }
-    if (this.#withdrawn) return fail('invitation-expired', 'The invitation was taken back.', newInvitationHint);
+    if (this.#withdrawn) return fail('invitation-expired', 'The invitation was revoked.', newInvitationHint);
     if (!isMember && this.#used + this.#reserved >= this.machines) {
       const message =
         this.machines === 1
           ? 'The invitation has already been used.'
-          : `The invitation was for ${this.machines} machines, and as many have used it.`;
+          : `The invitation has reached its limit of ${this.machines} machines.`;
       return fail('invitation-used', message, newInvitationHint);
     }
     if (this.#wrongSecrets >= wrongSecretsMax)
@@ -76,7 +76,7 @@ export class OpenInvitation {
     if (!isMember && this.#abandoned >= abandonedJoinsMax)
       return fail(
         'invitation-used',
-        `${abandonedJoinsMax} machines asked with this invitation and left undecided.`,
+        `${abandonedJoinsMax} machines tried this invitation and disconnected before a decision.`,
         newInvitationHint,
       );
     if (now >= this.invitation.expiresAt)
@@ -92,7 +92,7 @@ export class OpenInvitation {
       this.#wrongSecrets += 1;
       return fail(
         'invitation-wrong-secret',
-        'The secret in the link is not the one of this invitation.',
+        'The secret in the link does not match this invitation.',
         'Copy the whole link again, or ask for a new invitation.',
       );
     }

@@ -100,7 +100,7 @@ export interface WordComparison {
 
 /** Shown if the other side does not support commitments, which could also be a downgrade by a man in the middle. */
 export const legacyPeerCaution =
-  'The other machine speaks like an older version of Skein: somebody in between could make these words agree. If Skein is up to date there, do not go on.';
+  'The other machine uses the pairing protocol of an older version of Skein: an attacker on the network could make these words match. If Skein is up to date on that machine, do not continue.';
 
 /** Derives the four verification words that both screens show. They match only if there is no man in the middle. */
 export const comparisonWords = (secret: string, transcript: Transcript): readonly string[] =>

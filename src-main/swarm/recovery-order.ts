@@ -84,17 +84,13 @@ export function parseRecovery(swarm: SwarmId, value: unknown): Result<SignedOrde
   const fields = text.length <= recordCharsMax ? parseJson(text) : null;
   if (!isObject(fields) || fields['type'] !== 'recovery') return malformed;
   if (fields['version'] !== 1)
-    return fail(
-      'unsupported-version',
-      'The order to recover has a version this program does not know.',
-      'Update Skein.',
-    );
+    return fail('unsupported-version', 'The recovery order has a version this program does not know.', 'Update Skein.');
   const { epoch, opener, abandoned, issuedAt, admin } = fields;
   if (!isCount(epoch) || !isNodeId(opener) || !isNodeId(admin) || !isCount(issuedAt)) return malformed;
   if (!Array.isArray(abandoned) || abandoned.length > abandonedMax || !abandoned.every(isNodeId)) return malformed;
-  if (fields['swarm'] !== swarm) return fail('not-authorised', 'The order to recover is for another swarm.');
+  if (fields['swarm'] !== swarm) return fail('not-authorised', 'The recovery order is for another swarm.');
   if (!verifySignature(admin, orderBytes(text), Buffer.from(signature, 'base64')))
-    return fail('not-authorised', 'The order to recover has no valid signature.');
+    return fail('not-authorised', 'The recovery order has no valid signature.');
   return ok({
     order: {
       swarm: swarmId(swarm),
@@ -113,7 +109,7 @@ export function parseRecovery(swarm: SwarmId, value: unknown): Result<SignedOrde
   });
 }
 
-const malformed = fail('malformed', 'What was received is not an order to recover.');
+const malformed = fail('malformed', 'The received data is not a recovery order.');
 
 const signBase64 = (signer: Signer, bytes: Uint8Array): string => Buffer.from(signer.sign(bytes)).toString('base64');
 

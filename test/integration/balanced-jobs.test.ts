@@ -50,7 +50,7 @@ it('a job assigned by its submitter runs on all machines and appears in the job 
   const locked = { argv: ['true'], cwd: swarm.folder, lock: 'door', assign: 'balanced' as const };
   expect(await ada.api.tasks.submit(locked).then(() => null, failureOf)).toMatchObject({
     code: 'bad-input',
-    message: 'A job that this machine gives out itself cannot take a lock: that needs the coordinator.',
+    message: 'A job that this machine assigns itself cannot take a lock: that needs the coordinator.',
   });
 }, 60_000);
 

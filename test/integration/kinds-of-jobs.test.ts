@@ -238,7 +238,7 @@ it('a job for each machine skips an offline machine that is known not to meet th
   const job = { argv: ['true'], cwd: swarm.folder, on: 'all' };
   await until('ben to be away', waitMs, async () => {
     const { warnings } = await ada.api.tasks.preview(job);
-    return warnings?.includes('ben is away: its task waits until it is back.') ? true : null;
+    return warnings?.includes('ben is offline: its task waits until it is back.') ? true : null;
   });
   const { taskCount, warnings } = await ada.api.tasks.preview({ ...job, needs: 'tag:weaving' });
   expect([taskCount, warnings]).toEqual([

@@ -238,7 +238,7 @@ test('a requested port that is in use is named in the failure', async () => {
   const started = await network.start();
   await new Promise((resolve) => server.close(resolve));
   expect(started).toMatchObject({ ok: false, failure: { code: 'port-in-use' } });
-  expect(started.ok ? '' : started.failure.message).toBe(`Another program has port ${port} on 127.0.0.1.`);
+  expect(started.ok ? '' : started.failure.message).toBe(`Another program is using port ${port} on 127.0.0.1.`);
 });
 
 test('incoming connections that are silent or send late do not delay stopping', async () => {

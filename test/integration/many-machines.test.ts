@@ -78,7 +78,7 @@ it('a dozen machines join with one invitation, run a job together, and share the
   const from = (new Date().getHours() + 2) % 24;
   const when = { hours: `${from}:00-${from}:30`, onMains: false, nobodyHere: false };
   await lender.services.policy.set({ when }, call);
-  await reason(/^stands still on machine-1: rests until \d\d:00$/);
+  await reason(/^suspended on machine-1: is unavailable until \d\d:00$/);
   await lender.services.policy.set({ when: { ...when, hours: '' } }, call);
   await reason(/^running on machine-1/);
   await founder.services.tasks.cancel({ selector: String(long.job), reason: '' }, call);

@@ -67,7 +67,7 @@ it('a journal of a lower feature level is opened and upgraded, and one from a ne
     return view.message === '' ? null : view;
   });
   expect(stopped).toMatchObject({ state: 'degraded', self: { role: 'learner' } });
-  expect(stopped.message).toContain(`the swarm has moved to level ${level}`);
+  expect(stopped.message).toContain(`the swarm has moved to feature level ${level}`);
   expect(stopped.message).toContain('Update Skein on this machine');
   await ada.stop();
   expect(await recordsOf(ada.home)).toBe(records);

@@ -142,6 +142,6 @@ test('a member that is not an admin cannot pair, and does not announce itself', 
 test('pairing with a stopped machine fails with a message for the user', async () => {
   await desk.near.stop();
   expect(await laptop.near.meet(desk.id)).toMatchObject({
-    failure: { code: 'peer-unreachable', message: 'desk does not answer, or has gone.' },
+    failure: { code: 'peer-unreachable', message: 'desk does not answer or has disconnected.' },
   });
 });

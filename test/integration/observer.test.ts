@@ -58,7 +58,9 @@ it('an observer can read everything, and its writes are refused with a reason', 
       hint: 'Ask an admin for another role.',
     });
   }
-  await expect(api.table.put({ name: 'menu', value: 'x' })).rejects.toThrow('Observers may read the notes of others');
+  await expect(api.table.put({ name: 'menu', value: 'x' })).rejects.toThrow(
+    'Observers can read notes but cannot publish',
+  );
   expect((await ada.api.kv.get({ key: 'k' })).entry?.value).toBe('kept');
   expect((await ada.api.locks.show({ name: 'door' })).view.holders).toHaveLength(1);
   expect((await ada.api.tasks.show({ selector: String(job) })).view.job.counts.cancelled).toBe(0);

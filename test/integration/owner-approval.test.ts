@@ -46,9 +46,9 @@ it.each([undefined, 'balanced'] as const)(
     });
     expect(question).toMatchObject({ id: Number(selector), program: 'sh', tasks: 1, machine: { name: 'ada' } });
     const { job } = (await ada.api.tasks.show({ selector })).view;
-    expect([job.state, job.reason]).toEqual(['waiting', 'it waits until the owner of ben says yes']);
+    expect([job.state, job.reason]).toEqual(['waiting', 'it waits for approval from the owner of ben']);
     const { sentence, machines: verdicts } = await ada.api.tasks.explain({ selector });
-    expect(sentence).toContain('It waits until the owner of ben says yes.');
+    expect(sentence).toContain('It waits for approval from the owner of ben.');
     expect(verdicts.find(({ node }) => node.name === 'ben')?.verdict).toContain('waits until its owner says yes');
 
     await ben.api.policy.answer({ job: Number(selector), yes: true });
@@ -62,7 +62,7 @@ it.each([undefined, 'balanced'] as const)(
       (await ben.api.policy.questions()).length === 0 ? true : null,
     );
     await expect(ben.api.policy.answer({ job: Number(other), yes: true })).rejects.toThrow(
-      'does not wait for your word',
+      'is not waiting for your approval',
     );
   },
   90_000,
@@ -165,7 +165,9 @@ it('a saved job runs only as its owner allowed it, with numeric fields filled in
   const later = await submitSaved({}, { each: { type: 'files', globs: ['a.txt'] } });
   expect(await refusal(later)).toBe('runs only “begin” for others');
   const mark = (await ben.api.policy.offers()).find(({ name }) => name === 'begin')?.mark;
-  await expect(ben.api.policy.set({ anew: [{ name: 'begin', mark: 'another' }] })).rejects.toThrow('has just saved');
+  await expect(ben.api.policy.set({ anew: [{ name: 'begin', mark: 'another' }] })).rejects.toThrow(
+    'has just been replaced',
+  );
   await ben.api.policy.set({ anew: [{ name: 'begin', mark }] });
   expect(await ended(ada, later)).toBe('succeeded');
   await ben.api.policy.set({ only: [] });

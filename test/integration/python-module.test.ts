@@ -62,7 +62,7 @@ it.skipIf(findSystemTool('python3') === null)(
         'unknown-outcome',
         "[('a', 'succeeded', 'a\\n'), ('b', 'succeeded', 'b\\n')] succeeded",
         "True ['one', 'two']",
-        'bad-input key: is missing. Correct it and ask again.',
+        'bad-input key: is missing. Correct it and try again.',
         '',
       ]);
       expect(JSON.stringify(await ada.api.queues.show({ queue: 'photos' }))).toContain('no good');

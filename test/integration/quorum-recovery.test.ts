@@ -61,7 +61,7 @@ it('two admins force a new quorum with the same command, and neither can alone',
   expect(alone).toMatchObject({ code: 6 });
   expect(alone.err).toContain(`run “skein recover” on ${other.name}`);
   expect(await Promise.all(left.map(async (node) => (await consensus(node)).config?.epoch))).toEqual([0, 0]);
-  expect((await other.api.swarm.overview()).view.message).toContain(`${one.name} asks to go on without`);
+  expect((await other.api.swarm.overview()).view.message).toContain(`${one.name} asks to continue without`);
 
   const waiting = Promise.withResolvers<void>();
   const first = skein(one, [...command, '--timeout', '60s'], (text) => {

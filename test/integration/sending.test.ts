@@ -198,7 +198,7 @@ it('limits the number of pending transfers per sender', async () => {
     const over = (await listTransfers(ada)).filter(({ id, state }) => ids.includes(id) && state === 'failed');
     return over.length === 1 ? over[0] : null;
   });
-  expect(failed?.note).toContain('20 things from here wait there already.');
+  expect(failed?.note).toContain('20 transfers from this machine are already waiting there.');
   await Promise.all(ids.map((id) => ada.api.sending.cancel({ id })));
   await until('all to be taken back', waitMs, async () =>
     (await ben.api.swarm.overview()).view.inbox?.length === 0 ? true : null,

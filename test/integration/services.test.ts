@@ -168,7 +168,7 @@ it('a service is unavailable while its health check fails, and calls over the we
   const frames = await nodeAt(1).api.services.offer(wish, { signal: leaving.signal });
   expect((await frames.next()).value).toMatchObject({
     isOffered: false,
-    reason: 'The program answers its check with 500.',
+    reason: 'The program answered its health check with 500.',
   });
   expect(await nodeAt(0).api.services.forward({ name: 'no one' }).catch(failureOf)).toMatchObject({
     code: 'bad-input',

@@ -39,7 +39,7 @@ it('a job finishes without its submitter once the CLI has reported that the mach
   const gate = join(swarm.folder, 'gate');
   const script = `until [ -e ${gate} ]; do sleep 0.1; done; wc -c < {file} > {name}.size`;
   const submitted = await skein(ada, 'submit --on ben --each-file in/* --output {name}.size --into out', script).done;
-  expect(submitted.text).toMatch(/You can close this machine now|still to copy to ben/);
+  expect(submitted.text).toMatch(/You can close this machine now|(still to copy|to be copied) to ben/);
   await soon(async () => (await skein(ada, 'show 1').done).text).toContain('You can close this machine now');
   await ada.kill();
   await writeFile(gate, '');
@@ -50,7 +50,7 @@ it('the remaining machine runs commands, and reports what does not work', async 
   expect(await skein(ben, 'run', 'echo hi').done).toMatchObject({ code: 0, text: expect.stringMatching(/^hi$/m) });
   const { code, text } = await skein(ben, 'doctor').done;
   expect(code).toBe(1);
-  expect(text).toMatch(/ada is missing\. Jobs go on[^]*Results wait here/);
+  expect(text).toMatch(/ada is missing\. Jobs continue[^]*Results wait here/);
 });
 
 it('blocked commands report why they wait and what would help', async () => {

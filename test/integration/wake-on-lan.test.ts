@@ -71,6 +71,6 @@ it('a job that only a sleeping machine can run triggers a Wake-on-LAN packet to 
     const explained = await services.tasks.explain({ selector: String(job) }, call);
     return explained.machines.some(({ verdict }) => verdict.startsWith('woken up')) ? explained : null;
   });
-  expect(machines.find(({ node }) => node.id === id)?.verdict).toMatch(/^woken up .* ago: not here yet$/);
+  expect(machines.find(({ node }) => node.id === id)?.verdict).toMatch(/^woken up .* ago: not online yet$/);
   expect((await peer())?.wakeable).toMatchObject({ times: 1 });
 }, 120_000);

@@ -65,7 +65,9 @@ it('sharing hours follow a POSIX rule across daylight saving changes', () => {
   expect(['19:59', '20:00'].map((time) => hours.includes(at(`2027-03-28T${time}Z`)))).toEqual([false, true]);
   const now = at('2027-03-27T12:00Z');
   expect(hours.nextStart(now)).toBe(at('2027-03-28T20:00Z'));
-  expect(formatUnavailability({ why: 'hours', until: hours.nextStart(now) }, now)).toBe('rests until Sunday, 22:00');
+  expect(formatUnavailability({ why: 'hours', until: hours.nextStart(now) }, now)).toBe(
+    'is unavailable until Sunday, 22:00',
+  );
   expect(unwrapResult(WeeklyHours.parse('02:30-02:45')).nextStart(at('2027-10-31T01:10Z'))).toBe(
     at('2027-10-31T01:30Z'),
   );

@@ -7,25 +7,24 @@ export const saidOfFiles: Words = {
   '{1} does not exist (while {2})': '{1} gibt es nicht (beim <2>)',
   'the disk failed while {1} {2}: {3}': 'die Platte hat versagt beim <1> {2}: {3}',
   'check the disk and the permissions of this folder': 'prüfe die Platte und die Rechte dieses Ordners',
-  '{1} may not be read by this user.': 'Dieser Benutzer darf {1} nicht lesen.',
+  'You do not have permission to read {1}.': 'Dieser Benutzer darf {1} nicht lesen.',
   'Change its permissions, or leave it out.': 'Ändere die Rechte, oder lass es weg.',
-  'opening the content store in': 'Öffnen des Dateispeichers in',
+  'opening the file store in': 'Öffnen des Dateispeichers in',
   'given bytes': 'übergebene Daten',
-  'content {1}': 'Inhalt {1}',
-  'Reading the files was given up.': 'Das Lesen der Dateien wurde abgebrochen.',
-  'content {1} is not stored here': 'der Inhalt {1} ist hier nicht gespeichert',
-  'content {1} has {2} bytes, more than {3}': 'der Inhalt {1} hat {2} Bytes, mehr als {3}',
+  'stored file {1}': 'Inhalt {1}',
+  'Reading the files was cancelled.': 'Das Lesen der Dateien wurde abgebrochen.',
+  'file {1} is not stored here': 'der Inhalt {1} ist hier nicht gespeichert',
+  'stored file {1} has {2} bytes, more than {3}': 'der Inhalt {1} hat {2} Bytes, mehr als {3}',
   '{1}: {2} bytes arrived that do not match it': '{1}: {2} Bytes kamen an, die nicht dazu passen',
   'fetch it from another member': 'hol es von einem anderen Mitglied',
-  'the stored content {1} no longer matches its hash':
-    'der gespeicherte Inhalt {1} passt nicht mehr zu seiner Prüfsumme',
+  'the stored file {1} no longer matches its hash': 'der gespeicherte Inhalt {1} passt nicht mehr zu seiner Prüfsumme',
   'fetch it again from a member that has it': 'hol ihn noch einmal von einem Mitglied, das ihn hat',
   '{1} does not exist.': '{1} gibt es nicht.',
-  'looking for free space in': 'Suchen nach freiem Platz in',
-  'setting space aside in': 'Zurücklegen von Platz in',
+  'checking free space in': 'Suchen nach freiem Platz in',
+  'reserving space in': 'Zurücklegen von Platz in',
   'this node is stopping and starts no programs': 'Skein wird hier gerade beendet und startet keine Programme',
-  '{1} programs run already': 'es laufen schon {1} Programme',
-  'the helper that starts programs ended: {1}': 'der Helfer, der Programme startet, wurde beendet: <1>',
+  '{1} programs are already running': 'es laufen schon {1} Programme',
+  'the helper process that starts programs exited: {1}': 'der Helfer, der Programme startet, wurde beendet: <1>',
   'the working folder {1} does not exist': 'den Arbeitsordner {1} gibt es nicht',
   'there is no program {1} on this machine': 'auf diesem Rechner gibt es kein Programm {1}',
   'cmd.exe and batch files cannot take an argument that contains a line break':
@@ -40,7 +39,7 @@ export const saidOfFiles: Words = {
     '{1} ist eine Kopie, weil sich hier keine Links anlegen lassen.',
   '{1} was left out, because links cannot be created here.':
     '{1} wurde weggelassen, weil sich hier keine Links anlegen lassen.',
-  '{1} has Windows line ends; save it with LF': '{1} hat Windows-Zeilenenden; speichere die Datei mit LF',
+  '{1} has Windows line endings; save it with LF': '{1} hat Windows-Zeilenenden; speichere die Datei mit LF',
   '{1} may not be executed here ({2})': '{1} darf hier nicht ausgeführt werden ({2})',
   'cannot start {1}: {2}': '{1} lässt sich nicht starten: {2}',
   'it ended with {1}.': 'er endete mit {1}.',
@@ -87,271 +86,272 @@ export const saidOfFiles: Words = {
   'Take some, or purge a queue.': 'Nimm einige heraus, oder leere eine Warteschlange.',
   'The machine that had it was lost.': 'Der Rechner, der sie hatte, ging verloren.',
   '{1} cannot be reached.': '{1} ist nicht erreichbar.',
-  'Check that it is on and in the network, or see who else offers the same: skein services':
+  'Check that it is on and connected, or see which other machines offer the service: skein services':
     'Prüfe, ob er an und im Netz ist, oder sieh nach, wer dasselbe anbietet: skein services',
-  'That machine no longer offers this.': 'Jener Rechner bietet das nicht mehr an.',
+  'That machine no longer offers this service.': 'Jener Rechner bietet das nicht mehr an.',
   'Observers may not call services.': 'Beobachter dürfen keine Dienste benutzen.',
   'The owner of that machine does not let this one call the service.':
     'Der Besitzer jenes Rechners lässt diesen den Dienst nicht benutzen.',
   'This machine offers {1} services already.': 'Dieser Rechner bietet schon {1} Dienste an.',
-  'This machine has no valid session now: the swarm cannot be told.':
+  'This machine has no valid session now, so the service cannot be registered.':
     'Dieser Rechner hat gerade keine gültige Sitzung: Der Schwarm kann es nicht erfahren.',
   'no HTTP': 'kein HTTP',
-  'The program answers its check with {1}.': 'Das Programm beantwortet seine Prüfung mit <1>.',
-  '“{1}” is no way to choose.': '„{1}“ ist keine Art zu wählen.',
+  'The program answered its health check with {1}.': 'Das Programm beantwortet seine Prüfung mit <1>.',
+  '“{1}” is not a balancing policy.': '„{1}“ ist keine Art zu wählen.',
   'Give one of {1}.': 'Nimm eins davon: {1}.',
   'That machine does not offer “{1}”.': 'Jener Rechner bietet „{1}“ nicht an.',
-  'See who does: skein services': 'Wer es tut, zeigt: skein services',
-  'Nobody offers “{1}” now.': 'Niemand bietet gerade „{1}“ an.',
-  'See what there is: skein services': 'Was es gibt, zeigt: skein services',
-  'the call of {1} broke off, and may have taken effect':
+  'See which machines offer it: skein services': 'Wer es tut, zeigt: skein services',
+  'No machine offers “{1}” right now.': 'Niemand bietet gerade „{1}“ an.',
+  'List the available services: skein services': 'Was es gibt, zeigt: skein services',
+  'the call to {1} was interrupted and may have taken effect':
     'der Aufruf von <1> ist abgebrochen und hat vielleicht trotzdem gewirkt',
-  'See who offers it now with “skein services”, and look before you ask again.':
+  'See which machines offer it with “skein services”, and check the outcome before you try again.':
     'Wer den Dienst jetzt anbietet, zeigt „skein services“. Sieh erst nach, bevor du noch einmal fragst.',
-  'the answer of {1} is not whole: its command ended with exit code {2}':
+  'the answer from {1} is incomplete: its command exited with code {2}':
     'die Antwort von <1> ist nicht vollständig: Ihr Befehl endete mit dem Exit-Code {2}',
-  'What the command wrote to standard error is where “skein serve” runs.':
+  'The standard error of the command is shown where “skein serve” runs.':
     'Was der Befehl auf die Standardfehlerausgabe geschrieben hat, steht dort, wo „skein serve“ läuft.',
   '{1} free, {2} needed': '{1} frei, {2} nötig',
   'of {1}': 'von {1}',
   'The disk of {1} is full: {2}.': 'Die Platte von {1} ist voll: <2>.',
-  'This machine takes no new work and does not coordinate; cancelling, releasing and cleaning up still go.':
+  'This machine takes no new work and cannot be the coordinator; cancelling, releasing and cleaning up still work.':
     'Dieser Rechner nimmt keine neue Arbeit an und koordiniert nicht; abbrechen, freigeben und aufräumen geht noch.',
-  'Free some space there: it goes on by itself.': 'Schaff dort etwas Platz: Dann geht es von selbst weiter.',
-  'This machine shows what it knew{1} and takes no part.':
+  'Free some space there: it resumes automatically.': 'Schaff dort etwas Platz: Dann geht es von selbst weiter.',
+  'This machine shows its last known state{1} and does not participate.':
     'Dieser Rechner zeigt, was er wusste<1>, und macht nicht mit.',
-  'This machine shows what it knew{1} and acknowledges nothing.':
+  'This machine shows its last known state{1} and acknowledges nothing.':
     'Dieser Rechner zeigt, was er wusste<1>, und bestätigt nichts.',
-  'It tries to come back by itself; check the disk.': 'Er versucht von selbst zurückzukommen; prüfe die Platte.',
-  'The record of this machine cannot be relied on': 'Auf die Aufzeichnung dieses Rechners ist kein Verlass',
+  'It tries to recover automatically; check the disk.': 'Er versucht von selbst zurückzukommen; prüfe die Platte.',
+  'The stored state of this machine cannot be trusted': 'Auf die Aufzeichnung dieses Rechners ist kein Verlass',
   'The disk failed': 'Die Platte hat versagt',
   'This machine has no vote until the others give it one, because {1}.':
     'Dieser Rechner stimmt nicht mit ab, bis die anderen es ihm erlauben, denn <1>.',
-  'If nobody coordinates, an admin can go on with what is there: skein recover.':
+  'If there is no coordinator, an admin can continue with the remaining data: skein recover.':
     'Wenn niemand koordiniert, kann ein Admin mit dem weitermachen, was da ist: skein recover.',
-  'This machine came back at {1} without its record of the log, because {2}.':
+  'This machine restarted at {1} without its copy of the log, because {2}.':
     'Dieser Rechner kam um {1} ohne sein Protokoll zurück, denn <2>.',
-  'It learns everything from the others and votes again once they choose it.':
+  'It copies the state from the other machines and votes again once they make it a voter.':
     'Er lernt alles von den anderen und stimmt wieder mit ab, sobald sie ihn wählen.',
-  'Check the disk; what was put aside lies in {1}/suspect.':
+  'Check the disk; the old data was moved to {1}/suspect.':
     'Prüfe die Platte; was beiseitegelegt wurde, liegt in {1}/suspect.',
   'it could not be trusted': 'es war kein Verlass darauf',
-  'Free some space or mend the disk; nothing was begun.':
+  'Free some space or repair the disk; nothing was started.':
     'Schaff etwas Platz oder bring die Platte in Ordnung; nichts wurde begonnen.',
   'are needed by {1}': 'brauchen noch <1>',
-  'are results of {1} that do not lie in their folder yet':
+  'are results of {1} that have not been saved to their folder yet':
     'sind Ergebnisse für <1>, die noch nicht in ihrem Ordner liegen',
   'are messages that wait in queues': 'sind Nachrichten, die in Warteschlangen warten',
   'are in use right now': 'werden gerade benutzt',
-  'stay for a week, to run {1} again': 'bleiben eine Woche, um <1> noch einmal zu starten',
-  'The program ended well but an output is missing.': 'Das Programm endete gut, aber ein Ergebnis fehlt.',
+  'are kept for a week so that {1} can be run again': 'bleiben eine Woche, um <1> noch einmal zu starten',
+  'The program succeeded but an output is missing.': 'Das Programm endete gut, aber ein Ergebnis fehlt.',
   'in {1}': 'in {1}',
-  'The program left {1} files as results; {2} of one task can come back.':
+  'The program produced {1} result files; the limit is {2} per task.':
     'Das Programm hat {1} Dateien als Ergebnis hinterlassen; zurückkommen können {2} je Aufgabe.',
-  'Have it put them into one, for instance with tar.': 'Lass es sie in eine packen, zum Beispiel mit tar.',
+  'Pack them into an archive, for example with tar.': 'Lass es sie in eine packen, zum Beispiel mit tar.',
   'The folder {1} could not be read.': 'Der Ordner {1} konnte nicht gelesen werden.',
   '{1} belongs to another user and could not be read.':
     '{1} gehört einem anderen Benutzer und konnte nicht gelesen werden.',
-  'the task has brought something else': 'die Aufgabe hat etwas anderes mitgebracht',
-  'the list of its tasks is lost there': 'die Liste der Aufgaben ist dort verloren',
-  'it is no job of this machine': 'das ist kein Auftrag dieses Rechners',
-  'the attempt is not of that machine': 'der Versuch gehört nicht jenem Rechner',
-  'the attempt is over': 'der Versuch ist vorbei',
-  'Task {1}.{2} brought what the job did not ask for, which was left out: {3}{4}.':
+  'the task returned different outputs': 'die Aufgabe hat etwas anderes mitgebracht',
+  'its task list is missing there': 'die Liste der Aufgaben ist dort verloren',
+  'the job was not submitted by this machine': 'das ist kein Auftrag dieses Rechners',
+  'the attempt belongs to another machine': 'der Versuch gehört nicht jenem Rechner',
+  'the attempt has ended': 'der Versuch ist vorbei',
+  'Task {1}.{2} returned files that the job did not ask for, which were left out: {3}{4}.':
     'Aufgabe {1}.{2} hat etwas mitgebracht, das der Auftrag nicht verlangt hat; es wurde weggelassen: {3}<4>.',
-  'Task {1}.{2} brings {3}: free some space on this disk for it.':
+  'Task {1}.{2} has {3} of results: free some space on this disk for them.':
     'Aufgabe {1}.{2} bringt {3} mit: Schaff dafür etwas Platz auf dieser Platte.',
   'No reachable member has the files of the task.': 'Kein erreichbares Mitglied hat die Dateien der Aufgabe.',
-  'Fetching files was given up.': 'Das Holen der Dateien wurde abgebrochen.',
+  'Fetching files was cancelled.': 'Das Holen der Dateien wurde abgebrochen.',
   'Fetching files failed: {1}': 'Das Holen der Dateien ist gescheitert: <1>',
   'The submitter could not be reached to take the outputs.':
     'Der Auftraggeber war nicht erreichbar, um die Ergebnisse zu nehmen.',
   'The submitter refused the outputs: {1}': 'Der Auftraggeber hat die Ergebnisse abgelehnt: <1>',
-  'The record of where the outputs go is lost; they stay in the content store.':
+  'The destination of the outputs is no longer recorded; they remain in the file store.':
     'Wohin die Ergebnisse sollen, ist nicht mehr bekannt; sie bleiben im Dateispeicher.',
-  'The machine asked does not have the content {1}.': 'Der gefragte Rechner hat den Inhalt {1} nicht.',
-  '{1} lies outside of the folder and is left out.': '{1} liegt außerhalb des Ordners und wird weggelassen.',
+  'The other machine does not have file {1}.': 'Der gefragte Rechner hat den Inhalt {1} nicht.',
+  '{1} is outside the folder and is left out.': '{1} liegt außerhalb des Ordners und wird weggelassen.',
   'The patterns match more than {1} files.': 'Auf die Muster passen mehr als {1} Dateien.',
   'Narrow the patterns, or split the job.': 'Fass die Muster enger, oder teile den Auftrag.',
   'Nothing matches {1} in {2}.': 'Nichts passt auf {1} in {2}.',
   'Check the spelling and the folder; quote the pattern so that the shell leaves it alone.':
     'Prüfe die Schreibweise und den Ordner; setz das Muster in Anführungszeichen, damit die Shell es in Ruhe lässt.',
   'There are only folders; for the files in them: {1}/**': 'Dort sind nur Ordner; für die Dateien darin: {1}/**',
-  'Patterns leave out hidden files such as {1}, unless they begin with a dot.':
+  'Patterns leave out hidden files such as {1}, unless they start with a dot.':
     'Muster lassen versteckte Dateien wie {1} weg, wenn sie nicht mit einem Punkt beginnen.',
-  'Two different inputs would both lie at {1} in the folder of a task.':
+  'Two different inputs would have the same path {1} in the task folder.':
     'Zwei verschiedene Eingaben lägen im Ordner einer Aufgabe beide unter {1}.',
-  'Give one of them another name, or submit from a folder that holds both.':
+  'Rename one of them, or submit from a folder that contains both.':
     'Gib einer davon einen anderen Namen, oder schick den Auftrag aus einem Ordner ab, der beide enthält.',
   '{1} is a file, not a folder.': '{1} ist eine Datei, kein Ordner.',
-  'Name the folder it lies in.': 'Nenne den Ordner, in dem sie liegt.',
-  '“{1}” is not a whole path.': '„{1}“ ist kein vollständiger Pfad.',
-  'Begin at the top, as in {1}.': 'Fang ganz oben an, wie in {1}.',
+  'Give the folder that contains it.': 'Nenne den Ordner, in dem sie liegt.',
+  '“{1}” is not an absolute path.': '„{1}“ ist kein vollständiger Pfad.',
+  'Give the full path, such as {1}.': 'Fang ganz oben an, wie in {1}.',
   'There is no folder {1} on this machine.': 'Auf diesem Rechner gibt es keinen Ordner {1}.',
-  'See whether its name is right.': 'Sieh nach, ob der Name stimmt.',
-  'You may not look into {1}.': 'Du darfst nicht in {1} hineinsehen.',
-  'Choose another folder, or change its rights.': 'Wähle einen anderen Ordner, oder ändere seine Rechte.',
+  'Check the spelling.': 'Sieh nach, ob der Name stimmt.',
+  'You do not have permission to open {1}.': 'Du darfst nicht in {1} hineinsehen.',
+  'Choose another folder, or change its permissions.': 'Wähle einen anderen Ordner, oder ändere seine Rechte.',
   'Choose another folder.': 'Wähle einen anderen Ordner.',
-  '{1} is neither file nor folder and is left out.': '{1} ist weder Datei noch Ordner und wird weggelassen.',
-  '{1} points to a folder that it lies in and is left out.':
+  '{1} is not a regular file or folder and is left out.': '{1} ist weder Datei noch Ordner und wird weggelassen.',
+  '{1} points to one of its parent folders and is left out.':
     '{1} zeigt auf einen Ordner, in dem es selbst liegt, und wird weggelassen.',
   '{1} points to {2}, which does not exist{3}.': '{1} zeigt auf {2}, das es nicht gibt<3>.',
   'and is left out': 'und wird weggelassen',
   '{1} points out of the folder and is left out.': '{1} zeigt aus dem Ordner hinaus und wird weggelassen.',
-  'this system allows no file called {1}': 'dieses System erlaubt keine Datei namens {1}',
-  '{1} and {2} are one name on this system': '{1} und {2} sind auf diesem System derselbe Name',
+  'this system does not allow the file name {1}': 'dieses System erlaubt keine Datei namens {1}',
+  '{1} and {2} are the same name on this system': '{1} und {2} sind auf diesem System derselbe Name',
   'The list of tasks {1} is not one this version understands.':
     'Die Liste der Aufgaben {1} versteht diese Version nicht.',
   'Use the same version of Skein on all machines.': 'Nimm auf allen Rechnern dieselbe Version von Skein.',
   'The list of outputs in the content store is damaged.': 'Die Liste der Ergebnisse im Dateispeicher ist beschädigt.',
   'The list of tasks takes {1} bytes, more than {2}.': 'Die Liste der Aufgaben braucht {1} Bytes, mehr als {2}.',
   'Split the job.': 'Teile den Auftrag.',
-  '{1} is a link out of its folder and was left out.':
+  '{1} is a link that points outside its folder and was skipped.':
     '{1} ist ein Link aus seinem Ordner hinaus und wurde weggelassen.',
   '{1} of {2} was renamed to {3}.': '{1} von <2> wurde in {3} umbenannt.',
-  '{1} was there and is kept; the result is {2}.': '{1} war schon da und bleibt; das Ergebnis ist {2}.',
+  '{1} already exists and was kept; the result is {2}.': '{1} war schon da und bleibt; das Ergebnis ist {2}.',
   '{1} is called {2} here.': '{1} heißt hier {2}.',
   '{1} is in the way; the results are in {2}.': '{1} ist im Weg; die Ergebnisse sind in {2}.',
   '(from {1}{2})': '(von <1>{2})',
-  'What {1} left before it failed is in {2}.': 'Was <1> vor dem Scheitern hinterließ, ist in {2}.',
+  'The output of {1} from before it failed is in {2}.': 'Was <1> vor dem Scheitern hinterließ, ist in {2}.',
   '{1} (failed)': '{1} (gescheitert)',
   'The list of tasks has gone from the content store; the results stay there.':
     'Die Liste der Aufgaben ist aus dem Dateispeicher verschwunden; die Ergebnisse bleiben dort.',
   'task {1}.{2}': 'Aufgabe {1}.{2}',
-  'moved or removed since it came': 'seit der Ankunft verschoben oder entfernt',
-  'changed since it came': 'seit der Ankunft geändert',
+  'moved or removed since it arrived': 'seit der Ankunft verschoben oder entfernt',
+  'changed since it arrived': 'seit der Ankunft geändert',
   'Name another folder for the results.': 'Nenne einen anderen Ordner für die Ergebnisse.',
-  'Results cannot go to {1}: {2} is no folder.': 'Ergebnisse können nicht nach {1}: {2} ist kein Ordner.',
-  'Results cannot go to {1}: you may not write there.':
+  'Results cannot be saved to {1}: {2} is not a folder.': 'Ergebnisse können nicht nach {1}: {2} ist kein Ordner.',
+  'Results cannot be saved to {1}: you do not have write permission.':
     'Ergebnisse können nicht nach {1}: Du darfst dort nicht schreiben.',
   'The folder for results': 'Der Ordner für Ergebnisse',
-  '{1} may not be written.': '{1} darf nicht geschrieben werden.',
-  '{1} cannot be made: something else than a folder is there.':
+  '{1} is not writable.': '{1} darf nicht geschrieben werden.',
+  '{1} cannot be created: a file with that name is in the way.':
     '{1} kann nicht angelegt werden: Dort ist etwas anderes als ein Ordner.',
-  '{1} was changed since it came.': '{1} wurde seit der Ankunft geändert.',
+  '{1} has changed since it arrived.': '{1} wurde seit der Ankunft geändert.',
   'There is no job {1} any more.': 'Den Auftrag {1} gibt es nicht mehr.',
-  'Where the results of job {1} are is not on record any more.':
+  'The location of the results of job {1} is no longer recorded.':
     'Wo die Ergebnisse von Auftrag {1} sind, ist nicht mehr bekannt.',
   'Look in the folder that it was submitted from.': 'Sieh in dem Ordner nach, aus dem er abgeschickt wurde.',
   '{1} of task {2}.{3} is not in {4}.': '{1} aus Aufgabe {2}.{3} ist nicht in {4}.',
   'It may have been moved or removed.': 'Es wurde vielleicht verschoben oder entfernt.',
   '{1} is behind a link that leads out of the folder of the job.':
     '{1} liegt hinter einem Link, der aus dem Ordner des Auftrags hinausführt.',
-  '{1} is no file any more.': '{1} ist keine Datei mehr.',
+  '{1} is no longer a file.': '{1} ist keine Datei mehr.',
   'The list of files {1} is none.': 'Die Liste der Dateien {1} ist keine.',
-  'These results are on {1}, which does not give them now.':
+  'These results are on {1}, which is not serving them right now.':
     'Diese Ergebnisse sind auf {1}, das sie gerade nicht herausgibt.',
-  'Look again once it is on and runs the newest version, or open Skein on {1}.':
+  'Try again once it is online and up to date, or open Skein on {1}.':
     'Sieh noch einmal nach, wenn er an ist und die neueste Version hat, oder öffne Skein auf {1}.',
-  'The other machine cannot write messages down now.': 'Der andere Rechner kann gerade keine Nachrichten speichern.',
+  'The other machine cannot store messages right now.': 'Der andere Rechner kann gerade keine Nachrichten speichern.',
   'Observers may not send.': 'Beobachter dürfen nichts schicken.',
-  'Its disk has no room now.': 'Seine Platte hat gerade keinen Platz.',
+  'Its disk is full.': 'Seine Platte hat gerade keinen Platz.',
   'Free some space there, then send it again.': 'Schaff dort etwas Platz und schick sie dann noch einmal.',
   '{1} is away.': '{1} ist weg.',
   '{1} does not answer.': '{1} antwortet nicht.',
   '{1} runs a version of Skein without mailboxes.': '{1} hat eine Version von Skein ohne Postfächer.',
-  '{1} cannot write messages down now.': '{1} kann gerade keine Nachrichten speichern.',
+  '{1} cannot store messages right now.': '{1} kann gerade keine Nachrichten speichern.',
   'It may have arrived.': 'Sie kann angekommen sein.',
-  'See what waits: skein mail outbox': 'Was wartet, zeigt: skein mail outbox',
-  'No message with the number {1} waits here.': 'Keine Nachricht mit der Nummer {1} wartet hier.',
+  'List the pending messages: skein mail outbox': 'Was wartet, zeigt: skein mail outbox',
+  'There is no pending message with the number {1}.': 'Keine Nachricht mit der Nummer {1} wartet hier.',
   'it has {1} mailboxes already': 'er hat schon {1} Postfächer',
-  'the box “{1}” holds {2}': 'im Postfach „{1}“ liegen <2>',
-  'its boxes hold {1} of one machine': 'in seinen Postfächern liegen <1> von einem Rechner',
-  'its boxes hold {1}': 'in seinen Postfächern liegen <1>',
-  'No more than {1} wait here for other machines.': 'Hier warten höchstens <1> für andere Rechner.',
-  'See them, and take some back: skein mail outbox': 'Sieh sie an und nimm einige zurück: skein mail outbox',
+  'the mailbox “{1}” holds {2}': 'im Postfach „{1}“ liegen <2>',
+  'its mailboxes hold {1} from one machine': 'in seinen Postfächern liegen <1> von einem Rechner',
+  'its mailboxes hold {1}': 'in seinen Postfächern liegen <1>',
+  'The outbox is full: it holds at most {1}.': 'Hier warten höchstens <1> für andere Rechner.',
+  'List them and cancel some: skein mail outbox': 'Sieh sie an und nimm einige zurück: skein mail outbox',
   '{1} messages or {2}': '{1} Nachrichten oder {2}',
-  'There is no room for it: {1}.': 'Dafür ist kein Platz: <1>.',
+  'There is no space for it: {1}.': 'Dafür ist kein Platz: <1>.',
   'Send it again when a program there has read some.':
     'Schick sie noch einmal, wenn ein Programm dort einige gelesen hat.',
-  'Put that folder back from a backup, or move it away to begin with empty boxes.':
+  'Restore that folder from a backup, or move it away to start with empty mailboxes.':
     'Spiel jenen Ordner aus einer Sicherung zurück, oder schieb ihn weg, um mit leeren Postfächern zu beginnen.',
-  'Free some space or mend the disk: they come back by themselves.':
+  'Free some space or repair the disk: the mailboxes recover automatically.':
     'Schaff etwas Platz oder bring die Platte in Ordnung: Sie kommen von selbst wieder.',
-  'Messages can be neither read nor kept here: {1}': 'Nachrichten lassen sich hier weder lesen noch speichern: <1>',
-  'The message was taken back.': 'Die Nachricht wurde zurückgenommen.',
-  'Nobody waits for the answer any more.': 'Niemand wartet mehr auf die Antwort.',
-  'The message goes on its way.': 'Die Nachricht geht ihren Weg.',
-  'It could not be brought there within a week.': 'Sie konnte eine Woche lang nicht zugestellt werden.',
+  'Messages cannot be read or stored here: {1}': 'Nachrichten lassen sich hier weder lesen noch speichern: <1>',
+  'The message was cancelled.': 'Die Nachricht wurde zurückgenommen.',
+  'Stopped waiting for the answer.': 'Niemand wartet mehr auf die Antwort.',
+  'The message will still be delivered.': 'Die Nachricht geht ihren Weg.',
+  'It could not be delivered within a week.': 'Sie konnte eine Woche lang nicht zugestellt werden.',
   'Send it again.': 'Schick sie noch einmal.',
-  'This machine stops.': 'Skein wird auf diesem Rechner beendet.',
-  'The message goes on when it is started again.': 'Die Nachricht geht weiter, wenn es wieder läuft.',
-  'Only {1} of the {2} machines that should keep this message can take it now.':
+  'This machine is shutting down.': 'Skein wird auf diesem Rechner beendet.',
+  'Delivery resumes when it is started again.': 'Die Nachricht geht weiter, wenn es wieder läuft.',
+  'Only {1} of the {2} machines that should store this message can accept it now.':
     'Nur {1} der {2} Rechner, die diese Nachricht aufbewahren sollen, können sie gerade nehmen.',
-  'Nothing was put.': 'Es wurde nichts abgelegt.',
-  'Try again when more machines are on and have room on their disks.':
+  'Nothing was added to the queue.': 'Es wurde nichts abgelegt.',
+  'Try again when more machines are online and have free disk space.':
     'Versuch es noch einmal, wenn mehr Rechner an sind und Platz auf der Platte haben.',
-  'The disk has no room for the messages of others.': 'Die Platte hat keinen Platz für die Nachrichten anderer.',
-  'Content {1} is gone from {2}.': 'Der Inhalt {1} ist aus {2} verschwunden.',
+  'There is not enough disk space for messages from other machines.':
+    'Die Platte hat keinen Platz für die Nachrichten anderer.',
+  'Stored file {1} is missing from {2}.': 'Der Inhalt {1} ist aus {2} verschwunden.',
   '{1} is gone.': '{1} ist weg.',
-  '{1} is no file.': '{1} ist keine Datei.',
+  '{1} is not a file.': '{1} ist keine Datei.',
   'Name one file for each message.': 'Nenne für jede Nachricht eine Datei.',
   '{1} has {2} bytes; a message may have {3}.': '{1} hat {2} Bytes; eine Nachricht darf {3} haben.',
   'Split it, or send it: skein send': 'Teile sie, oder verschick sie: skein send',
   'There is no queue “{1}”.': 'Es gibt keine Warteschlange „{1}“.',
-  'Message {1} of {2} is with another machine now, or gone.':
+  'Message {1} of {2} was delivered to another machine or removed.':
     'Nachricht {1} von {2} ist jetzt bei einem anderen Rechner, oder weg.',
-  'Mend that, then accept it again.': 'Bring das in Ordnung und nimm es dann noch einmal an.',
-  'These are too many files.': 'Das sind zu viele Dateien.',
-  'Pack them into one first.': 'Pack sie zuerst in eine.',
-  'The list of the files is none that this version understands.': 'Die Liste der Dateien versteht diese Version nicht.',
+  'Fix that, then accept it again.': 'Bring das in Ordnung und nimm es dann noch einmal an.',
+  'There are too many files.': 'Das sind zu viele Dateien.',
+  'Pack them into an archive first.': 'Pack sie zuerst in eine.',
+  'This version of Skein cannot read the file list.': 'Die Liste der Dateien versteht diese Version nicht.',
   '{1} sends {2}{3}': '{1} schickt <2><3>',
-  'Nothing with the number {1} waits here.': 'Nichts mit der Nummer {1} wartet hier.',
+  'There is no pending transfer with the number {1}.': 'Nichts mit der Nummer {1} wartet hier.',
   'See: skein inbox': 'Siehe: skein inbox',
-  'It is not known here.': 'Das ist hier nicht bekannt.',
-  'Too many things wait there already.': 'Dort warten schon zu viele Dinge.',
+  'This transfer is unknown here.': 'Das ist hier nicht bekannt.',
+  'Too many transfers are already waiting there.': 'Dort warten schon zu viele Dinge.',
   'Send it later.': 'Schick es später.',
-  '{1} things from here wait there already.': 'Dort warten schon {1} Dinge von hier.',
-  'Send it when somebody has looked at them.': 'Schick es, wenn jemand sie angesehen hat.',
-  'The disk has no room for {1} now.': 'Die Platte hat gerade keinen Platz für {1}.',
+  '{1} transfers from this machine are already waiting there.': 'Dort warten schon {1} Dinge von hier.',
+  'Send it after those have been accepted or declined.': 'Schick es, wenn jemand sie angesehen hat.',
+  'There is not enough disk space for {1}.': 'Die Platte hat gerade keinen Platz für {1}.',
   'Free some space, then accept it again.': 'Schaff etwas Platz und nimm es dann noch einmal an.',
   'That is this machine.': 'Das ist dieser Rechner.',
   'Name another one.': 'Nenne einen anderen.',
-  '{1} things are on their way already.': '{1} Dinge sind schon unterwegs.',
+  '{1} transfers are already in progress.': '{1} Dinge sind schon unterwegs.',
   'Wait, or cancel some.': 'Warte, oder brich einige ab.',
   'Wait for it to come back: --wait, or “Send when it is back”.':
     'Warte, bis er zurückkommt: --wait oder „Schicken, wenn er zurück ist“.',
   'Skein stopped while it read the files.': 'Skein wurde beendet, während es die Dateien las.',
   'Send them again.': 'Schick sie noch einmal.',
-  'Nobody there has taken it within a week.': 'Niemand dort hat es innerhalb einer Woche angenommen.',
-  'It is not over yet.': 'Es ist noch nicht vorbei.',
+  'It was not accepted within a week.': 'Niemand dort hat es innerhalb einer Woche angenommen.',
+  'The transfer has not finished yet.': 'Es ist noch nicht vorbei.',
   'Cancel or decline it.': 'Brich es ab, oder lehne es ab.',
-  'There is nothing with the number {1}.': 'Es gibt nichts mit der Nummer {1}.',
-  '{1} is no whole path.': '{1} ist kein vollständiger Pfad.',
+  'There is no transfer with the number {1}.': 'Es gibt nichts mit der Nummer {1}.',
+  '{1} is not an absolute path.': '{1} ist kein vollständiger Pfad.',
   'A name can be given to one file only.': 'Ein Name kann nur einer einzelnen Datei gegeben werden.',
-  '“{1}” cannot be taken like this.': '„{1}“ kann so nicht genommen werden.',
-  'No files came from the page.': 'Von der Seite kamen keine Dateien.',
+  'The upload of “{1}” is invalid.': '„{1}“ kann so nicht genommen werden.',
+  'No files were uploaded.': 'Von der Seite kamen keine Dateien.',
   'The files of this job came from a browser.': 'Die Dateien dieses Auftrags kamen aus einem Browser.',
-  'They were kept for a week, and are gone.': 'Sie wurden eine Woche lang aufgehoben und sind nun weg.',
+  'They were deleted after a week.': 'Sie wurden eine Woche lang aufgehoben und sind nun weg.',
   'Choose them again in the form for a new job.': 'Wähle sie im Formular für einen neuen Auftrag noch einmal.',
   'Choose the files again.': 'Wähle die Dateien noch einmal.',
   'Too many windows are sending at once.': 'Zu viele Fenster schicken gleichzeitig.',
   'Wait a moment.': 'Warte einen Moment.',
-  'Observers may read the notes of others, and publish none.':
+  'Observers can read notes but cannot publish them.':
     'Beobachter dürfen die Notizen anderer lesen, aber keine veröffentlichen.',
   'This machine has {1} records in the table.': 'Dieser Rechner hat {1} Notizen in der Tabelle.',
   'Remove one: skein dht rm NAME': 'Entferne eine: skein dht rm NAME',
-  'Observers may read topics, and publish nothing.': 'Beobachter dürfen Themen lesen, aber nichts veröffentlichen.',
-  'This machine has no valid session now, so no key can end with it.':
+  'Observers can read topics but cannot publish.': 'Beobachter dürfen Themen lesen, aber nichts veröffentlichen.',
+  'This machine has no valid session now, so it cannot create a key that is tied to one.':
     'Dieser Rechner hat gerade keine gültige Sitzung, also kann kein Schlüssel mit ihr enden.',
-  'A range has a prefix, or a beginning and an end, not both.':
+  'A range has either a prefix or a start and an end, not both.':
     'Ein Bereich hat einen Anfang der Namen oder einen ersten und letzten Schlüssel, nicht beides.',
-  'Say what is expected: either a revision or a value.': 'Sag, was erwartet wird: eine Revision oder ein Wert.',
+  'Give either an expected revision or an expected value.': 'Sag, was erwartet wird: eine Revision oder ein Wert.',
   'There is no key {1}.': 'Es gibt keinen Schlüssel {1}.',
   'The key {1} has revision {2} now.': 'Der Schlüssel {1} hat jetzt Revision {2}.',
-  'Look at it again: skein kv get {1}': 'Sieh ihn dir noch einmal an: skein kv get {1}',
+  'Read it again: skein kv get {1}': 'Sieh ihn dir noch einmal an: skein kv get {1}',
   'a transaction was answered with {1}': 'ein Fehler in Skein selbst: Ein Vorgang wurde mit {1} beantwortet',
   '{1} watches are open on this machine.': '{1} Beobachtungen sind auf diesem Rechner offen.',
   'Close some of them.': 'Schließ einige davon.',
-  'Changes from revision {1} on are no longer all kept: {2} is the oldest revision to watch from.':
+  'Changes since revision {1} are no longer available: {2} is the oldest revision to watch from.':
     'Änderungen ab Revision {1} sind nicht mehr alle da: {2} ist die älteste Revision, ab der man zusehen kann.',
   'Read the range again, then watch from the revision after that reading ({1} or later).':
     'Lies den Bereich noch einmal und sieh dann ab der Revision danach zu ({1} oder später).',
-  'these are not the hashes of the content {1}': 'das sind nicht die Prüfsummen des Inhalts {1}',
-  '{1} broke off: {2}': '{1} brach ab: <2>',
+  'the hashes do not match file {1}': 'das sind nicht die Prüfsummen des Inhalts {1}',
+  '{1} was interrupted: {2}': '{1} brach ab: <2>',
   '{1} pieces of {2} are missing': '{1} Stücke von {2} fehlen',
   '{1} got shorter while it was read.': '{1} wurde kürzer, während es gelesen wurde.',
-  '{1} has gone from the content store.': '{1} ist aus dem Dateispeicher verschwunden.',
+  '{1} is missing from the file store.': '{1} ist aus dem Dateispeicher verschwunden.',
   '{1} is still being written: what was read may be incomplete.':
     '{1} wird noch geschrieben: Das Gelesene ist vielleicht unvollständig.',
   'A signed record has at most {1} bytes.': 'Ein signierter Eintrag hat höchstens {1} Bytes.',
@@ -368,14 +368,14 @@ export const saidOfFiles: Words = {
   'Turn on {1} and try again.': 'Schalte {1} ein und versuch es noch einmal.',
   '{1} no longer has the results; they are kept for {2} days.':
     '{1} hat die Ergebnisse nicht mehr; sie werden {2} Tage aufbewahrt.',
-  'Make them again: skein again {1}': 'Erzeuge sie neu: skein again {1}',
+  'Run the job again: skein again {1}': 'Erzeuge sie neu: skein again {1}',
   'Leave some out with --exclude or --gitignore, or split the job.':
     'Lass mit --exclude oder --gitignore einige weg, oder teile den Auftrag.',
   '{1} is left out by --exclude or an ignore file.': '{1} ist durch --exclude oder eine Ignore-Datei ausgeschlossen.',
   '{1} would change your settings; the result is {2}.': '{1} würde deine Einstellungen ändern; das Ergebnis heißt {2}.',
   'The results of job {1} go to {2}.': 'Die Ergebnisse von Auftrag {1} gehen an {2}.',
   'Fetch them there.': 'Hol sie dort.',
-  'Message {1} of {2} went back into the queue, because this machine lost touch with the swarm or is stopping.':
+  'Message {1} of {2} went back into the queue, because this machine lost contact with the swarm or is stopping.':
     'Nachricht {1} von {2} ging zurück in die Warteschlange, weil dieser Rechner den Kontakt zum Schwarm verloren hat oder beendet wird.',
   'The note has {1} bytes in UTF-8; the limit is {2}.': 'Die Notiz hat in UTF-8 {1} Bytes; die Grenze ist {2}.',
   'This machine keeps the note and tries again every minute.':

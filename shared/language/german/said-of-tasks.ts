@@ -2,12 +2,12 @@ import type { Words } from '../words.ts';
 
 /** What the node process says of tasks: where they run, why they wait, how they ended. */
 export const saidOfTasks: Words = {
-  'the one whose failure is longest ago': 'der, dessen Fehler am längsten her ist',
-  'the only one there': 'der einzige, der da ist',
-  'the less busy of two that were drawn': 'der freiere von zwei ausgelosten',
+  'the one that failed least recently': 'der, dessen Fehler am längsten her ist',
+  'the only one available': 'der einzige, der da ist',
+  'the less busy of two picked at random': 'der freiere von zwei ausgelosten',
   'the least busy': 'der freieste',
   'the next in turn': 'der nächste in der Reihe',
-  'the next in turn, by what each can do': 'der nächste in der Reihe, nach dem, was jeder kann',
+  'the next in turn, weighted by capacity': 'der nächste in der Reihe, nach dem, was jeder kann',
   'the nearest': 'der nächstgelegene',
   'Attempt {1} is {2} on {3}: {4}.{5}': 'Versuch {1} auf {3}: <2>, <4>.<5>',
   'It {1}{2}.': 'Sie <1><2>.',
@@ -20,19 +20,19 @@ export const saidOfTasks: Words = {
   '{1}{2} waiting.': '<1><2> wartend.',
   'It waits {1}.': 'Sie wartet <1>.',
   'It waits because no machine has an open session.': 'Sie wartet, weil kein Rechner eine offene Sitzung hat.',
-  'It waits for the one machine it asks for, which is not here.':
+  'It waits for the machine it requires, which is offline.':
     'Sie wartet auf den einen Rechner, den sie verlangt und der nicht da ist.',
-  'It waits for one of the {1} machines it asks for: none of them is here.':
+  'It waits for one of the {1} machines it can run on: all of them are offline.':
     'Sie wartet auf einen der {1} Rechner, die sie verlangt: Keiner davon ist da.',
-  'It waits until the owner of {1} says yes.': 'Sie wartet, bis der Besitzer von <1> ja sagt.',
+  'It waits for approval from the owner of {1}.': 'Sie wartet, bis der Besitzer von <1> ja sagt.',
   'It waits because none of {1} machines may run it.': 'Sie wartet, weil keiner von {1} Rechnern sie ausführen darf.',
   'It waits because lock {1} is held.': 'Sie wartet, weil die Sperre {1} belegt ist.',
   'It waits because another task that needs lock {1} was placed first.':
     'Sie wartet, weil eine andere Aufgabe, die die Sperre {1} braucht, vorher dran war.',
   'It waits for {1}.': 'Sie wartet auf <1>.',
   'a free slot': 'einen freien Platz',
-  'a machine with room for it': 'einen Rechner, der Platz dafür hat',
-  'It waits for {1}, which is done with it before the machines that are free.':
+  'a machine with enough free capacity': 'einen Rechner, der Platz dafür hat',
+  'It waits for {1}, which is expected to finish it sooner than the free machines.':
     'Sie wartet auf {1}: Dort ist sie eher fertig als auf den Rechnern, die frei sind.',
   'It waits for its turn: a machine is free, and takes it next.':
     'Sie wartet, bis sie an der Reihe ist: Ein Rechner ist frei und nimmt sie als Nächstes.',
@@ -130,67 +130,69 @@ export const saidOfTasks: Words = {
     '{1} Aufgaben dieses Auftrags sind dort gescheitert, und andere schaffen sie',
   'failed on a machine that fails what others can do; waits for another':
     'auf einem Rechner gescheitert, der nicht schafft, was andere schaffen; wartet auf einen anderen',
-  'This machine is leaving its swarm, or stops.': 'Dieser Rechner verlässt gerade seinen Schwarm oder wird beendet.',
-  'Ask again when it is back.': 'Frag noch einmal, wenn er zurück ist.',
+  'This machine is leaving its swarm or shutting down.':
+    'Dieser Rechner verlässt gerade seinen Schwarm oder wird beendet.',
+  'Try again when it is back.': 'Frag noch einmal, wenn er zurück ist.',
   'The list of tasks has no element {1}.': 'Die Liste der Aufgaben hat kein Element {1}.',
-  'Its files cannot lie here: {1}.': 'Ihre Dateien können hier nicht liegen: <1>.',
+  'Its files cannot be created here: {1}.': 'Ihre Dateien können hier nicht liegen: <1>.',
   'The attempt was stopped: {1}': 'Der Versuch wurde angehalten: <1>',
-  'The lock {1} was taken away.': 'Die Sperre {1} wurde weggenommen.',
+  'The lock {1} was revoked.': 'Die Sperre {1} wurde weggenommen.',
   'Task {1}.{2} has no attempt {3}.': 'Aufgabe {1}.{2} hat keinen Versuch {3}.',
-  'Each task has its message as standard input, and no other.':
+  'Each task gets its message as standard input, so no other input can be given.':
     'Jede Aufgabe hat ihre Nachricht als Standardeingabe, und keine andere.',
-  'This machine is not in touch with the others yet.': 'Dieser Rechner hat noch keinen Kontakt zu den anderen.',
-  'No message of “{1}” waits.': 'Keine Nachricht von „{1}“ wartet.',
-  'See what is in it: skein queue show {1}': 'Was darin ist, zeigt: skein queue show {1}',
-  'Messages of “{1}” went back before the job was made.':
+  'This machine is not connected to the swarm yet.': 'Dieser Rechner hat noch keinen Kontakt zu den anderen.',
+  'The queue “{1}” has no waiting messages.': 'Keine Nachricht von „{1}“ wartet.',
+  'Inspect the queue: skein queue show {1}': 'Was darin ist, zeigt: skein queue show {1}',
+  'Messages of “{1}” returned to the queue before the job was created.':
     'Nachrichten von „{1}“ gingen zurück, bevor der Auftrag fertig war.',
-  'the sandbox that its owner wants does not work: {1}':
+  'the sandbox that its owner requires does not work: {1}':
     'die Abschottung, die sein Besitzer will, funktioniert nicht: <1>',
-  'For what machines have, say tag:studio, gpu or ram>=32G.':
+  'To select machines by attribute, use for example tag:studio, gpu or ram>=32G.':
     'Für das, was Rechner haben, schreib tag:studio, gpu oder ram>=32G.',
   'Nothing is new: {1} succeeded before.': 'Nichts ist neu: <1> schon gelungen.',
   'its one task has': 'seine eine Aufgabe ist',
   'all {1} tasks have': 'alle {1} Aufgaben sind',
-  'To run them all the same, leave out --new-only.': 'Um sie trotzdem alle auszuführen, lass --new-only weg.',
+  'To run them anyway, leave out --new-only.': 'Um sie trotzdem alle auszuführen, lass --new-only weg.',
   '{1} succeeded before, and {2} left out.': '<1> schon gelungen und <2> ausgelassen.',
   'One task has': 'Eine Aufgabe ist',
   '{1} tasks have': '{1} Aufgaben sind',
-  'Only one program can be followed.': 'Nur einem Programm kann man folgen.',
+  'Output can be followed on only one machine.': 'Nur einem Programm kann man folgen.',
   'Use “skein submit --on all --wait”, then “skein logs last”.':
     'Nimm „skein submit --on all --wait“, dann „skein logs last“.',
   '{1}: its owner is asked first.': '{1}: Sein Besitzer wird zuerst gefragt.',
   'Its task waits.': 'Die Aufgabe wartet.',
   '{1} is left out: {2}.': '{1} wird ausgelassen: <2>.',
-  '{1} is away: its task waits until it is back.': '{1} ist weg: Die Aufgabe wartet, bis er zurück ist.',
+  '{1} is offline: its task waits until it is back.': '{1} ist weg: Die Aufgabe wartet, bis er zurück ist.',
   'No machine may run it.': 'Kein Rechner darf es ausführen.',
   'See them with “skein peer list”.': 'Alle zeigt „skein peer list“.',
-  'this machine was out of touch with the swarm for too long':
+  'this machine was disconnected from the swarm for too long':
     'dieser Rechner hatte zu lange keinen Kontakt zum Schwarm',
-  'it waited behind tasks that take long, while another machine was free':
+  'it was queued behind long tasks while another machine was free':
     'er wartete hinter Aufgaben, die lange dauern, während ein anderer Rechner frei war',
-  'An unforeseen error on the machine; its log has the details.':
+  'An unexpected error occurred on the machine; its log has the details.':
     'Ein unerwarteter Fehler auf dem Rechner; Einzelheiten stehen in seinem Protokoll.',
   'its owner has set it to run nothing': 'sein Besitzer lässt ihn nichts ausführen',
-  'the submitter is no member any more': 'der Auftraggeber ist kein Mitglied mehr',
-  'the submitter may only look on': 'der Auftraggeber darf nur zusehen',
-  'its owner does not run the work of this submitter': 'sein Besitzer lässt keine Arbeit dieses Auftraggebers laufen',
-  '{1} is away, and the others go on without it.': '{1} ist weg, und die anderen machen ohne ihn weiter.',
-  'sleeps: it is woken when no other machine has room': 'schläft: Er wird geweckt, wenn kein anderer Rechner Platz hat',
+  'the submitter is no longer a member': 'der Auftraggeber ist kein Mitglied mehr',
+  'the submitter is only an observer': 'der Auftraggeber darf nur zusehen',
+  'its owner does not accept work from this submitter': 'sein Besitzer lässt keine Arbeit dieses Auftraggebers laufen',
+  '{1} is offline, and the others continue without it.': '{1} ist weg, und die anderen machen ohne ihn weiter.',
+  'is asleep: it is woken when no other machine has capacity':
+    'schläft: Er wird geweckt, wenn kein anderer Rechner Platz hat',
   '{1} times so far': 'bisher {1}-mal',
-  'woken up {1} ago{2}: not here yet': 'vor <1> geweckt<2>: noch nicht da',
-  'waits for its update: its version of Skein takes tasks from the coordinator only':
+  'woken up {1} ago{2}: not online yet': 'vor <1> geweckt<2>: noch nicht da',
+  'needs an update: its version of Skein takes tasks from the coordinator only':
     'wartet auf seine Aktualisierung: Seine Version von Skein nimmt Aufgaben nur vom Koordinator',
   'the job has no signature of {1}, as it was submitted before every machine understood them':
     'der Auftrag hat keine Unterschrift von {1}, weil er abgeschickt wurde, bevor jeder Rechner sie verstand',
   '{1}.{2} attempt {3} on {4}, token {5}: {6}.': '{1}.{2} Versuch {3} auf {4}, Token {5}: <6>.',
   'Chosen because: {1}.': 'Gewählt, weil: <1>.',
-  'The input goes on at byte {1}, not at {2}.': 'Die Eingabe geht bei Byte {1} weiter, nicht bei {2}.',
+  'The input continues at byte {1}, not at {2}.': 'Die Eingabe geht bei Byte {1} weiter, nicht bei {2}.',
   '{1} is a task.': '{1} ist eine Aufgabe.',
-  'A job can follow whole jobs.': 'Ein Auftrag kann auf ganze Aufträge folgen.',
-  'Job {1} is not given out by the coordinator, and no other job can follow it.':
+  'A job can only follow whole jobs.': 'Ein Auftrag kann auf ganze Aufträge folgen.',
+  'Job {1} is not assigned by the coordinator, so no other job can follow it.':
     'Auftrag {1} verteilt nicht der Koordinator, und kein anderer Auftrag kann ihm folgen.',
   'Wait for it first: skein wait': 'Warte zuerst darauf: skein wait',
-  'Job {1} is over already: {2}.': 'Auftrag {1} ist schon vorbei: <2>.',
+  'Job {1} has already finished: {2}.': 'Auftrag {1} ist schon vorbei: <2>.',
   'Run it again with “skein retry {1}”, or follow it however it ended: --after {2}:ended':
     'Starte ihn noch einmal mit „skein retry {1}“, oder folge ihm, wie auch immer er endete: --after {2}:ended',
   'Files are sent as they are now.': 'Dateien werden so geschickt, wie sie jetzt sind.',
@@ -198,104 +200,105 @@ export const saidOfTasks: Words = {
   'The results of job {1} are not on this machine.': 'Die Ergebnisse von Auftrag {1} sind nicht auf diesem Rechner.',
   'Gather them on the machine that submitted the job.':
     'Sammle sie auf dem Rechner ein, der den Auftrag abgeschickt hat.',
-  'The results of job {1} are not there yet.': 'Die Ergebnisse von Auftrag {1} sind noch nicht da.',
+  'The results of job {1} have not arrived yet.': 'Die Ergebnisse von Auftrag {1} sind noch nicht da.',
   'Wait for them: skein wait {1}': 'Warte darauf: skein wait {1}',
   'Job {1} has not succeeded: {2}.': 'Auftrag {1} ist nicht gelungen: <2>.',
   'Run what failed again: skein retry {1}': 'Starte noch einmal, was gescheitert ist: skein retry {1}',
   '{1} of job {2} is gone.': '{1} aus Auftrag {2} ist weg.',
-  'Have it made again: skein again {1}': 'Lass es noch einmal erzeugen: skein again {1}',
-  'Job {1} has brought nothing back.': 'Auftrag {1} hat nichts zurückgebracht.',
-  'Name what it makes with --output.': 'Nenne mit --output, was er erzeugt.',
-  'The command would have {1} words, more than {2}.': 'Der Befehl hätte {1} Wörter, mehr als {2}.',
+  'Run it again: skein again {1}': 'Lass es noch einmal erzeugen: skein again {1}',
+  'Job {1} returned no files.': 'Auftrag {1} hat nichts zurückgebracht.',
+  'Name its result files with --output.': 'Nenne mit --output, was er erzeugt.',
+  'The command would have {1} arguments, more than {2}.': 'Der Befehl hätte {1} Wörter, mehr als {2}.',
   "Have a shell list the files, such as: -- sh -c 'cat *.txt'":
     "Lass eine Shell die Dateien auflisten, etwa: -- sh -c 'cat *.txt'",
   'Job {1} takes no input here.': 'Auftrag {1} nimmt hier keine Eingabe.',
-  'Its standard input is gone with the command that gave it.':
+  'Its standard input was closed when the submitting command exited.':
     'Seine Standardeingabe ist mit dem Befehl verschwunden, der sie gab.',
-  'its signature is not one of the submitter for this job':
+  'its signature does not match the submitter and this job':
     'die Unterschrift für diesen Auftrag ist nicht vom Auftraggeber',
-  'the submitter has signed it once, as job {1}': 'der Auftraggeber hat ihn einmal unterschrieben, als Auftrag {1}',
+  'its signature was already used for job {1}': 'der Auftraggeber hat ihn einmal unterschrieben, als Auftrag {1}',
   'it waits {1}': 'wartet <1>',
   'it {1}': '<1>',
   'the lock {1} is held by {2} ({3})': 'die Sperre {1} hält gerade {2} (<3>)',
-  'the lock {1} was lost by its holder and is not given to anyone for a while':
+  'the lock {1} was lost by its holder and is blocked until its delay ends':
     'die Sperre {1} ging ihrem Inhaber verloren und wird eine Weile niemandem gegeben',
   'the lock {1} lets one task run at a time': 'die Sperre {1} lässt eine Aufgabe zugleich laufen',
   'the {1} that may run it': '<1>, die es ausführen dürfen',
   'all slots of {1} are taken': 'alle Plätze sind belegt: <1>',
-  'other tasks have the memory or the cores of {1}': 'andere Aufgaben haben den Speicher oder die Kerne: <1>',
-  '{1} is done with it before the machines that are free': '{1} ist damit eher fertig als die Rechner, die frei sind',
+  'other tasks are using the memory or the cores of {1}': 'andere Aufgaben haben den Speicher oder die Kerne: <1>',
+  '{1} is expected to finish it sooner than the free machines':
+    '{1} ist damit eher fertig als die Rechner, die frei sind',
   'about to be assigned': 'wird gleich zugeteilt',
   'The machine that holds the output did not answer.': 'Der Rechner, der die Ausgabe hat, hat nicht geantwortet.',
-  '{1} {2} is here, and the job needs {3}{4}': 'hier ist {1} <2>, und der Auftrag braucht {3}{4}',
+  '{1} {2} is installed, but the job needs {3}{4}': 'hier ist {1} <2>, und der Auftrag braucht {3}{4}',
   'of an unknown version': 'in unbekannter Version',
-  'no machine is here to run it': 'kein Rechner ist da, der es ausführen könnte',
-  'it asks for {1}, not here now': 'verlangt wird <1>, gerade nicht da',
-  'it waits until the owner of {1} says yes': 'wartet, bis der Besitzer von <1> ja sagt',
+  'no machine is online to run it': 'kein Rechner ist da, der es ausführen könnte',
+  'it requires {1}, currently offline': 'verlangt wird <1>, gerade nicht da',
+  'it waits for approval from the owner of {1}': 'wartet, bis der Besitzer von <1> ja sagt',
   '{1} may not run it: {2}': '{1} darf es nicht ausführen: <2>',
   'and others': 'und andere',
   'no machine may run it ({1}{2})': 'kein Rechner darf es ausführen (<1><2>)',
-  'It can never run as things are': 'So kann es nie laufen',
+  'It cannot run on the current machines': 'So kann es nie laufen',
   'It waits': 'Es wartet',
-  'a line for a shell is given as: sh -c {1}': 'eine Zeile für eine Shell gibt man so an: sh -c {1}',
-  'a file of yours travels with --input {1}': 'eine eigene Datei reist mit --input {1} mit',
-  '{1} has what it needs, and is away': '{1} hat, was es braucht, und ist weg',
-  'no machine is known to have what it needs; {1} has not said yet':
+  'to run a shell command, use: sh -c {1}': 'eine Zeile für eine Shell gibt man so an: sh -c {1}',
+  'to send your own file, add --input {1}': 'eine eigene Datei reist mit --input {1} mit',
+  '{1} meets its requirements but is offline': '{1} hat, was es braucht, und ist weg',
+  'no machine is known to meet its requirements; {1} has not reported yet':
     'kein Rechner hat bekanntlich, was es braucht; {1} hat es noch nicht gesagt',
-  'it is kept off every machine that could run it': 'jeder Rechner, der es ausführen könnte, ist ausgeschlossen',
-  'no machine has what it needs; {1} comes closest, but {2}':
+  'every machine that could run it is excluded': 'jeder Rechner, der es ausführen könnte, ist ausgeschlossen',
+  'no machine meets its requirements; {1} comes closest, but {2}':
     'kein Rechner hat, was es braucht; {1} kommt am nächsten, aber: <2>',
-  'The work was given up before it began.': 'Die Arbeit wurde abgebrochen, bevor sie begann.',
-  'The table has no rows below the names of its columns.': 'Die Tabelle hat unter den Spaltennamen keine Zeilen.',
-  'The table has {1} rows: a job may have {2} tasks.':
+  'The task was cancelled before it started.': 'Die Arbeit wurde abgebrochen, bevor sie begann.',
+  'The table has no rows below its header.': 'Die Tabelle hat unter den Spaltennamen keine Zeilen.',
+  'The table has {1} rows: a job can have at most {2} tasks.':
     'Die Tabelle hat {1} Zeilen: Ein Auftrag darf {2} Aufgaben haben.',
   'Split it, and submit a job for each part.': 'Teile sie und mach für jeden Teil einen Auftrag.',
-  'A cell holds a zero character, which no program can be given.':
+  'A cell contains a NUL character, which cannot be passed to a program.':
     'Eine Zelle enthält ein Nullzeichen, das kein Programm bekommen kann.',
-  'Take it out.': 'Nimm es heraus.',
+  'Remove it.': 'Nimm es heraus.',
   'Several columns are called {1}.': 'Mehrere Spalten heißen {1}.',
-  'Say which by its number, such as {{1}}.': 'Sag mit der Nummer, welche, etwa {{1}}.',
+  'Refer to the column by its number, such as {{1}}.': 'Sag mit der Nummer, welche, etwa {{1}}.',
   'Line {1} has {2} cells, but line {3} names {4} columns.':
     'Zeile {1} hat {2} Zellen, aber Zeile {3} nennt {4} Spalten.',
-  'Put quotes around a cell that holds the separator, and the names of the columns into the first line.':
+  'Put quotes around cells that contain the separator, and put the column names in the first line.':
     'Setz eine Zelle, die das Trennzeichen enthält, in Anführungszeichen und die Namen der Spalten in die erste Zeile.',
   'Taken as a title above the table, not as a row: {1}.': 'Als Überschrift der Tabelle genommen, nicht als Zeile: {1}.',
-  'Line {1} lacks cells: it is a task all the same, with empty ones.':
+  'Line {1} has too few cells: it still gets a task, with empty values.':
     'In Zeile {1} fehlen Zellen: Sie wird trotzdem eine Aufgabe, mit leeren Werten.',
-  'Line {1} has text where all others have numbers: it is a task all the same.':
+  'Line {1} has text where all others have numbers: it still gets a task.':
     'In Zeile {1} steht Text, wo alle anderen Zahlen haben: Sie wird trotzdem eine Aufgabe.',
-  'Line {1} looks like the sum of the others: it is a task all the same.':
+  'Line {1} looks like the sum of the others: it still gets a task.':
     'Zeile {1} sieht aus wie die Summe der anderen: Sie wird trotzdem eine Aufgabe.',
   'Line {1} has spaces before or after a value: its task gets them, too.':
     'In Zeile {1} stehen Leerzeichen vor oder hinter einem Wert: Ihre Aufgabe bekommt sie mit.',
   'A quote is opened and never closed.': 'Ein Anführungszeichen wird geöffnet und nie geschlossen.',
-  'Line {1}: a quote stands where none may be.': 'Zeile {1}: Ein Anführungszeichen steht, wo keins stehen darf.',
+  'Line {1}: a quote is misplaced.': 'Zeile {1}: Ein Anführungszeichen steht, wo keins stehen darf.',
   'Put quotes around the whole cell, right beside the separators, and double those inside: "5"" disk".':
     'Setz die ganze Zelle in Anführungszeichen, direkt an die Trennzeichen, und verdopple die inneren: "5"" disk".',
   'The cells may be separated by “{1}” or by “{2}”.': 'Die Zellen können durch „{1}“ oder durch „{2}“ getrennt sein.',
-  'Say which in a first line of its own: sep={1}': 'Sag es in einer eigenen ersten Zeile: sep={1}',
+  'Add a first line that names the separator: sep={1}': 'Sag es in einer eigenen ersten Zeile: sep={1}',
   'The list': 'Die Liste',
   'Entry {1}': 'Eintrag {1}',
-  '{1} is no JSON object.': '<1> ist kein JSON-Objekt.',
-  'Give an object such as {"name": "Anna"} a line.': 'Schreib je Zeile ein Objekt wie {"name": "Anna"}.',
-  '{1} is no JSON.': '<1> ist kein JSON.',
+  '{1} is not a JSON object.': '<1> ist kein JSON-Objekt.',
+  'Write one object per line, such as {"name": "Anna"}.': 'Schreib je Zeile ein Objekt wie {"name": "Anna"}.',
+  '{1} is not valid JSON.': '<1> ist kein JSON.',
   'There is no file {1} to read as standard input.': 'Es gibt keine Datei {1} für die Standardeingabe.',
   'The file for the standard input is missing.': 'Die Datei für die Standardeingabe fehlt.',
   'take messages of a queue': 'Nachrichten einer Warteschlange nehmen',
   'take a lock': 'eine Sperre nehmen',
   'wait for other jobs': 'auf andere Aufträge warten',
-  'A job that this machine gives out itself cannot {1}: that needs the coordinator.':
+  'A job that this machine assigns itself cannot {1}: that needs the coordinator.':
     'Ein Auftrag, den dieser Rechner selbst verteilt, kann nicht <1>: Das braucht den Koordinator.',
   'Let the coordinator assign the tasks: leave out --assign balanced.':
     'Lass den Koordinator die Aufgaben zuteilen: ohne --assign balanced.',
-  'Every member reads what is in a queue, and this job is private.':
+  'A private job cannot use a queue, because every member can read queues.':
     'Jedes Mitglied liest, was in einer Warteschlange ist, und dieser Auftrag ist privat.',
   '{1} was not stored.': '{1} wurde nicht gespeichert.',
-  '{1} and {2} would both lie at {3} in the folder of a task.':
+  '{1} and {2} would have the same path {3} in the task folder.':
     '{1} und {2} lägen im Ordner einer Aufgabe beide unter {3}.',
-  'Submit from a folder that holds both.': 'Schick den Auftrag aus einem Ordner ab, der beide enthält.',
+  'Submit from a folder that contains both.': 'Schick den Auftrag aus einem Ordner ab, der beide enthält.',
   'The messages of the job were not taken.': 'Die Nachrichten des Auftrags wurden nicht genommen.',
-  'Line {1} is empty, and has a task like the others.': 'Zeile {1} ist leer und bekommt wie die anderen eine Aufgabe.',
+  'Line {1} is empty but still gets a task.': 'Zeile {1} ist leer und bekommt wie die anderen eine Aufgabe.',
   'The range {1} to {2} is empty.': 'Der Bereich {1} bis {2} ist leer.',
   'The second number must not be below the first.': 'Die zweite Zahl darf nicht kleiner sein als die erste.',
   'Command and environment take {1} bytes, more than {2}.': 'Befehl und Umgebung brauchen {1} Bytes, mehr als {2}.',
@@ -304,19 +307,19 @@ export const saidOfTasks: Words = {
   'Name outputs relative to the folder the program runs in.':
     'Nenne Ergebnisse vom Ordner aus, in dem das Programm läuft.',
   'The log gave the job no number.': 'Das Protokoll hat dem Auftrag keine Nummer gegeben.',
-  'A need with alternatives': 'Ein Bedarf mit Alternativen',
+  'A requirement with alternatives': 'Ein Bedarf mit Alternativen',
   'A job over rows': 'Ein Auftrag über Tabellenzeilen',
   'A job with {dir}, {noext} or the like': 'Ein Auftrag mit {dir}, {noext} oder Ähnlichem',
   'And {1} more like these.': 'Und {1} weitere dieser Art.',
-  'Tasks may bring back files of the same names: each gets a folder in {1}, such as {2}.':
+  'Tasks may return files with the same names, so each gets a folder in {1}, such as {2}.':
     'Aufgaben bringen vielleicht Dateien mit gleichen Namen zurück: Jede bekommt einen Ordner in {1}, etwa {2}.',
-  'If their names differ, ask for “{1}”: then all lie in one folder.':
+  'If their names differ, ask for “{1}” to get them all in one folder.':
     'Wenn sich die Namen unterscheiden, verlange „{1}“: Dann liegen alle in einem Ordner.',
   'the program may not be executed': 'das Programm darf nicht ausgeführt werden',
   'the shell found no such program': 'die Shell fand kein solches Programm',
   'killed, probably out of memory': 'abgewürgt, wahrscheinlich fehlte Speicher',
   'crashed with a memory fault': 'mit einem Speicherfehler abgestürzt',
-  'asked to end': 'zum Beenden aufgefordert',
+  'asked to terminate': 'zum Beenden aufgefordert',
   'exit code 0': 'Rückgabewert 0',
   'exit code {1}{2}': 'Rückgabewert {1}<2>',
   'ended by {1}': 'beendet durch {1}',
@@ -327,43 +330,43 @@ export const saidOfTasks: Words = {
   'all {1} tasks succeeded': 'alle {1} Aufgaben gelungen',
   'timed out': 'zu lange gelaufen',
   'stopped after {1}: {2}': 'aufgehört nach <1>: <2>',
-  'files on their way: {1}': 'Dateien unterwegs: <1>',
-  '{1} of {2} done, {3} at work{4}{5}': '{1} von {2} fertig, {3} in Arbeit<4><5>',
+  'transferring files: {1}': 'Dateien unterwegs: <1>',
+  '{1} of {2} done, {3} running{4}{5}': '{1} von {2} fertig, {3} in Arbeit<4><5>',
   '{1}; the others wait: {2}': '<1>; die anderen warten: <2>',
-  'Files of job {1} had to make room on the disk.': 'Dateien von Auftrag {1} mussten auf der Platte Platz machen.',
+  'Files of job {1} were deleted to free disk space.': 'Dateien von Auftrag {1} mussten auf der Platte Platz machen.',
   'may run it': 'darf es ausführen',
   'a few seconds left': 'noch ein paar Sekunden',
   'about {1} s left': 'noch etwa {1} s',
   'about {1} min left': 'noch etwa {1} min',
   'about {1} h left': 'noch etwa {1} h',
-  'it took {1} of memory, and with the work of others more than the owner of that machine lends':
+  'it used {1} of memory, which together with other tasks exceeds the limit set by the owner of that machine':
     'es brauchte {1} Speicher, mit der Arbeit anderer mehr, als der Besitzer dieses Rechners leiht',
-  'it took {1} of memory, more than its machine lends others; submit it again with --memory {2}':
+  'it used {1} of memory, more than its machine shares with others; submit it again with --memory {2}':
     'es brauchte {1} Speicher, mehr, als sein Rechner anderen leiht; noch einmal abschicken mit --memory {2}',
-  'it took {1} of memory, more than the {2} that it asked for; submit it again with --memory {3}':
+  'it used {1} of memory, more than the {2} that it requested; submit it again with --memory {3}':
     'sie brauchte {1} Speicher, mehr als die verlangten {2}; schick den Auftrag noch einmal mit --memory {3} ab',
-  'stands still on {1}: {2}': 'steht auf {1} still: <2>',
+  'suspended on {1}: {2}': 'steht auf {1} still: <2>',
   'Columns are: {1}{2}.': 'Spalten sind: {1}<2>.',
   'and more': 'und weitere',
   'The command uses no column of the table.': 'Der Befehl benutzt keine Spalte der Tabelle.',
-  '{{1}} is no column and stays as it is.': '{{1}} ist keine Spalte und bleibt, wie es ist.',
-  '{{1}} stands for nothing here: the job has no {2}.': '{{1}} steht hier für nichts: Der Auftrag hat keine <2>.',
+  '{{1}} is not a column and is left unchanged.': '{{1}} ist keine Spalte und bleibt, wie es ist.',
+  '{{1}} has no value here: the job has no {2}.': '{{1}} steht hier für nichts: Der Auftrag hat keine <2>.',
   'full: {1}{2}': 'voll: <1><2>',
-  'free, but others are done sooner: {1}{2}': 'frei, aber andere sind eher fertig: <1><2>',
+  'free, but others would finish sooner: {1}{2}': 'frei, aber andere sind eher fertig: <1><2>',
   'free: {1}{2}{3}': 'frei: <1><2><3>',
   'has {1} of its files already': 'hat schon {1} seiner Dateien',
   'The value “{1}” cannot be quoted inside {2}.': 'Der Wert „{1}“ lässt sich innerhalb von {2} nicht maskieren.',
   'Move the placeholder elsewhere in the script, or pass the value with --env.':
     'Setz den Platzhalter an eine andere Stelle im Skript, oder übergib den Wert mit --env.',
-  'The command contains a zero character, which no program can be given.':
+  'The command contains a NUL character, which cannot be passed to a program.':
     'Der Befehl enthält ein Nullzeichen, das sich keinem Programm übergeben lässt.',
   'A task created more than {1} files, and none came back.':
     'Eine Aufgabe hat mehr als {1} Dateien erzeugt, und keine kam zurück.',
   'Name those you need with --output.': 'Nenne mit --output die, die du brauchst.',
   'The files of a task did not come back: {1}': 'Die Dateien einer Aufgabe kamen nicht zurück: <1>',
-  '{1} is saved as UTF-16; save it as UTF-8 with LF line ends':
+  '{1} is saved as UTF-16; save it as UTF-8 with LF line endings':
     '{1} ist als UTF-16 gespeichert; speichere es als UTF-8 mit LF-Zeilenenden',
-  '{1} begins with a byte order mark (BOM); save it as UTF-8 without one, with LF line ends':
+  '{1} starts with a byte order mark (BOM); save it as UTF-8 without one, with LF line endings':
     '{1} beginnt mit einer Byte-Order-Mark (BOM); speichere es als UTF-8 ohne sie, mit LF-Zeilenenden',
   'skein: a program could not be found or started in the sandbox of this machine, which hides most files of its owner':
     'skein: Ein Programm ließ sich in der Sandbox dieses Rechners nicht finden oder starten; sie verbirgt die meisten Dateien des Besitzers',

@@ -2,6 +2,7 @@ import type { Words } from '../words.ts';
 
 /** Single words and counts, which stand in the texts of the window and in those of the node process. */
 export const singleWords: Words = {
+  applied: 'übernommen',
   '{1} entry': '{1} Eintrag',
   '{1} entries': '{1} Einträge',
   '{1} permit': '{1} Zugang',

@@ -9,52 +9,53 @@ export const unreachable: Words = {
   'Attempts lost with their machines: {1}.': 'Mit ihren Rechnern verlorene Versuche: {1}.',
   'an attempt was lost with its machine': 'ein Versuch ging mit seinem Rechner verloren',
   'job number {1} is not available': 'die Auftragsnummer {1} ist nicht verfügbar',
-  'Jobs go on with the machines that are here; locks, queues and values wait.':
+  'Jobs continue on the machines that are online; locks, queues and values wait.':
     'Aufträge laufen auf den erreichbaren Rechnern weiter; Sperren, Warteschlangen und Werte warten.',
   'New tasks, locks, queues and values wait.': 'Neue Aufgaben, Sperren, Warteschlangen und Werte warten.',
   'Some results were lost with the machine that made them.':
     'Einige Ergebnisse gingen mit dem Rechner verloren, der sie erzeugt hat.',
-  'There is no room for them.': 'Dafür ist kein Platz.',
+  'There is not enough disk space for them.': 'Dafür ist kein Platz.',
   'The job was not submitted: locks, queues and --at-once need a majority of the voters.':
     'Der Auftrag wurde nicht angenommen: Sperren, Warteschlangen und --at-once brauchen eine Mehrheit der Wähler.',
   'They keep running, and others start them too after {1} s at the earliest.':
     'Sie laufen weiter, und andere beginnen sie frühestens nach {1} s ebenfalls.',
-  'Nobody coordinates: locks, queues and values wait': 'Niemand koordiniert: Sperren, Warteschlangen und Werte warten',
-  '{1} is given up: others get its locks': '{1} wird aufgegeben: Andere bekommen seine Sperren',
+  'There is no coordinator: locks, queues and values wait':
+    'Niemand koordiniert: Sperren, Warteschlangen und Werte warten',
+  '{1} is considered lost: its locks are released': '{1} wird aufgegeben: Andere bekommen seine Sperren',
   'one more failure stops locks, queues and values': 'ein weiterer Ausfall hält Sperren, Warteschlangen und Werte an',
   'Turn on the missing machines.': 'Schalte die fehlenden Rechner ein.',
   'If they are gone for good: skein recover': 'Wenn sie für immer weg sind: skein recover',
   '{1} was removed from the swarm': '{1} wurde aus dem Schwarm entfernt',
-  'nobody waits for it any more': 'niemand wartet mehr darauf',
-  'The machine that submitted this job is out of reach.':
+  'the command that was waiting for it has exited': 'niemand wartet mehr darauf',
+  'The machine that submitted this job is unreachable.':
     'Der Rechner, von dem dieser Auftrag stammt, ist nicht erreichbar.',
   'A job log is damaged.': 'Ein Auftragsprotokoll ist beschädigt.',
-  'the command that waits for it was out of reach': 'der Befehl, der darauf wartet, war nicht erreichbar',
+  'the command that waits for it was unreachable': 'der Befehl, der darauf wartet, war nicht erreichbar',
   'results were lost with {1}, which was removed': 'Ergebnisse gingen mit {1} verloren, der entfernt wurde',
   'Run the task again with “skein retry {1}.{2}”.': 'Wiederhole die Aufgabe mit „skein retry {1}.{2}“.',
-  'its files were out of reach': 'ihre Dateien waren nicht erreichbar',
+  'its files were unreachable': 'ihre Dateien waren nicht erreichbar',
   'another job has the same number': 'ein anderer Auftrag hat dieselbe Nummer',
-  'another attempt has taken its place': 'ein anderer Versuch hat ihn ersetzt',
-  'this job needs a majority of the voters, and no coordinator is heard':
+  'another attempt has replaced it': 'ein anderer Versuch hat ihn ersetzt',
+  'this job needs a majority of the voters, and no coordinator is reachable':
     'dieser Auftrag braucht eine Mehrheit der Wähler, und kein Koordinator ist zu hören',
-  '{1} is out of reach, and no other machine has taken over its jobs yet':
+  '{1} is unreachable, and no other machine has taken over its jobs yet':
     '{1} ist nicht erreichbar, und noch hat kein anderer Rechner seine Aufträge übernommen',
-  'this machine was out of touch, and waits to hear what the others have done':
+  'this machine was disconnected and is catching up with the others':
     'dieser Rechner war getrennt und wartet darauf, was die anderen erledigt haben',
-  'it is tried again in {1}; last time: {2}': 'nächster Versuch in {1}; zuletzt: {2}',
-  'only {1} may start its tasks, and is out of reach': 'nur {1} darf seine Aufgaben starten und ist nicht erreichbar',
-  'its remaining inputs are on {1}, which is out of reach':
+  'it will be retried in {1}; last time: {2}': 'nächster Versuch in {1}; zuletzt: {2}',
+  'only {1} may start its tasks, and it is unreachable': 'nur {1} darf seine Aufgaben starten und ist nicht erreichbar',
+  'its remaining inputs are on {1}, which is unreachable':
     'die übrigen Eingaben liegen auf {1}, und der ist nicht erreichbar',
-  '{1} is out of reach, and may still be running it': '{1} ist nicht erreichbar und arbeitet vielleicht noch daran',
+  '{1} is unreachable and may still be running it': '{1} ist nicht erreichbar und arbeitet vielleicht noch daran',
   '{1} is back, and about to report': '{1} ist zurück und meldet sich gleich',
   'a second attempt starts when a slot is idle': 'ein zweiter Versuch beginnt, sobald ein Platz ungenutzt ist',
   'a second attempt may start in {1}': 'ein zweiter Versuch beginnt frühestens in {1}',
   'results are on their way from {1}': 'Ergebnisse sind von {1} unterwegs',
-  'results are still on {1}, which is out of reach': 'Ergebnisse liegen noch auf {1}, und der ist nicht erreichbar',
+  'results are still on {1}, which is unreachable': 'Ergebnisse liegen noch auf {1}, und der ist nicht erreichbar',
   'It waits: {1}.': 'Wartet: {1}.',
   'Keep this machine on: {1}.': 'Lass diesen Rechner an: {1}.',
   'You can close this machine now.': 'Du kannst diesen Rechner jetzt zuklappen.',
-  'The results come when it is back.': 'Die Ergebnisse kommen, wenn er zurück ist.',
+  'The results arrive when it is back.': 'Die Ergebnisse kommen, wenn er zurück ist.',
   'not all machines have been updated': 'noch sind nicht alle Rechner aktualisiert',
   'this job needs a majority, and the others have none without it':
     'dieser Auftrag braucht eine Mehrheit, und ohne ihn haben die anderen keine',
@@ -62,12 +63,12 @@ export const unreachable: Words = {
   'it runs a task that no other machine can take over':
     'auf ihm läuft eine Aufgabe, die kein anderer Rechner übernehmen kann',
   'no other machine can take over this job now': 'kein anderer Rechner kann diesen Auftrag gerade übernehmen',
-  'Keep this machine on: the inputs are still to copy to {1}.':
+  'Keep this machine on: the inputs still have to be copied to {1}.':
     'Lass diesen Rechner an: Die Eingaben sind noch nach {1} zu kopieren.',
   'Keep this machine on: the inputs could not be copied to {1}.':
     'Lass diesen Rechner an: Die Eingaben ließen sich nicht nach {1} kopieren.',
   'Keep this machine on: {1} still to copy to {2}.': 'Lass diesen Rechner an: Noch {1} sind nach {2} zu kopieren.',
-  'A fault on this machine keeps tasks from running here: {1}':
+  'A fault on this machine prevents tasks from running here: {1}':
     'Wegen eines Fehlers auf diesem Rechner laufen hier keine Aufgaben: {1}',
   'This machine cannot store its list of jobs: {1}': 'Dieser Rechner kann seine Auftragsliste nicht speichern: {1}',
   'Check the free space and the permissions of its home folder.':

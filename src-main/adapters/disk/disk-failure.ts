@@ -43,7 +43,7 @@ export function unreadableFailure(error: unknown, files: readonly { readonly abs
   if (refused === undefined) return null;
   return {
     code: 'not-authorised',
-    message: `${refused.absolute} may not be read by this user.`,
+    message: `You do not have permission to read ${refused.absolute}.`,
     hint: 'Change its permissions, or leave it out.',
   };
 }

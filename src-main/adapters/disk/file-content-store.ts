@@ -88,7 +88,7 @@ export async function openContentStore(
     for await (const entry of listBlobs(dir)) bytes += entry.bytes;
     return ok(new FileContentStore(dir, bytes, { owner, roomFor, departures, flushAll }));
   } catch (error) {
-    return { ok: false, failure: diskFailure(error, 'opening the content store in', dir) };
+    return { ok: false, failure: diskFailure(error, 'opening the file store in', dir) };
   }
 }
 
@@ -162,7 +162,7 @@ class FileContentStore implements ContentStore {
     const wanted = expected === undefined ? null : { hash: expected, bytes: bytes.length };
     if (bytes.length > inlineHashBytesMax) return this.#store([bytes], wanted, 'given bytes', bytes.length, hold);
     const content = { hash: contentHash(createHash('sha256').update(bytes).digest('hex')), bytes: bytes.length };
-    if (wanted !== null && wanted.hash !== content.hash) return unexpected(`content ${wanted.hash}`, content);
+    if (wanted !== null && wanted.hash !== content.hash) return unexpected(`stored file ${wanted.hash}`, content);
     const temporary = this.#temporary();
     hold?.keep([content.hash]);
     try {
@@ -175,7 +175,7 @@ class FileContentStore implements ContentStore {
   }
 
   putStream(expected: StoredBlob, chunks: AsyncIterable<Uint8Array>): Promise<Result<StoredBlob>> {
-    return this.#store(chunks, expected, `content ${expected.hash}`, expected.bytes);
+    return this.#store(chunks, expected, `stored file ${expected.hash}`, expected.bytes);
   }
 
   async stage(files: readonly FileToStore[], options: StagingOptions): Promise<Result<readonly StoredFile[]>> {
@@ -197,7 +197,7 @@ class FileContentStore implements ContentStore {
         ),
       );
     } catch (error) {
-      if (options.signal?.aborted === true) return fail('cancelled', 'Reading the files was given up.');
+      if (options.signal?.aborted === true) return fail('cancelled', 'Reading the files was cancelled.');
       const unreadable = unreadableFailure(error, files);
       return { ok: false, failure: unreadable ?? blobStoreFailure(error, false, errorPath(error) ?? 'files') };
     }
@@ -253,7 +253,7 @@ class FileContentStore implements ContentStore {
     try {
       const read = await this.#pool.run({ type: 'read', path, bytesMax });
       if (typeof read === 'number')
-        return fail('limit-reached', `content ${hash} has ${String(read)} bytes, more than ${String(bytesMax)}`);
+        return fail('limit-reached', `stored file ${hash} has ${String(read)} bytes, more than ${String(bytesMax)}`);
       return read === null ? absent(hash) : ok(Buffer.from(read.buffer, read.byteOffset, read.byteLength));
     } catch (error) {
       return { ok: false, failure: diskFailure(error, 'reading', path) };
@@ -478,13 +478,13 @@ class FileContentStore implements ContentStore {
   }
 }
 
-const absent = (hash: ContentHash): Result<never> => fail('not-found', `content ${hash} is not stored here`);
+const absent = (hash: ContentHash): Result<never> => fail('not-found', `file ${hash} is not stored here`);
 
 const unexpected = (what: string, { bytes }: StoredBlob): Result<never> =>
   fail('corrupt', `${what}: ${String(bytes)} bytes arrived that do not match it`, 'fetch it from another member');
 
 const damaged = (hash: ContentHash): Result<never> =>
-  fail('corrupt', `the stored content ${hash} no longer matches its hash`, 'fetch it again from a member that has it');
+  fail('corrupt', `the stored file ${hash} no longer matches its hash`, 'fetch it again from a member that has it');
 
 const errorPath = (error: unknown): string | null =>
   error instanceof Error && 'path' in error && typeof error.path === 'string' && error.path !== '' ? error.path : null;

@@ -34,7 +34,7 @@ async function readDiskSpace(folder: string): Promise<Result<DiskSpace>> {
     const { bavail, bsize, blocks } = await statfs(folder);
     return ok({ freeBytes: bavail * bsize, totalBytes: blocks * bsize });
   } catch (error) {
-    return { ok: false, failure: diskFailure(error, 'looking for free space in', folder) };
+    return { ok: false, failure: diskFailure(error, 'checking free space in', folder) };
   }
 }
 
@@ -80,7 +80,7 @@ class FileReserve implements SpaceReserve {
       return ok(null);
     } catch (error) {
       await this.release();
-      return { ok: false, failure: diskFailure(error, 'setting space aside in', this.#path) };
+      return { ok: false, failure: diskFailure(error, 'reserving space in', this.#path) };
     }
   }
 

@@ -206,7 +206,7 @@ export class Libp2pBulkConnections implements BulkConnections {
     const service = Buffer.alloc(length[0] ?? 0);
     await connection.read(service);
     if (!this.#handlers.has(service.toString()) || this.#issuedKeys.size >= keysMax)
-      throw new FailureError({ code: 'limit-reached', message: 'no line for that' });
+      throw new FailureError({ code: 'limit-reached', message: 'no connection is available for this service' });
     const identity = randomUUID();
     const key = randomBytes(keyBytes);
     this.#issuedKeys.set(identity, { peer: stream.peer, service: service.toString(), key });

@@ -38,7 +38,7 @@ export class Libp2pByteStream implements ByteStream {
     });
     if (stream.remoteWriteStatus === 'closed' && stream.status === 'open') this.#ended = true;
     // No event reports a reset that happened before the listeners were attached.
-    if (stream.status === 'reset' || stream.status === 'aborted') this.#broken = 'the other side ended it at once';
+    if (stream.status === 'reset' || stream.status === 'aborted') this.#broken = 'the other side closed it immediately';
   }
 
   get closed(): boolean {

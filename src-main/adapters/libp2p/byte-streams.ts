@@ -184,7 +184,7 @@ function openFailure(
     {
       code: 'peer-unreachable',
       message: `${to} cannot be reached for ${service}: ${reason}.`,
-      hint: 'Check that the machine is on and in the network.',
+      hint: 'Check that the machine is on and connected to the network.',
     },
     { cause },
   );

@@ -38,7 +38,7 @@ export const createIdentity = async (): Promise<Identity> => identityOf(await ge
 function parseKey(path: string, bytes: Uint8Array): Result<Identity> {
   const damaged = fail(
     'corrupt',
-    `${path} does not hold an Ed25519 key.`,
+    `${path} does not contain an Ed25519 key.`,
     'Restore it from a backup, or remove it and join the swarm again as a new machine.',
   );
   try {

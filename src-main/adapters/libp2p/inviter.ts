@@ -75,7 +75,7 @@ class Libp2pInviter implements Inviter {
     if (membership.member(identity.id)?.role !== 'admin') {
       return fail(
         'not-authorised',
-        'This machine may not invite: it is no admin of the swarm.',
+        'This machine may not invite: it is not an admin of the swarm.',
         'Ask an admin to invite.',
       );
     }
@@ -84,7 +84,7 @@ class Libp2pInviter implements Inviter {
       return fail(
         'limit-reached',
         `${String(invitationsOpenMax)} invitations are open already.`,
-        'Take one back, or wait until one is used or expires.',
+        'Revoke one, or wait until one is used or expires.',
       );
     }
     // Free a port that firewall rules cover, by closing a finished invitation that only listens to refuse joiners.

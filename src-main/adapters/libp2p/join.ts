@@ -70,7 +70,7 @@ export async function joinWithLink(link: string, options: JoinOptions): Promise<
     return fail(
       'invitation-foreign',
       'This machine made the invitation itself.',
-      'Open the link on the machine that is to join.',
+      'Open the link on the machine that you want to add.',
     );
   }
   const node = await createPairingNode(options.identity);
@@ -178,7 +178,7 @@ export async function requestAdmission(
     if (agrees) await channel.send({ type: 'agreed' });
     else if (!disconnected.signal.aborted) {
       channel.close('the person said no');
-      return fail('cancelled', 'This machine did not join: somebody here said no.');
+      return fail('cancelled', 'This machine did not join: the request was declined on this machine.');
     }
   }
   const answer = await answered;
@@ -216,14 +216,14 @@ async function deriveComparison(
   const reveal = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs });
   if (reveal.type !== 'reveal') return refusalOf(reveal);
   if (commitmentTo(reveal.nonce) !== transcript.inviterNonce)
-    return foreign('The inviting machine chose its part of the words anew after it knew ours.');
+    return foreign('The inviting machine changed its part of the verification words after it received ours.');
   return ok({ words: comparisonWords(secret, { ...transcript, inviterNonce: reveal.nonce }) });
 }
 
 const refusalOf = (message: PairingMessage): Result<never> =>
   message.type === 'refused'
     ? { ok: false, failure: message.failure }
-    : fail('malformed', 'The inviting machine answered something that has no place in pairing.');
+    : fail('malformed', 'The inviting machine sent an unexpected pairing message.');
 
 const foreign = (message: string): Result<never> =>
   fail('invitation-foreign', message, 'Do not join; ask for a new invitation.');

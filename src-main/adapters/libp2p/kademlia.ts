@@ -168,7 +168,7 @@ export class Libp2pDht implements SwarmDht {
       }
     } catch (cause) {
       if (newest === null && signal.aborted)
-        return fail('timed-out', `Whether there is a record ${name} is not known: the table did not answer in time.`);
+        return fail('timed-out', `The lookup of record ${name} timed out: the hash table did not answer.`);
       if (newest === null) return fail('not-found', `No record ${name} of ${owner} was found: ${reasonOf(cause)}.`);
     }
     if (newest === null || newest.value === null) return fail('not-found', `No record ${name} of ${owner} was found.`);
@@ -184,7 +184,7 @@ export class Libp2pDht implements SwarmDht {
       for await (const event of dht.provide(key, { signal })) void event;
       return ok(null);
     } catch (cause) {
-      return fail('timed-out', `Nobody was told of content ${content}: ${reasonOf(cause)}.`);
+      return fail('timed-out', `File ${content} could not be announced: ${reasonOf(cause)}.`);
     } finally {
       // kad-dht would otherwise reprovide the blob forever, even after it is evicted.
       await dht.cancelReprovide(key);

@@ -52,12 +52,12 @@ function listenFailure(cause: unknown, host: string, port: number): ReturnType<t
   if (reason.includes('EADDRINUSE'))
     return fail(
       'port-in-use',
-      `Another program has ${where}.`,
+      `Another program is using ${where}.`,
       'Choose another port with --port, or stop that program.',
     );
   if (reason.includes('EACCES'))
-    return fail('not-authorised', `This user may not listen on ${where}.`, 'Choose a port from 1024 on with --port.');
+    return fail('not-authorised', `This user may not listen on ${where}.`, 'Choose a port above 1023 with --port.');
   if (reason.includes('EADDRNOTAVAIL'))
-    return fail('bad-input', `This machine has no address ${host}.`, 'Choose one of its own with --listen.');
+    return fail('bad-input', `This machine has no address ${host}.`, 'Choose one of its addresses with --listen.');
   return fail('internal', `The network could not start on ${where}: ${reason}.`);
 }

@@ -158,7 +158,7 @@ async function readAll(stream: ByteStream): Promise<Uint8Array> {
       stream.abort('too long');
       throw new FailureError({
         code: 'limit-reached',
-        message: `${stream.peer} sent more than ${String(syncBytesMax)} bytes of membership.`,
+        message: `${stream.peer} sent more than ${String(syncBytesMax)} bytes of membership data.`,
       });
     }
     chunks.push(chunk);

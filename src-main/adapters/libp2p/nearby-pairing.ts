@@ -161,7 +161,11 @@ export class NearbyPairing {
     if (begun !== undefined) return begun;
     const seen = this.#seen.get(id);
     if (seen === undefined || this.#node === null)
-      return fail('not-found', 'That machine is no longer seen in this network.', 'See whether Skein runs there.');
+      return fail(
+        'not-found',
+        'That machine is no longer visible on this network.',
+        'Check that Skein is running on that machine.',
+      );
     const node = this.#node;
     const open = async (): Promise<PairingChannel> => {
       const signal = AbortSignal.timeout(pairingHandshakeMs);
@@ -192,7 +196,7 @@ export class NearbyPairing {
       return fail(
         'peer-unreachable',
         `No machine with Skein answers at ${host}.`,
-        `Start Skein there, and let its firewall pass port ${port}.${localNetworkHint} Or use a link: skein invite`,
+        `Start Skein there, and allow port ${port} in its firewall.${localNetworkHint} Or use a link: skein invite`,
       );
     }
   }
@@ -232,12 +236,16 @@ export class NearbyPairing {
     void run()
       .catch((cause: unknown) => {
         this.#options.logger.debug('a meeting ended early', { peer: id, cause: String(cause) });
-        return fail('peer-unreachable', `${name} does not answer, or has gone.`, 'See whether Skein runs there.');
+        return fail(
+          'peer-unreachable',
+          `${name} does not answer or has disconnected.`,
+          'Check that Skein is running on that machine.',
+        );
       })
       .then((result) => {
         if (this.#pairings.get(id) === pairing) this.#pairings.delete(id);
         outcome.resolve(result);
-        shown.resolve(result.ok ? fail('already-exists', `${name} belongs to the swarm already.`) : result);
+        shown.resolve(result.ok ? fail('already-exists', `${name} already belongs to the swarm.`) : result);
       });
     return pairing;
   }
@@ -347,17 +355,17 @@ export class NearbyPairing {
 const discoveryDisabled: { readonly ok: false; readonly failure: Failure } = fail(
   'precondition-failed',
   'This machine does not look for others: it was started with --no-mdns.',
-  'Start it without, or use a link: skein invite',
+  'Start it without that option, or use a link: skein invite',
 );
 
 const notAnAdmin: { readonly ok: false; readonly failure: Failure } = fail(
   'not-authorised',
-  'That machine may let nobody in: it is no admin of its swarm.',
-  'Ask at a machine that is.',
+  'That machine cannot admit members: it is not an admin of its swarm.',
+  'Ask an admin machine instead.',
 );
 
 const withoutSwarm: { readonly ok: false; readonly failure: Failure } = fail(
   'precondition-failed',
   'Neither machine belongs to a swarm.',
-  'Found one first, on either of them.',
+  'Create a swarm on one of them first.',
 );

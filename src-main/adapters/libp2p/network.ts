@@ -167,7 +167,11 @@ class Libp2pNetwork implements SkeinNetwork {
     try {
       const connection = this.#connectionWith(id);
       if (connection === undefined || !this.transport.isConnected(id))
-        return fail('peer-unreachable', `${id} is not connected.`, 'Check that the machine is on and in the network.');
+        return fail(
+          'peer-unreachable',
+          `${id} is not connected.`,
+          'Check that the machine is on and connected to the network.',
+        );
       const from = performance.now();
       await ping(connection, signal);
       return ok(Math.round(performance.now() - from));

@@ -70,7 +70,7 @@ export async function admitJoiner(
   const now = (): WallTime => timeOf(context);
   const hello = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: stepTimeoutMs });
   if (hello.type === 'refused') return { ok: false, failure: hello.failure };
-  if (hello.type === 'offer') return fail('already-exists', 'That machine belongs to a swarm by now.');
+  if (hello.type === 'offer') return fail('already-exists', 'That machine has joined a swarm in the meantime.');
   if (hello.type !== 'hello') return unexpected;
   // A machine that is already a member retries if its connection broke while it was being admitted.
   const isMember = context.membership.isMember(channel.peer);
@@ -130,15 +130,17 @@ async function awaitApproval(
   const answer = await Promise.race([both, aborted]);
   if (answer === 'aborted') {
     open.release();
-    if (joinerLeft.signal.aborted) return fail('peer-unreachable', `${name} has gone, or somebody there said no.`);
+    if (joinerLeft.signal.aborted) return fail('peer-unreachable', `${name} disconnected or declined the request.`);
     const checked = open.check(transcript.swarm, timeOf(context));
-    return checked.ok ? fail('invitation-expired', 'Nobody decided in time.', 'Ask for a new invitation.') : checked;
+    return checked.ok
+      ? fail('invitation-expired', 'The request was not confirmed in time.', 'Ask for a new invitation.')
+      : checked;
   }
   if (answer) return ok(null);
   open.settle();
   return fail(
     'invitation-denied',
-    'The inviting machine said no.',
+    'The inviting machine declined the request.',
     'Compare the words on both screens and ask for a new invitation.',
   );
 }
@@ -182,5 +184,5 @@ const timeOf = (context: AdmissionContext): WallTime => context.now?.() ?? wallT
 
 const unexpected: { readonly ok: false; readonly failure: Failure } = fail(
   'malformed',
-  'That message has no place here in pairing.',
+  'Unexpected message during pairing.',
 );

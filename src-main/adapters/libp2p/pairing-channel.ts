@@ -78,6 +78,6 @@ export class PairingChannel {
 
   #malformed(): FailureError {
     this.close('broken message');
-    return new FailureError({ code: 'malformed', message: `${this.peer} sent something that is no pairing message.` });
+    return new FailureError({ code: 'malformed', message: `${this.peer} sent an invalid pairing message.` });
   }
 }

@@ -62,7 +62,7 @@ export class ReceiveBuffer {
   fail(reason: string): void {
     this.#broken ??= new FailureError({
       code: 'peer-unreachable',
-      message: `The line with ${this.#peer} broke: ${reason}.`,
+      message: `The connection to ${this.#peer} was lost: ${reason}.`,
       hint: 'Try again once the machine is reachable.',
     });
     const reader = this.#reader;

@@ -60,7 +60,7 @@ export const bulkConnectionError = (peer: NodeId, error: Error): FailureError =>
   new FailureError(
     {
       code: 'peer-unreachable',
-      message: `The line with ${peer} broke: ${error.message}.`,
+      message: `The connection to ${peer} was lost: ${error.message}.`,
       hint: 'Try again once the machine is reachable.',
     },
     { cause: error },

@@ -110,7 +110,7 @@ export class ChildProcessRunner implements ProcessRunner {
   async start(request: ProcessRequest): Promise<Result<RunningProcess>> {
     if (this.#stopped) return fail('not-running', 'this node is stopping and starts no programs');
     if (this.#children.size >= processesMax)
-      return fail('limit-reached', `${String(processesMax)} programs run already`);
+      return fail('limit-reached', `${String(processesMax)} programs are already running`);
     const id = ++this.#counter;
     const mark = `${this.#runPrefix}${String(id)}`;
     const exit = Promise.withResolvers<ProcessExit>();
@@ -231,11 +231,11 @@ export class ChildProcessRunner implements ProcessRunner {
     for (const child of children) {
       child.taken(false);
       clearTimeout(child.unheard);
-      if (child.pid === 0) child.started(fail('internal', `the helper that starts programs ended: ${reason}`));
+      if (child.pid === 0) child.started(fail('internal', `the helper process that starts programs exited: ${reason}`));
       else
         child.ended({
           type: 'killed',
-          reason: `the helper that starts programs ended: ${reason}`,
+          reason: `the helper process that starts programs exited: ${reason}`,
           dropped: { stdout: 0, stderr: 0 },
         });
     }

@@ -260,7 +260,7 @@ function refuse(command: StartProcessCommand, error: unknown, report: Report): v
     });
   } else if (code === 'ENOENT' && program.includes('/') && /^#!.*\r$/s.test(firstLine(resolve(command.cwd, program)))) {
     // The script was saved on Windows, so the kernel looked for an interpreter whose name ends in a carriage return.
-    const message = `${program} has Windows line ends; save it with LF`;
+    const message = `${program} has Windows line endings; save it with LF`;
     report({ type: 'refused', id: command.id, code: 'bad-input', message });
   } else if (code === 'ENOENT') {
     report({

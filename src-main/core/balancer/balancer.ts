@@ -59,9 +59,9 @@ export class Balancer {
     const [first, ...others] = available;
     if (first === undefined) {
       const longest = minBy(candidates, ({ id }) => this.#stateOf(id).restsUntil);
-      return longest === null ? null : { id: longest.id, reason: 'the one whose failure is longest ago' };
+      return longest === null ? null : { id: longest.id, reason: 'the one that failed least recently' };
     }
-    if (others.length === 0) return { id: first.id, reason: 'the only one there' };
+    if (others.length === 0) return { id: first.id, reason: 'the only one available' };
     return this.#chooseAmong(available, policy, random);
   }
 
@@ -104,7 +104,7 @@ export class Balancer {
         const one = Math.floor(random() * available.length);
         const other = (one + 1 + Math.floor(random() * (available.length - 1))) % available.length;
         const pair = [available[one], available[other]].filter((candidate) => candidate !== undefined);
-        return toChoice(this.#leastBusy(pair), 'the less busy of two that were drawn');
+        return toChoice(this.#leastBusy(pair), 'the less busy of two picked at random');
       }
       case 'least-loaded':
         return toChoice(this.#leastBusy(available), 'the least busy');
@@ -113,7 +113,7 @@ export class Balancer {
         return toChoice(inOrder.find(({ id }) => id > this.#last) ?? inOrder[0] ?? null, 'the next in turn');
       }
       case 'weighted':
-        return toChoice(this.#nextWeighted(available), 'the next in turn, by what each can do');
+        return toChoice(this.#nextWeighted(available), 'the next in turn, weighted by capacity');
       case 'nearest':
         return toChoice(
           minBy(available, ({ distanceMs }) => distanceMs ?? Number.POSITIVE_INFINITY),

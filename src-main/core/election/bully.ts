@@ -67,7 +67,7 @@ export class BullyElection {
    * rank.
    */
   #isHeir = false;
-  #reason = 'no coordinator heard since the start';
+  #reason = 'no coordinator seen since startup';
   #attempt = 0;
   #preVotesGranted = new Set<NodeId>();
   #challenged = new Set<NodeId>();
@@ -263,7 +263,7 @@ export class BullyElection {
         break;
       case 'trying':
         this.#out.push({ type: 'give-up' });
-        this.lost('phase 1 found no quorum in time');
+        this.lost('no majority answered the election in time');
         break;
       case 'following':
       case 'leading':
@@ -312,7 +312,7 @@ export class BullyElection {
    * connection may stay open long after it has failed, and waiting for its answer would only prolong the outage.
    */
   #challenge(): void {
-    if (this.#isHeir) return this.#startPhase1('it coordinated until the voters changed');
+    if (this.#isHeir) return this.#startPhase1('it was the coordinator until the voters changed');
     this.#challenged = new Set(
       this.#voters
         .filter((voter) => this.#outranksSelf(voter) && this.#isReachable(voter.node))
@@ -378,7 +378,7 @@ export class BullyElection {
 
   #onPreVoteAnswer(from: NodeId, message: MessageOfType<'pre-vote-answer'>): void {
     if (this.#state !== 'pre-voting' || message.attempt !== this.#attempt) return;
-    if (message.coordinatorAlive) return this.lost('another voter still hears the coordinator');
+    if (message.coordinatorAlive) return this.lost('another voter is still in contact with the coordinator');
     this.#preVotesGranted.add(from);
     if (this.#preVotesGranted.size >= this.#quorum) this.#challenge();
   }
@@ -389,7 +389,7 @@ export class BullyElection {
     const verdict = alive ? 'coordinator-alive' : this.#reachesQuorum() && !this.reluctant ? 'fit' : 'not-fit';
     this.#send(from, { type: 'answer', attempt: message.attempt, verdict });
     if (verdict === 'fit' && this.#state === 'following') {
-      this.#reason = 'a voter of lower rank asked';
+      this.#reason = 'a voter of lower rank started an election';
       this.#preVote();
     }
   }
@@ -406,7 +406,7 @@ export class BullyElection {
         this.#arm('election', 2 * this.#timing.answerMs);
         break;
       case 'coordinator-alive':
-        this.lost('a voter of higher rank still hears the coordinator');
+        this.lost('a voter of higher rank is still in contact with the coordinator');
         break;
       case 'not-fit':
         this.#challenged.delete(from);

@@ -211,7 +211,7 @@ export class CoordinatorLoop {
     );
     if (preferred === null) return;
     this.#preferredAt = now;
-    this.handOver(now, preferred, 'it is wanted more as coordinator');
+    this.handOver(now, preferred, 'it is the preferred coordinator');
   }
 
   assign(assignments: readonly Assignment[]): void {

@@ -139,7 +139,7 @@ export class Leadership {
           break;
         case 'give-up':
           replica.stepDown();
-          this.updateRole('phase 1 found no quorum in time');
+          this.updateRole('no majority answered the election in time');
           break;
         case 'suspected':
           roleState.clearCoordinator(output.reason);
@@ -178,7 +178,7 @@ export class Leadership {
     consistencyChecker.beginTerm();
     this.#resendPending();
     roleState.coordinate(self, ballot);
-    this.updateRole('it has a phase-1 quorum');
+    this.updateRole('a majority of the voters elected it');
     replica.heartbeat(now, [...connected], now);
     arm('heartbeat', timing.heartbeatMs);
   }

@@ -48,7 +48,7 @@ export function checkFeatureLevel(what: string, level: number, view: LevelView):
   return {
     code: 'unsupported-version',
     message: `${what} needs every machine of the swarm to run a newer version of Skein${describeBlockers(level, view)}.`,
-    hint: 'Update Skein there, or remove machines that will not come back; then ask again.',
+    hint: 'Update Skein there, or remove machines that will not come back; then try again.',
   };
 }
 
@@ -57,5 +57,5 @@ function describeBlockers(level: number, view: LevelView): string {
   const names = membersBelow(level, view).map((node) => levels.versionOf(node)?.name ?? node);
   if (names.length === 0) return '; the last of them has just been updated';
   const more = names.length > namedMax ? ` and ${names.length - namedMax} more` : '';
-  return `, and there are still machines of an older version or not heard since: ${names.slice(0, namedMax).join(', ')}${more}`;
+  return `, and some machines still run an older version or have not reported theirs: ${names.slice(0, namedMax).join(', ')}${more}`;
 }

@@ -255,7 +255,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #stopIfDiverged(): void {
     if (this.#consistencyChecker.diverged === null) return;
     this.#replica.stepDown();
-    this.#leadership.end('what this machine has differs from what a majority has');
+    this.#leadership.end('the state of this machine differs from that of the majority');
   }
 
   /**
@@ -267,7 +267,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     if (this.#reportedOutdated) return [];
     this.#reportedOutdated = true;
     this.#replica.stepDown();
-    this.#roleState.retire('the swarm has moved to a feature level that this program does not understand');
+    this.#roleState.retire('the swarm uses features that this version of Skein does not support');
     this.#effects.emit({ type: 'outdated', outdated });
     return this.#effects.take();
   }
@@ -406,7 +406,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     const outcome = this.#replica.take();
     for (const effect of outcome.effects) this.#effects.push(effect);
     // Handle the loss first. Otherwise it would cancel the deferral to the winner and discard what was heard from it.
-    if (outcome.attempt === 'lost') this.#leadership.end('another ballot was preferred');
+    if (outcome.attempt === 'lost') this.#leadership.end('a higher ballot took precedence');
     for (const effect of outcome.effects) {
       if (effect.type === 'send' && effect.message.type === 'promise') this.#bully.deferTo(effect.to);
     }

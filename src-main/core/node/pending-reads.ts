@@ -122,18 +122,18 @@ const tooManyReads: Failure = {
 
 const noCoordinator: Failure = {
   code: 'no-coordinator',
-  message: `No coordinator was found within ${linearizableReadTimeoutMs / 1_000} s that could say how far the log is.`,
-  hint: 'Wait until a majority of the voters is reachable, or read what this machine knows.',
+  message: `No coordinator was found within ${linearizableReadTimeoutMs / 1_000} s to confirm that the data is current.`,
+  hint: 'Wait until a majority of the voters is reachable, or read the local copy.',
 };
 
 const unanswered: Failure = {
   code: 'timed-out',
-  message: `The coordinator did not say within ${linearizableReadTimeoutMs / 1_000} s how far the log is.`,
-  hint: 'Try again, or read what this machine knows.',
+  message: `The coordinator did not confirm within ${linearizableReadTimeoutMs / 1_000} s that the data is current.`,
+  hint: 'Try again, or read the local copy.',
 };
 
 const farBehind: Failure = {
   code: 'timed-out',
   message: `This machine did not catch up with the log within ${linearizableReadTimeoutMs / 1_000} s.`,
-  hint: 'Try again in a moment, or read what this machine knows.',
+  hint: 'Try again in a moment, or read the local copy.',
 };

@@ -41,7 +41,7 @@ export class ProposalQueue {
    * round would make every later round slower.
    */
   admit(requests: readonly Request[], leading: boolean): Failure | null {
-    if (!leading) return { code: 'no-coordinator', message: 'this machine does not coordinate' };
+    if (!leading) return { code: 'no-coordinator', message: 'this machine is not the coordinator' };
     const fresh = requests.filter(({ client, sequence }) => this.#admitted.get(client)?.has(sequence) !== true);
     if (this.#pending.length + fresh.length > pendingRequestsMax) {
       return { code: 'limit-reached', message: 'the coordinator has too many requests waiting' };

@@ -43,7 +43,12 @@ export class RoleState {
     const known = this.#coordinator;
     if (known?.node === node && sameBallot(known.ballot, ballot)) return false;
     this.#coordinator = { node, ballot };
-    this.#emit({ type: 'coordinator-changed', coordinator: node, ballot, reason: 'it has a phase-1 quorum' });
+    this.#emit({
+      type: 'coordinator-changed',
+      coordinator: node,
+      ballot,
+      reason: 'a majority of the voters elected it',
+    });
     return true;
   }
 

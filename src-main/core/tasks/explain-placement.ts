@@ -91,12 +91,12 @@ function unschedulableSentence(view: PlacementView, job: Job, machines: readonly
   if (machines.length === 0) return 'It waits because no machine has an open session.';
   if (!machines.some((machine) => isJobAllowedOn(job.spec, machine.node))) {
     return among === undefined
-      ? 'It waits for the one machine it asks for, which is not here.'
-      : `It waits for one of the ${among.length} machines it asks for: none of them is here.`;
+      ? 'It waits for the machine it requires, which is offline.'
+      : `It waits for one of the ${among.length} machines it can run on: all of them are offline.`;
   }
   if (!view.workers.some((worker) => whyIneligible(job, worker) === null)) {
     const asking = machines.filter(({ verdict }) => verdict === awaitingConsentReason).map(({ name }) => name);
-    if (asking.length > 0) return `It waits until the owner of ${asking.join(' or ')} says yes.`;
+    if (asking.length > 0) return `It waits for approval from the owner of ${asking.join(' or ')}.`;
     return `It waits because none of ${machines.length} machines may run it.`;
   }
   if (lock !== null && !view.isLockFree(lock)) return `It waits because lock ${lock} is held.`;
@@ -106,8 +106,8 @@ function unschedulableSentence(view: PlacementView, job: Job, machines: readonly
   if (!machines.some((machine) => machine.eligible)) {
     const soonest = soonestMachine(machines);
     return soonest === null
-      ? `It waits for ${job.spec.memoryBytes === undefined && job.spec.cores === undefined ? 'a free slot' : 'a machine with room for it'}.`
-      : `It waits for ${soonest}, which is done with it before the machines that are free.`;
+      ? `It waits for ${job.spec.memoryBytes === undefined && job.spec.cores === undefined ? 'a free slot' : 'a machine with enough free capacity'}.`
+      : `It waits for ${soonest}, which is expected to finish it sooner than the free machines.`;
   }
   return 'It waits for its turn: a machine is free, and takes it next.';
 }
@@ -176,7 +176,7 @@ function verdictOf(
   if (full !== null) return of(`full: ${full}${files}`);
   if (avoided.has(node)) return of(`failed there before: another machine comes first (${usage})`);
   if (live === null && avoided.size === 0 && forecast?.tooSlow.has(node) === true)
-    return of(`free, but others are done sooner: ${usage}${files}`, { isPassedOver: true });
+    return of(`free, but others would finish sooner: ${usage}${files}`, { isPassedOver: true });
   const load = view.loadOf(node);
   return of(`free: ${usage}${files}${load === null ? '' : `, load ${Math.round(load * 100)} %`}`, { eligible: true });
 }

@@ -21,7 +21,7 @@ export async function checkServiceHealth(
       const status = await firstBytes(socket.chunks);
       if (/^HTTP\/1\.[01] [23]\d\d\b/.test(status)) return null;
       const statusCode = /^HTTP\/1\.[01] (\d{3})/.exec(status)?.[1] ?? 'no HTTP';
-      return fail('precondition-failed', `The program answers its check with ${statusCode}.`).failure;
+      return fail('precondition-failed', `The program answered its health check with ${statusCode}.`).failure;
     } finally {
       // Close gracefully, because many servers log a reset connection as an error.
       void closeGracefully(socket).finally(() => clearTimeout(timer));

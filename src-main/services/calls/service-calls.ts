@@ -21,7 +21,8 @@ export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>)
     const policy = policyName === undefined ? 'two-random' : balancePolicies.find((known) => known === policyName);
     if (policy === undefined)
       throw new FailureError(
-        fail('bad-input', `“${policyName}” is no way to choose.`, `Give one of ${balancePolicies.join(', ')}.`).failure,
+        fail('bad-input', `“${policyName}” is not a balancing policy.`, `Give one of ${balancePolicies.join(', ')}.`)
+          .failure,
       );
     const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
     const tried = new Set<string>();

@@ -71,7 +71,7 @@ export class ServiceConnector {
     } catch (cause) {
       // The network's error names the machine only by its id, which means nothing to the caller.
       const message = `${nameOf(node)} cannot be reached.`;
-      const hint = 'Check that it is on and in the network, or see who else offers the same: skein services';
+      const hint = 'Check that it is on and connected, or see which other machines offer the service: skein services';
       throw new FailureError({ code: toFailure(cause).code, message, hint }, { cause });
     }
   }
@@ -94,7 +94,8 @@ export class ServiceConnector {
   async #connectLocal(instance: string, caller: NodeId, isBulk = false): Promise<LocalSocket> {
     const { offers, sockets } = this.#options;
     const registration = offers.find(instance);
-    if (registration === null) throw new FailureError(fail('not-found', 'That machine no longer offers this.').failure);
+    if (registration === null)
+      throw new FailureError(fail('not-found', 'That machine no longer offers this service.').failure);
     const refusal = this.#refusal(registration.callers, caller);
     if (refusal !== null) throw new FailureError(refusal);
     try {

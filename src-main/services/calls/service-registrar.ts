@@ -100,7 +100,8 @@ export class ServiceRegistrar {
     const { replica, keeper } = this.#options;
     const session = keeper.held;
     if (session === null)
-      return fail('no-coordinator', 'This machine has no valid session now: the swarm cannot be told.').failure;
+      return fail('no-coordinator', 'This machine has no valid session now, so the service cannot be registered.')
+        .failure;
     if (replica.state().kv.get(key)?.session === session) return null;
     return this.#propose({ type: 'put', key, value: encodeRegistration(registration), session });
   }

@@ -102,5 +102,7 @@ export class ServiceRouter {
 
 const notOffered = (service: string, isElsewhere: boolean) =>
   isElsewhere
-    ? fail('not-found', `That machine does not offer “${service}”.`, 'See who does: skein services').failure
-    : fail('not-found', `Nobody offers “${service}” now.`, 'See what there is: skein services').failure;
+    ? fail('not-found', `That machine does not offer “${service}”.`, 'See which machines offer it: skein services')
+        .failure
+    : fail('not-found', `No machine offers “${service}” right now.`, 'List the available services: skein services')
+        .failure;

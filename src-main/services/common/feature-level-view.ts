@@ -16,5 +16,5 @@ export const levelViewOf = ({ replica, membership }: LevelViewDependencies): Lev
 /** A message for users about what still works without a majority. */
 export const noMajorityMessage = (state: SwarmStateView): string =>
   taskRulesOf(state).isResilient
-    ? 'Jobs go on with the machines that are here; locks, queues and values wait.'
+    ? 'Jobs continue on the machines that are online; locks, queues and values wait.'
     : 'New tasks, locks, queues and values wait.';

@@ -9,8 +9,11 @@ export function readFailure(what: string, error: unknown): Failure {
       return fail('not-found', `${path} does not exist.`, 'Check the path.').failure;
     case 'EACCES':
     case 'EPERM':
-      return fail('not-authorised', `${path} may not be read by this user.`, 'Change its permissions, or leave it out.')
-        .failure;
+      return fail(
+        'not-authorised',
+        `You do not have permission to read ${path}.`,
+        'Change its permissions, or leave it out.',
+      ).failure;
     case 'ENOSPC':
     case 'EDQUOT':
       return fail(

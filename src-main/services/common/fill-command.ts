@@ -22,7 +22,7 @@ export function fillCommand(template: Template, joinsCmd: CmdJoining): readonly 
   const values = new CommandValues();
   const words = template((value) => values.add(value));
   if (words.some((word) => word.replace(valueMark, '').includes('\0')))
-    throw usageError('The command contains a zero character, which no program can be given.', 'Take it out.');
+    throw usageError('The command contains a NUL character, which cannot be passed to a program.', 'Remove it.');
   quoteScripts(words, values);
   const cmdAt = joinsCmd === 'never' ? -1 : cmdCommandIndex(words);
   const isCmdLine = cmdAt >= 0 && cmdAt === words.length - 1;

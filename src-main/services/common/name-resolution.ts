@@ -53,7 +53,11 @@ export function parseJobSelector(state: SwarmStateView, self: NodeId, selector: 
   const match = /^(last|\d{1,15})(?:\.(\d{1,9}))?$/.exec(selector);
   if (match === null)
     throw new FailureError(
-      fail('bad-input', `“${selector}” names no job.`, 'Use a number as 81, a task as 81.3, or last.').failure,
+      fail(
+        'bad-input',
+        `“${selector}” is not a valid job or task.`,
+        'Use a job number such as 81, a task such as 81.3, or last.',
+      ).failure,
     );
   const job = match[1] === 'last' ? lastJob(state, self) : state.tasks.job(jobId(Number(match[1])));
   if (job === null)

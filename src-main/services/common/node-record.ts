@@ -71,7 +71,7 @@ async function readRecord(home: string): Promise<NodeRecord | null> {
     const journal = typeof parsed['journal'] === 'string' ? parsed['journal'] : null;
     return { incarnation: parsed['incarnation'], boot: parsed['boot'], journal };
   }
-  const hint = 'This directory cannot be used as a voter again. Move it aside and join the swarm anew.';
+  const hint = 'This directory cannot be used as a voter again. Move it aside and join the swarm again.';
   throw new FailureError(fail('corrupt', `${path} is damaged.`, hint).failure);
 }
 

@@ -39,6 +39,6 @@ export async function* fromEachPeer<Dependencies, Frame>(
 
 const notInSwarm: Failure = fail(
   'not-a-member',
-  'This machine belongs to no swarm yet.',
-  'Found one with “skein init”, or join one with “skein join LINK”.',
+  'This machine is not in a swarm yet.',
+  'Create one with “skein init”, or join one with “skein join LINK”.',
 ).failure;

@@ -87,7 +87,7 @@ export class StreamReader {
     const silence = new Promise<never>((_resolve, reject) => {
       timer = setTimeout(() => {
         this.#stream.abort('the other machine went silent');
-        reject(new FailureError(fail('timed-out', `The other machine said nothing for ${idleTimeoutMs} ms.`).failure));
+        reject(new FailureError(fail('timed-out', `The other machine sent nothing for ${idleTimeoutMs} ms.`).failure));
       }, idleTimeoutMs);
     });
     try {

@@ -5,21 +5,21 @@ import { isRecord } from './stream-messages.ts';
 
 const dayMs = 24 * 3_600_000;
 
-/** Describes why a machine is unavailable, as a phrase to follow its name: "rests until 22:00". */
+/** Describes why a machine is unavailable, as a phrase to follow its name: "is unavailable until 22:00". */
 export function formatUnavailability(unavailability: Unavailability, now: number): string {
   if (unavailability.why === 'battery') return 'runs on battery';
-  if (unavailability.why === 'person') return 'somebody is at it';
+  if (unavailability.why === 'person') return 'is in use';
   const until = localClock(unavailability.until);
   const day =
     unavailability.until - now < dayMs
       ? ''
       : `${until.toLocaleDateString('en', { weekday: 'long', timeZone: 'UTC' })}, `;
-  return `rests until ${day}${formatLocalTimeOfDay(unavailability.until)}`;
+  return `is unavailable until ${day}${formatLocalTimeOfDay(unavailability.until)}`;
 }
 
 /** The explanation given to submitters whose work must wait for this machine. */
 export const unavailableMessage = (unavailability: Unavailability, now: number): string =>
-  `the machine does not work for others now (${formatUnavailability(unavailability, now)})`;
+  `the machine is not taking tasks from others now (${formatUnavailability(unavailability, now)})`;
 
 /** Parses the unavailability that another machine reports; null if the value is not recognised. */
 export function parseUnavailability(value: unknown): Unavailability | null {

@@ -60,8 +60,8 @@ function entryView(peer: ConsensusViewDependencies, { slot, at, request, result 
 function formatOutcome(result: CommandResult): string {
   if (result.type === 'refused') return `refused: ${result.failure.message}`;
   if (result.type === 'lock-granted') return `granted, token ${result.token}`;
-  if (result.type === 'lock-waiting') return `waits at place ${result.position}`;
+  if (result.type === 'lock-waiting') return `waiting at position ${result.position}`;
   if (result.type === 'job-accepted') return `job ${result.job}`;
-  if (result.type === 'kv-transacted') return result.succeeded ? 'taken over' : 'did not hold';
+  if (result.type === 'kv-transacted') return result.succeeded ? 'applied' : 'condition not met';
   return result.type === 'tasks-changed' ? `${result.count} changed` : '';
 }

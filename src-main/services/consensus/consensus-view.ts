@@ -133,7 +133,7 @@ function quorumView(
   connected: ReadonlySet<string>,
 ): ConsensusView['quorum'] {
   if (config === null)
-    return { needed: 1, reachable: 0, mayFail: 0, words: 'This machine has not heard yet who votes.' };
+    return { needed: 1, reachable: 0, mayFail: 0, words: 'This machine does not know the voters yet.' };
   const needed = quorumOf(config);
   const count = config.voters.length;
   const reachable = config.voters.filter((voter) => connected.has(voter.node)).length;
@@ -177,16 +177,16 @@ function describeFaultTolerance(
   lone: string,
 ): string {
   if (reachable < needed)
-    return `${reachable} of ${count} voters can be reached and ${needed} are needed: nothing new can be decided.`;
-  if (count === 1) return `Everything rests on ${lone}: while it is off, nothing new can be decided.`;
+    return `${reachable} of ${count} voters can be reached and ${needed} are needed: no changes can be committed.`;
+  if (count === 1) return `The swarm depends on ${lone}: while it is off, no changes can be committed.`;
   const numbers = ['none', 'one', 'two', 'three'];
   const may = numbers[mayFail] ?? String(mayFail);
   const off = count - reachable;
   if (mayFail === 0)
-    return `${off} of ${count} voters ${off === 1 ? 'is' : 'are'} off already: one more, and nothing new can be decided.`;
+    return `${off} of ${count} voters ${off === 1 ? 'is' : 'are'} already offline: if one more fails, no changes can be committed.`;
   return off === 0
-    ? `${may[0]?.toUpperCase() ?? ''}${may.slice(1)} of ${count} voters may be off, and work goes on.`
-    : `${off} of ${count} voters ${off === 1 ? 'is' : 'are'} off; ${may} more may be.`;
+    ? `${may[0]?.toUpperCase() ?? ''}${may.slice(1)} of ${count} voters can go offline without interrupting work.`
+    : `${off} of ${count} voters ${off === 1 ? 'is' : 'are'} offline; ${may} more can fail.`;
 }
 
 /** Sentences that name the missing voters and count the tasks and lock requests blocked meanwhile. */
@@ -198,12 +198,12 @@ function describeBlockedWork(
   if (config === null) return ['This machine waits for any member that knows the swarm’s state.'];
   const missing = config.voters.filter((voter) => !connected.has(voter.node));
   if (config.voters.length - missing.length >= quorumOf(config))
-    return ['The voters that are here choose one of them.'];
+    return ['The voters that are online are electing a coordinator.'];
   const { tasks, locks } = peer.replica.state();
   const waitingTasks = tasks.jobs().reduce((sum, job) => sum + job.counts.waiting, 0);
   const waiters = locks.list().reduce((sum, lock) => sum + waitersOf(lock).length, 0);
   const names = missing.map((voter) => nodeRef(peer.membership, voter.node).name);
-  const lines = [`Everybody waits for ${names.join(' or ')} to come back: ${quorumOf(config)} voters are needed.`];
+  const lines = [`The swarm is waiting for ${names.join(' or ')} to come back: ${quorumOf(config)} voters are needed.`];
   if (waitingTasks > 0)
     lines.push(`${waitingTasks} ${waitingTasks === 1 ? 'task waits' : 'tasks wait'} for a machine.`);
   if (waiters > 0) lines.push(`${waiters} ${waiters === 1 ? 'request waits' : 'requests wait'} for a lock.`);

@@ -87,7 +87,7 @@ export class CoordinationHistory {
   }
 
   recordHalt(reason: string): void {
-    this.#addEvent('halted', { text: 'This machine stopped taking part', reason });
+    this.#addEvent('halted', { text: 'This machine stopped participating', reason });
   }
 
   record(event: NodeEvent): void {
@@ -115,13 +115,13 @@ export class CoordinationHistory {
       }
       case 'snapshot-taken':
         this.#snapshot = { slot: event.snapshot.slot, at: this.#clock.wall() };
-        this.#addEvent('snapshot', { text: `Snapshot up to slot ${event.snapshot.slot}`, reason: 'taken here' });
+        this.#addEvent('snapshot', { text: `Snapshot up to slot ${event.snapshot.slot}`, reason: 'created here' });
         return;
       case 'state-replaced':
         this.#snapshot = { slot: event.slot, at: this.#clock.wall() };
         this.#addEvent('snapshot', {
           text: `Snapshot up to slot ${event.slot}`,
-          reason: 'taken over from another machine',
+          reason: 'received from another machine',
         });
         return;
       case 'diverged':
@@ -149,7 +149,8 @@ export class CoordinationHistory {
       const before = this.#coordinator;
       this.#silentSince ??= now;
       this.#coordinator = null;
-      const text = before === null ? 'Nobody coordinates' : `${this.#name(before)} is no longer heard as coordinator`;
+      const text =
+        before === null ? 'There is no coordinator' : `Lost contact with the coordinator ${this.#name(before)}`;
       this.#addEvent('silence', { node: before, text, reason });
       return;
     }
@@ -160,7 +161,7 @@ export class CoordinationHistory {
     this.#addEvent('coordinator', {
       node,
       ballot: ballot === null ? '' : formatBallot(ballot),
-      text: `${this.#name(node)} coordinates`,
+      text: `${this.#name(node)} is the coordinator`,
       reason,
       silentMs,
     });

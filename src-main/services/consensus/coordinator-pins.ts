@@ -30,7 +30,7 @@ export async function pinMachine(peer: PinContext, node: NodeId, pin: Coordinati
     throw new FailureError(
       fail(
         'not-authorised',
-        'Only an admin can say which machine decides for all.',
+        'Only an admin can choose the coordinator.',
         'Run this on a machine with the admin role: skein peer list shows the roles.',
       ).failure,
     );

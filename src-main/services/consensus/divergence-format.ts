@@ -10,7 +10,7 @@ export function divergenceText(divergence: Divergence, name: (node: NodeId) => s
   const { node, slot, settled } = divergence;
   const where = `at slot ${slot}`;
   return settled
-    ? `${name(node)} has another ${divergedPart(divergence)} than the others ${where}`
+    ? `${name(node)} has a different ${divergedPart(divergence)} than the others ${where}`
     : `${name(node)} and another machine differ in their ${divergedPart(divergence)} ${where}`;
 }
 
@@ -23,13 +23,13 @@ export const isRecentDivergence = ({ slot }: Divergence, committed: Slot): boole
 /** Describes the consequence of a divergence. */
 export const divergenceReason = ({ settled }: Divergence): string =>
   settled
-    ? 'a majority agrees, so it puts its own record aside and learns from the others'
-    : 'there is no third copy to tell who is right; both go on and nothing is thrown away';
+    ? 'a majority agrees, so it sets its own state aside and copies theirs'
+    : 'there is no third copy to decide which is right; both continue and nothing is discarded';
 
 /** The failure with which a machine stops using its diverged log and state. */
 export const divergenceFailure = (divergence: Divergence): Failure =>
   fail(
     'corrupt',
     divergenceText(divergence, () => 'this machine'),
-    'It puts its record aside and learns from the others by itself. Check its memory and its disk.',
+    'It sets its state aside and copies it from the other machines automatically. Check its memory and its disk.',
   ).failure;

@@ -82,11 +82,8 @@ export class OwnDhtRecords {
   async put(name: string, value: string): Promise<OwnDhtRecord> {
     if (!this.#options.mayPublish())
       throw new FailureError(
-        fail(
-          'not-authorised',
-          'Observers may read the notes of others, and publish none.',
-          'Ask an admin for another role.',
-        ).failure,
+        fail('not-authorised', 'Observers can read notes but cannot publish them.', 'Ask an admin for another role.')
+          .failure,
       );
     if (!this.#records.has(name) && this.#records.size >= ownDhtRecordsMax)
       throw new FailureError(

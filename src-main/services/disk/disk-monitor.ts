@@ -86,17 +86,17 @@ export class DiskMonitor {
     const since = this.#haltedAt === null ? '' : ` of ${formatLocalTimeOfDay(this.#haltedAt)}`;
     switch (this.#state) {
       case 'low':
-        return `The disk of ${folder} is full: ${space}. This machine takes no new work and does not coordinate; cancelling, releasing and cleaning up still go. Free some space there: it goes on by itself.`;
+        return `The disk of ${folder} is full: ${space}. This machine takes no new work and cannot be the coordinator; cancelling, releasing and cleaning up still work. Free some space there: it resumes automatically.`;
       case 'full':
-        return `The disk of ${folder} is full: ${space}. This machine shows what it knew${since} and takes no part. Free some space there: it goes on by itself.`;
+        return `The disk of ${folder} is full: ${space}. This machine shows its last known state${since} and does not participate. Free some space there: it resumes automatically.`;
       case 'failed':
-        return `${this.#failure?.code === 'corrupt' ? 'The record of this machine cannot be relied on' : 'The disk failed'}: ${sentence(this.#failure?.message ?? folder)} This machine shows what it knew${since} and acknowledges nothing. It tries to come back by itself; check the disk.`;
+        return `${this.#failure?.code === 'corrupt' ? 'The stored state of this machine cannot be trusted' : 'The disk failed'}: ${sentence(this.#failure?.message ?? folder)} This machine shows its last known state${since} and acknowledges nothing. It tries to recover automatically; check the disk.`;
       case 'ready':
         if (votes) return '';
         if (this.#staleCopyReason !== null)
-          return `This machine has no vote until the others give it one, because ${sentence(this.#staleCopyReason.message)} If nobody coordinates, an admin can go on with what is there: skein recover.`;
+          return `This machine has no vote until the others give it one, because ${sentence(this.#staleCopyReason.message)} If there is no coordinator, an admin can continue with the remaining data: skein recover.`;
         if (this.#suspectAt === null) return '';
-        return `This machine came back at ${formatLocalTimeOfDay(this.#suspectAt)} without its record of the log, because ${sentence(this.#suspect?.message ?? 'it could not be trusted')} It learns everything from the others and votes again once they choose it. Check the disk; what was put aside lies in ${folder}/suspect.`;
+        return `This machine restarted at ${formatLocalTimeOfDay(this.#suspectAt)} without its copy of the log, because ${sentence(this.#suspect?.message ?? 'it could not be trusted')} It copies the state from the other machines and votes again once they make it a voter. Check the disk; the old data was moved to ${folder}/suspect.`;
     }
   }
 
@@ -104,7 +104,7 @@ export class DiskMonitor {
   refusal(): Failure | null {
     if (this.#state === 'ready') return null;
     const code = this.#state === 'failed' ? 'disk-failed' : 'disk-full';
-    return { code, message: this.notice(false), hint: 'Free some space or mend the disk; nothing was begun.' };
+    return { code, message: this.notice(false), hint: 'Free some space or repair the disk; nothing was started.' };
   }
 
   onState(listener: (state: DiskState) => void): () => void {

@@ -24,10 +24,10 @@ export function formatRetentionReasons({
 }: RetainedBytes): string[] {
   const reasons: [number, string][] = [
     [unfinished.bytes, `are needed by ${formatJobCount('unfinished', unfinished.jobs)}`],
-    [results.bytes, `are results of ${formatJobCount('', results.jobs)} that do not lie in their folder yet`],
+    [results.bytes, `are results of ${formatJobCount('', results.jobs)} that have not been saved to their folder yet`],
     [messagesBytes, 'are messages that wait in queues'],
     [inUseBytes, 'are in use right now'],
-    [again.bytes, `stay for a week, to run ${formatJobCount('failed', again.jobs)} again`],
+    [again.bytes, `are kept for a week so that ${formatJobCount('failed', again.jobs)} can be run again`],
   ];
   return reasons.flatMap(([bytes, why]) => (bytes === 0 ? [] : [`${formatIecSize(bytes)} ${why}.`]));
 }

@@ -67,17 +67,22 @@ function checkInterfaces({ links, port }: DoctorObservations): readonly Finding[
   const plain = links.filter((link) => !vpns.includes(link) && !isVirtualInterface(link.name));
   if (plain.length + vpns.length === 0)
     return [
-      finding('network', 'bad', 'This machine is in no network.', 'Connect it to the network of your other machines.'),
+      finding(
+        'network',
+        'bad',
+        'This machine is not connected to a network.',
+        'Connect it to the network of your other machines.',
+      ),
     ];
   const found = plain.map(({ name, address }) => `${name} ${address}`).join(', ');
   return [
-    ...(plain.length === 0 ? [] : [finding('network', 'good', `This machine is in a network: ${found}.`)]),
+    ...(plain.length === 0 ? [] : [finding('network', 'good', `This machine is connected to a network: ${found}.`)]),
     ...(port === null ? [] : [finding('network', 'good', `Skein listens for members on TCP port ${port}.`)]),
     ...vpns.map(({ name }) =>
       finding(
         'network',
         'notice',
-        `A VPN is on (${name}). Some keep a machine from those in its own network.`,
+        `A VPN is on (${name}). Some VPNs block access to the local network.`,
         'If a machine is missing, allow the local network in the settings of the VPN, or turn it off for a moment.',
       ),
     ),
@@ -91,7 +96,7 @@ function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
         'discovery',
         'notice',
         'Skein was started with --no-mdns: it does not look for other machines.',
-        'Start it without, or join with a link.',
+        'Start it without that option, or join with a link.',
       ),
     ];
   const copy =
@@ -102,7 +107,7 @@ function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
             'identity',
             'bad',
             `Another machine has the same key as this one, at ${multicast.copyAt}: one is a copy of the other. Only one of them can be in the swarm.`,
-            'On the copy, have Skein make a new key: skein doctor --new-key. Then it can join as a machine of its own.',
+            'On the copy, create a new key: skein doctor --new-key. It can then join as a separate machine.',
           ),
         ];
   if (!multicast.hearsItself)
@@ -111,7 +116,7 @@ function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
       finding(
         'discovery',
         'bad',
-        'This machine cannot ask its network who is there: its own question does not come back.',
+        'Local discovery (mDNS) does not work: this machine does not receive its own query.',
         'Let Skein use UDP port 5353 in the firewall of this machine, and local networks in its privacy settings.',
       ),
     ];
@@ -121,13 +126,13 @@ function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
       finding(
         'discovery',
         'notice',
-        'No other device in the network answers. Networks for guests, and some routers, keep devices apart.',
+        'No other device in the network answers. Guest networks and some routers isolate devices from each other.',
         'Use the main network on both machines. Or join with an address: skein join 192.168.1.20',
       ),
     ];
   return [
     ...copy,
-    finding('discovery', 'good', `Devices in this network hear each other: ${multicast.others} answered.`),
+    finding('discovery', 'good', `Local discovery works on this network: ${multicast.others} answered.`),
   ];
 }
 
@@ -147,7 +152,7 @@ function checkReachability({ reached, links, port, system }: DoctorObservations)
     const next =
       arriving.length === 0
         ? open
-        : `Others get through, so a router may keep these machines apart. If it is the firewall, allow TCP ports ${ports}:`;
+        : `Other machines can connect, so a router may be isolating these two. If it is the firewall, allow TCP ports ${ports}:`;
     return [...good, withRules('bad', `${blocked.join(', ')} cannot connect to this machine directly.`, next)];
   }
   if (arriving.length > 0 || links.length === 0) return good;
@@ -171,8 +176,8 @@ function checkClockSkew({ name, aheadMs }: DoctorObservations['reached'][number]
     finding(
       'clock',
       'notice',
-      `The clock of ${name} is ${minutes} min ${aheadMs > 0 ? 'ahead of' : 'behind'} this one. Dates in lists and of files are off by as much.`,
-      'Have both machines take their time from the network.',
+      `The clock of ${name} is ${minutes} min ${aheadMs > 0 ? 'ahead of' : 'behind'} this one. Times in lists and on files are off by the same amount.`,
+      'Turn on automatic time synchronization on both machines.',
     ),
   ];
 }
@@ -187,7 +192,7 @@ function checkSwarm({ removal, swarm, nearby }: DoctorObservations): readonly Fi
       finding(
         'swarm',
         'notice',
-        'This machine is in no swarm yet.',
+        'This machine has not joined a swarm yet.',
         seen === '' ? 'Start Skein on the other machine, then: skein nearby' : 'Join one of them: skein join NAME',
       ),
     ];
@@ -196,12 +201,12 @@ function checkSwarm({ removal, swarm, nearby }: DoctorObservations): readonly Fi
     ...near,
     ...(versions === '' ? [] : [finding('swarm', 'notice', versions)]),
     away.length === 0
-      ? finding('swarm', 'good', `All ${members} machines of “${name}” are here.`)
+      ? finding('swarm', 'good', `All ${members} machines of “${name}” are online.`)
       : finding(
           'swarm',
           'notice',
-          `${away.join(', ')} ${away.length === 1 ? 'is' : 'are'} not here, of the ${members} machines of “${name}”.`,
-          'See whether they are on, in the same network, and whether Skein runs there; then run skein doctor on them. If an address has changed: skein peer connect HOST',
+          `${away.join(', ')} ${away.length === 1 ? 'is' : 'are'} offline, of the ${members} machines of “${name}”.`,
+          'Check that they are on, on the same network and running Skein; then run skein doctor on them. If an address has changed: skein peer connect HOST',
         ),
   ];
 }

@@ -32,19 +32,19 @@ export function previewDrillEffects(
   const ifQuorum = (sentence: string): readonly string[] => (stops === null ? [sentence] : []);
   const effects = [
     stops === null && peer.replica.status().coordinator === node
-      ? [`${nodeRef(peer.membership, node).name} coordinates: another machine takes over within seconds.`]
+      ? [`${nodeRef(peer.membership, node).name} is the coordinator: another machine takes over within seconds.`]
       : [],
     tasks === 0
       ? []
       : [
-          `Tasks that run there now: ${tasks}.`,
+          `Tasks running there now: ${tasks}.`,
           `They keep running, and others start them too after ${seconds(1.5 * ttlMs)} s at the earliest.`,
         ],
     locks.length === 0
       ? []
       : [
           `Locks that it holds: ${named.join(', ')}.`,
-          ...ifQuorum(`Others may have them after about ${seconds(ttlMs + delayMs)} s.`),
+          ...ifQuorum(`Other machines can acquire them after about ${seconds(ttlMs + delayMs)} s.`),
         ],
   ];
   return { stops, effects: effects.flatMap((sentences) => (sentences.length === 0 ? [] : sentences.join(' '))) };
@@ -59,5 +59,5 @@ function describeQuorumLoss({ self, network, replica }: OutageEffectsDependencie
   const remaining = config.voters.filter((voter) => voter.node !== node && online.has(voter.node)).length;
   const needed = quorumOf(config);
   if (remaining >= needed) return null;
-  return `Nothing new can be decided until it is back: ${remaining} of ${config.voters.length} voters would be left, and ${needed} must agree. ${noMajorityMessage(replica.state())}`;
+  return `No changes can be committed until it is back: ${remaining} of ${config.voters.length} voters would be left, and ${needed} must agree. ${noMajorityMessage(replica.state())}`;
 }

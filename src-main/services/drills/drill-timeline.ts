@@ -117,9 +117,9 @@ export class DrillTimeline {
     const { name } = this.#options.nameOf(node ?? this.#drill.machine);
     // The machine that takes over has detected the failure, and this may be known before anything times out here.
     if (before === this.#drill.machine) this.#recordDetection(node ?? this.#drill.seenBy);
-    if (node !== null) this.#recordStep('coordinator', `${name} coordinates now`);
+    if (node !== null) this.#recordStep('coordinator', `${name} is now the coordinator`);
     else if (before !== this.#drill.machine)
-      this.#recordStep('silence', 'Nobody coordinates: locks, queues and values wait');
+      this.#recordStep('silence', 'There is no coordinator: locks, queues and values wait');
     this.#coordinator = node;
   }
 
@@ -141,7 +141,7 @@ export class DrillTimeline {
     if (change.type === 'lock-delay-ended' && this.#delayed.delete(change.name))
       this.#recordStep('lock', `Lock “${change.name}” is free for others`);
     if (change.type === 'session-ended' && change.node === machine && change.expired)
-      this.#recordStep('given-up', `${nameOf(machine).name} is given up: others get its locks`);
+      this.#recordStep('given-up', `${nameOf(machine).name} is considered lost: its locks are released`);
   }
 
   #wasOnMachine({ job, index }: AttemptKey): boolean {
@@ -183,7 +183,10 @@ export class DrillTimeline {
     if (this.#backAt !== null && (isSettled || clock.now() - this.#backAt > settlingMsMax))
       this.#end = computeDrillVerdict(state().tasks, this.#jobs);
     if (this.#backAt === null && this.#afterMs() > forMs + settlingMsMax)
-      this.#end = { good: false, text: `${name} has not come back: see whether it runs, and is in the network.` };
+      this.#end = {
+        good: false,
+        text: `${name} has not come back: check that it is running and connected to the network.`,
+      };
     if (this.#end !== null) return changed();
     this.#cancelPoll = clock.setTimer(pollMs, () => this.#poll());
   }

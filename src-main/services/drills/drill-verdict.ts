@@ -29,7 +29,10 @@ export function summarizeDrillProgress(tasks: Jobs, ids: Iterable<JobId>): NonNu
 export function computeDrillVerdict(tasks: Jobs, ids: Iterable<JobId>): NonNullable<DrillReport['result']> {
   const jobs = jobsOf(tasks, ids);
   if (jobs.length === 0)
-    return { good: true, text: 'No job ran meanwhile, so none could be lost. Start one, and pull the plug again.' };
+    return {
+      good: true,
+      text: 'No job ran meanwhile, so none could be lost. Start a job, then unplug the machine again.',
+    };
   const problems = jobs.flatMap((job) => findProblems(tasks, job));
   if (problems.length > 0) return { good: false, text: problems.slice(0, sentencesMax).join(' ') };
   const all = sum(jobs, ({ taskCount }) => taskCount);

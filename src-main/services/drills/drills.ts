@@ -32,7 +32,7 @@ const timelinesMax = 10;
 const timelinePollMs = 1_000;
 const failedPollsMax = 20;
 
-const drillPermission = adminsMay('pull the plug of another one');
+const drillPermission = adminsMay('unplug another machine');
 
 export interface DrillsOptions extends Omit<DrillTimelineOptions, 'isHere'> {
   readonly self: NodeId;
@@ -117,7 +117,7 @@ export class Drills {
 
   #explainFailure(machine: NodeId, failure: Failure | null, name: string): Failure {
     if (!this.#options.connected().includes(machine))
-      return fail('peer-unreachable', `${name} is away already.`, 'Pull the plug of a machine that is here.').failure;
+      return fail('peer-unreachable', `${name} is already offline.`, 'Choose a machine that is online.').failure;
     if (failure?.code === 'timed-out') return failure;
     return fail(
       'unsupported-version',
@@ -131,8 +131,7 @@ export class Drills {
     const { self, streams, clock, connected, cable } = this.#options;
     if (this.#isStarting || cable.leftMs !== null)
       throw new FailureError(
-        fail('precondition-failed', 'The plug of this machine is out already.', 'Plug it in first: skein peer plug')
-          .failure,
+        fail('precondition-failed', 'This machine is already unplugged.', 'Plug it in first: skein peer plug').failure,
       );
     this.#isStarting = true;
     const id = randomUUID();
@@ -167,7 +166,7 @@ export class Drills {
       ...{ state: 'out', steps: [], result: null },
     };
     this.#own = { outage, by, witnesses, jobs: open.map((job) => job.id) };
-    say(`The plug of this machine was pulled for ${Math.round(forMs / 1_000)} s, asked for by ${asker.name}`);
+    say(`This machine was unplugged for ${Math.round(forMs / 1_000)} s at the request of ${asker.name}`);
     cable.pull(forMs);
     this.#isStarting = false;
   }

@@ -33,7 +33,7 @@ async function listFolder(input: string): Promise<Folder> {
   const path = absolutePath(input);
   try {
     if (!(await stat(path)).isDirectory())
-      throw refusal('bad-input', `${path} is a file, not a folder.`, 'Name the folder it lies in.');
+      throw refusal('bad-input', `${path} is a file, not a folder.`, 'Give the folder that contains it.');
     const found = await readdir(path, { withFileTypes: true });
     // Hidden entries are rarely wanted, and home folders are full of them.
     const shown = found
@@ -59,16 +59,20 @@ async function listFolder(input: string): Promise<Folder> {
 function absolutePath(input: string): string {
   const path = input === '~' || input.startsWith('~/') ? join(homedir(), input.slice(1)) : input;
   if (!isAbsolute(path) || path.includes('\0'))
-    throw refusal('bad-input', `“${input}” is not a whole path.`, `Begin at the top, as in ${homedir()}.`);
+    throw refusal('bad-input', `“${input}” is not an absolute path.`, `Give the full path, such as ${homedir()}.`);
   return resolve(path);
 }
 
 function folderFailure(path: string, error: unknown): FailureError {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   if (code === 'ENOENT' || code === 'ENOTDIR')
-    return refusal('not-found', `There is no folder ${path} on this machine.`, 'See whether its name is right.');
+    return refusal('not-found', `There is no folder ${path} on this machine.`, 'Check the spelling.');
   if (code === 'EACCES' || code === 'EPERM')
-    return refusal('not-authorised', `You may not look into ${path}.`, 'Choose another folder, or change its rights.');
+    return refusal(
+      'not-authorised',
+      `You do not have permission to open ${path}.`,
+      'Choose another folder, or change its permissions.',
+    );
   return refusal('disk-failed', `${path} could not be read (${code || String(error)}).`, 'Choose another folder.');
 }
 

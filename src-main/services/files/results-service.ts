@@ -94,7 +94,7 @@ async function locateResults(peer: ResultsDependencies, selector: string): Promi
   const results = await JobResults.of(peer, job);
   if (results !== null)
     return { job, folder: results.folder, reader: createLocalResultsReader(results, { changed: true }) };
-  const message = `Where the results of job ${job.id} are is not on record any more.`;
+  const message = `The location of the results of job ${job.id} is no longer recorded.`;
   throw new FailureError(fail('not-found', message, 'Look in the folder that it was submitted from.').failure);
 }
 

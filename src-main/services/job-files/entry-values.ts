@@ -41,7 +41,7 @@ export function entryAsString({ key, value }: JobFileEntry): string {
   // YAML parses an unquoted {stem} as a mapping.
   const [name = '', ...more] = isMap(value) ? Object.keys(value) : [];
   if (name !== '' && more.length === 0) throw usageError(`${key} needs quotes`, `Write '{${name}}'.`);
-  throw usageError(`${key} must be a text`, 'Put it into quotes.');
+  throw usageError(`${key} must be a string`, 'Put it in quotes.');
 }
 
 const isMap = (value: JobFileValue): value is { readonly [key: string]: JobFileValue } =>

@@ -43,7 +43,7 @@ export function createJobFilesService(
     },
     forget: async ({ name }, call) => {
       const { deleted } = await values.delete({ key: savedJobKey(name) }, call);
-      if (!deleted) refuse('not-found', `Nobody has saved a job as ${name}.`, 'See: skein saved');
+      if (!deleted) refuse('not-found', `There is no saved job called ${name}.`, 'See: skein saved');
       return {};
     },
   };

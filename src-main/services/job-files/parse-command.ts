@@ -18,7 +18,7 @@ export function parseCommandText(text: string): string[] {
   const isScript = text.trim().includes('\n') && scriptSyntax.test(syntax);
   if (isScript) return [...shellFor(text), '-e', '-c', text];
   const split = splitCommandLine(text);
-  if (!split.ok) throw usageError(split.message, 'Give the words of the command as a list, if that is easier.');
+  if (!split.ok) throw usageError(split.message, 'You can also give the command as a list of arguments.');
   return [...split.argv];
 }
 

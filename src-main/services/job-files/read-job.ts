@@ -40,7 +40,7 @@ export interface ParsedJobs {
 
 /** Parses a job or workflow from YAML or JSON. Throws `bad-input`, naming the line and the key. */
 export async function parseJobFile({ text, folder, name, argv, values = {} }: JobFileSource): Promise<ParsedJobs> {
-  if (!isAbsolute(folder)) throw usageError(`The folder ${folder} is not an absolute path.`, 'Give it from the root.');
+  if (!isAbsolute(folder)) throw usageError(`The folder ${folder} is not an absolute path.`, 'Give the full path.');
   const place = lineLocatorFor(name);
   const all = parseJobFileEntries(text, place);
   const entries = fillTemplateFields(all, parseTemplateFields(all, place), values, place);
@@ -50,7 +50,7 @@ export async function parseJobFile({ text, folder, name, argv, values = {} }: Jo
   if (steps !== undefined) {
     const own = submission.name ?? (name === undefined ? '' : basename(name, extname(name)));
     if (argv !== undefined)
-      throw usageError(`${name ?? 'The text'} has several steps.`, 'Say the command of each in the text.');
+      throw usageError(`${name ?? 'The text'} has several steps.`, 'Give each step its own command in the file.');
     return { name: own, steps: await readSteps(steps, entries, folder, place) };
   }
   const fields = { cwd: folder, ...submission, ...(argv === undefined ? {} : { argv: [...argv] }) };
@@ -72,7 +72,7 @@ export function describeJobFile(text: string): {
   const entries = parseJobFileEntries(text, place);
   const about = entries.find(({ key }) => key === 'about');
   if (!entries.some(({ key }) => key === 'command' || key === 'steps'))
-    throw usageError('There is neither a command nor steps in it.', 'Add one, such as: command: echo hello');
+    throw usageError('It has neither a command nor steps.', 'Add one, such as: command: echo hello');
   const fields = [...parseTemplateFields(entries, place)];
   return {
     about: about === undefined ? '' : readEntry(about, place, entryAsString),
@@ -92,22 +92,22 @@ async function readSteps(
   const misplaced = common.find(({ key }) => !fieldKeys.has(key) || key === 'after' || key === 'gather');
   if (misplaced !== undefined)
     throw usageError(
-      `${place(misplaced.line)}: ${misplaced.key} belongs into a step.`,
-      'Beside the steps stands what holds for all.',
+      `${place(misplaced.line)}: ${misplaced.key} belongs in a step.`,
+      'Only settings that apply to all steps go at the top level.',
     );
   if (steps.length === 0)
     throw usageError(`${place(line)}: there are no steps.`, 'Give each a name, and below it its command.');
   const all: ParsedStep[] = [];
   for (const { key: name, line: own, entries } of steps) {
     if (!workflowStepSchema.shape.name.safeParse(name).success || name === '')
-      throw usageError(`${place(own)}: a step cannot be called “${name}”.`, 'Begin with a letter.');
+      throw usageError(`${place(own)}: a step cannot be called “${name}”.`, 'The name must start with a letter.');
     const inherited = common.filter(({ key }) => key === 'env' || !entries.some((entry) => entry.key === key));
     const general = await readFields(inherited, folder, { place, isStep: true });
     const special = await readFields(entries, folder, { place, isStep: true });
     if (special.later !== null)
       throw usageError(
-        `${place(entries.find(({ key }) => scheduleKeys.has(key))?.line ?? own)}: ${name} has a time of its own.`,
-        'A step begins after others.',
+        `${place(entries.find(({ key }) => scheduleKeys.has(key))?.line ?? own)}: ${name} cannot have its own schedule.`,
+        'A step starts after other steps.',
       );
     for (const entry of entries.filter(({ key }) => key === 'after' || key === 'gather'))
       readEntry(entry, place, (dependencies) => checkDependencies(name, entryAsStrings(dependencies), steps));

@@ -21,14 +21,14 @@ export function parseTemplateFields(entries: readonly JobFileEntry[], locate: Li
       throw usageError(
         `${locate(line)}: a field cannot be called “${name}”.`,
         reservedNames.includes(name)
-          ? `{${name}} stands for something in every job.`
-          : 'Begin with a letter, without spaces.',
+          ? `{${name}} is a built-in placeholder.`
+          : 'The name must start with a letter and contain no spaces.',
       );
     const unknownKey = parts.find(({ key }) => key !== 'default' && key !== 'about');
     if (unknownKey !== undefined)
       throw usageError(
         `${locate(unknownKey.line)}: a field has no “${unknownKey.key}”.`,
-        'It has a default, and a sentence: about.',
+        'A field can have “default” and “about”.',
       );
     const partOf = (wanted: string): string | null => {
       const part = parts.find(({ key }) => key === wanted);
@@ -68,8 +68,8 @@ export function fillTemplateFields(
   const missing = templateFields.find(({ name }) => values.get(name) === null);
   if (missing !== undefined)
     throw usageError(
-      `The field “${missing.name}” is to be filled in${missing.about === '' ? '' : `: ${missing.about}`}.`,
-      `Such as: ${missing.name}=…`,
+      `The field “${missing.name}” needs a value${missing.about === '' ? '' : `: ${missing.about}`}.`,
+      `For example: ${missing.name}=…`,
     );
   const valueOf = (name: string): string | undefined => values.get(name) ?? undefined;
   const fill = (text: string): string => replaceBraces(text, valueOf);

@@ -50,8 +50,8 @@ export function parseJobFileEntries(source: string, locate: LineLocator): readon
   }
   if (!isMap<Node, Node | null>(document.contents))
     throw usageError(
-      `${locate(lineOf(document.contents))}: this is no job.`,
-      'Give a key and a value a line, such as: command: echo hello',
+      `${locate(lineOf(document.contents))}: this is not a job definition.`,
+      'Write one key and value per line, such as: command: echo hello',
     );
   const entriesOfMap = (map: YAMLMap<Node, Node | null>): readonly JobFileEntry[] =>
     map.items.map(({ key, value }) => {
@@ -140,13 +140,15 @@ function valueOf(node: Node | null, document: Document, locate: string): JobFile
     return (node?.toJS(document) ?? '') as JobFileValue;
   } catch {
     // A YAML alias (`*name`) that is undefined or would expand without bound.
-    throw usageError(`${locate}: “${node?.toString() ?? ''}” refers to something that is not there.`, quoteHint);
+    throw usageError(`${locate}: “${node?.toString() ?? ''}” refers to something that is not defined.`, quoteHint);
   }
 }
 
-const quoteHint = "Put quotes around a value that begins with one of * { [ & ! % @ `, such as '*.png'.";
+const quoteHint = "Put quotes around a value that starts with one of * { [ & ! % @ `, such as '*.png'.";
 
 const hintFor = (line: string): string =>
-  /^\s*(-|[\w-]+:)\s+[*{[&!%@`]/.test(line) ? quoteHint : 'Give a key and a value a line, such as: command: echo hello';
+  /^\s*(-|[\w-]+:)\s+[*{[&!%@`]/.test(line)
+    ? quoteHint
+    : 'Write one key and value per line, such as: command: echo hello';
 
 const sentence = (message: string): string => (/[.!?]$/.test(message) ? message : `${message}.`);

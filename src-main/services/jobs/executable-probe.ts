@@ -167,7 +167,7 @@ export async function probePlacementOutlook(
 export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook): readonly string[] {
   const prospect = findUnmetRequirements(peer, job);
   if (prospect !== null)
-    return [`${prospect.isHopeless ? 'It can never run as things are' : 'It waits'}: ${prospect.words}.`];
+    return [`${prospect.isHopeless ? 'It cannot run on the current machines' : 'It waits'}: ${prospect.words}.`];
   const words = describeExecutableAvailability(job, workersOf(peer));
   return words === '' ? [] : [`It ${words}.`];
 }

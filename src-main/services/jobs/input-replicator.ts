@@ -189,7 +189,8 @@ export class InputReplicator {
       const arrived = (more: number): void => {
         copy.progress = { tasks, bytesLeft: bytesLeft - Math.min(bytes, (received += more)), error: '' };
       };
-      if (!(await takes(bytes))) throw new FailureError(fail('disk-full', 'There is no room for them.').failure);
+      if (!(await takes(bytes)))
+        throw new FailureError(fail('disk-full', 'There is not enough disk space for them.').failure);
       unwrapResult(await this.#downloads.run(() => exchange.fetch([...hashes], { ...fetching, arrived })));
       bytesLeft -= bytes;
     }

@@ -156,7 +156,7 @@ async function submitAttended(
   { signal }: ProposeOptions,
 ): Promise<Result<CommandResult>> {
   const hasLeft = (): boolean => signal?.aborted === true;
-  if (hasLeft()) return fail('cancelled', 'The request was given up before it was sent.');
+  if (hasLeft()) return fail('cancelled', 'The request was cancelled before it was sent.');
   const answer = await store.propose(command, { timeoutMs: noTimeoutMs });
   if (hasLeft() && answer.ok && answer.value.type === 'job-accepted')
     void store.propose(cancelAbandonedCommand(answer.value.job));

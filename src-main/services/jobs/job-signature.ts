@@ -54,8 +54,8 @@ export class JobSignatures {
 
   #check(job: SignedJobFields, id: JobId, signature: string): string | null {
     const isOwn = verifySignature(job.submitter, signedBytes(this.#swarm, job), Buffer.from(signature, 'hex'));
-    if (!isOwn) return 'its signature is not one of the submitter for this job';
+    if (!isOwn) return 'its signature does not match the submitter and this job';
     const first = this.#jobs().find((other) => other.signature === signature && other.id < id);
-    return first === undefined ? null : `the submitter has signed it once, as job ${first.id}`;
+    return first === undefined ? null : `its signature was already used for job ${first.id}`;
   }
 }

@@ -89,7 +89,9 @@ export class StdinStreams {
         continue;
       }
       if (part.gone)
-        throw new FailureError(fail('not-found', 'Its standard input is gone with the command that gave it.').failure);
+        throw new FailureError(
+          fail('not-found', 'Its standard input was closed when the submitting command exited.').failure,
+        );
       offset += part.bytes.length;
       if (part.bytes.length > 0) yield part.bytes;
       if (part.ended) return;

@@ -258,7 +258,7 @@ async function reopen(peer: TasksDependencies, id: JobId): Promise<void> {
   if (job === null || job.submitter !== peer.self || job.counts.succeeded === job.taskCount) return;
   const { manifest } = job;
   if (await peer.manifests.hasFilesOf(manifest)) return peer.submissions.recordEnded(manifest, false);
-  const message = `Files of job ${id} had to make room on the disk.`;
+  const message = `Files of job ${id} were deleted to free disk space.`;
   throw new FailureError(fail('not-found', message, 'Submit it again.').failure);
 }
 

@@ -202,8 +202,8 @@ function sessionOf(peer: KvDependencies): SessionId {
   throw new FailureError(
     fail(
       'no-coordinator',
-      'This machine has no valid session now, so no key can end with it.',
-      'Wait until a coordinator is heard again.',
+      'This machine has no valid session now, so it cannot create a key that is tied to one.',
+      'Wait until a coordinator is reachable again.',
     ).failure,
   );
 }
@@ -211,12 +211,12 @@ function sessionOf(peer: KvDependencies): SessionId {
 function rangeOf({ prefix, from, to }: RangeInput): KeyRange {
   if (prefix === undefined) return { from: from ?? '', to: to ?? null };
   if (from !== undefined && to !== undefined)
-    throw badInput('A range has a prefix, or a beginning and an end, not both.');
+    throw badInput('A range has either a prefix or a start and an end, not both.');
   const whole = prefixRange(prefix);
   // A later page of a prefix starts at `from`.
   if (from !== undefined && from >= whole.from) return { from, to: whole.to };
   if (from !== undefined || to !== undefined)
-    throw badInput('A range has a prefix, or a beginning and an end, not both.');
+    throw badInput('A range has either a prefix or a start and an end, not both.');
   return whole;
 }
 
@@ -235,7 +235,7 @@ type CompareInput = TransactInput['compares'][number];
 
 function expectation(key: string, revision: number | undefined, expected: string | null | undefined): CompareInput {
   if ((revision === undefined) === (expected === undefined))
-    throw badInput('Say what is expected: either a revision or a value.');
+    throw badInput('Give either an expected revision or an expected value.');
   if (revision !== undefined) return { type: 'revision', key, relation: 'equal', revision };
   return expected === undefined || expected === null
     ? { type: 'revision', key, relation: 'equal', revision: 0 }
@@ -249,7 +249,7 @@ const conflictError = (key: string, entry: KvEntry | null): FailureError =>
     fail(
       'precondition-failed',
       entry === null ? `There is no key ${key}.` : `The key ${key} has revision ${entry.revision} now.`,
-      `Look at it again: skein kv get ${key}`,
+      `Read it again: skein kv get ${key}`,
     ).failure,
   );
 

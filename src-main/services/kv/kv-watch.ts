@@ -124,6 +124,6 @@ const affectsKv = (event: NodeEvent): boolean =>
 const compacted = (wanted: Slot, oldest: Slot) =>
   fail(
     'precondition-failed',
-    `Changes from revision ${wanted} on are no longer all kept: ${oldest} is the oldest revision to watch from.`,
+    `Changes since revision ${wanted} are no longer available: ${oldest} is the oldest revision to watch from.`,
     `Read the range again, then watch from the revision after that reading (${oldest} or later).`,
   ).failure;

@@ -6,8 +6,8 @@ import { noTimeoutMs, type Replica } from '../replica/replica.ts';
 
 export const noSession = fail(
   'no-coordinator',
-  'This machine has no valid session now, so it can hold no lock.',
-  'Wait until a coordinator is heard again.',
+  'This machine has no valid session now, so it cannot hold a lock.',
+  'Wait until a coordinator is reachable again.',
 ).failure;
 
 /** How long a caller waits for its release to take effect. */
@@ -113,13 +113,13 @@ async function abandon(replica: Replica, request: LockAcquireRequest): Promise<v
 }
 
 export const lockWaitCancelled = (name: LockName): Failure =>
-  fail('cancelled', `Waiting for the lock ${name} was given up.`).failure;
+  fail('cancelled', `Stopped waiting for the lock ${name}.`).failure;
 
 const lostQueuePosition = (name: LockName): Failure =>
   fail(
     'precondition-failed',
-    `The place in line for the lock ${name} was lost: this machine was out of touch for too long.`,
-    'Ask for the lock again.',
+    `The place in the queue for the lock ${name} was lost: this machine was disconnected for too long.`,
+    'Request the lock again.',
   ).failure;
 
 /**
@@ -181,7 +181,7 @@ class GrantWatch {
     for (const change of event.events) {
       if (change.type === 'session-ended' && change.session === this.#request.session) this.#loseQueuePosition();
       if (change.type === 'lock-granted' && this.#isMine(change)) this.granted(change.token);
-      if (change.type === 'lock-ended' && this.#isMine(change)) this.#lose(`the lock was ended: ${change.cause}`);
+      if (change.type === 'lock-ended' && this.#isMine(change)) this.#lose(`the lock was revoked: ${change.cause}`);
     }
   }
 
@@ -196,7 +196,7 @@ class GrantWatch {
     const held = tokens.flatMap((token) => token ?? []);
     if (this.#token === null && held.length === tokens.length) this.granted(fencingToken(Math.max(...held)));
     else if (this.#token !== null && held.length < tokens.length)
-      this.#lose('the lock was ended while this machine was out of touch');
+      this.#lose('the lock was revoked while this machine was disconnected');
   }
 
   /** A wait ends with its session. The loss of a granted lock is reported by its own event. */

@@ -88,10 +88,10 @@ export class ExclusiveLocks {
   }
 }
 
-const notSent = fail('cancelled', 'The request was given up before it was sent.').failure;
+const notSent = fail('cancelled', 'The request was cancelled before it was sent.').failure;
 
 const notCaughtUp = fail(
   'no-coordinator',
-  'A lock has changed hands on this machine, and the swarm has not taken that in yet.',
-  'Wait until a coordinator is heard again.',
+  'A lock was handed over on this machine, and the swarm has not confirmed that yet.',
+  'Wait until a coordinator is reachable again.',
 ).failure;

@@ -158,7 +158,7 @@ async function* hold(
     // After a partition or a sleep the grant may arrive late, when another owner may already hold the lock.
     const { session } = held.claim;
     if (held.lost.aborted || peer.keeper.held !== session || peer.keeper.trustLeftMs() === 0) {
-      yield { type: 'lost', reason: 'the grant came when the lease could no longer be relied on' };
+      yield { type: 'lost', reason: 'the lock was granted after the lease may have expired' };
       return;
     }
     peer.keeper.trackWork(ended.promise);
@@ -278,11 +278,11 @@ const notHeldHere = (name: string, token: number): Failure =>
   fail(
     'precondition-failed',
     `The lock ${name} is not held here with token ${token}.`,
-    'Take the lock first; end the program now.',
+    'Acquire the lock first; stop the program now.',
   ).failure;
 
 const noSuchLock = (name: string): Failure =>
-  fail('not-found', `Nobody has used the lock ${name} lately.`, 'See all of them with “skein lock list”.').failure;
+  fail('not-found', `The lock ${name} has not been used recently.`, 'See all of them with “skein lock list”.').failure;
 
 /** Resolves with the reason why the lock can no longer be relied on, or with null when the caller is gone. */
 function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSignal): Promise<string | null> {
@@ -296,12 +296,12 @@ function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSigna
     const gone = (): void => settle(null);
     const taken = (): void => settle(String(held.lost.reason));
     const stopWatching = peer.keeper.onState((state) => {
-      if (state !== 'held') settle('the lease could not be renewed in time: it may be over');
+      if (state !== 'held') settle('the lease could not be renewed in time and may have expired');
     });
     signal.addEventListener('abort', gone, { once: true });
     held.lost.addEventListener('abort', taken, { once: true });
     if (signal.aborted) gone();
     else if (held.lost.aborted) taken();
-    else if (peer.keeper.state !== 'held') settle('the lease could not be renewed in time: it may be over');
+    else if (peer.keeper.state !== 'held') settle('the lease could not be renewed in time and may have expired');
   });
 }

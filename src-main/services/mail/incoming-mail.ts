@@ -155,6 +155,6 @@ export class IncomingMail {
 }
 
 /** The messages may or may not have reached the disk; that is known only once it can be read again. */
-const notWritten = fail('unknown-outcome', 'The other machine cannot write messages down now.').failure;
+const notWritten = fail('unknown-outcome', 'The other machine cannot store messages right now.').failure;
 const mayNotSend = fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
-const diskFull = fail('disk-full', 'Its disk has no room now.', 'Free some space there, then send it again.').failure;
+const diskFull = fail('disk-full', 'Its disk is full.', 'Free some space there, then send it again.').failure;

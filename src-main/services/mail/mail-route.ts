@@ -111,7 +111,7 @@ export class MailRoute {
     }
     this.#abortedTries = 0;
     if (answers.some((answer) => answer?.code === 'unknown-outcome')) {
-      this.#callbacks.postpone(letters, `${nameOf(this.#to)} cannot write messages down now.`);
+      this.#callbacks.postpone(letters, `${nameOf(this.#to)} cannot store messages right now.`);
       return retryMs;
     }
     for (const [at, { box }] of letters.entries()) {

@@ -45,8 +45,8 @@ export function createMailService(
     withdraw: async ({ id }) => {
       const { mail } = await readyPeer();
       if (await mail.outgoing.withdraw(id)) return {};
-      const hint = 'It may have arrived. See what waits: skein mail outbox';
-      throw new FailureError(fail('not-found', `No message with the number ${id} waits here.`, hint).failure);
+      const hint = 'It may have arrived. List the pending messages: skein mail outbox';
+      throw new FailureError(fail('not-found', `There is no pending message with the number ${id}.`, hint).failure);
     },
     show: async ({ box, limit, newestFirst }) => {
       const { membership, mail } = await readyPeer();

@@ -101,19 +101,19 @@ export class MailState {
     const existing = this.#boxes.get(box);
     if (existing === undefined && this.#boxes.size >= boxesMax)
       return limitFailure(`it has ${boxesMax} mailboxes already`);
-    if (isOver(existing, bytes, boxMax)) return limitFailure(`the box “${box}” holds ${formatAmount(boxMax)}`);
+    if (isOver(existing, bytes, boxMax)) return limitFailure(`the mailbox “${box}” holds ${formatAmount(boxMax)}`);
     if (isOver(this.#senders.get(from), bytes, senderMax))
-      return limitFailure(`its boxes hold ${formatAmount(senderMax)} of one machine`);
+      return limitFailure(`its mailboxes hold ${formatAmount(senderMax)} from one machine`);
     return isOver(this.#inboxTotal, bytes, allBoxesMax)
-      ? limitFailure(`its boxes hold ${formatAmount(allBoxesMax)}`)
+      ? limitFailure(`its mailboxes hold ${formatAmount(allBoxesMax)}`)
       : null;
   }
 
   /** Returns why the outbox cannot take another message; null if it can. */
   checkOutboxLimit(body: string): Failure | null {
     if (!isOver(this.#outboxTotal, Buffer.byteLength(body), outgoingMax)) return null;
-    const message = `No more than ${formatAmount(outgoingMax)} wait here for other machines.`;
-    return fail('limit-reached', message, 'See them, and take some back: skein mail outbox').failure;
+    const message = `The outbox is full: it holds at most ${formatAmount(outgoingMax)}.`;
+    return fail('limit-reached', message, 'List them and cancel some: skein mail outbox').failure;
   }
 
   apply(record: MailRecord): void {
@@ -198,5 +198,5 @@ const formatAmount = ({ messages, bytes }: Amount): string =>
   `${messages.toLocaleString('en')} messages or ${formatIecSize(bytes)}`;
 
 const limitFailure = (what: string): Failure =>
-  fail('limit-reached', `There is no room for it: ${what}.`, 'Send it again when a program there has read some.')
+  fail('limit-reached', `There is no space for it: ${what}.`, 'Send it again when a program there has read some.')
     .failure;

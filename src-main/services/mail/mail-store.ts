@@ -116,9 +116,9 @@ export class MailStore {
     if (this.#journal !== journal) return;
     const hint =
       code === 'corrupt'
-        ? 'Put that folder back from a backup, or move it away to begin with empty boxes.'
-        : 'Free some space or mend the disk: they come back by themselves.';
-    this.#failure = { code, message: `Messages can be neither read nor kept here: ${message}`, hint };
+        ? 'Restore that folder from a backup, or move it away to start with empty mailboxes.'
+        : 'Free some space or repair the disk: the mailboxes recover automatically.';
+    this.#failure = { code, message: `Messages cannot be read or stored here: ${message}`, hint };
     this.#reopenAt = this.#options.clock.now() + reopenMs;
     this.#journal = null;
     this.#options.logger.error('the messages of this machine are out of reach', { code, reason: message });
@@ -149,4 +149,4 @@ export class MailStore {
 
 const encodeRecord = (record: MailRecord): Uint8Array => Buffer.from(JSON.stringify(record));
 
-const closed = fail('not-running', 'This machine is leaving its swarm, or stops.').failure;
+const closed = fail('not-running', 'This machine is leaving its swarm or shutting down.').failure;

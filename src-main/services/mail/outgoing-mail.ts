@@ -218,7 +218,10 @@ export class OutgoingMail {
 }
 
 const mayNotSend = fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
-const withdrawn = fail('cancelled', 'The message was taken back.').failure;
-const callerLeft = fail('cancelled', 'Nobody waits for the answer any more. The message goes on its way.').failure;
-const expired = fail('timed-out', 'It could not be brought there within a week.', 'Send it again.').failure;
-const stopped = fail('not-running', 'This machine stops. The message goes on when it is started again.').failure;
+const withdrawn = fail('cancelled', 'The message was cancelled.').failure;
+const callerLeft = fail('cancelled', 'Stopped waiting for the answer. The message will still be delivered.').failure;
+const expired = fail('timed-out', 'It could not be delivered within a week.', 'Send it again.').failure;
+const stopped = fail(
+  'not-running',
+  'This machine is shutting down. Delivery resumes when it is started again.',
+).failure;

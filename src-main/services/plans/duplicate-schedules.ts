@@ -32,8 +32,8 @@ export const similarScheduleWarnings = (added: Plan, all: readonly Plan[]): stri
     .filter(({ id, state, step }) => id !== added.id && state !== 'over' && step === undefined)
     .flatMap(({ id, name, command, folder }) => {
       if (name !== '' && name === added.name)
-        return `Plan ${id} already has this name, and stays. To remove it: skein plan remove ${id}`;
+        return `Plan ${id} already has this name and was kept. To remove it: skein plan remove ${id}`;
       if (command === added.command && folder === added.folder)
-        return `Plan ${id} already runs this command, and stays. To remove it: skein plan remove ${id}`;
+        return `Plan ${id} already runs this command and was kept. To remove it: skein plan remove ${id}`;
       return [];
     });

@@ -8,14 +8,14 @@ import { parseOneOffTime } from './parse-one-off-time.ts';
 
 const examples: Readonly<Record<ScheduleTime['type'], string>> = {
   every:
-    'Say it like “day at 02:00”, “monday at 9:00”, “weekday at 18:30”, “hour”, “15 minutes”, or a cron line: “0 2 * * *”.',
-  at: 'Say it like “2026-12-24 18:00”, “tomorrow 7:00”, “friday 18:30” or “in 2 hours”.',
+    'Use a schedule such as “day at 02:00”, “monday at 9:00”, “weekday at 18:30”, “hour”, “15 minutes”, or a cron expression: “0 2 * * *”.',
+  at: 'Use a time such as “2026-12-24 18:00”, “tomorrow 7:00”, “friday 18:30” or “in 2 hours”.',
 };
 
 /** Parses a schedule, with relative times counted from `since`. Fails with `bad-input` and examples. */
 export function parseSchedule({ type, text, timeZone }: ScheduleTime, since: WallTime): Result<DueTimes> {
   if (!isTimeZone(timeZone))
-    return fail('bad-input', `There is no time zone “${timeZone}”.`, 'Name it by a place, such as Europe/Berlin.');
+    return fail('bad-input', `There is no time zone “${timeZone}”.`, 'Use a name such as Europe/Berlin.');
   const expression = { words: text.trim().toLowerCase().replace(/\s+/g, ' '), timeZone, since };
   const times = type === 'at' ? parseOnce(expression) : (parseRecurrence(expression) ?? parseCron(expression));
   return typeof times === 'object'
@@ -27,7 +27,11 @@ export function parseSchedule({ type, text, timeZone }: ScheduleTime, since: Wal
 export function parseFutureSchedule(when: ScheduleTime, now: WallTime): Result<DueTimes> {
   const times = parseSchedule(when, now);
   if (!times.ok || times.value.after(now) !== null) return times;
-  return fail('bad-input', `“${when.text}” ${when.type === 'at' ? 'is over' : 'never comes'}.`, examples[when.type]);
+  return fail(
+    'bad-input',
+    `“${when.text}” ${when.type === 'at' ? 'is in the past' : 'never occurs'}.`,
+    examples[when.type],
+  );
 }
 
 /** Parses a one-off time. On failure, returns the suffix for the error message. */

@@ -199,7 +199,8 @@ export class PlanScheduler {
     const blocker = blockerOf(plan);
     if (blocker !== null || this.#busy.has(plan.id))
       throw new FailureError(
-        fail('precondition-failed', blocker ?? 'Its turn is just now.', `See: skein plan show ${plan.id}`).failure,
+        fail('precondition-failed', blocker ?? 'It is being submitted right now.', `See: skein plan show ${plan.id}`)
+          .failure,
       );
     const due = this.#options.clock.wall();
     await this.#update(plan.id, {
@@ -318,7 +319,7 @@ export class PlanScheduler {
       reason: isMissed ? readiness.reason : '',
     };
     const saved = this.#update(id, { state: isMissed ? 'active' : 'over', runs: [run] });
-    if (isMissed) this.#options.report(`${name === '' ? `Plan ${id}` : name} was left out: ${readiness.reason}`);
+    if (isMissed) this.#options.report(`${name === '' ? `Plan ${id}` : name} skipped a run: ${readiness.reason}`);
     await saved;
     if (!isMissed) await this.#submitWithRetry(id, now, submitBackoff.triesMax);
   }
@@ -347,7 +348,7 @@ export class PlanScheduler {
     });
     if (blocker === null) void this.#submitWithRetry(id, due, submitBackoff.triesMax);
     // Report only the first of several consecutive skipped runs.
-    else if (plan.shown.runs[0]?.state !== 'left-out') report(`${nameOf(plan.shown)} was left out: ${blocker}`);
+    else if (plan.shown.runs[0]?.state !== 'left-out') report(`${nameOf(plan.shown)} skipped a run: ${blocker}`);
     this.#poll();
   }
 
@@ -364,7 +365,7 @@ export class PlanScheduler {
       if (tried.last === null) return true;
       if (hasNoMachineLeft(tried.last)) return false;
       if (store.get(id)?.shown.step !== undefined && permanentFailures.has(tried.last.code)) return false;
-      await this.#updateRun(id, due, { reason: `${tried.last.message} It is tried again.` });
+      await this.#updateRun(id, due, { reason: `${tried.last.message} It will be retried.` });
       return null;
     });
     const { last } = tried;
@@ -384,7 +385,8 @@ export class PlanScheduler {
     try {
       const known = await this.#findSubmittedJob(plan);
       const { job, warnings = [] }: Submitted = known === null ? await this.#newJob(plan) : { job: known };
-      const waited = clock.wall() - startedAt > lateMs ? 'It came late: nobody could accept it when it was due.' : '';
+      const waited =
+        clock.wall() - startedAt > lateMs ? 'It ran late: no coordinator was available when it was due.' : '';
       const reason = startedAt - due > lateMs ? missedReason : waited;
       await this.#updateRun(id, due, { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) });
       return null;
@@ -436,7 +438,11 @@ export class PlanScheduler {
     const { clock, replica } = this.#options;
     const hasCoordinator = (): boolean => replica.status().coordinator !== null;
     while ((await pause(clock, runNowTimeoutMs, answered)) && hasCoordinator());
-    return fail('no-coordinator', 'Nobody can accept the job now.', 'It begins as soon as a majority is back.').failure;
+    return fail(
+      'no-coordinator',
+      'No coordinator is available to accept the job.',
+      'It starts as soon as a majority is back.',
+    ).failure;
   }
 
   #blockerOf(id: number): string | null {
@@ -496,12 +502,12 @@ const withRun = (runs: readonly PlanRun[], run: PlanRun): PlanRun[] => [
 
 /** Why a plan cannot start another run now, or null if it can. */
 function blockerOf({ runs, overlap }: Plan): string | null {
-  if (runs.some(({ state }) => state === 'submitting')) return 'The run before is not submitted yet.';
+  if (runs.some(({ state }) => state === 'submitting')) return 'The previous run has not been submitted yet.';
   const going = overlap ? undefined : runs.find(({ state }) => state === 'going');
-  return going === undefined ? null : `Job ${going.job ?? ''} of the run before is still going.`;
+  return going === undefined ? null : `Job ${going.job ?? ''} of the previous run is still running.`;
 }
 
 const isOver = ({ id }: Plan): FailureError =>
   new FailureError(
-    fail('precondition-failed', `Plan ${id} is over: its time does not come again.`, 'Submit it anew.').failure,
+    fail('precondition-failed', `Plan ${id} has finished: it has no future runs.`, 'Submit it as a new plan.').failure,
   );

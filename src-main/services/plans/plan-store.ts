@@ -76,7 +76,7 @@ export class PlanStore {
    */
   async add(plan: UnnumberedPlan): Promise<StoredPlan> {
     const [added] = await this.addAll(() => [plan]);
-    if (added === undefined) throw new FailureError(fail('internal', 'No plan was made.').failure);
+    if (added === undefined) throw new FailureError(fail('internal', 'The plan was not created.').failure);
     return added;
   }
 
@@ -126,7 +126,7 @@ export class PlanStore {
 
   /** Writes are serialised so that an older state never overwrites a newer one. */
   #write(file: number): Promise<void> {
-    if (this.#isClosed) return Promise.reject(new FailureError(fail('cancelled', 'The engine stops.').failure));
+    if (this.#isClosed) return Promise.reject(new FailureError(fail('cancelled', 'Skein is shutting down.').failure));
     const written = this.#writing.then(async () => {
       const own = this.list().filter((plan) => fileIdOf(plan) === file);
       const [plan] = own;

@@ -101,15 +101,19 @@ async function previewWarnings(
 ): Promise<string[]> {
   if (submission.stdin?.type === 'fed')
     throw new FailureError(
-      fail('bad-input', 'Nobody feeds a job that runs later.', 'Give its standard input as a file.').failure,
+      fail(
+        'bad-input',
+        'A job that runs later cannot read from a terminal or pipe.',
+        'Give its standard input as a file.',
+      ).failure,
     );
   try {
     const { obstacle, warnings = [] } = await preview(submission, call);
-    return [...(obstacle === undefined ? [] : [`Now it would wait: ${obstacle}.`]), ...warnings];
+    return [...(obstacle === undefined ? [] : [`If it started now, it would wait: ${obstacle}.`]), ...warnings];
   } catch (error) {
     const failure = toFailure(error);
     if (isNow && failure.code === 'already-exists') return [];
     if (isNow || failure.code === 'bad-input' || failure.code === 'not-authorised') throw error;
-    return [`Now it could not run: ${failure.message}`];
+    return [`If it started now, it could not run: ${failure.message}`];
   }
 }

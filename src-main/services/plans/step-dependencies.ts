@@ -41,7 +41,8 @@ export function resolveStepDependencies(
   jobOf: (selector: string) => { readonly id: number; readonly hasResults: boolean; readonly taskCount: number },
 ): readonly (readonly StepDependency[])[] {
   const indexByName = new Map(steps.map(({ name }, index) => [name, index]));
-  if (indexByName.size < steps.length) throw usageError('Two steps have the same name.', 'Give each its own.');
+  if (indexByName.size < steps.length)
+    throw usageError('Two steps have the same name.', 'Give each step a unique name.');
   const gathered = steps.flatMap(({ submission }) => submission.gather ?? []);
   const ended = gathered.find((text) => text.includes(':'));
   if (ended !== undefined)
@@ -54,8 +55,8 @@ export function resolveStepDependencies(
   const withoutResults = gathered.find(hasNoResults);
   if (withoutResults !== undefined)
     throw usageError(
-      `${isJob(withoutResults) ? `Job ${withoutResults}` : withoutResults} brings nothing back to gather.`,
-      'Say what it brings, with output.',
+      `${isJob(withoutResults) ? `Job ${withoutResults}` : withoutResults} has no outputs to gather.`,
+      'List its result files with output.',
     );
   const tasksOf = (text: string): number => {
     const step = steps[indexByName.get(text) ?? -1]?.submission;
@@ -88,9 +89,6 @@ export function resolveStepDependencies(
   }
   const stuck = steps.filter((_, index) => !runnable.has(index)).map(({ name }) => name);
   if (stuck.length > 0)
-    throw usageError(
-      `${stuck.join(' and ')} would wait for each other for ever.`,
-      'Let one of them begin without the others.',
-    );
+    throw usageError(`${stuck.join(' and ')} would wait for each other forever.`, 'Remove one of the dependencies.');
   return links;
 }

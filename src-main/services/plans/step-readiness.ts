@@ -25,13 +25,13 @@ export function stepReadinessOf(
   const missed = all.find(({ state, end }) => state !== 'open' && end !== 'ended' && end !== state);
   if (missed !== undefined) {
     const isRetryable = missed.state === 'failed' && missed.job !== null;
-    const hint = isRetryable ? `It begins when “skein retry ${missed.job}” succeeds.` : '';
+    const hint = isRetryable ? `It starts when “skein retry ${missed.job}” succeeds.` : '';
     return { type: 'missed', reason: `It follows ${missed.name}, which has ${missed.state}.`, hint };
   }
   const open = all.filter(({ state }) => state === 'open');
   if (open.length === 0) return { type: 'come' };
   const conditions = open.map(({ name, end, isDelivering }) =>
-    isDelivering === true ? `the results of ${name} are there` : `${name} has ${end}`,
+    isDelivering === true ? `the results of ${name} have arrived` : `${name} has ${end}`,
   );
   return {
     ...{ type: 'waits', reason: `It waits until ${conditions.join(' and ')}.` },

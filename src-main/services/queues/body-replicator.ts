@@ -112,8 +112,8 @@ export class MessageBodyReplicator {
     throw new FailureError(
       fail(
         'peer-unreachable',
-        `Only ${at.length} of the ${required} machines that should keep this message can take it now.`,
-        'Nothing was put. Try again when more machines are on and have room on their disks.',
+        `Only ${at.length} of the ${required} machines that should store this message can accept it now.`,
+        'Nothing was added to the queue. Try again when more machines are online and have free disk space.',
       ).failure,
     );
   }
@@ -150,7 +150,9 @@ export class MessageBodyReplicator {
     const { exchange, takes } = this.#options;
     const { hash, bytes } = content;
     if (!(await takes(bytes)))
-      throw new FailureError(fail('disk-full', 'The disk has no room for the messages of others.').failure);
+      throw new FailureError(
+        fail('disk-full', 'There is not enough disk space for messages from other machines.').failure,
+      );
     await this.#promise(content);
     const lengths = new Map([[hash, bytes]]);
     unwrapResult(await exchange.fetch([hash], { sources: () => [from], signal, lengths, isPublic: true }));

@@ -148,7 +148,8 @@ export class LargeMessageBodies {
         await exchange.fetch([hash], { sources, signal, lengths: new Map([[hash, bytes]]), isPublic: true }),
       );
     const path = await store.pathOf(hash);
-    if (path === null) throw new FailureError(fail('not-found', `Content ${hash} is gone from ${self}.`).failure);
+    if (path === null)
+      throw new FailureError(fail('not-found', `Stored file ${hash} is missing from ${self}.`).failure);
     return path;
   }
 
@@ -187,7 +188,7 @@ function previewLine(body: string): string {
 async function checkedFileSize(file: string): Promise<number> {
   const found = await withReadFailure(file, () => stat(file));
   if (!found.isFile())
-    throw new FailureError(fail('bad-input', `${file} is no file.`, 'Name one file for each message.').failure);
+    throw new FailureError(fail('bad-input', `${file} is not a file.`, 'Name one file for each message.').failure);
   if (found.size > largeMessageBytesMax)
     throw new FailureError(
       fail(

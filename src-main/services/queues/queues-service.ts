@@ -225,7 +225,7 @@ const requeuedError = (name: string, id: number): FailureError =>
   new FailureError(
     fail(
       'precondition-failed',
-      `Message ${id} of ${name} went back into the queue, because this machine lost touch with the swarm or is stopping.`,
+      `Message ${id} of ${name} went back into the queue, because this machine lost contact with the swarm or is stopping.`,
       'What this program did with it may be done a second time.',
     ).failure,
   );
@@ -234,7 +234,7 @@ const takenElsewhereError = (name: string, id: number): FailureError =>
   new FailureError(
     fail(
       'precondition-failed',
-      `Message ${id} of ${name} is with another machine now, or gone.`,
+      `Message ${id} of ${name} was delivered to another machine or removed.`,
       'What this program did with it may be done a second time.',
     ).failure,
   );

@@ -239,8 +239,7 @@ export class QuorumRecovery {
     const { signer, membership, orders } = this.#options;
     if (membership.member(this.#self)?.role !== 'admin')
       throw new FailureError(
-        fail('not-authorised', 'Only an admin can object to a new quorum.', 'Run this on a machine of an admin.')
-          .failure,
+        fail('not-authorised', 'Only an admin can object to a new quorum.', 'Run this on an admin machine.').failure,
       );
     const given = orders.list().filter(({ record }) => !record.objections.some(({ by }) => by === this.#self));
     for (const { record } of given) unwrapResult(this.#acceptor.receive(objectToRecovery(signer, record)));

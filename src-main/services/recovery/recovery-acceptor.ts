@@ -37,7 +37,7 @@ export class RecoveryAcceptor {
       ? orders.add(value)
       : fail(
           'precondition-failed',
-          'This machine hears a coordinator: the swarm works.',
+          'This machine is in contact with a coordinator: the swarm is working.',
           'If that is wrong, try again in a minute.',
         );
   }
@@ -73,10 +73,10 @@ export class RecoveryAcceptor {
     await orders.save();
     const { order } = known;
     if (order.abandoned.includes(self))
-      return fail('precondition-failed', 'This machine is there: it need not be given up.');
+      return fail('precondition-failed', 'This machine is online: there is no need to abandon it.');
     const { config, epochPromised, epochPromisedTo } = advance();
     if (!mayPromise({ epoch: config?.epoch ?? 0, epochPromised, epochPromisedTo }, order))
-      return fail('precondition-failed', `Epoch ${order.epoch} is over, or was promised to somebody else.`);
+      return fail('precondition-failed', `Epoch ${order.epoch} has ended or was promised to another machine.`);
     return ok(orders.waitOf(known));
   }
 }

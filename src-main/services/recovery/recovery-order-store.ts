@@ -104,7 +104,7 @@ export class RecoveryOrderStore {
     if (!parsed.ok) return parsed;
     const { order, record } = parsed.value;
     if (!this.#isAdmin(order.admin))
-      return fail('not-authorised', 'The order to recover is signed by a machine that is no admin.');
+      return fail('not-authorised', 'The recovery order is signed by a machine that is not an admin.');
     this.#accrueTime();
     const last = this.#orders.get(order.admin);
     const held = last?.record.text === record.text ? last : null;

@@ -43,11 +43,12 @@ export function planRecovery(found: readonly Survivor[], context: PlanContext): 
 function whyNotRecoverable(able: number, voters: readonly NodeId[], context: PlanContext): Failure | null {
   const { config } = context.replica.status();
   if (config === null)
-    return fail('precondition-failed', 'This machine has not heard from the swarm yet: it has nothing to go on with.')
-      .failure;
+    return fail(
+      'precondition-failed',
+      'This machine has not synchronized with the swarm yet: it has no state to recover from.',
+    ).failure;
   if (context.membership.member(context.self)?.role !== 'admin')
-    return fail('not-authorised', 'Only an admin can force a new quorum.', 'Run this on a machine of an admin.')
-      .failure;
+    return fail('not-authorised', 'Only an admin can force a new quorum.', 'Run this on an admin machine.').failure;
   const quorum = quorumOf({ ...config, voters: voters.map((node) => ({ node, incarnation: '', rank: 0 })) });
   if (able < quorum || voters.length === 0) return null;
   return fail(
@@ -84,7 +85,7 @@ export function checkAbandonedNames(
     throw new FailureError(
       fail(
         'precondition-failed',
-        `To go on, ${formatNames(missing)} must be given up, too.`,
+        `To continue, ${formatNames(missing)} must be abandoned too.`,
         `Add: --abandon ${formatNames(missing)}`,
       ).failure,
     );

@@ -54,7 +54,7 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
       if (config === null) return { opened: null, order: shown };
       const names = shown.abandon.map(({ name }) => name).join(', ');
       const without = names === '' ? '' : ` without ${names}`;
-      peer.activity.record('config', `A new quorum was forced${without}: epoch ${config.epoch} has begun.`);
+      peer.activity.record('config', `A new quorum was forced${without}: epoch ${config.epoch} has started.`);
       const voters = config.voters.map(({ node }) => nodeRef(peer.membership, node));
       return { opened: { epoch: config.epoch, from: config.firstSlot, voters }, order: shown };
     },

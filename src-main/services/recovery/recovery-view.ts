@@ -53,7 +53,7 @@ export function describeOrderChange(
 ): string {
   const name = (node: NodeId): string => nodeRef(membership, node).name;
   const without = order.abandoned.map(name).join(' and ');
-  const what = without === '' ? 'have the disks that are there vote anew' : `go on without ${without}`;
+  const what = without === '' ? 'form a new quorum from the remaining disks' : `continue without ${without}`;
   if (before === null) return `${name(order.admin)} asks to ${what}.`;
   const isNew = (list: 'confirmations' | 'objections') => (one: { readonly by: NodeId }) =>
     !before.record[list].some(({ by }) => by === one.by);

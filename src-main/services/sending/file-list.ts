@@ -20,7 +20,9 @@ export async function storeSentFileList(
 ): Promise<StoredBlob> {
   const document = Buffer.from(JSON.stringify(serializeEntries(entries)));
   if (document.length > sentFileListBytesMax)
-    throw new FailureError(fail('limit-reached', 'These are too many files.', 'Pack them into one first.').failure);
+    throw new FailureError(
+      fail('limit-reached', 'There are too many files.', 'Pack them into an archive first.').failure,
+    );
   const stored = await store.putBytes(document, hold);
   if (!stored.ok) throw new FailureError(stored.failure);
   return stored.value;
@@ -32,7 +34,7 @@ export async function readSentFileList(store: ContentStore, list: ContentHash): 
   if (!bytes.ok) throw new FailureError(bytes.failure);
   const entries = parseStagedEntries(parseJson(Buffer.from(bytes.value).toString('utf8')), sentFilesMax);
   if (entries === null || entries.length === 0)
-    throw new FailureError(fail('malformed', 'The list of the files is none that this version understands.').failure);
+    throw new FailureError(fail('malformed', 'This version of Skein cannot read the file list.').failure);
   return entries;
 }
 

@@ -61,7 +61,7 @@ export async function placeDownloads(
   } catch (error) {
     if (error instanceof FailureError) throw error;
     throw new FailureError(
-      { code: 'disk-failed', message: formatPlacementError(error), hint: 'Mend that, then accept it again.' },
+      { code: 'disk-failed', message: formatPlacementError(error), hint: 'Fix that, then accept it again.' },
       { cause: error },
     );
   } finally {

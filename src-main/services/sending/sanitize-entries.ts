@@ -18,7 +18,7 @@ export function sanitizeEntries(
   const sanitized = entries.flatMap((entry): StagedEntry[] => {
     if (entry.type === 'folder') return [{ ...entry, path: sanitizePath(entry.path, platform) }];
     if (entry.type === 'link' && !linkStaysInside(entry, platform)) {
-      remarks.push(`${readableName(entry.path)} is a link out of its folder and was left out.`);
+      remarks.push(`${readableName(entry.path)} is a link that points outside its folder and was skipped.`);
       return [];
     }
     const wanted = sanitizePath(entry.path, platform);

@@ -73,7 +73,9 @@ export function createSendingService(
     forget: async ({ id }) => {
       const { parcels } = requirePeer(holder).sending;
       if (!isTransferFinished(requireTransfer(parcels.get(id), id).shown.state))
-        throw new FailureError(fail('precondition-failed', 'It is not over yet.', 'Cancel or decline it.').failure);
+        throw new FailureError(
+          fail('precondition-failed', 'The transfer has not finished yet.', 'Cancel or decline it.').failure,
+        );
       // The rest of the record is retained for a while, because the sender may not know yet that the transfer arrived.
       await parcels.change(id, { forgotten: true, seen: true, text: null });
       return { id };
@@ -103,7 +105,7 @@ function viewOf({ membership, sending: { parcels } }: SendingDependencies): Send
 
 function requireTransfer(parcel: StoredTransfer | null, id: number): StoredTransfer {
   if (parcel !== null && !parcel.forgotten) return parcel;
-  throw new FailureError(fail('not-found', `There is nothing with the number ${id}.`, 'See: skein inbox').failure);
+  throw new FailureError(fail('not-found', `There is no transfer with the number ${id}.`, 'See: skein inbox').failure);
 }
 
 /** Selects the files to send. Throws a FailureError that names what is missing. */
@@ -116,7 +118,8 @@ async function resolvePayload({ store, uploads }: SendingDependencies, content: 
     return { type: 'files', selection, spare: () => uploads.remove(content.upload) };
   }
   const { paths, name } = content;
-  if (!isAbsolute(content.cwd)) throw new FailureError(fail('bad-input', `${content.cwd} is no whole path.`).failure);
+  if (!isAbsolute(content.cwd))
+    throw new FailureError(fail('bad-input', `${content.cwd} is not an absolute path.`).failure);
   const selection = unwrapResult(await selectFiles(paths, { ...options, cwd: resolve(content.cwd) }));
   if (name === undefined) return { type: 'files', selection };
   const [only, second] = selection.entries;

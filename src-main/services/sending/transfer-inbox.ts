@@ -125,7 +125,9 @@ export class TransferInbox {
   #requirePending(id: number): StoredTransfer {
     const transfer = this.#options.parcels.get(id);
     if (transfer?.shown.incoming === true && !isTransferFinished(transfer.shown.state)) return transfer;
-    throw new FailureError(fail('not-found', `Nothing with the number ${id} waits here.`, 'See: skein inbox').failure);
+    throw new FailureError(
+      fail('not-found', `There is no pending transfer with the number ${id}.`, 'See: skein inbox').failure,
+    );
   }
 
   async #finish(id: number, state: 'declined' | 'cancelled'): Promise<void> {
@@ -154,7 +156,7 @@ export class TransferInbox {
     const { parcels } = this.#options;
     const transfer = parcels.from(from, offer.key);
     if (offer.type === 'withdrawn') {
-      if (transfer === null) throw new FailureError(fail('not-found', 'It is not known here.').failure);
+      if (transfer === null) throw new FailureError(fail('not-found', 'This transfer is unknown here.').failure);
       if (!isTransferFinished(transfer.shown.state)) await this.#finish(transfer.shown.id, 'cancelled');
       return transfer;
     }
@@ -171,10 +173,10 @@ export class TransferInbox {
       return fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
     const waiting = parcels.list().filter(({ shown }) => needsUserAttention(shown) || this.#downloads.has(shown.id));
     if (waiting.length >= pendingMax)
-      return fail('limit-reached', 'Too many things wait there already.', 'Send it later.').failure;
+      return fail('limit-reached', 'Too many transfers are already waiting there.', 'Send it later.').failure;
     if (waiting.filter(({ shown }) => shown.machine.id === from).length < pendingPerSenderMax) return null;
-    const message = `${pendingPerSenderMax} things from here wait there already.`;
-    return fail('limit-reached', message, 'Send it when somebody has looked at them.').failure;
+    const message = `${pendingPerSenderMax} transfers from this machine are already waiting there.`;
+    return fail('limit-reached', message, 'Send it after those have been accepted or declined.').failure;
   }
 
   async #admit(from: NodeId, offer: Exclude<TransferRequest, { type: 'withdrawn' }>): Promise<StoredTransfer> {
@@ -294,5 +296,8 @@ export class TransferInbox {
 }
 
 const diskFullFailure = (bytes: number): Failure =>
-  fail('disk-full', `The disk has no room for ${formatIecSize(bytes)} now.`, 'Free some space, then accept it again.')
-    .failure;
+  fail(
+    'disk-full',
+    `There is not enough disk space for ${formatIecSize(bytes)}.`,
+    'Free some space, then accept it again.',
+  ).failure;

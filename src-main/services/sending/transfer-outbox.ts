@@ -149,7 +149,7 @@ export class TransferOutbox {
       parcels.list().filter(({ shown }) => !shown.incoming && !isTransferFinished(shown.state)).length >=
       activeTransfersMax
     )
-      return fail('limit-reached', `${activeTransfersMax} things are on their way already.`, 'Wait, or cancel some.')
+      return fail('limit-reached', `${activeTransfersMax} transfers are already in progress.`, 'Wait, or cancel some.')
         .failure;
     if (mayWait || isConnected(to)) return null;
     const hint = 'Wait for it to come back: --wait, or “Send when it is back”.';
@@ -316,4 +316,4 @@ function toRequest({ key, shown, list }: StoredTransfer): TransferRequest {
 }
 
 const interrupted = fail('cancelled', 'Skein stopped while it read the files.', 'Send them again.').failure;
-const expired = fail('timed-out', 'Nobody there has taken it within a week.').failure;
+const expired = fail('timed-out', 'It was not accepted within a week.').failure;

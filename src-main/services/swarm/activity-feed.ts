@@ -23,9 +23,9 @@ interface NewEntry extends Pick<ActivityEntry, 'kind' | 'text'> {
 
 /** What each rank pin asks of a machine as coordinator. */
 const pinDescriptions: Readonly<Record<RankPin, string>> = {
-  'home-base': 'coordinate whenever you can',
-  never: 'coordinate only when nobody else can',
-  none: 'coordinate as the evidence says',
+  'home-base': 'prefer it as coordinator',
+  never: 'use it as coordinator only as a last resort',
+  none: 'rank it automatically',
 };
 
 /** Recent events as sentences, newest first. Held in memory only; the log is the durable record. */
@@ -71,7 +71,7 @@ export class ActivityFeed {
         return;
       case 'coordinator-changed':
         if (event.coordinator === null) this.record('coordinator', `No coordinator: ${event.reason}`);
-        else this.record('coordinator', `${this.#name(event.coordinator)} coordinates: ${event.reason}`);
+        else this.record('coordinator', `${this.#name(event.coordinator)} is the coordinator: ${event.reason}`);
         return;
       case 'config-changed': {
         const names = event.config.voters.map((voter) => this.#name(voter.node)).join(', ');
@@ -102,13 +102,13 @@ export class ActivityFeed {
   #describeChange(change: StateEvent): NewEntry | null {
     switch (change.type) {
       case 'session-opened':
-        return { kind: 'member', text: `${this.#name(change.node)} is here` };
+        return { kind: 'member', text: `${this.#name(change.node)} is online` };
       case 'session-ended':
         return {
           kind: 'member',
           text: change.expired
-            ? `${this.#name(change.node)} is gone: its session expired`
-            : `${this.#name(change.node)} has ended its session`,
+            ? `${this.#name(change.node)} is offline: its session expired`
+            : `${this.#name(change.node)} has closed its session`,
         };
       case 'lock-granted': {
         // Keep only a lock's latest grant: some locks change hands a thousand times a minute, and would push out all
@@ -124,10 +124,10 @@ export class ActivityFeed {
       case 'lock-downgraded':
         return {
           kind: 'lock',
-          text: `Lock ${change.name} is shared now: ${this.#nodeOf(change.session)} reads on (token ${change.token})`,
+          text: `Lock ${change.name} is now shared: ${this.#nodeOf(change.session)} keeps it for reading (token ${change.token})`,
         };
       case 'lock-delay-ended':
-        return { kind: 'lock', text: `Lock ${change.name} is to be had again: its delay is over` };
+        return { kind: 'lock', text: `Lock ${change.name} is available again: its delay has ended` };
       case 'job-submitted':
         return { kind: 'task', text: `${this.#name(change.submitter)} submitted ${this.#jobName(change.job)}` };
       case 'attempt-ended':
@@ -140,16 +140,16 @@ export class ActivityFeed {
       case 'rank-pinned':
         return {
           kind: 'config',
-          text: `${change.by} asks of ${this.#name(change.node)}: ${pinDescriptions[change.pin]}`,
+          text: `${change.by} changed the preference for ${this.#name(change.node)}: ${pinDescriptions[change.pin]}`,
         };
       case 'ranks-changed': {
         const moved = change.moves.map(({ node, band }) => `${this.#name(node)} in band ${band}`).join(', ');
-        return { kind: 'config', text: `Wanted as coordinator, from 0 to 4: ${moved}` };
+        return { kind: 'config', text: `Coordinator preference, from 0 to 4: ${moved}` };
       }
       case 'level-raised':
         return {
           kind: 'config',
-          text: `Every machine understands level ${change.level} now: what it brought can be used`,
+          text: `All machines now support feature level ${change.level}: its new features are available`,
         };
       case 'attempt-assigned':
       case 'job-removed':

@@ -36,7 +36,11 @@ export async function resolveAllowedCommands(
   const chosen = before.only.flatMap((choice) => parseSavedJobEntry(choice) ?? []);
   const unchosen = anew.find(({ name }) => !names.includes(name));
   if (unchosen !== undefined)
-    refuse('bad-input', `“${unchosen.name}” is not chosen.`, 'Choose it as well: --only saved:NAME');
+    refuse(
+      'bad-input',
+      `“${unchosen.name}” is not among the allowed saved jobs.`,
+      'Allow it as well: --only saved:NAME',
+    );
   const texts = new Map((await listSavedJobs(peer)).map(({ name, text }) => [name, text]));
   const commands: AllowedCommand[] = [];
   for (const name of names) {
@@ -46,10 +50,10 @@ export async function resolveAllowedCommands(
       continue;
     }
     const text = texts.get(name);
-    if (text === undefined) refuse('not-found', `Nobody has saved a job as ${name}.`, 'See: skein saved');
+    if (text === undefined) refuse('not-found', `There is no saved job called ${name}.`, 'See: skein saved');
     const now = await deriveSavedJobCommands(name, text);
     if (reapproval?.mark !== undefined && reapproval.mark !== hashCommands(now))
-      refuse('precondition-failed', `Somebody has just saved another job as ${name}.`, 'Look at its command again.');
+      refuse('precondition-failed', `The saved job ${name} has just been replaced.`, 'Review its command again.');
     commands.push(...now);
   }
   if (commands.length <= allowedCommandsMax && JSON.stringify(commands).length <= allowedCharsMax) return commands;

@@ -88,7 +88,7 @@ function withoutSwarm(holder: PeerHolder<OverviewDependencies>, local: LocalNode
     },
     swarm: null,
     state: 'none',
-    message: 'This machine belongs to no swarm yet.',
+    message: 'This machine is not in a swarm yet.',
     ...(holder.removal ? { removed: true, message: holder.removal.message } : {}),
     members: { total: 0, reachable: 0 },
     versions: null,
@@ -185,7 +185,7 @@ function swarmHealth(
   if (outdated !== null) return { state: 'degraded', message: outdatedNotice(outdated) };
   const seconds = Math.round(peer.hints.coordinatorSilentMs() / 1_000);
   if (coordinator === null && config === null) {
-    return { state: 'electing', message: 'This machine has joined and waits to hear from a coordinator.' };
+    return { state: 'electing', message: 'This machine has joined and is waiting for a coordinator.' };
   }
   if (coordinator === null && quorum.reachable < quorum.needed) {
     const gone = quorum.voters.filter((voter) => !voter.reachable).map((voter) => voter.node.name);
@@ -197,10 +197,10 @@ function swarmHealth(
   if (coordinator === null && seconds * 1_000 >= longElectionMs)
     return {
       state: 'no-quorum',
-      message: `No coordinator for ${seconds} s, although enough voters can be reached: their disks may have been lost or put back from a copy. An admin can have them vote anew, on the Consensus screen or with “skein recover”.${pendingRecoveryText(peer)}`,
+      message: `No coordinator for ${seconds} s, although enough voters can be reached: their disks may have been lost or restored from a backup. An admin can form a new quorum, on the Consensus screen or with “skein recover”.${pendingRecoveryText(peer)}`,
     };
   if (coordinator === null)
-    return { state: 'electing', message: `No coordinator for ${seconds} s: the voters are choosing one.` };
+    return { state: 'electing', message: `No coordinator for ${seconds} s: the voters are electing one.` };
   if (memberCount === 1) return { state: 'alone', message: '' };
   const disputed = disputeText(peer);
   if (disputed !== null) return { state: 'degraded', message: disputed };
@@ -226,7 +226,7 @@ function pendingRecoveryText(peer: OverviewDependencies): string {
   const asked = recoveriesView(peer).find(({ waitMs }) => waitMs !== null);
   if (asked === undefined) return '';
   const names = asked.abandon.map(({ name }) => name).join(' and ');
-  return ` ${asked.by.name} asks ${names === '' ? 'for that' : `to go on without ${names}`}: see the Consensus screen, or “skein recover”.`;
+  return ` ${asked.by.name} asks ${names === '' ? 'for that' : `to continue without ${names}`}: see the Consensus screen, or “skein recover”.`;
 }
 
 /** Describes an unresolved divergence: two replicas differ, and a person must decide which is right. Normally null. */

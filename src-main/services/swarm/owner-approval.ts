@@ -95,7 +95,8 @@ export function applyOwnerDecision(
   const isKnown = question !== undefined || (job !== null && findConsent(owner.limits, job) !== null);
   if (job === null || job.endedAt !== null || !owner.limits.asks || !isKnown)
     throw new FailureError(
-      fail('not-found', `Job ${decision.job} does not wait for your word.`, 'See what does: skein accept').failure,
+      fail('not-found', `Job ${decision.job} is not waiting for your approval.`, 'List the jobs that are: skein accept')
+        .failure,
     );
   const newAnswers = toAnswers(decision, job, question?.jobs.flatMap((id) => tasks.job(jobId(id)) ?? []) ?? [job]);
   const open = new Set<string>(tasks.jobs().flatMap(({ endedAt, manifest }) => (endedAt === null ? [manifest] : [])));
@@ -108,7 +109,7 @@ export function applyOwnerDecision(
     fail(
       'limit-reached',
       `Up to ${consentsMax} answers are kept.`,
-      'Answer for good, with --always, or forget old answers: skein accept commands --ask-again',
+      'Answer permanently with --always, or clear old answers: skein accept commands --ask-again',
     ).failure,
   );
 }

@@ -49,7 +49,11 @@ export class PairingRequests {
   async decide(id: string, admit: boolean): Promise<Result<null>> {
     const open = this.#open.get(id);
     if (open === undefined)
-      return fail('not-found', 'That machine no longer waits.', 'It may have gone, or someone decided already.');
+      return fail(
+        'not-found',
+        'That machine is no longer waiting.',
+        'It may have disconnected, or the request was already answered.',
+      );
     open.answer(admit);
     return admit ? (open.machine.outcome ?? ok(null)) : ok(null);
   }

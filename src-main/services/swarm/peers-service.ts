@@ -157,8 +157,8 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     holder.current?.hints.announceUnavailability(rest);
     announce(
       rest === null
-        ? 'This machine works for others again'
-        : `This machine does not work for others now: it ${formatUnavailability(rest, clock.wall())}`,
+        ? 'This machine is taking tasks from others again'
+        : `This machine is not taking tasks from others now: it ${formatUnavailability(rest, clock.wall())}`,
     );
   });
   // A machine may sleep through the end of its pause, so the wall clock is polled.
@@ -172,7 +172,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     cancelPoll = clock.setTimer(Math.max(0, Math.min(leftMs, pausePollMs)), () => {
       if (clock.wall() < until) return awaitPauseEnd();
       // The pause ends by the clock even if the policy file cannot be written.
-      applyChange({ paused: null }, 'The pause of this machine is over').catch(() => changes.changed());
+      applyChange({ paused: null }, 'This machine is no longer paused').catch(() => changes.changed());
     });
   };
   awaitPauseEnd();
@@ -195,7 +195,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     get: async () => policyView(),
     set: async ({ accepts, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags, anew, ...limited }) => {
       if (slots !== undefined && !Number.isInteger(slots))
-        throw new FailureError(fail('bad-input', 'Slots are whole numbers.').failure);
+        throw new FailureError(fail('bad-input', 'The number of slots must be a whole number.').failure);
       if (when !== undefined) await lending.check(when);
       const accepted = accepts === undefined ? undefined : resolveAcceptPolicy(holder, accepts);
       const saved =
@@ -216,9 +216,9 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
         [accepts, slots, when, wakes, staysAwake, limits ?? undefined].some((value) => value !== undefined)
           ? 'The owner of this machine changed what it runs'
           : keepBytes !== undefined
-            ? 'The owner of this machine changed how much it keeps'
+            ? 'The owner of this machine changed its storage limit'
             : filesPerSecond !== undefined
-              ? 'The owner of this machine changed how fast files travel'
+              ? 'The owner of this machine changed its transfer speed limit'
               : 'The owner of this machine changed its tags',
       );
     },

@@ -98,6 +98,6 @@ function formatAcceptPolicy(peer: PeersViewDependencies, node: NodeId, capacity:
     `${only} of ${names.join(', ') || 'every member'}`,
     ...(cores === undefined ? [] : [cores === 1 ? 'at most 1 core' : `at most ${cores} cores`]),
     ...(memoryBytes === undefined ? [] : [`at most ${formatIecSize(memoryBytes)} of memory`]),
-    ...(asks ? ['once its owner says yes'] : []),
+    ...(asks ? ['after its owner approves'] : []),
   ].join(', ');
 }

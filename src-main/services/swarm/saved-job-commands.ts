@@ -54,8 +54,8 @@ export async function deriveSavedJobCommands(name: string, text: string): Promis
   if (JSON.stringify(commands).length > allowedCharsMax)
     refuse(
       name,
-      'its command is too long to be told to all machines',
-      'Put a part of it into a program of this machine.',
+      'its command is too long to share with all machines',
+      'Move part of it into a script on this machine.',
     );
   return commands;
 }
@@ -99,24 +99,28 @@ function checkedArgv(name: string, step: readonly JobFileEntry[]): readonly stri
   const each = step.flatMap(({ key }) => eachByKey[key] ?? [])[0] ?? { type: 'once' };
   const isTable = step.some(({ key }) => key === 'each-row');
   if (step.some(({ key }) => key === 'env'))
-    refuse(name, 'it sets variables, which can have any program load other code', 'Choose its program instead.');
+    refuse(
+      name,
+      'it sets environment variables, which can make any program load other code',
+      'Allow its program instead.',
+    );
   // Reject invisible and reordering characters: an owner reviewing a command must see all of it, in its real order.
   if (commandArgs.some((word) => /[^\P{C}\n\t]/u.test(word)))
-    refuse(name, 'there are characters in its command that nobody sees', 'Choose its program instead.');
+    refuse(name, 'its command contains invisible characters', 'Allow its program instead.');
   const results = commandArgs.filter((word) => word.includes(resultsPlaceholder));
   if (results.some((word) => word !== resultsPlaceholder))
     refuse(
       name,
-      'the names of results become part of a text in its command, and mean there what its program makes of them',
-      `Give them as arguments of their own: sh -c 'cat "$@" > all.txt' sh {results}`,
+      'result file names are inserted into a string in its command, where the program could interpret them as code',
+      `Pass them as separate arguments: sh -c 'cat "$@" > all.txt' sh {results}`,
     );
   if (results.length > 1)
-    refuse(name, 'it names the results twice, and nobody could tell where they end', 'Name them once.');
+    refuse(name, 'it uses the results twice, so the end of the list is ambiguous', 'Use them only once.');
   const argv = isTable
     ? commandArgs
     : buildCommandTemplate({ argv: commandArgs, outputs: [], env: {}, each }, null).argv;
   const [program] = argv;
-  if (program === undefined) throw usageError(`“${name}” has no command.`, 'See what is in it: skein saved NAME');
+  if (program === undefined) throw usageError(`“${name}” has no command.`, 'Show its definition: skein saved NAME');
   if (!parseLocalExecutable(program).ok)
     refuse(
       name,

@@ -28,8 +28,8 @@ const undetectableError = (what: string): FailureError =>
   new FailureError(
     fail(
       'precondition-failed',
-      `This machine cannot tell ${what}.`,
-      'It can while the desktop app of Skein is running.',
+      `This machine cannot detect ${what}.`,
+      'This works only while the Skein desktop app is running.',
     ).failure,
   );
 
@@ -70,7 +70,7 @@ export class SharingMonitor {
     const { signs } = this.#options;
     unwrapResult(WeeklyHours.parse(hours));
     if (onMains && (await signs.isOnBattery()) === null) throw undetectableError('whether it runs on battery');
-    if (nobodyHere && (await signs.isUserActive()) === null) throw undetectableError('whether somebody is at it');
+    if (nobodyHere && (await signs.isUserActive()) === null) throw undetectableError('whether someone is using it');
   }
 
   /** Re-evaluates the machine's availability now. */

@@ -141,7 +141,7 @@ export function createSwarmService({
     uninvite: async ({ id }) => {
       if (!invitations.withdraw(id))
         throw new FailureError(
-          fail('not-found', 'There is no such invitation.', 'It may be over. See “skein invitations”.').failure,
+          fail('not-found', 'There is no such invitation.', 'It may have expired. See “skein invitations”.').failure,
         );
       return { withdrawn: true };
     },
@@ -200,7 +200,7 @@ function refuseIfLastAdmin(peer: SwarmDependencies): void {
   throw new FailureError(
     fail(
       'precondition-failed',
-      'This machine is the only admin: without it nobody could be invited or removed any more.',
+      'This machine is the only admin: without it, no machine could be invited or removed.',
       'Invite another machine with the admin role first.',
     ).failure,
   );

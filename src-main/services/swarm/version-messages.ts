@@ -10,18 +10,18 @@ import type { Replica } from '../replica/replica.ts';
 
 /** Explains that this machine's version is too old for the swarm, and what to do about it. */
 export function outdatedFailure({ level, supports }: OutdatedVersion): Failure {
-  const reached = level === null ? 'a level that it cannot read' : `level ${level}`;
+  const reached = level === null ? 'a feature level that it cannot read' : `feature level ${level}`;
   return fail(
     'unsupported-version',
-    `This machine runs Skein ${version}, which understands the swarm’s log up to level ${supports}; the swarm has moved to ${reached}.`,
-    'Update Skein on this machine. What it has on its disk is kept, and it goes on from there.',
+    `This machine runs Skein ${version}, which supports feature levels up to ${supports}; the swarm has moved to ${reached}.`,
+    'Update Skein on this machine. Its data is kept, and it resumes where it stopped.',
   ).failure;
 }
 
 /** Formats `outdatedFailure` as a few sentences for the overview. */
 export function outdatedNotice(outdated: OutdatedVersion): string {
   const { message, hint } = outdatedFailure(outdated);
-  return `${message} It takes no part now. ${hint ?? ''}`;
+  return `${message} It is not participating now. ${hint ?? ''}`;
 }
 
 /** Describes which machines must be updated before the newest feature level can be used; null if none is held back. */
@@ -37,7 +37,7 @@ export function versionsView(peer: {
 }
 
 function formatVersionStatus(waitsFor: readonly string[], level: number): string {
-  const used = `The swarm uses level ${level} of ${supportedLevel}`;
-  if (waitsFor.length === 0) return `${used} and is about to move on.`;
-  return `${used}: what the newest version brought waits until Skein is updated on ${waitsFor.join(', ')}.`;
+  const used = `The swarm uses feature level ${level} of ${supportedLevel}`;
+  if (waitsFor.length === 0) return `${used} and is about to upgrade.`;
+  return `${used}: the newest features are unavailable until Skein is updated on ${waitsFor.join(', ')}.`;
 }

@@ -131,7 +131,7 @@ export class Waker {
     if (callers.length === 0)
       refuse(
         'peer-unreachable',
-        `No machine that is here could wake ${name}.`,
+        `No online machine can wake ${name}.`,
         'Only a machine in the same network can wake it.',
       );
     this.#recordWake(node);

@@ -34,15 +34,16 @@ export class WeeklyHours {
       .split(',')
       .map((part) => part.trim().replace(/\s+/g, ' '))
       .filter((part) => part !== '');
-    if (parts.length > partsMax) return fail('limit-reached', `Hours have up to ${partsMax} parts.`, 'Leave some out.');
+    if (parts.length > partsMax)
+      return fail('limit-reached', `The hours can have up to ${partsMax} ranges.`, 'Leave some out.');
     const intervals: Interval[] = [];
     for (const part of parts) {
       const found = parseIntervals(part);
       if (found === null)
         return fail(
           'bad-input',
-          `“${part}” are no hours.`,
-          'Say for example: 22:00-07:00, or mon-fri 18:00-08:00, weekends',
+          `“${part}” is not a valid range of hours.`,
+          'For example: 22:00-07:00, or mon-fri 18:00-08:00, weekends',
         );
       intervals.push(...found);
     }

@@ -128,7 +128,7 @@ export class Topics {
     const { signer, swarm, source, broadcast, replica, clock, roleOf } = this.#options;
     const { id: self } = signer;
     if (roleOf(self) === 'observer')
-      throw new FailureError(fail('not-authorised', 'Observers may read topics, and publish nothing.').failure);
+      throw new FailureError(fail('not-authorised', 'Observers can read topics but cannot publish.').failure);
     if (order === 'total') {
       const put = { type: 'put', key: kvKey(`${keyPrefix}${name}`), value: body, session: null } as const;
       const command = {

@@ -161,7 +161,7 @@ describe('locks, lost machines and leaving, with three node processes', () => {
     };
     const { job: id } = await three.of(1).connection.client.tasks.submit(submission);
     await writeFile(out, 'a file where a folder should be\n');
-    await expect(three.of(1).connection.client.tasks.submit(submission)).rejects.toThrow('out is no folder');
+    await expect(three.of(1).connection.client.tasks.submit(submission)).rejects.toThrow('out is not a folder');
     const stuck = await eventually(
       'the delivery says what is in the way',
       30_000,

@@ -41,12 +41,12 @@ describe('a drill that disconnects one of three node processes', () => {
       );
     });
     const { effects } = await client.outages.preview({ machine: lost.name });
-    expect(effects.join(' ')).toContain(`${lost.name} coordinates: another machine takes over`);
+    expect(effects.join(' ')).toContain(`${lost.name} is the coordinator: another machine takes over`);
     const { id } = await lost.connection.client.outages.begin({ machine: lost.name, forMs: 16_000 });
     expect((await viewOf(lost)).own).toMatchObject({ by: { name: lost.name } });
     await eventually('it hears nobody', 2_000, async () => ((await connected(lost)) === 0 ? true : null));
     await expect(lost.connection.client.outages.begin({ machine: lost.name, forMs: 16_000 })).rejects.toThrow(
-      'out already',
+      'already unplugged',
     );
 
     const account = await eventually(

@@ -307,7 +307,7 @@ describe.skipIf(chromium === null)(
     test('the app notifies the node when its user is back', async () => {
       await app.ask('idleFor', 0);
       await computer.skein('accept', 'commands', '--when', 'nobody here');
-      await app.traySays('unavailable to others: somebody is at it');
+      await app.traySays('unavailable to others: is in use');
       await computer.skein('accept', 'commands', '--when', 'always');
     });
 

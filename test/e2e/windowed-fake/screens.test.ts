@@ -123,7 +123,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     const { page, complaints } = await open({
       name: 'force-quorum',
       route: '#/consensus',
-      ready: 'Everybody waits for',
+      ready: 'The swarm is waiting for',
       variant: 'no-quorum',
     });
     await page.getByRole('button', { name: 'Continue without them…' }).click();

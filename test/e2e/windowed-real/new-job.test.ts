@@ -126,7 +126,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await window.sees('3 tasks back in');
     await rm(join(folder, 'studio', 'sending', 'for-jobs'), { recursive: true });
     await page.getByRole('button', { name: 'Run again' }).click();
-    await window.sees('The files of this job came from a browser. They were kept for a week, and are gone.');
+    await window.sees('The files of this job came from a browser. They were deleted after a week.');
   }, 120_000);
 
   it('suggests a saved job that matches the chosen files, and runs it with them', async () => {

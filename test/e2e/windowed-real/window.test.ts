@@ -412,7 +412,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
   it('shows the consensus state: ballot, voters with lag and disk latency, history and log tail', async () => {
     const { page } = studio;
     await studio.go('#/consensus');
-    await studio.sees('One of 3 voters may be off, and work goes on.');
+    await studio.sees('One of 3 voters can go offline without interrupting work.');
     await expect.poll(() => page.getByRole('row').count(), { timeout: 60_000 }).toBe(4);
     await expect.poll(() => page.locator('tbody').innerText(), { timeout: 60_000 }).toMatch(/render-box[\s\S]* ms/);
     await studio.sees(/has coordinated for/);
@@ -476,7 +476,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.sees(/Last known · \d+/);
     expect.soft(await studio.screenshot('no-majority')).toEqual([]);
     await studio.go('#/consensus');
-    await studio.sees(/Everybody waits for/);
+    await studio.sees(/The swarm is waiting for/);
     await studio.sees(/1 of 3 voters can be reached and 2 are needed/);
     expect.soft(await studio.screenshot('consensus-no-majority')).toEqual([]);
     await page.getByRole('button', { name: 'Continue without them…' }).click();

@@ -39,9 +39,9 @@ export function demoConsensus(variant: DemoVariant, now: number): ConsensusView 
           needed: 2,
           reachable: 1,
           mayFail: 0,
-          words: '1 of 3 voters can be reached and 2 are needed: nothing new can be decided.',
+          words: '1 of 3 voters can be reached and 2 are needed: no changes can be committed.',
         }
-      : { needed: 2, reachable: 3, mayFail: 1, words: 'One of 3 voters may be off, and work goes on.' },
+      : { needed: 2, reachable: 3, mayFail: 1, words: 'One of 3 voters can go offline without interrupting work.' },
     replicas: [
       replica(nodes.desk, { ...voter, self: true, saidAgeMs: 0, roundTripMs: 0, incarnation: 'd41c09aa' }),
       replica(nodes.studio, { ...voter, coordinator: !away, reachable: !away, incarnation: '77b0e1f3' }),
@@ -68,7 +68,7 @@ export function demoConsensus(variant: DemoVariant, now: number): ConsensusView 
     sync: { p50Ms: 0.9, p99Ms: 4.2, worstMs: 31, writes: 512 },
     waits: away
       ? [
-          'Everybody waits for studio-mac or render-box to come back: 2 voters are needed.',
+          'The swarm is waiting for studio-mac or render-box to come back: 2 voters are needed.',
           '38 tasks wait for a machine.',
         ]
       : [],
@@ -80,7 +80,7 @@ export function demoConsensus(variant: DemoVariant, now: number): ConsensusView 
         kind: 'coordinator',
         node: nodes.studio,
         ballot: '0.4.12.100.studi2',
-        text: 'studio-mac coordinates',
+        text: 'studio-mac is the coordinator',
         reason: 'the coordinator was silent for 2100 ms',
         silentMs: 640,
       },
@@ -90,7 +90,7 @@ export function demoConsensus(variant: DemoVariant, now: number): ConsensusView 
         kind: 'silence',
         node: nodes.render,
         ballot: '',
-        text: 'render-box is no longer heard as coordinator',
+        text: 'Lost contact with the coordinator render-box',
         reason: 'the connection to the coordinator closed',
         silentMs: null,
       },
@@ -101,7 +101,7 @@ export function demoConsensus(variant: DemoVariant, now: number): ConsensusView 
         node: null,
         ballot: '',
         text: 'Snapshot up to slot 40000',
-        reason: 'taken here',
+        reason: 'created here',
         silentMs: null,
       },
     ],
@@ -147,7 +147,7 @@ export function demoLog(now: number): { entries: LogEntry[]; firstSlot: number }
         type: 'lock-requested',
         node: nodes.attic,
         text: 'nightly-backup',
-        outcome: 'waits at place 1',
+        outcome: 'waiting at position 1',
       }),
       entry(48_208, {
         type: 'lock-force-released',

@@ -15,8 +15,8 @@ export function demoOutages(shown: DrillVariant | null, now: number): DrillsView
         state: isOver ? 'over' : 'out',
         steps: [
           { afterMs: 1_620, kind: 'noticed', text: 'ada-desk notices that render-box is silent' },
-          { afterMs: 2_050, kind: 'coordinator', text: 'studio-mac coordinates now' },
-          { afterMs: 21_300, kind: 'given-up', text: 'render-box is given up: others get its locks' },
+          { afterMs: 2_050, kind: 'coordinator', text: 'studio-mac is now the coordinator' },
+          { afterMs: 21_300, kind: 'given-up', text: 'render-box is considered lost: its locks are released' },
           { afterMs: 21_400, kind: 'lock', text: 'Lock “nightly-backup” is free for others' },
           {
             afterMs: 22_700,

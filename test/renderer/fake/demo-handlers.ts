@@ -33,7 +33,7 @@ import {
 } from './demo-swarm.ts';
 
 const demoVerdicts: Readonly<Record<string, { readonly verdict: string; readonly doneInMs?: number }>> = {
-  'ada-desk': { verdict: 'free, but others are done sooner: 3 of 8 slots used', doneInMs: 410_000 },
+  'ada-desk': { verdict: 'free, but others would finish sooner: 3 of 8 slots used', doneInMs: 410_000 },
   'render-box': { verdict: 'full: 12 of 12 slots used', doneInMs: 134_000 },
   'ben-laptop': { verdict: 'its owner does not accept work from the submitting machine' },
 };
@@ -100,15 +100,20 @@ export function demoHandlers(
           about: 'identity',
           state: 'bad',
           text: 'Another machine has the same key as this one, at 192.168.1.31: one is a copy of the other. Only one of them can be in the swarm.',
-          next: 'On the copy, have Skein make a new key: skein doctor --new-key. Then it can join as a machine of its own.',
+          next: 'On the copy, create a new key: skein doctor --new-key. It can then join as a separate machine.',
         },
         {
           about: 'network',
           state: 'notice',
-          text: 'A VPN is on (wg0). Some keep a machine from those in its own network.',
+          text: 'A VPN is on (wg0). Some VPNs block access to the local network.',
           next: 'If a machine is missing, allow the local network in the settings of the VPN, or turn it off for a moment.',
         },
-        { about: 'network', state: 'good', text: 'This machine is in a network: eth0 192.168.1.20.', next: '' },
+        {
+          about: 'network',
+          state: 'good',
+          text: 'This machine is connected to a network: eth0 192.168.1.20.',
+          next: '',
+        },
       ],
     }),
     'swarm.decide': () => ({ decided: true }),
@@ -172,12 +177,12 @@ export function demoHandlers(
     'outages.preview': () => ({
       stops:
         variant === 'unpinned'
-          ? 'Nothing new can be decided until it is back: 0 of 1 voters would be left, and 1 must agree. Jobs go on with the machines that are here; locks, queues and values wait.'
+          ? 'No changes can be committed until it is back: 0 of 1 voters would be left, and 1 must agree. Jobs continue on the machines that are online; locks, queues and values wait.'
           : null,
       effects: [
-        'render-box coordinates: another machine takes over within seconds.',
-        'Tasks that run there now: 24. They keep running, and others start them too after 30 s at the earliest.',
-        'Locks that it holds: “nightly-backup”. Others may have them after about 35 s.',
+        'render-box is the coordinator: another machine takes over within seconds.',
+        'Tasks running there now: 24. They keep running, and others start them too after 30 s at the earliest.',
+        'Locks that it holds: “nightly-backup”. Other machines can acquire them after about 35 s.',
       ],
     }),
     'outages.begin': () => ({ id: 'o1' }),
@@ -254,14 +259,20 @@ export function demoHandlers(
     'disk.kept': () => ({
       ...demoDiskUsage,
       freeableBytes: 8.1 * 1_024 ** 3,
-      stays: ['4.6 GiB are needed by 2 unfinished jobs.', '716.8 MiB stay for a week, to run 1 failed job again.'],
+      stays: [
+        '4.6 GiB are needed by 2 unfinished jobs.',
+        '716.8 MiB are kept for a week so that 1 failed job can be run again.',
+      ],
     }),
     'disk.free': () => ({
       ...demoDiskUsage,
       bytes: 5.3 * 1_024 ** 3,
       freedBytes: 8.1 * 1_024 ** 3,
       freeableBytes: 0,
-      stays: ['4.6 GiB are needed by 2 unfinished jobs.', '716.8 MiB stay for a week, to run 1 failed job again.'],
+      stays: [
+        '4.6 GiB are needed by 2 unfinished jobs.',
+        '716.8 MiB are kept for a week so that 1 failed job can be run again.',
+      ],
     }),
     'tasks.watchChanges': live(() => ({ jobs: demoJobs(variant, now()), gone: [] })),
     'tasks.watchOne': (input, signal) => {
@@ -290,7 +301,7 @@ export function demoHandlers(
     'tasks.arrange': (input) => detail(input).job,
     'tasks.retry': () => ({ retried: 3 }),
     'tasks.explain': () => ({
-      sentence: 'It waits for render-box, which is done with it before the machines that are free.',
+      sentence: 'It waits for render-box, which is expected to finish it sooner than the free machines.',
       machines: demoPeers(variant, now()).map((peer) => ({
         node: { id: peer.id, name: peer.name },
         eligible: false,

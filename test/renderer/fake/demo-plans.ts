@@ -26,7 +26,7 @@ export function demoPlans(now: number): Plan[] {
         nightly(1),
         nightly(2, { reason: 'This machine was off or asleep when it was due.' }),
         nightly(3, { state: 'failed' }),
-        nightly(4, { state: 'left-out', job: null, reason: 'Job 209 of the run before is still going.' }),
+        nightly(4, { state: 'left-out', job: null, reason: 'Job 209 of the previous run is still running.' }),
         nightly(5),
       ],
     },

@@ -272,7 +272,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         id: 9,
         at: now - 4 * minuteMs,
         kind: 'member',
-        text: 'attic is gone: its session expired',
+        text: 'attic is offline: its session expired',
       },
       {
         id: 8,
@@ -284,7 +284,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         id: 7,
         at: now - 19 * minuteMs,
         kind: 'coordinator',
-        text: 'render-box coordinates: the coordinator was silent for 4200 ms',
+        text: 'render-box is the coordinator: the coordinator was silent for 4200 ms',
       },
       { id: 6, at: now - 42 * minuteMs, kind: 'policy', text: 'The owner of this machine changed what it runs' },
       {
@@ -293,7 +293,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         kind: 'config',
         text: 'Voters are now render-box, studio-mac, ada-desk',
       },
-      { id: 4, at: now - 30 * hourMs, kind: 'member', text: 'ben-laptop is here' },
+      { id: 4, at: now - 30 * hourMs, kind: 'member', text: 'ben-laptop is online' },
     ],
   };
   switch (variant) {
@@ -309,7 +309,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         insight: '',
         self: { ...full.self, role: 'candidate', running: 1 },
         message:
-          'No majority for 180 s: 1 of 3 voters can be reached, 2 needed. render-box and studio-mac are missing. Jobs go on with the machines that are here; locks, queues and values wait.',
+          'No majority for 180 s: 1 of 3 voters can be reached, 2 needed. render-box and studio-mac are missing. Jobs continue on the machines that are online; locks, queues and values wait.',
         members: { total: 5, reachable: 1 },
         quorum: {
           ...full.quorum,
@@ -332,7 +332,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
           node: nodes.desk,
           ballot: '1.ada-desk',
           since: now - 2 * minuteMs,
-          reason: 'it has a phase-1 quorum',
+          reason: 'a majority of the voters elected it',
         },
         quorum: { voters: [voter(nodes.desk, 1, true)], reachable: 1, needed: 1, mayFail: 0 },
         log: { committed: 4, applied: 4, configId: 1 },

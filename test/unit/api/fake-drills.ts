@@ -25,7 +25,7 @@ export function fakeOutages(
     },
     preview: async () => ({
       stops: null,
-      effects: [`${machine.name} coordinates: another machine takes over within seconds.`],
+      effects: [`${machine.name} is the coordinator: another machine takes over within seconds.`],
     }),
     begin: async () => ({ id: outage.id }),
     end: async () => ({ wasOut: true }),

@@ -204,7 +204,7 @@ export const consensus: ConsensusView = {
   coordinator: { node: anna, since: noon, reason: 'no voter of higher rank answered' },
   ballot: { epoch: 0, config: 1, round: 3, rank: 100, voter: anna },
   config: { epoch: 0, id: 1, firstSlot: 40, voters: 3 },
-  quorum: { needed: 2, reachable: 3, mayFail: 1, words: 'One of 3 voters may be off, and work goes on.' },
+  quorum: { needed: 2, reachable: 3, mayFail: 1, words: 'One of 3 voters can go offline without interrupting work.' },
   replicas: [
     {
       node: berta,
@@ -327,7 +327,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       recoverReview: notStubbed('swarm.recoverReview'),
       diagnose: async () => ({
         findings: [
-          { about: 'network', state: 'good', text: 'This machine is in a network: eth0 10.0.0.2.', next: '' },
+          { about: 'network', state: 'good', text: 'This machine is connected to a network: eth0 10.0.0.2.', next: '' },
           { about: 'reach', state: 'bad', text: 'ben cannot open a connection.', next: 'Open TCP port 4001.' },
         ],
       }),

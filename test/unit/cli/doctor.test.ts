@@ -9,7 +9,7 @@ it('skein doctor lists passed checks and fixes for failed ones, and reports prob
   const { code, out } = await cli.skein(['doctor']);
   expect([code, out]).toEqual([
     1,
-    '✓ This machine is in a network: eth0 10.0.0.2.\n✗ ben cannot open a connection.\n  Open TCP port 4001.\n',
+    '✓ This machine is connected to a network: eth0 10.0.0.2.\n✗ ben cannot open a connection.\n  Open TCP port 4001.\n',
   ]);
   const json = await cli.skein(['doctor', '--json']);
   expect(JSON.parse(json.out)).toMatchObject({

@@ -223,7 +223,7 @@ describe('submitting jobs', () => {
 
   it.each([
     [Buffer.from('one\0two\0'), 'is no text: it holds zero bytes'],
-    [Buffer.from('x\n'.repeat(1_000_001)), 'has 1000001 lines: a job may have 1000000 tasks'],
+    [Buffer.from('x\n'.repeat(1_000_001)), 'has 1000001 lines: a job can have at most 1000000 tasks'],
     [Buffer.from('\r\n\n'), 'has no lines'],
   ])('rejects an invalid list', async (bytes, words) => {
     expect((await cli.skein(['submit', '--each-line', '-', '--', 'echo'], bytes)).err).toContain(words);

@@ -9,7 +9,7 @@ const versions = {
   level: 1,
   supports: 2,
   waitsFor: ['mini'],
-  words: 'The swarm uses level 1 of 2: what the newest version brought waits until Skein is updated on mini.',
+  words: 'The swarm uses feature level 1 of 2: the newest features are unavailable until Skein is updated on mini.',
 };
 
 it('skein status and peer list report mixed versions and the machines that need an update', async () => {

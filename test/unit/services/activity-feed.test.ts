@@ -28,7 +28,7 @@ it('lists only the latest grant of each lock, so that a busy lock does not crowd
   expect(activity.entries().map(({ text }) => text)).toEqual([
     'Lock busy granted to self with token 602',
     'Lock rare granted to self with token 2',
-    'self is here',
+    'self is online',
   ]);
 });
 
@@ -53,6 +53,6 @@ it('refers to jobs by name and reports how each ended', () => {
     `“${plainJob.name}” has ended: failed, 1 of 2 tasks done`,
     `Task 1.0 of “${plainJob.name}” on self: failed`,
     `self submitted “${plainJob.name}”`,
-    'self is here',
+    'self is online',
   ]);
 });

@@ -38,10 +38,10 @@ describe('the coordination history', () => {
     await clock.advance(300);
     record.record(coordinates(bob, 'ada is gone'));
     expect(record.events().map(({ text, reason, silentMs }) => [text, reason, silentMs])).toEqual([
-      ['bob coordinates', 'ada is gone', 1_000],
-      ['Nobody coordinates', 'still nobody', null],
-      ['ada is no longer heard as coordinator', 'its connection was closed', null],
-      ['ada coordinates', 'no voter of higher rank answered', 0],
+      ['bob is the coordinator', 'ada is gone', 1_000],
+      ['There is no coordinator', 'still nobody', null],
+      ['Lost contact with the coordinator ada', 'its connection was closed', null],
+      ['ada is the coordinator', 'no voter of higher rank answered', 0],
     ]);
   });
 
@@ -58,13 +58,13 @@ describe('the coordination history', () => {
     expect(record.events().map(({ kind, text, reason }) => [kind, text, reason])).toEqual([
       [
         'divergence',
-        'ada has another state than the others at slot 2000',
-        'a majority agrees, so it puts its own record aside and learns from the others',
+        'ada has a different state than the others at slot 2000',
+        'a majority agrees, so it sets its own state aside and copies theirs',
       ],
       [
         'divergence',
         'ada and another machine differ in their state at slot 1000',
-        'there is no third copy to tell who is right; both go on and nothing is thrown away',
+        'there is no third copy to decide which is right; both continue and nothing is discarded',
       ],
     ]);
   });

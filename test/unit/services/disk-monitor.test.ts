@@ -98,7 +98,7 @@ describe('handling a full disk', () => {
     care.halted(full, false);
     await pass(5_000);
     expect(restarts).toEqual([]);
-    expect(care.notice(true)).toContain('takes no part');
+    expect(care.notice(true)).toContain('does not participate');
     reserve.freeBytes = 500 * mebibyte;
     await pass(5_000);
     expect(restarts).toEqual([null]);
@@ -171,7 +171,7 @@ describe('handling a failed disk', () => {
     await pass(1_000);
     expect(restarts).toEqual([failed]);
     expect(care.state).toBe('ready');
-    expect(care.notice(false)).toContain('without its record of the log');
+    expect(care.notice(false)).toContain('without its copy of the log');
     expect(care.notice(true)).toBe('');
   });
 
@@ -196,10 +196,10 @@ describe('handling a failed disk', () => {
     const { care, restarts, pass } = start();
     const differs: Failure = {
       code: 'corrupt',
-      message: 'this machine has another state than the others at slot 5000',
+      message: 'this machine has a different state than the others at slot 5000',
     };
     care.halted(differs, false);
-    expect(care.notice(false)).toContain('cannot be relied on: this machine has another state than the others');
+    expect(care.notice(false)).toContain('cannot be trusted: this machine has a different state than the others');
     await pass(400);
     expect(restarts).toEqual([differs]);
     expect(care.state).toBe('ready');

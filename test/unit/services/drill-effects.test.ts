@@ -27,7 +27,7 @@ it('warns when too few voters would be left, and predicts a new coordinator only
   const berta = machine('berta');
   expect(previewDrillEffects(fakePeer(log, ['berta', 'anna', 'clara']), berta)).toEqual({
     stops: null,
-    effects: ['berta coordinates: another machine takes over within seconds.'],
+    effects: ['berta is the coordinator: another machine takes over within seconds.'],
   });
   const alone = previewDrillEffects(fakePeer(log, ['berta']), berta);
   expect(alone.effects).toEqual([]);
@@ -45,8 +45,8 @@ it('lists the tasks and locks of the machine, with the time until others take th
   log.assignAll();
   log.lock('deploy', 'berta');
   expect(previewDrillEffects(fakePeer(log, ['anna']), machine('berta')).effects).toEqual([
-    'Tasks that run there now: 2. They keep running, and others start them too after 30 s at the earliest.',
-    'Locks that it holds: “deploy”. Others may have them after about 35 s.',
+    'Tasks running there now: 2. They keep running, and others start them too after 30 s at the earliest.',
+    'Locks that it holds: “deploy”. Other machines can acquire them after about 35 s.',
   ]);
   // Without a quorum, the tasks and locks cannot be reassigned.
   expect(previewDrillEffects(fakePeer(log, ['berta']), machine('berta')).effects).toEqual([

@@ -62,8 +62,8 @@ it('records who noticed when, who took over, where tasks and locks went, and tha
   await clock.advance(500);
   expect(timelineSteps(record)).toEqual([
     '1.5 anna notices that berta is silent',
-    '2 anna coordinates now',
-    '20 berta is given up: others get its locks',
+    '2 anna is now the coordinator',
+    '20 berta is considered lost: its locks are released',
     '20 Tasks 1.0, 1.1 go to anna',
     '31 Lock “deploy” is free for others',
     '32.25 berta is back',
@@ -80,7 +80,7 @@ it('credits a new coordinator with noticing, even if this machine has not notice
   record.onEvent({ type: 'coordinator-changed', coordinator: machine('carl'), ballot: null, reason: 'rank' });
   connected.delete(machine('berta'));
   await clock.advance(8_000);
-  expect(timelineSteps(record)).toEqual(['1.5 carl notices that berta is silent', '1.5 carl coordinates now']);
+  expect(timelineSteps(record)).toEqual(['1.5 carl notices that berta is silent', '1.5 carl is now the coordinator']);
 });
 
 it('a closed timeline has its verdict and ignores further events', async () => {

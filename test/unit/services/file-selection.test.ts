@@ -65,7 +65,7 @@ describe('a selection of files', () => {
     expect(remarks).toEqual([
       'in/dangling points to nowhere, which does not exist.',
       'in/gone points to /nowhere/at/all, which does not exist, and is left out.',
-      'in/up points to a folder that it lies in and is left out.',
+      'in/up points to one of its parent folders and is left out.',
     ]);
     expect(describeEntries(toPlainFiles(entries, 100))).toEqual(['file in/d/real']);
     expect(describeEntries((await each('in/**')).entries)).toEqual(['file in/d/real']);

@@ -27,7 +27,7 @@ describe('network diagnostics', () => {
     [
       'no network but that of containers',
       { links: [{ name: 'docker0', address: '172.17.0.1' }] },
-      /^network bad: .* in no network/,
+      /^network bad: .* not connected to a network/,
     ],
     ['a VPN', { links: [...healthy.links, { name: 'wg0', address: '10.9.0.2' }] }, /^network notice: .*wg0/],
     ['a VPN of Windows', { links: [...healthy.links, { name: 'Work VPN', address: '10.9.0.2' }] }, /Work VPN/],
@@ -39,7 +39,7 @@ describe('network diagnostics', () => {
     [
       'a network for guests',
       { multicast: { hearsItself: true, others: 0, copyAt: null } },
-      /^discovery notice: .*guests.*skein join 192/,
+      /^discovery notice: .*Guest networks.*skein join 192/,
     ],
     ['no discovery at all', { multicast: null }, /^discovery notice: .*--no-mdns/],
     [
@@ -58,7 +58,7 @@ describe('network diagnostics', () => {
       { reached: [{ name: 'ben', arrives: true, aheadMs: -300_000 }] },
       /^clock notice: The clock of ben is 5 min behind/,
     ],
-    ['no swarm', { swarm: null }, /^swarm notice: .*no swarm yet.*skein nearby/],
+    ['no swarm', { swarm: null }, /^swarm notice: .*not joined a swarm yet.*skein nearby/],
     [
       'no swarm, and somebody to join',
       { swarm: null, nearby: [{ name: 'ben', swarm: null }] },
@@ -67,7 +67,7 @@ describe('network diagnostics', () => {
     [
       'members that are away',
       { swarm: { name: 'home', away: ['cy', 'di'], members: 4, versions: '' } },
-      /^swarm notice: cy, di are not here/,
+      /^swarm notice: cy, di are offline/,
     ],
   ])('report %s, with the next step', (_what, change, words) => {
     const found = problems(change);

@@ -67,8 +67,8 @@ missed: skip`;
     ['command: x\narray: 1-3\neach-file: a', 'thumbs.yaml, line 2: each-file and array cannot be used together', ''],
     ['name: x', 'thumbs.yaml, line 1: there is no command.', 'command: echo hello'],
     ['steps:\n  a: {comand: x}', 'thumbs.yaml, line 2: there is no key “comand”', 'Did you mean “command”?'],
-    ['steps: {a: {command: x}}\ncommand: x', 'thumbs.yaml, line 2: command belongs into a step.', ''],
-    ['- x', 'thumbs.yaml, line 1: this is no job.', ''],
+    ['steps: {a: {command: x}}\ncommand: x', 'thumbs.yaml, line 2: command belongs in a step.', ''],
+    ['- x', 'thumbs.yaml, line 1: this is not a job definition.', ''],
   ])('names what is wrong in %j', async (text, message, hint) => {
     await expect(read(text)).rejects.toMatchObject({
       failure: { code: 'bad-input', message: expect.stringContaining(message), hint: expect.stringContaining(hint) },
@@ -109,7 +109,7 @@ each-file: '{names}'`;
       argv: ['convert', '{file}', '-resize', '800x', '-label', values.title, '{stem} 800.jpg'],
       each: { type: 'files', globs: ['*.png'] },
     });
-    await expect(read(text)).rejects.toThrow('The field “title” is to be filled in');
+    await expect(read(text)).rejects.toThrow('The field “title” needs a value');
     await expect(parseJobFile({ text, folder: '/', values: { witdh: '3' } })).rejects.toMatchObject({
       failure: { hint: 'Did you mean “width”?' },
     });

@@ -170,8 +170,8 @@ describe('results', () => {
     expect(await readResult(`b (from job ${job}).txt`)).toBe('made');
     expect(await readResult(`c (from job ${job}).txt`)).toBe('made');
     expect(delivery.stateOf(job)?.remarks).toEqual([
-      `b.txt was there and is kept; the result is b (from job ${job}).txt.`,
-      `c.txt was there and is kept; the result is c (from job ${job}).txt.`,
+      `b.txt already exists and was kept; the result is b (from job ${job}).txt.`,
+      `c.txt already exists and was kept; the result is c (from job ${job}).txt.`,
     ]);
     expect(await stat(join(folder, 'a.txt'))).toMatchObject({ mode: 0o100_640, mtimeMs: 5_000 });
   });
@@ -248,7 +248,7 @@ describe('results', () => {
       long,
     );
     expect(delivery.stateOf(job)).toMatchObject({ delivered: 0, pending: 12 });
-    expect(delivery.stateOf(job)?.error).toContain('something else than a folder is there');
+    expect(delivery.stateOf(job)?.error).toContain('a file with that name is in the way');
     await delivery.stop();
     await rm(blocked);
     restart();
@@ -401,7 +401,7 @@ describe('results', () => {
       ['empty/', 0o40_750],
       ['Not in this archive.txt', 0o100_644],
     ]);
-    expect(archive.includes('mine: changed since it came\ngone: moved or removed since it came\n')).toBe(true);
+    expect(archive.includes('mine: changed since it arrived\ngone: moved or removed since it arrived\n')).toBe(true);
     expect(archive.includes('private now')).toBe(false);
   });
 
@@ -483,7 +483,7 @@ describe('results', () => {
       });
       await windows.place(entries, null);
       expect(windows.remarks).toContain('nul.txt is called _nul.txt here.');
-      expect(windows.remarks).toContain('out is a link out of its folder and was left out.');
+      expect(windows.remarks).toContain('out is a link that points outside its folder and was skipped.');
       expect((await readdir(folder)).sort()).toEqual(['_aux', '_nul.txt', 'to']);
       expect((await readdir(join(folder, '_aux'))).sort()).toEqual(['a_b', 'a_b (from job 7)']);
       expect([await readResult('to'), await readResult('_aux/a_b (from job 7)')]).toEqual(['one', 'two']);

@@ -51,7 +51,7 @@ it('an upload becomes the working folder of jobs, whose results go to the downlo
   expect(await settled({ cwd: folder, outputFolder: join(folder, 'small') })).toBe(join(results, 'small'));
   expect(await settled({ cwd: folder, outputFolder: '/srv/results' })).toBe('/srv/results');
   expect(await settled({ cwd: root })).toBeUndefined();
-  await expect(kept.keep(upload)).rejects.toThrow('No files came from the page.');
+  await expect(kept.keep(upload)).rejects.toThrow('No files were uploaded.');
 });
 
 it('an upload is deleted a week after its last job, and later submissions get an explanation', async () => {

@@ -122,7 +122,7 @@ describe('rejected messages', () => {
     for (let id = 1; id <= 128; id++) there.store.state.apply({ ...letter, id });
     expect(await failureOf(here.send(ben, 'more'))).toMatchObject({
       code: 'limit-reached',
-      message: 'There is no room for it: its boxes hold 5,000 messages or 8.0 MiB of one machine.',
+      message: 'There is no space for it: its mailboxes hold 5,000 messages or 8.0 MiB from one machine.',
     });
     expect(here.store.state.outgoing.size).toBe(0);
   });

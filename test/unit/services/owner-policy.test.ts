@@ -198,10 +198,10 @@ describe('sharing conditions', () => {
   it('are rejected when the machine cannot check them, or when they are invalid', async () => {
     signs.isUserActive = null;
     const refused = service.set({ when: { ...noSharingConditions, nobodyHere: true } }, call);
-    await expect(refused).rejects.toThrow('This machine cannot tell whether somebody is at it.');
+    await expect(refused).rejects.toThrow('This machine cannot detect whether someone is using it.');
     signs.isUserActive = false;
     await expect(service.set({ when: { ...noSharingConditions, hours: 'at night' } }, call)).rejects.toThrow(
-      'are no hours',
+      'is not a valid range of hours',
     );
     expect(policy.current.when).toEqual(noSharingConditions);
   });

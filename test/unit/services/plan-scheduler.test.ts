@@ -139,7 +139,7 @@ describe('a schedule', () => {
     await expect.poll(() => runs().map(([, state]) => state)).toEqual(['going', 'going']);
     await until('2026-12-22T01:00Z');
     await expect.poll(runs).toEqual([
-      ['12-22T01:00', 'left-out', 'Job 1 of the run before is still going.'],
+      ['12-22T01:00', 'left-out', 'Job 1 of the previous run is still running.'],
       ['12-21T01:00', 'going', ''],
       ['12-22T01:00', 'going', ''],
       ['12-21T01:00', 'going', ''],
@@ -156,8 +156,8 @@ describe('a schedule', () => {
     expect([await add(), await add({ submission: unnamed, when: later })]).toEqual(first);
     const moved = await add({ when: { ...nightly, text: 'day at 03:00' } });
     expect(similarScheduleWarnings(moved, plans.list())).toEqual([
-      'Plan 1 already has this name, and stays. To remove it: skein plan remove 1',
-      'Plan 2 already runs this command, and stays. To remove it: skein plan remove 2',
+      'Plan 1 already has this name and was kept. To remove it: skein plan remove 1',
+      'Plan 2 already runs this command and was kept. To remove it: skein plan remove 2',
     ]);
   });
 
@@ -209,7 +209,7 @@ describe('a schedule', () => {
     await add();
     refusal = full;
     await until('2026-12-21T01:00Z');
-    await expect.poll(runs).toEqual([['12-21T01:00', 'submitting', 'The disk is full. It is tried again.']]);
+    await expect.poll(runs).toEqual([['12-21T01:00', 'submitting', 'The disk is full. It will be retried.']]);
     refusal = null;
     await expect.poll(laterRun, { interval: 1, timeout: 5_000 }).toMatch('going');
     await endJob();
@@ -270,7 +270,7 @@ describe('workflow steps', () => {
     await expect.poll(stepStates).toEqual(['going', 'It waits until film/shrink (job 1) has succeeded.']);
     arriving.add(1);
     await end(1, 0);
-    expect(stepStates()).toEqual(['succeeded', 'It waits until the results of film/shrink (job 1) are there.']);
+    expect(stepStates()).toEqual(['succeeded', 'It waits until the results of film/shrink (job 1) have arrived.']);
     arriving.clear();
     await clock.advance(200);
     await expect.poll(stepStates).toEqual(['succeeded', 'going']);
@@ -306,7 +306,7 @@ describe('workflow steps', () => {
     await expect.poll(stepStates).toEqual(['failed', 'left-out', 'going']);
     expect(plans.find('film/sheet').plan).toMatchObject({
       runs: [{ reason: 'It follows film/shrink (job 1), which has failed.' }],
-      step: { waits: 'It follows film/shrink (job 1), which has failed. It begins when “skein retry 1” succeeds.' },
+      step: { waits: 'It follows film/shrink (job 1), which has failed. It starts when “skein retry 1” succeeds.' },
     });
     replica.apply({ type: 'tasks-retried', job: jobId(1), indices: null, by: 'me' });
     await end(1, 0);
@@ -362,11 +362,7 @@ describe('workflow steps', () => {
   it.each([
     ['that is not there', [step('sheet', ['shrnk']), step('shrink')], 'sheet follows “shrnk”'],
     ['that waits for them', [step('a', ['b']), step('b', ['a'])], 'a and b would wait for each other'],
-    [
-      'that brings nothing',
-      [step('a', [], { outputs: [] }), step('b', [], { gather: ['a'] })],
-      'a brings nothing back',
-    ],
+    ['that brings nothing', [step('a', [], { outputs: [] }), step('b', [], { gather: ['a'] })], 'a has no outputs'],
   ])('cannot depend on a step %s', async (_what, steps, message) => {
     await expect(plans.addWorkflow({ ...film, steps })).rejects.toThrow(message);
   });

@@ -24,20 +24,20 @@ it('names the file that is invalid on a platform', () => {
     '"',
     '|',
   ])
-    expect(why('win32', path)).toBe(`this system allows no file called ${path}`);
+    expect(why('win32', path)).toBe(`this system does not allow the file name ${path}`);
   for (const platform of ['win32', 'darwin'] as const) expect(why(platform, noText)).toContain('a\uFFFD');
   expect(why('linux', noText)).toBeNull();
   for (const path of ['a:b', 'd\\e', 'in/what?', 'in/con.txt', 'LPT1', 'trailing.', 'dir /x', 'line\nbreak']) {
     expect(why('linux', path)).toBeNull();
     expect(why('darwin', path)).toBeNull();
-    expect(why('win32', 'fine.txt', path)).toContain(`this system allows no file called ${path}`);
+    expect(why('win32', 'fine.txt', path)).toContain(`this system does not allow the file name ${path}`);
   }
   expect(why('win32', 'console/com.txt', '.hidden', 'a b')).toBeNull();
 });
 
 it('names two files that collide on a case-insensitive platform', () => {
   expect(why('linux', 'A.txt', 'a.txt')).toBeNull();
-  expect(why('darwin', 'in/A.txt', 'in/a.txt')).toBe('in/A.txt and in/a.txt are one name on this system');
+  expect(why('darwin', 'in/A.txt', 'in/a.txt')).toBe('in/A.txt and in/a.txt are the same name on this system');
   expect(why('win32', 'in/A.txt', 'in/B.txt')).toBeNull();
 });
 

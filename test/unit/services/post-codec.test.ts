@@ -89,7 +89,7 @@ describe('among machines', () => {
     async (order) => {
       const topics = await machine(guest);
       await expect(topics.publish('news', 'psst', order, never)).rejects.toMatchObject({
-        failure: { code: 'not-authorised', message: 'Observers may read topics, and publish nothing.' },
+        failure: { code: 'not-authorised', message: 'Observers can read topics but cannot publish.' },
       });
       expect(receivedBodies(topics)).toEqual([]);
     },

@@ -24,7 +24,7 @@ it('recovery requires naming exactly the unreachable machines, and gathers promi
   household = await RecoveryTestSwarm.found({ anna: 'admin', boris: 'worker', chloe: 'worker' });
   household.disconnect('boris', 'chloe');
   const { id, recovery, inputs } = household.of('anna');
-  await expect(recovery.recover(['boris'])).rejects.toThrow('chloe must be given up');
+  await expect(recovery.recover(['boris'])).rejects.toThrow('chloe must be abandoned');
   await expect(recovery.recover(['anna'])).rejects.toThrow('can be reached');
   expect((await recovery.recover(['boris', 'chloe'])).config?.epoch).toBe(1);
   expect(inputs).toEqual([
@@ -187,7 +187,10 @@ it('an order lapses when a majority is back', async () => {
   const { swarm } = anna.membership;
   const order = { swarm, epoch: 1, opener: anna.id, abandoned: [], issuedAt: wallTime(9) };
   const answer = await line.ask(emil.id, { ask: 'promise', record: signRecovery(anna.signer, order) });
-  expect(answer).toMatchObject({ promised: false, message: 'This machine hears a coordinator: the swarm works.' });
+  expect(answer).toMatchObject({
+    promised: false,
+    message: 'This machine is in contact with a coordinator: the swarm is working.',
+  });
 });
 
 it('recovery counts the admins as of the last decision, so that nobody can add or remove admins without a quorum', async () => {

@@ -55,20 +55,20 @@ it('appends the element when the command has no placeholder, as a submission doe
 it.each([
   ['command: ./shrink.sh {file}\neach-file: "*"', './shrink.sh comes with the files of the job'],
   ['command: tools/shrink', 'tools/shrink comes with the files'],
-  ['command: ffmpeg\nenv: { PATH: . }', 'it sets variables'],
+  ['command: ffmpeg\nenv: { PATH: . }', 'it sets environment variables'],
   [
     `steps:\n  a: { command: one }\n  b: { gather: a, command: 'sh -c "cat {results}"' }`,
-    'the names of results become part',
+    'result file names are inserted',
   ],
   [
     'steps:\n  a: { command: one }\n  b: { gather: a, command: "diff {results} {results}" }',
-    'it names the results twice',
+    'it uses the results twice',
   ],
   ['fields: { script: { about: Its text } }\ncommand: sh -c {script}', 'whoever fills in “script” could'],
   ['fields: { rest: { about: More } }\ncommand: convert -draw=x{rest}', 'whoever fills in “rest” could'],
   ['fields: { program: { about: Which } }\ncommand: "{program} x"', 'whoever fills in “program” could'],
   [`command: echo ${'x'.repeat(9_000)}`, 'its command is too long'],
-  ['command: "convert a \u202Eb"', 'characters in its command that nobody sees'],
+  ['command: "convert a \u202Eb"', 'invisible characters'],
   ['about: nothing', 'has no command'],
 ])('rejects a command that cannot be allowed safely, with the reason: %s', async (text, reason) => {
   await expect(deriveSavedJobCommands('x', text)).rejects.toThrow(reason);

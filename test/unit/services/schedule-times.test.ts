@@ -77,7 +77,7 @@ describe('schedule expressions', () => {
   ] as const)('refuses %s “%s” with examples', (type, text) => {
     expect(parseFutureSchedule({ type, text, timeZone: berlin }, at('2026-12-16T12:00Z'))).toMatchObject({
       ok: false,
-      failure: { code: 'bad-input', hint: expect.stringContaining('Say it like') as string },
+      failure: { code: 'bad-input', hint: expect.stringContaining('such as') as string },
     });
   });
 });

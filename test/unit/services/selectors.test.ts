@@ -13,5 +13,5 @@ it('a job and its tasks are selected by number or with “last”', () => {
   expect(read('last.2')).toEqual({ job, index: 2 });
   expect(read(`${job}.2`)).toEqual({ job, index: 2 });
   expect(() => read('last.3')).toThrow('has no task 3');
-  expect(() => read('latest')).toThrow('names no job');
+  expect(() => read('latest')).toThrow('is not a valid job');
 });

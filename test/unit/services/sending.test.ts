@@ -87,8 +87,8 @@ it('keeps each browser upload in its own folder for an hour', async () => {
   await write(one, 'trip/a', 0, 'first');
   await write(one, 'trip/a', 5, ' last');
   expect(await readFile(join(root, 'uploads', one, 'trip', 'a'), 'utf8')).toBe('first last');
-  for (const path of ['../a', '/a', '']) await expect(write(one, path, 0, 'x')).rejects.toThrow('cannot be taken');
-  await expect(write('..', 'a', 0, 'x')).rejects.toThrow('cannot be taken');
+  for (const path of ['../a', '/a', '']) await expect(write(one, path, 0, 'x')).rejects.toThrow('is invalid');
+  await expect(write('..', 'a', 0, 'x')).rejects.toThrow('is invalid');
   clock.moveWall(3_700_000);
   await write(other, 'b', 0, 'x');
   expect(await readdir(join(root, 'uploads'))).toEqual([other]);
@@ -108,7 +108,7 @@ it('gives files unique names that are valid on the platform, and omits symlinks 
   expect(remarks).toEqual([
     'A is called A (2) here.',
     'c:d is called c_d here.',
-    'up is a link out of its folder and was left out.',
+    'up is a link that points outside its folder and was skipped.',
   ]);
   expect(sanitizeEntries(sent, 'linux').entries.map(({ path }) => path)).toEqual(['a', 'A', 'c:d', 'in/up']);
 });
@@ -191,7 +191,7 @@ describe('between two machines', () => {
     await here.outbox.send(ben, await note());
     await waitForState(there.parcels, 'asked');
     await there.inbox.accept(1, false);
-    await vi.waitFor(() => expect(there.parcels.get(1)?.shown.note).toContain('has no room for 6 B now'));
+    await vi.waitFor(() => expect(there.parcels.get(1)?.shown.note).toContain('not enough disk space for 6 B'));
     expect(there.parcels.get(1)?.shown.state).toBe('asked');
     hasRoom = true;
     await there.inbox.accept(1, false);

@@ -296,7 +296,7 @@ describe('files between submitter and worker', () => {
     expect(await stranger.offer(work, { entries, remarks: [] }, never)).toBeNull();
     replica.apply({ type: 'tasks-cancelled', job: work.key.job, indices: null, by: 'me', reason: '' });
     await expect(courier().deliver(work, { entries, remarks: [] }, theirs.hold(), never)).rejects.toMatchObject({
-      failure: { message: expect.stringContaining('the attempt is over') },
+      failure: { message: expect.stringContaining('the attempt has ended') },
     });
     expect(await own.has(entries[0]?.hash ?? work.manifest)).toBe(false);
   });
@@ -310,7 +310,7 @@ describe('files between submitter and worker', () => {
     expect(outputs).toMatchObject({ fileCount: 1, bytes: 1 });
     expect(await own.has(entries[1]?.hash ?? asked.manifest)).toBe(false);
     expect((await records.read(asked.manifest))?.remarks).toEqual([
-      `Task ${asked.key.job}.0 brought what the job did not ask for, which was left out: .profile, .ssh/rc.`,
+      `Task ${asked.key.job}.0 returned files that the job did not ask for, which were left out: .profile, .ssh/rc.`,
       'all is well',
     ]);
   });
@@ -373,7 +373,10 @@ describe('files between submitter and worker', () => {
     const outputs = await courier().deliver(asked, { entries, remarks: [] }, theirs.hold(), never);
     expect(outputs).toMatchObject({ fileCount: 1, bytes: 102_400 });
     const { job } = asked.key;
-    expect(said).toEqual([`${job}: Task ${job}.0 brings 100.0 KiB: free some space on this disk for it.`, `${job}: `]);
+    expect(said).toEqual([
+      `${job}: Task ${job}.0 has 100.0 KiB of results: free some space on this disk for them.`,
+      `${job}: `,
+    ]);
     // A blob that is already stored needs no space.
     free = 0;
     expect(await courier().deliver(asked, { entries, remarks: [] }, theirs.hold(), never)).toEqual(outputs);

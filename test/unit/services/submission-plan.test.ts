@@ -140,7 +140,7 @@ describe('a submission', () => {
     ]);
     expect((await commands({ argv, each }))[0]).toBe('echo Anna $(rm) {name} $(rm) {name} ${name} {nmae}');
     expect(planned.remarks.join()).toContain(
-      '{nmae} is no column and stays as it is. Columns are: {name}, {full city}.',
+      '{nmae} is not a column and is left unchanged. Columns are: {name}, {full city}.',
     );
     expect(await refusal({ argv: ['echo'], each })).toContain('bad-input: The command uses no column');
   });
@@ -152,7 +152,7 @@ describe('a submission', () => {
 
   it('warns about empty lines', async () => {
     const each: CheckedSubmission['each'] = { type: 'lines', lines: ['a', '', 'b'] };
-    expect((await plan({ each })).remarks).toEqual(['Line 2 is empty, and has a task like the others.']);
+    expect((await plan({ each })).remarks).toEqual(['Line 2 is empty but still gets a task.']);
   });
 
   it('may ask for one of several machines', async () => {
@@ -171,7 +171,7 @@ describe('a submission', () => {
     await writeFile(join(cwd, '.hidden'), '');
     expect(await refusal({ cwd, each: { type: 'files', globs: ['*'] } })).toContain('hidden files such as .hidden');
     expect(await refusal({ outputs: ['o'], outputFolder: 'a.txt/results' })).toMatch(
-      /^bad-input: .*a\.txt is no folder/,
+      /^bad-input: .*a\.txt is not a folder/,
     );
     expect(
       await refusal({
@@ -187,8 +187,8 @@ describe('a submission', () => {
         inputs: ['../a.txt'],
         each: { type: 'files', globs: ['../lib/a.txt'] },
       }),
-    ).toMatch(/^bad-input: .* would both lie at a.txt in the folder of a task/);
-    expect(await refusal({ argv: ['{line}'] })).toContain('bad-input: {line} stands for nothing here');
+    ).toMatch(/^bad-input: .* would have the same path a.txt in the task folder/);
+    expect(await refusal({ argv: ['{line}'] })).toContain('bad-input: {line} has no value here');
     expect(await refusal({ outputs: ['../x'] })).toContain('bad-input: The output ../x');
     expect(await refusal({ outputs: ['/etc/passwd'] })).toContain('bad-input: The output /etc/passwd');
     expect(await refusal({ cwd: 'relative' })).toContain('bad-input: The folder relative');
@@ -201,7 +201,7 @@ describe('a submission', () => {
     expect(await refusal({ each: numbersTo(1_000_000) })).toBeNull();
     expect(await refusal({ each: numbersTo(100_001), outputs: ['*.png'] })).toBeNull();
     expect(await refusal({ each: numbersTo(100_001), resultsTo: 'done' })).toContain(
-      'limit-reached: The job has 100001 tasks: it may have 100000. More are for jobs that the coordinator assigns',
+      'limit-reached: The job has 100001 tasks: the limit is 100000. Larger jobs must be assigned by the coordinator',
     );
     expect(await refusal({ env: { BIG: 'x'.repeat(70_000) } })).toContain('limit-reached');
     expect(await refusal({ lock: 'a\u0000b' })).toContain('bad-input: A lock name');

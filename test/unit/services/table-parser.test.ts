@@ -54,7 +54,7 @@ describe('a table', () => {
 
   it('reports a row that is too short, such as a footnote', () => {
     expect(readTable('name,city\nAnna,\nBob,Bern\n(2 rows)\n').remarks).toEqual([
-      'Line 4 lacks cells: it is a task all the same, with empty ones.',
+      'Line 4 has too few cells: it still gets a task, with empty values.',
     ]);
   });
 
@@ -88,12 +88,12 @@ describe('a table', () => {
     ['```\nname,city\nBob,Bern\nAnna,Köln,DE\n```\n', 'Line 4 has 3 cells, but line 2 names 2 columns.'],
     ['name,city\n', 'The table has no rows'],
     ['name,city\nAnna,Köln\nBob,Bern,CH\n', 'Line 3 has 3 cells, but line 1 names 2 columns.'],
-    ['sep=,\nname,city\nAnna,"Kö"ln\n', 'Line 3: a quote stands where none may be.'],
+    ['sep=,\nname,city\nAnna,"Kö"ln\n', 'Line 3: a quote is misplaced.'],
     ['name,city\nAnna,"Köln\nBob,Bern\n', 'A quote is opened and never closed.'],
     ['a;b,c\n1;2,3\n', 'The cells may be separated by “,” or by “;”.'],
-    ['{"name": "Anna"}\n{"name": \n', 'Line 2 is no JSON.'],
-    ['[{"name": "Anna"}, 7]', 'Entry 2 is no JSON object.'],
-    ['{"name": "\\u0000"}', 'A cell holds a zero character'],
+    ['{"name": "Anna"}\n{"name": \n', 'Line 2 is not valid JSON.'],
+    ['[{"name": "Anna"}, 7]', 'Entry 2 is not a JSON object.'],
+    ['{"name": "\\u0000"}', 'A cell contains a NUL character'],
   ])('%j is refused with its cause', (text, words) => {
     expect(() => readTable(text)).toThrow(words);
   });

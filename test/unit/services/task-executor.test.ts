@@ -208,7 +208,7 @@ describe('the executor', () => {
     programs.started[0]?.end({ type: 'over-memory', tookBytes: 4.3 * 1_024 ** 3, isShared: false, dropped: none });
     await until('the end is reported', () => task().state === 'failed');
     expect(task().reason).toBe(
-      'it took 4.3 GiB of memory, more than the 4G that it asked for; submit it again with --memory 6G',
+      'it used 4.3 GiB of memory, more than the 4G that it requested; submit it again with --memory 6G',
     );
   });
 
@@ -225,9 +225,14 @@ describe('the executor', () => {
   });
 
   it.each([
-    ['a machine that its owner does not accept', { from: 'nobody' } as const, 'friend', 'its owner does not run'],
-    ['an observer', { from: 'everyone' } as const, 'guest', 'may only look on'],
-    ['a machine that is no member', { from: 'everyone' } as const, 'stranger', 'no member any more'],
+    [
+      'a machine that its owner does not accept',
+      { from: 'nobody' } as const,
+      'friend',
+      'its owner does not accept work',
+    ],
+    ['an observer', { from: 'everyone' } as const, 'guest', 'is only an observer'],
+    ['a machine that is no member', { from: 'everyone' } as const, 'stranger', 'no longer a member'],
   ])('rejects a task from %s just before it would start', async (_who, policy, submitter, reason) => {
     accepts = policy;
     const task = await assign({}, nodeId(submitter));
@@ -250,7 +255,7 @@ describe('the executor', () => {
     }
     const other = await assign({ argv: ['ffmpeg'], needs: ['python3>=3'] }, friend);
     await until('it is given back', () => other().attempts[0]?.outcome !== null);
-    expect(other().reason).toContain('python3 of an unknown version is here');
+    expect(other().reason).toContain('python3 of an unknown version is installed');
     await assign({ argv: ['ffmpeg', '{line}'] }, friend);
     await assign({ argv: ['sh'] });
     await until('both start', () => programs.started.length === 2);
@@ -289,9 +294,9 @@ describe('the executor', () => {
     programs.started[0]?.end({ type: 'exited', exitCode: 0, dropped: none });
     await until('it has ended', () => first().state === 'succeeded');
 
-    const forged = 'its signature is not one of the submitter';
+    const forged = 'its signature does not match the submitter';
     for (const [argv, submitter, reason] of [
-      [usual, alice.id, 'has signed it once, as job 1'],
+      [usual, alice.id, 'was already used for job 1'],
       [['rm', '-r', '/'], alice.id, forged],
       [usual, replica.self, forged],
     ] as const) {
@@ -336,7 +341,7 @@ describe('the executor', () => {
   it.each([
     ['ffmpeg', 'me has no ffmpeg'],
     ['/opt/ffmpeg', 'me has no /opt/ffmpeg'],
-    ['./render.sh', 'no such program; a file of yours travels with --input ./render.sh'],
+    ['./render.sh', 'no such program; to send your own file, add --input ./render.sh'],
     ['{line}', 'no such program'],
   ])(
     'leaves a task to other machines when the executable %s is missing, unless it came with the job',
@@ -413,7 +418,7 @@ describe('the executor', () => {
     offerSlots('other');
     await until('it may go there', () => guest().attempts[0]?.endedAt !== null);
     expect(guest().attempts[0]?.outcome).toMatchObject({
-      reason: 'The attempt was stopped: the machine does not work for others now (somebody is at it)',
+      reason: 'The attempt was stopped: the machine is not taking tasks from others now (is in use)',
       retryable: true,
     });
   });

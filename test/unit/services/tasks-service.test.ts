@@ -106,7 +106,7 @@ describe('a submission', () => {
       call,
     );
     await expect(asked).rejects.toThrow(`${what} needs every machine of the swarm to run a newer version of Skein`);
-    await expect(asked).rejects.toThrow('not heard since: old');
+    await expect(asked).rejects.toThrow('have not reported theirs: old');
   });
 
   it.each([
@@ -132,7 +132,7 @@ describe('a submission', () => {
   it('takes no message out of a queue to try a command', async () => {
     const asked = { argv: ['cat'], cwd: root, each: { type: 'messages', queue: 'photos' }, firstOnly: true };
     const submitted = tasks.submit(submissionSchema.parse(asked), call);
-    await expect(submitted).rejects.toThrow('Messages of a queue cannot be tried out');
+    await expect(submitted).rejects.toThrow('A job over queue messages cannot be tried out');
   });
 
   it.each([

@@ -14,11 +14,11 @@ it('distinguishes a job that can never run from one that waits for an offline ma
   const ada = machine('ada', true, ['has no graphics card', 'has 8 of 32 GiB memory']);
   const ben = machine('ben', true, ['has no graphics card']);
   expect(unmetRequirementsAmong([ada, ben])).toEqual({
-    words: 'no machine has what it needs; ben comes closest, but has no graphics card',
+    words: 'no machine meets its requirements; ben comes closest, but has no graphics card',
     isHopeless: true,
   });
   expect(unmetRequirementsAmong([ada, machine('cleo', false, [])])).toEqual({
-    words: 'cleo has what it needs, and is away',
+    words: 'cleo meets its requirements but is offline',
     isHopeless: false,
   });
   expect(unmetRequirementsAmong([ada, machine('new', false, null)])).toMatchObject({ isHopeless: false });
@@ -30,7 +30,7 @@ it('a machine has the executables of a job only if their versions match the requ
   const needs = ['gpu', 'ffmpeg>=6', 'sox'];
   const programs = { hasProgram: async () => true, versionOf: async () => '5.1.2' };
   expect(await findMissingExecutable({ ...plainJob, needs }, programs)).toBe(
-    'ffmpeg 5.1.2 is here, and the job needs >=6',
+    'ffmpeg 5.1.2 is installed, but the job needs >=6',
   );
   expect(await findMissingExecutable({ ...plainJob, needs: ['ffmpeg>=5'] }, programs)).toBeNull();
 

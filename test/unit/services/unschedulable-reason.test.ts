@@ -29,14 +29,14 @@ it('reports why the requested machine cannot run a job, and whose owner can chan
     reason: 'no machine may run it (carla: runs no tasks; ben: refused: no GPU)',
     owner: carla,
   });
-  expect(why([worker(ada)], carla)).toEqual({ reason: 'it asks for carla, not here now', owner: null });
+  expect(why([worker(ada)], carla)).toEqual({ reason: 'it requires carla, currently offline', owner: null });
   expect(why([worker(ben), worker(ada)])).toBeNull();
 });
 
 it('reports a pending approval in preference to the rejections of other machines', () => {
   const asks = { limits: { ...noLimits, asks: true } };
   expect(why([worker(ben), worker(carla, asks)])).toEqual({
-    reason: 'it waits until the owner of carla says yes',
+    reason: 'it waits for approval from the owner of carla',
     owner: null,
   });
   const answered = { limits: { ...asks.limits, answers: [{ about: 'machine', value: ada, yes: false }] } } as const;

@@ -34,7 +34,7 @@ it('a swarm with mixed versions lists the machines that need an update, until th
     level: 1,
     supports: supportedLevel,
     waitsFor: ['mini', 'studio'],
-    words: `The swarm uses level 1 of ${supportedLevel}: what the newest version brought waits until Skein is updated on mini, studio.`,
+    words: `The swarm uses feature level 1 of ${supportedLevel}: the newest features are unavailable until Skein is updated on mini, studio.`,
   });
   swarm.replica.state().levels.initialize(supportedLevel);
   expect(versionsView(swarm)).toBeNull();
@@ -43,6 +43,6 @@ it('a swarm with mixed versions lists the machines that need an update, until th
 it('an outdated machine reports its version, the feature level of the swarm, and what to do', () => {
   const notice = outdatedNotice({ level: 3, supports: 2 });
   expect(notice).toContain('This machine runs Skein');
-  expect(notice).toContain('the swarm has moved to level 3');
+  expect(notice).toContain('the swarm has moved to feature level 3');
   expect(notice).toContain('Update Skein on this machine');
 });

@@ -110,6 +110,6 @@ it('only machines that allow it are woken, and not for work when switched off or
 it('fails when no online member is on the network of the machine', async () => {
   const { here, ada: waker } = household();
   here.delete(cleo);
-  await expect(waker.wake(ben)).rejects.toThrow('No machine that is here could wake ben.');
+  await expect(waker.wake(ben)).rejects.toThrow('No online machine can wake ben.');
   expect(waker.lastOf(ben)).toBeNull();
 });

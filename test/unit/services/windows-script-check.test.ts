@@ -12,12 +12,12 @@ async function problem(argv: readonly string[], content: string | Buffer, platfo
 }
 
 it.each([
-  [['./a'], '#!/usr/bin/env python3\r\nprint()\r\n', 'Windows line ends'],
-  [['./a'], '#!/bin/bash -e\r\nls\r\n', 'Windows line ends'],
-  [['./a'], 'ls\r\n', 'Windows line ends'],
-  [['bash', '-e', 'a'], 'ls\r\n', 'Windows line ends'],
-  [['timeout', '5', './a'], '#!/bin/sh\r\n', 'Windows line ends'],
-  [['sh', '-c', 'date && . ./a > out'], 'ls\r\n', 'Windows line ends'],
+  [['./a'], '#!/usr/bin/env python3\r\nprint()\r\n', 'Windows line endings'],
+  [['./a'], '#!/bin/bash -e\r\nls\r\n', 'Windows line endings'],
+  [['./a'], 'ls\r\n', 'Windows line endings'],
+  [['bash', '-e', 'a'], 'ls\r\n', 'Windows line endings'],
+  [['timeout', '5', './a'], '#!/bin/sh\r\n', 'Windows line endings'],
+  [['sh', '-c', 'date && . ./a > out'], 'ls\r\n', 'Windows line endings'],
   [['./a'], '\uFEFF#!/bin/sh\nls\n', 'byte order mark'],
   [['sh', 'a'], Buffer.from('\uFEFFls\r\n', 'utf16le'), 'UTF-16'],
 ])('names what is wrong with a script from Windows: %j %j', async (argv, content, cause) => {

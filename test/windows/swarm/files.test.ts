@@ -34,7 +34,7 @@ it('inputs from Windows have usable and safe modes, and their scripts run', asyn
 it('a script with Windows line endings is refused on Linux with the reason', async () => {
   await writeFiles(swarm.winFolder, { 'go.sh': '#!/bin/sh\r\necho ran\r\n' });
   const { code, output } = await swarm.win('run', '--on', 'lin', '--input', 'go.sh', '--', './go.sh');
-  expect([code, output]).toEqual([126, expect.stringContaining('./go.sh has Windows line ends')]);
+  expect([code, output]).toEqual([126, expect.stringContaining('./go.sh has Windows line endings')]);
 });
 
 it('inputs and outputs may be named with backslashes on Windows', async () => {

@@ -94,7 +94,7 @@ it('a task is killed when its processes together use more than --memory', async 
   const parent = `child_process.spawnSync(process.execPath, ['-e', '${hold}'])`;
   const { code, output } = await swarm.onWin('--memory', '300M', '--', 'node', '-e', parent);
   expect(code).not.toBe(0);
-  expect(output).toContain('more than the 300M that it asked for');
+  expect(output).toContain('more than the 300M that it requested');
 });
 
 it.runIf(availableParallelism() > 1)('a task is bound to the number of processors given by --cores', async () => {

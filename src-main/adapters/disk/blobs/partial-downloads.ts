@@ -52,7 +52,7 @@ export class PartialDownloads {
 
   async receive({ hash, bytes }: StoredBlob, digests: Uint8Array): Promise<Result<IncomingBlob>> {
     if (hashOfDigests(digests) !== hash || digests.length !== pieceCount(bytes) * digestBytes)
-      return fail('corrupt', `these are not the hashes of the content ${hash}`, 'fetch it from another member');
+      return fail('corrupt', `the hashes do not match file ${hash}`, 'fetch it from another member');
     const path = this.#pathOf(hash);
     const { hands, roomFor } = this.#dependencies;
     const opening =

@@ -33,7 +33,7 @@ export async function unpackEntries(
     }
     const path = paths.get(entry.hash) ?? (await sources.pathOf(entry.hash));
     if (path === null)
-      throw new FailureError(fail('disk-failed', `${entry.path} has gone from the content store.`).failure);
+      throw new FailureError(fail('disk-failed', `${entry.path} is missing from the file store.`).failure);
     paths.set(entry.hash, path);
     const large = entry.bytes > pieceBytes && entry.at === 0;
     if (large) await copyLarge(path, join(folder, entry.path));

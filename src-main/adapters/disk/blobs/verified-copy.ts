@@ -21,7 +21,7 @@ export function blobStoreFailure(error: unknown, fromStream: boolean, what: stri
   if (error instanceof FailureError) return error.failure;
   if (!fromStream || errorCode(error).startsWith('E')) return diskFailure(error, 'storing', what);
   const reason = error instanceof Error ? error.message : String(error);
-  return fail('corrupt', `${what} broke off: ${reason}`, 'fetch it from another member').failure;
+  return fail('corrupt', `${what} was interrupted: ${reason}`, 'fetch it from another member').failure;
 }
 
 /** Reads a file through one reused buffer: each chunk is valid only until the next is requested. */

@@ -34,7 +34,7 @@ export class BrowserUploads {
   async write({ upload, path, offset, modifiedMs }: UploadPart, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     const isWhole = [offset, modifiedMs].every((value) => Number.isSafeInteger(value) && value >= 0);
     if (!/^[0-9a-f-]{36}$/.test(upload) || !isSafeRelativePath(path) || !isWhole)
-      throw new FailureError(fail('bad-input', `“${path.slice(0, 200)}” cannot be taken like this.`).failure);
+      throw new FailureError(fail('bad-input', `The upload of “${path.slice(0, 200)}” is invalid.`).failure);
     const folder = this.folderOf(upload);
     const file = join(folder, path);
     try {
@@ -58,7 +58,7 @@ export class BrowserUploads {
   async namesIn(upload: string): Promise<readonly string[]> {
     const names = await readdir(this.folderOf(upload)).catch(() => []);
     if (names.length > 0) return names;
-    throw new FailureError(fail('not-found', 'No files came from the page.', 'Choose the files again.').failure);
+    throw new FailureError(fail('not-found', 'No files were uploaded.', 'Choose the files again.').failure);
   }
 
   remove(upload: string): Promise<void> {

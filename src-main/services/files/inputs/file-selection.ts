@@ -79,7 +79,7 @@ export async function selectFiles(
     if (within !== null)
       for (const [absolute, { real, path }] of roots)
         if (!isBelow(real, within, sep)) {
-          remarks.push(`${readableName(path)} lies outside of the folder and is left out.`);
+          remarks.push(`${readableName(path)} is outside the folder and is left out.`);
           roots.delete(absolute);
         }
     const walk: WalkOptions = {
@@ -171,7 +171,7 @@ async function explainNoMatch(
   const [hidden] = (await readdir(toFsPath(above)).catch(() => [])).filter((name) => name.startsWith('.'));
   return hidden === undefined
     ? []
-    : [`Patterns leave out hidden files such as ${hidden}, unless they begin with a dot.`];
+    : [`Patterns leave out hidden files such as ${hidden}, unless they start with a dot.`];
 }
 
 async function selectRoot({ real, path, found }: Root, walk: WalkOptions, rulesOf: IgnoreRulesProvider): Promise<void> {
@@ -222,8 +222,8 @@ function rejectCollision(known: SelectedEntry | undefined, entry: SelectedEntry)
   throw new FailureError(
     fail(
       'bad-input',
-      `Two different inputs would both lie at ${path} in the folder of a task.`,
-      'Give one of them another name, or submit from a folder that holds both.',
+      `Two different inputs would have the same path ${path} in the task folder.`,
+      'Rename one of them, or submit from a folder that contains both.',
     ).failure,
   );
 }

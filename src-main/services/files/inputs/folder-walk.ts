@@ -64,9 +64,9 @@ async function followLink(
   if (found?.type === 'file') options.take(toSelectedFile(link.path, target, found));
   else if (found?.type === 'folder' && options.filesOnly) return;
   else if (found?.type !== 'folder')
-    options.remark(`${readableName(link.path)} is neither file nor folder and is left out.`);
+    options.remark(`${readableName(link.path)} is not a regular file or folder and is left out.`);
   else if (leadsBack(link, target))
-    options.remark(`${readableName(link.path)} points to a folder that it lies in and is left out.`);
+    options.remark(`${readableName(link.path)} points to one of its parent folders and is left out.`);
   else {
     options.take(toStagedFolder(link.path, found));
     await walkTree({ ...link, real: target }, options, rulesOf);
@@ -149,7 +149,7 @@ async function walkFolder(
       prefetched.delete(absolute);
       prefetch();
       await walkFolder(tree, { folder: absolute, path: inner, rulesOf: rulesBelow(name) }, options, prefetchedListing);
-    } else options.remark(`${readableName(inner)} is neither file nor folder and is left out.`);
+    } else options.remark(`${readableName(inner)} is not a regular file or folder and is left out.`);
   }
 }
 

@@ -86,7 +86,7 @@ export class JobUploads {
       throw new FailureError(
         fail(
           'not-found',
-          'The files of this job came from a browser. They were kept for a week, and are gone.',
+          'The files of this job came from a browser. They were deleted after a week.',
           'Choose them again in the form for a new job.',
         ).failure,
       );

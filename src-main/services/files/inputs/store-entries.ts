@@ -85,7 +85,7 @@ async function storePlain(
   const staged: StagedEntry[] = [];
   for (const file of files) {
     if (signal?.aborted === true)
-      throw new FailureError({ code: 'cancelled', message: 'Reading the files was given up.' });
+      throw new FailureError({ code: 'cancelled', message: 'Reading the files was cancelled.' });
     staged.push(stagedFile(file, unwrapResult(await store.putFile(file.absolute, hold))));
     const [now] = await store.looks.stat([file.absolute]);
     if (now?.modifiedMs !== file.modifiedMs || now.bytes !== file.bytes) onUnstableFile?.(file.absolute);

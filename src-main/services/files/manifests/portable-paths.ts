@@ -13,10 +13,11 @@ export function findUnsupportedPath(
   const known = new Map<string, string>();
   for (const { path } of entries) {
     const name = readableName(path);
-    if (sanitizePath(path, platform) !== path) return `this system allows no file called ${name}`;
+    if (sanitizePath(path, platform) !== path) return `this system does not allow the file name ${name}`;
     const folded = foldPath(path, platform);
     const twin = known.get(folded);
-    if (twin !== undefined && twin !== path) return `${readableName(twin)} and ${name} are one name on this system`;
+    if (twin !== undefined && twin !== path)
+      return `${readableName(twin)} and ${name} are the same name on this system`;
     known.set(folded, path);
   }
   return null;

@@ -38,7 +38,7 @@ export async function fetchDeferredResults(
       : fail(
           'not-found',
           `${name} no longer has the results; they are kept for ${deferredDays} days.`,
-          `Make them again: skein again ${job}`,
+          `Run the job again: skein again ${job}`,
         );
   throw new FailureError(failure);
 }

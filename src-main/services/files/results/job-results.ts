@@ -180,7 +180,7 @@ export async function openResultFile(results: JobResults, place: string): Promis
   } catch (error) {
     throw new FailureError(readFailure(readableName(place), error), { cause: error });
   }
-  throw new FailureError(fail('not-found', `${readableName(place)} is no file any more.`).failure);
+  throw new FailureError(fail('not-found', `${readableName(place)} is no longer a file.`).failure);
 }
 
 export interface OpenResultHandle {

@@ -61,8 +61,8 @@ export class RemoteResults {
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
       const name = this.#options.nameOf(submitter);
-      const message = `These results are on ${name}, which does not give them now.`;
-      const hint = `Look again once it is on and runs the newest version, or open Skein on ${name}.`;
+      const message = `These results are on ${name}, which is not serving them right now.`;
+      const hint = `Try again once it is online and up to date, or open Skein on ${name}.`;
       throw new FailureError(fail('peer-unreachable', message, hint).failure, { cause: error });
     }
   }

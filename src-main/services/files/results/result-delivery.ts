@@ -461,7 +461,8 @@ export class ResultDelivery {
     const { record, manifest } = delivery;
     if (record === null || list === null)
       throw new FailureError(
-        fail('not-found', 'The record of where the outputs go is lost; they stay in the content store.').failure,
+        fail('not-found', 'The destination of the outputs is no longer recorded; they remain in the file store.')
+          .failure,
       );
     const { contents, remarks } = await this.#placer.place(
       { ...delivery, record },

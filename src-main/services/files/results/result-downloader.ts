@@ -176,7 +176,7 @@ export class ResultDownloader {
   #verifyListHash(verdict: Verdict, offered: readonly StagedEntry[]): Verdict {
     if (verdict.type !== 'ours' || verdict.list === null) return verdict;
     const list = resultListHash(offered, verdict.spec.private === true ? this.#options.self : null);
-    return list === verdict.list ? verdict : { type: 'refused', reason: 'the task has brought something else' };
+    return list === verdict.list ? verdict : { type: 'refused', reason: 'the task returned different outputs' };
   }
 
   /**
@@ -196,9 +196,7 @@ export class ResultDownloader {
       (await manifests.read(manifest)) ??
       (await manifests.fetch(manifest, exchange, fetching()).catch(fallbackOnFailure(null)));
     const item = list === null ? undefined : taskItemAt(list, index);
-    return item === undefined
-      ? { type: 'refused', reason: 'the list of its tasks is lost there' }
-      : { ...verdict, item };
+    return item === undefined ? { type: 'refused', reason: 'its task list is missing there' } : { ...verdict, item };
   }
 
   /**
@@ -291,17 +289,17 @@ export class ResultDownloader {
     const job = replica.state().tasks.job(key.job);
     const task = replica.state().tasks.task(key.job, key.index);
     if (job === null || task === null || job.submitter !== self)
-      return { type: 'refused', reason: 'it is no job of this machine' };
+      return { type: 'refused', reason: 'the job was not submitted by this machine' };
     const attempt = findAttemptByKey(task, key);
-    if (attempt === undefined) return { type: 'refused', reason: 'the attempt is not of that machine' };
+    if (attempt === undefined) return { type: 'refused', reason: 'the attempt belongs to another machine' };
     const counts = isOpen(attempt) || (attempt === task.attempts.at(-1) && mayHaveResults(task));
-    if (isResult && !counts) return { type: 'refused', reason: 'the attempt is over' };
+    if (isResult && !counts) return { type: 'refused', reason: 'the attempt has ended' };
     const list = isResult ? (task.outputs?.manifest ?? null) : null;
     if (attempt.node === from || list !== null) return { type: 'ours', manifest: job.manifest, spec: job.spec, list };
     // A copy can only be verified once the log has the hash of the results.
     return isResult && isOpen(attempt)
       ? { type: 'again' }
-      : { type: 'refused', reason: 'the attempt is not of that machine' };
+      : { type: 'refused', reason: 'the attempt belongs to another machine' };
   }
 }
 
@@ -312,8 +310,10 @@ function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly 
     .slice(0, unrequestedNamesMax)
     .map(({ path }) => readableName(path).slice(0, unrequestedNameCharsMax));
   const more = strange.length > names.length ? ` and ${strange.length - names.length} more` : '';
-  return [`Task ${job}.${index} brought what the job did not ask for, which was left out: ${names.join(', ')}${more}.`];
+  return [
+    `Task ${job}.${index} returned files that the job did not ask for, which were left out: ${names.join(', ')}${more}.`,
+  ];
 }
 
 const formatDiskSpaceNeeded = ({ job, index }: AttemptKey, files: readonly StagedEntry[]): string =>
-  `Task ${job}.${index} brings ${formatIecSize(totalFileBytes(files))}: free some space on this disk for it.`;
+  `Task ${job}.${index} has ${formatIecSize(totalFileBytes(files))} of results: free some space on this disk for them.`;

@@ -177,7 +177,7 @@ export class ResultFolder {
     const { platform } = this.#source;
     const link = { ...entry, target: sanitizePath(entry.target, platform) };
     if (!linkStaysInside(entry, platform)) {
-      this.remarks.push(`${readableName(entry.path)} is a link out of its folder and was left out.`);
+      this.remarks.push(`${readableName(entry.path)} is a link that points outside its folder and was skipped.`);
       return;
     }
     const path = await this.#resolveConflict(link, await this.#destinationOf(link), (there) => isSameLink(there, link));
@@ -234,7 +234,9 @@ export class ResultFolder {
 
   async #placeBeside(wanted: string, held: string, isSameEntry: (path: string) => Promise<boolean>): Promise<string> {
     const beside = await findFreeName(wanted, this.#source.from, isSameEntry);
-    this.remarks.push(`${readableName(held)} was there and is kept; the result is ${readableName(basename(beside))}.`);
+    this.remarks.push(
+      `${readableName(held)} already exists and was kept; the result is ${readableName(basename(beside))}.`,
+    );
     return beside;
   }
 

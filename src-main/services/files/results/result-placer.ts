@@ -99,7 +99,7 @@ export class ResultPlacer {
     });
     await folder.place(entries, own);
     await this.#placedIndex.add(job.id, task.index, join(job.record.folder, own ?? ''), entries);
-    const where = task.failed ? [`What ${from} left before it failed is in ${own ?? ''}.`] : [];
+    const where = task.failed ? [`The output of ${from} from before it failed is in ${own ?? ''}.`] : [];
     return { contents: filesOf(entries).map((file) => file.hash), remarks: [...where, ...folder.remarks] };
   }
 

@@ -35,8 +35,8 @@ async function* zipEntries(results: JobResults, changed: boolean): AsyncGenerato
     if (names.has(name)) continue;
     names.add(name);
     const bytes = nameToBytes(name);
-    if (state === 'gone') omitted.add(name, 'moved or removed since it came');
-    else if (state === 'changed' && !changed) omitted.add(name, 'changed since it came');
+    if (state === 'gone') omitted.add(name, 'moved or removed since it arrived');
+    else if (state === 'changed' && !changed) omitted.add(name, 'changed since it arrived');
     else if (entry.type === 'folder') yield { name: nameToBytes(`${name}/`), mode: entry.mode };
     else
       try {

@@ -14,11 +14,16 @@ export async function checkResultsFolder(folder: string): Promise<Failure | null
     if (found === null && above !== dirname(above)) continue;
     const name = readableName(above);
     if (found?.isDirectory() !== true)
-      return fail('bad-input', `Results cannot go to ${readableName(folder)}: ${name} is no folder.`, otherFolderHint)
-        .failure;
+      return fail(
+        'bad-input',
+        `Results cannot be saved to ${readableName(folder)}: ${name} is not a folder.`,
+        otherFolderHint,
+      ).failure;
     return access(toFsPath(above), constants.W_OK).then(
       () => null,
-      () => fail('not-authorised', `Results cannot go to ${name}: you may not write there.`, otherFolderHint).failure,
+      () =>
+        fail('not-authorised', `Results cannot be saved to ${name}: you do not have write permission.`, otherFolderHint)
+          .failure,
     );
   }
 }
@@ -27,8 +32,8 @@ export async function checkResultsFolder(folder: string): Promise<Failure | null
 export function formatPlacementError(error: unknown): string {
   const { code = '', path, message } = error as NodeJS.ErrnoException;
   const what = path === undefined ? 'The folder for results' : readableName(path);
-  if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS') return `${what} may not be written.`;
-  if (code === 'ENOTDIR' || code === 'EEXIST') return `${what} cannot be made: something else than a folder is there.`;
+  if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS') return `${what} is not writable.`;
+  if (code === 'ENOTDIR' || code === 'EEXIST') return `${what} cannot be created: a file with that name is in the way.`;
   if (code === 'ENOSPC' || code === 'EDQUOT') return `The disk is full: ${what} could not be written.`;
   return message;
 }

@@ -47,7 +47,7 @@ export const createLocalResultsReader = (
     const { place, state } = await results.find(wanted);
     const name = readableName(basename(place));
     if (state === 'changed' && !changed)
-      throw new FailureError(fail('not-found', `${name} was changed since it came.`).failure);
+      throw new FailureError(fail('not-found', `${name} has changed since it arrived.`).failure);
     const { file, found } = await openResultFile(results, place);
     return { name, bytes: found.size, chunks: readChunks(file, offset, Math.min(found.size, offset + bytesMax)) };
   },

@@ -95,7 +95,7 @@ export async function storeOutputs(
     return code === 'not-found'
       ? fail(
           'not-found',
-          `The program ended well but an output is missing. ${message.replace(` in ${folder.work}`, '')}`,
+          `The program succeeded but an output is missing. ${message.replace(` in ${folder.work}`, '')}`,
         )
       : selected;
   }
@@ -105,8 +105,8 @@ export async function storeOutputs(
   if (changed.length > limit)
     return fail(
       'limit-reached',
-      `The program left ${changed.length} files as results; ${limit} of one task can come back.`,
-      'Have it put them into one, for instance with tar.',
+      `The program produced ${changed.length} result files; the limit is ${limit} per task.`,
+      'Pack them into an archive, for example with tar.',
     );
   const { readable, remarks } = await filterReadable(changed);
   const entries = await storeEntries(readable, store, { hold, level, filesMax: limit, mayMove: true });

@@ -127,7 +127,7 @@ export class BlobExchange {
       return givesUp?.(last, clock.now() - progressAt) === true ? false : null;
     });
     if (done === true) return ok(null);
-    return signal.aborted ? fail('cancelled', 'Fetching files was given up.') : { ok: false, failure: last };
+    return signal.aborted ? fail('cancelled', 'Fetching files was cancelled.') : { ok: false, failure: last };
   }
 
   async *#sourcesOf(missing: readonly ContentHash[], { sources, isPublic }: BlobFetchOptions): AsyncGenerator<NodeId> {

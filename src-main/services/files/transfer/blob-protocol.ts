@@ -154,7 +154,7 @@ function parseResponse(document: unknown): BlobResponse {
 }
 
 export const blobNotFoundError = (hash: ContentHash): FailureError =>
-  new FailureError(fail('not-found', `The machine asked does not have the content ${hash.slice(0, 12)}.`).failure);
+  new FailureError(fail('not-found', `The other machine does not have file ${hash.slice(0, 12)}.`).failure);
 
 /** Returns the length in bytes of a blob's piece at `index`. */
 export const blobPieceLength = ({ bytes }: Pick<PiecedBlob, 'bytes'>, index: number): number =>

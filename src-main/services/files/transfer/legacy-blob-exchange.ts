@@ -60,7 +60,7 @@ export class LegacyBlobExchange {
         const bytes = parseResponseLength(await reader.message(requestBytesMax));
         if (bytes === null)
           throw new FailureError(
-            fail('not-found', `The machine asked does not have the content ${hash.slice(0, 12)}.`).failure,
+            fail('not-found', `The other machine does not have file ${hash.slice(0, 12)}.`).failure,
           );
         const stored = await this.#options.store.putStream({ hash, bytes }, reader.bytes(bytes));
         if (!stored.ok) throw new FailureError(stored.failure);

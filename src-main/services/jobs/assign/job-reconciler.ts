@@ -106,7 +106,7 @@ export class JobReconciler {
 
 /** The command that cancels the job of a `skein run` that has exited. */
 export const cancelAbandonedCommand = (id: JobId): Command =>
-  cancelCommand({ id }, null, 'nobody waits for it any more');
+  cancelCommand({ id }, null, 'the command that was waiting for it has exited');
 
 const cancelCommand = ({ id }: Pick<Job, 'id'>, indices: readonly number[] | null, reason: string): Command => ({
   type: 'tasks-cancelled',

@@ -131,7 +131,7 @@ export class JobLog implements JobStore {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#requests.end(fail('not-running', 'This machine is leaving its swarm, or stops.').failure);
+    this.#requests.end(fail('not-running', 'This machine is leaving its swarm or shutting down.').failure);
     this.#upstream?.close();
     await this.#writer?.followers.drain();
     await this.#stepDown();

@@ -60,7 +60,7 @@ export class JoinedReplica implements Replica {
     // From feature level 33 on a deputy takes over within seconds, so it is worth waiting.
     if (store.writer !== null || taskRulesOf(store.state).isResilient) return store.propose(command, options);
     return Promise.resolve(
-      fail('peer-unreachable', 'The machine that submitted this job is out of reach.', 'Ask again when it is back.'),
+      fail('peer-unreachable', 'The machine that submitted this job is unreachable.', 'Try again when it is back.'),
     );
   }
 

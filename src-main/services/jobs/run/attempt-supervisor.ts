@@ -43,8 +43,8 @@ interface RunningAttempt {
   state: AttemptProgress['state'];
 }
 
-const callerAway = 'the command that waits for it was out of reach';
-const leaseLost = 'this machine was out of touch with the swarm for too long';
+const callerAway = 'the command that waits for it was unreachable';
+const leaseLost = 'this machine was disconnected from the swarm for too long';
 
 /**
  * Reconciles this machine with the logs: starts attempts assigned here, stops those that have ended in a log, and
@@ -145,7 +145,7 @@ export class AttemptSupervisor {
       isOpen(other) &&
       (other.node === self || (attempt.state === 'unknown' && other.state !== 'unknown'));
     if (attempt.startedAt !== null || task.attempts.some(isRival))
-      return decline(returnedOutcome('another attempt has taken its place', isResilient));
+      return decline(returnedOutcome('another attempt has replaced it', isResilient));
     if (attempt.state === 'unknown') this.#reporterFor(store).progressed(key, 'fetching');
     const done = this.#run({ work, store, stop: new AbortController(), state: 'fetching' }, isResilient);
     this.#unfinished.add(done);

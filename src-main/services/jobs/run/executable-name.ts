@@ -15,8 +15,8 @@ export function namesInstalledExecutable(argv: readonly string[], values: Placeh
 /** A hint at what the user probably meant when an executable does not exist. */
 export function missingExecutableHint(argv: readonly string[]): string {
   const [program = ''] = argv;
-  if (isShellLine(argv)) return `; a line for a shell is given as: sh -c ${quoteShellArgument(program)}`;
-  return program.includes('/') ? `; a file of yours travels with --input ${quoteShellArgument(program)}` : '';
+  if (isShellLine(argv)) return `; to run a shell command, use: sh -c ${quoteShellArgument(program)}`;
+  return program.includes('/') ? `; to send your own file, add --input ${quoteShellArgument(program)}` : '';
 }
 
 const isShellLine = ([program = '', ...others]: readonly string[]): boolean =>

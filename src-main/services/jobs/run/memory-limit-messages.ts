@@ -14,8 +14,8 @@ export function memoryLimitMessage(tookBytes: number, askedBytes: number | undef
   const next = toSizeOption(Math.ceil(wanted / step) * step);
   const took = formatIecSize(tookBytes);
   return askedBytes === undefined
-    ? `it took ${took} of memory, more than its machine lends others; submit it again with --memory ${next}`
-    : `it took ${took} of memory, more than the ${toSizeOption(askedBytes)} that it asked for; submit it again with --memory ${next}`;
+    ? `it used ${took} of memory, more than its machine shares with others; submit it again with --memory ${next}`
+    : `it used ${took} of memory, more than the ${toSizeOption(askedBytes)} that it requested; submit it again with --memory ${next}`;
 }
 
 /**
@@ -23,4 +23,4 @@ export function memoryLimitMessage(tookBytes: number, askedBytes: number | undef
  * the owner shares.
  */
 export const sharedMemoryLimitMessage = (tookBytes: number): string =>
-  `it took ${formatIecSize(tookBytes)} of memory, and with the work of others more than the owner of that machine lends`;
+  `it used ${formatIecSize(tookBytes)} of memory, which together with other tasks exceeds the limit set by the owner of that machine`;

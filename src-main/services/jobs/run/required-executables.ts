@@ -33,7 +33,7 @@ export async function findMissingExecutable(
     if (!(await hasProgram(program, process.env['PATH']))) return `there is no program ${program} on this machine`;
     const version = wanted === null ? null : await versionOf(program);
     if (wanted !== null && (version === null || !satisfiesVersion(version, wanted)))
-      return `${program} ${version ?? 'of an unknown version'} is here, and the job needs ${wanted.sign}${wanted.version}`;
+      return `${program} ${version ?? 'of an unknown version'} is installed, but the job needs ${wanted.sign}${wanted.version}`;
   }
   return null;
 }

@@ -70,12 +70,12 @@ export class ResourceLimiter {
   #acquire(takes: TaskResources, isGuest: boolean, signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) {
-        reject(new FailureError(fail('cancelled', 'The work was given up before it began.').failure));
+        reject(new FailureError(fail('cancelled', 'The task was cancelled before it started.').failure));
         return;
       }
       const leave = (): void => {
         this.#waiting.delete(entry);
-        reject(new FailureError(fail('cancelled', 'The work was given up before it began.').failure));
+        reject(new FailureError(fail('cancelled', 'The task was cancelled before it started.').failure));
       };
       const entry: Waiter = {
         takes,

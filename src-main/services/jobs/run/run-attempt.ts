@@ -130,7 +130,7 @@ export async function runAttempt(work: AttemptWork, context: AttemptContext, sig
     if (item === undefined) return broken(`The list of tasks has no element ${work.key.index}.`, false);
     const sent = [...manifest.shared, ...item.inputs];
     const invalidReason = findUnsupportedPath(sent);
-    if (invalidReason !== null) return broken(`Its files cannot lie here: ${invalidReason}.`, true);
+    if (invalidReason !== null) return broken(`Its files cannot be created here: ${invalidReason}.`, true);
     const missing = await findMissingExecutable(work.spec, context);
     if (missing !== null) return missingRequirement(missing);
     if (
@@ -218,7 +218,7 @@ async function runProcess(
   input.stop();
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
   stop.removeEventListener('abort', kill);
-  if (lock?.lost.aborted === true) return broken(`The lock ${spec.lock ?? ''} was taken away.`, true);
+  if (lock?.lost.aborted === true) return broken(`The lock ${spec.lock ?? ''} was revoked.`, true);
   if (exit.type === 'killed' && !signal.aborted && input.failure !== null) return broken(input.failure.message, false);
   return exit;
 }

@@ -51,7 +51,7 @@ export class SandboxPolicy {
   /** Why other members' tasks cannot run here now; null if they can. */
   refusal(): string | null {
     return this.#choice.on && this.#problem !== null
-      ? `the sandbox that its owner wants does not work: ${this.#problem}`
+      ? `the sandbox that its owner requires does not work: ${this.#problem}`
       : null;
   }
 

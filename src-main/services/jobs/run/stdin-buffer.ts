@@ -39,7 +39,9 @@ export class StdinBuffer {
   /** Appends a chunk. Throws `bad-input` if it does not start where the last one ended, or a FailureError from the disk. */
   async add(offset: number, part: Uint8Array): Promise<void> {
     if (this.#ended || offset !== this.#bytes)
-      throw new FailureError(fail('bad-input', `The input goes on at byte ${this.#bytes}, not at ${offset}.`).failure);
+      throw new FailureError(
+        fail('bad-input', `The input continues at byte ${this.#bytes}, not at ${offset}.`).failure,
+      );
     try {
       if (offset === 0) {
         await mkdir(dirname(this.path), { recursive: true });

@@ -17,7 +17,7 @@ const fastPollMs = 25;
  */
 const attemptsMax = 3;
 
-export const queuedTooLong = 'it waited behind tasks that take long, while another machine was free';
+export const queuedTooLong = 'it was queued behind long tasks while another machine was free';
 
 export interface TaskBacklogOptions {
   readonly clock: Clock;

@@ -195,13 +195,13 @@ export class TaskExecutor {
         this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
       if (failure !== undefined && isDiskFailure(failure)) fault(failure.message);
       else if (failure !== undefined && isResilient && work.spec.once !== true && this.#isSubmitterAway(work))
-        return endWith({ type: 'returned', reason: 'its files were out of reach' });
+        return endWith({ type: 'returned', reason: 'its files were unreachable' });
       return end;
     } catch (error) {
       fault(String(error));
       return endWith({
         type: 'broken',
-        reason: 'An unforeseen error on the machine; its log has the details.',
+        reason: 'An unexpected error occurred on the machine; its log has the details.',
         retryable: true,
       });
     }
@@ -393,9 +393,9 @@ export function policyRejectionReason(
   self: NodeId,
 ): string | null {
   if (policy.slots === 0) return 'its owner has set it to run nothing';
-  if (submitter.role === null) return 'the submitter is no member any more';
-  if (submitter.role === 'observer') return 'the submitter may only look on';
+  if (submitter.role === null) return 'the submitter is no longer a member';
+  if (submitter.role === 'observer') return 'the submitter is only an observer';
   if (submitter.id === self || policy.accepts.from === 'everyone') return null;
   if (policy.accepts.from === 'listed' && policy.accepts.members.includes(submitter.id)) return null;
-  return 'its owner does not run the work of this submitter';
+  return 'its owner does not accept work from this submitter';
 }

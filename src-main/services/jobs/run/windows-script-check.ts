@@ -65,9 +65,9 @@ const isOwn = ({ path }: Script): boolean => path !== '' && !isAbsolute(path) &&
 
 function problemOf({ path, isForShell }: Script, head: string): string | null {
   if (/^(?:\xff\xfe|\xfe\xff|#\0!\0)/.test(head))
-    return `${path} is saved as UTF-16; save it as UTF-8 with LF line ends`;
+    return `${path} is saved as UTF-16; save it as UTF-8 with LF line endings`;
   if (head.startsWith('\xef\xbb\xbf'))
-    return `${path} begins with a byte order mark (BOM); save it as UTF-8 without one, with LF line ends`;
+    return `${path} starts with a byte order mark (BOM); save it as UTF-8 without one, with LF line endings`;
   if (head.includes('\0') || !/^[^\n]*\r\n/.test(head)) return null;
   // Other interpreters cope with CRLF, as long as it does not end up in their name.
   const words =
@@ -77,7 +77,7 @@ function problemOf({ path, isForShell }: Script, head: string): string | null {
       .split(/[ \t]+/) ?? [];
   const [interpreter = 'sh', option] = words[0]?.endsWith('/env') === true ? words.slice(1) : words;
   const isBroken = isForShell || isPosixShell(interpreter) || (option === undefined && interpreter !== '-S');
-  return isBroken ? `${path} has Windows line ends; save it with LF` : null;
+  return isBroken ? `${path} has Windows line endings; save it with LF` : null;
 }
 
 /** The start of a file, one character per byte; empty if the file cannot be read. */

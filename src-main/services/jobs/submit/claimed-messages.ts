@@ -67,11 +67,13 @@ export async function withClaimedMessages<Value>(
 ): Promise<Value> {
   if (each.type !== 'messages') return submit(null);
   if (stdin !== undefined)
-    throw new FailureError(fail('bad-input', 'Each task has its message as standard input, and no other.').failure);
+    throw new FailureError(
+      fail('bad-input', 'Each task gets its message as standard input, so no other input can be given.').failure,
+    );
   const { replica, keeper, store } = peer;
   const session = keeper.held;
   if (session === null)
-    throw new FailureError(fail('no-coordinator', 'This machine is not in touch with the others yet.').failure);
+    throw new FailureError(fail('no-coordinator', 'This machine is not connected to the swarm yet.').failure);
   const claimed = { queue: queueName(each.queue), session, claim: `job:${randomUUID()}` };
   const hold = store.hold();
   let count = 0;
@@ -167,12 +169,16 @@ const firstLine = ({ body }: Pick<QueueMessage, 'body'>): string => body.split(/
 
 const emptyQueueError = (queue: string): FailureError =>
   new FailureError(
-    fail('not-found', `No message of “${queue}” waits.`, `See what is in it: skein queue show ${queue}`).failure,
+    fail('not-found', `The queue “${queue}” has no waiting messages.`, `Inspect the queue: skein queue show ${queue}`)
+      .failure,
   );
 
 function throwClaimLost(queue: QueueName): never {
   throw new FailureError(
-    fail('precondition-failed', `Messages of “${queue}” went back before the job was made.`, 'Submit it again.')
-      .failure,
+    fail(
+      'precondition-failed',
+      `Messages of “${queue}” returned to the queue before the job was created.`,
+      'Submit it again.',
+    ).failure,
   );
 }

@@ -132,7 +132,7 @@ function templateForRows({ argv, outputs, env }: TemplateInput, table: ParsedTab
       ...table.remarks,
       ...unknown
         .filter((word) => word !== 'index')
-        .map((word) => `{${word}} is no column and stays as it is. ${columns}`),
+        .map((word) => `{${word}} is not a column and is left unchanged. ${columns}`),
     ],
   };
 }
@@ -157,7 +157,7 @@ function checkMissing({ each, argv, outputs, env }: TemplateInput): void {
   if (missing === undefined) return;
   const option = missing === 'line' ? '--each-line' : '--each-file';
   refuse(
-    `{${missing}} stands for nothing here: the job has no ${missing === 'line' ? 'lines' : 'files'}.`,
+    `{${missing}} has no value here: the job has no ${missing === 'line' ? 'lines' : 'files'}.`,
     `Use ${option}, or write {{${missing}}} for the literal text.`,
   );
 }

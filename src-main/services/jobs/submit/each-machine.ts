@@ -34,7 +34,7 @@ export function expandOnAll({ membership }: EachMachineDependencies, submission:
     throw new FailureError(
       fail(
         'bad-input',
-        'Only one program can be followed.',
+        'Output can be followed on only one machine.',
         'Use “skein submit --on all --wait”, then “skein logs last”.',
       ).failure,
     );
@@ -79,7 +79,7 @@ export function forEachMachine(
       if (needsApproval) remarks.push(`${name}: its owner is asked first. Its task waits.`);
       else if (reason !== null) remarks.push(`${name} is left out: ${reason}.`);
       else if (rest !== null) remarks.push(`${name}: ${unavailableMessage(rest, Date.now())}. Its task waits.`);
-      else if (worker === undefined) remarks.push(`${name} is away: its task waits until it is back.`);
+      else if (worker === undefined) remarks.push(`${name} is offline: its task waits until it is back.`);
       return reason === null || needsApproval;
     });
   if (machines.length === 0)

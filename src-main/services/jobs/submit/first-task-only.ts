@@ -12,8 +12,8 @@ export function checkFirstOnly({ firstOnly, each }: Pick<CheckedSubmission, 'fir
   throw new FailureError(
     fail(
       'bad-input',
-      'Messages of a queue cannot be tried out: one that succeeds is done for good.',
-      'Put a message for the trial into a queue of its own.',
+      'A job over queue messages cannot be tried out: a message that succeeds is removed permanently.',
+      'Put a test message into a separate queue.',
     ).failure,
   );
 }

@@ -37,7 +37,7 @@ async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly 
   if (forgotten[0] !== undefined)
     refuse(`The results of job ${forgotten[0]} are no longer on record.`, 'Submit the steps again.');
   if (pending[0] !== undefined) refusePending(peer, pending[0].job.id);
-  if (files.length === 0) refuse(`Job ${id} has brought nothing back.`, 'Name what it makes with --output.');
+  if (files.length === 0) refuse(`Job ${id} returned no files.`, 'Name its result files with --output.');
   const byName = Map.groupBy(
     files.map(({ result, file }) => file ?? refuseGone(result)),
     ({ path }) => path,
@@ -56,11 +56,11 @@ function requireSucceeded(peer: ResultsPeer, id: number): void {
 
 function refusePending(peer: ResultsPeer, id: number): never {
   requireFetched(peer, id);
-  refuse(`The results of job ${id} are not there yet.`, `Wait for them: skein wait ${id}`);
+  refuse(`The results of job ${id} have not arrived yet.`, `Wait for them: skein wait ${id}`);
 }
 
 export function refuseGone({ name, job }: RecordedResult): never {
-  refuse(`${readableName(name)} of job ${job.id} is gone.`, `Have it made again: skein again ${job.id}`);
+  refuse(`${readableName(name)} of job ${job.id} is gone.`, `Run it again: skein again ${job.id}`);
 }
 
 function refuse(message: string, hint: string): never {

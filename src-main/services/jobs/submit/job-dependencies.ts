@@ -40,7 +40,7 @@ export function withJobDependencies(
       throw new FailureError(
         fail(
           'bad-input',
-          `Job ${job} is not given out by the coordinator, and no other job can follow it.`,
+          `Job ${job} is not assigned by the coordinator, so no other job can follow it.`,
           'Wait for it first: skein wait',
         ).failure,
       );
@@ -52,7 +52,7 @@ export function withJobDependencies(
     throw new FailureError(
       fail(
         'precondition-failed',
-        `Job ${missed.id} is over already: ${missed.state}.`,
+        `Job ${missed.id} has already finished: ${missed.state}.`,
         `Run it again with “skein retry ${missed.id}”, or follow it however it ended: --after ${missed.id}:ended`,
       ).failure,
     );

@@ -36,7 +36,8 @@ function parsePreference(preference: string, memberNamed: MemberNamed): string {
   const read = need === undefined || second !== undefined ? null : parseRequirement(need);
   if (need !== undefined && read?.ok === true && read.value.type !== 'program') return need;
   const { message } = member.failure;
-  const hint = `For what machines have, say tag:studio, gpu or ram>=32G. ${member.failure.hint ?? ''}`.trim();
+  const hint =
+    `To select machines by attribute, use for example tag:studio, gpu or ram>=32G. ${member.failure.hint ?? ''}`.trim();
   throw new FailureError(fail('bad-input', message, hint).failure);
 }
 

@@ -39,7 +39,7 @@ export function expandResultsPlaceholder(
     throw new FailureError(
       fail(
         'precondition-failed',
-        `The command would have ${words.length} words, more than ${argvLengthMax}.`,
+        `The command would have ${words.length} arguments, more than ${argvLengthMax}.`,
         "Have a shell list the files, such as: -- sh -c 'cat *.txt'",
       ).failure,
     );

@@ -18,10 +18,11 @@ export function rowWarnings(rows: readonly TableFileRow[], width: number): reado
   const spaced = rows.find(({ cells }) => cells.some(hasSpacesAround));
   const remarks: string[] = [];
   if (first !== undefined && looksLikeUnitsRow(first, rows.slice(1)))
-    remarks.push(`Line ${first.line} has text where all others have numbers: it is a task all the same.`);
-  if (short !== undefined) remarks.push(`Line ${short.line} lacks cells: it is a task all the same, with empty ones.`);
+    remarks.push(`Line ${first.line} has text where all others have numbers: it still gets a task.`);
+  if (short !== undefined)
+    remarks.push(`Line ${short.line} has too few cells: it still gets a task, with empty values.`);
   if (last !== undefined && last !== first && isSum(last))
-    remarks.push(`Line ${last.line} looks like the sum of the others: it is a task all the same.`);
+    remarks.push(`Line ${last.line} looks like the sum of the others: it still gets a task.`);
   if (spaced !== undefined) remarks.push(spacesRemark(spaced.line));
   return remarks;
 }

@@ -35,7 +35,7 @@ export class AllUpToDateError extends FailureError {
       fail(
         'already-exists',
         `Nothing is new: ${count === 1 ? 'its one task has' : `all ${count} tasks have`} succeeded before.`,
-        'To run them all the same, leave out --new-only.',
+        'To run them anyway, leave out --new-only.',
       ).failure,
     );
     this.reused = reused;

@@ -90,7 +90,7 @@ export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmiss
   refuse(
     fail(
       'bad-input',
-      `A job that this machine gives out itself cannot ${what}: that needs the coordinator.`,
+      `A job that this machine assigns itself cannot ${what}: that needs the coordinator.`,
       'Let the coordinator assign the tasks: leave out --assign balanced.',
     ),
   );
@@ -111,7 +111,11 @@ export async function planSubmission(
   checkOutputs(submission.outputs);
   if (submission.private === true && submission.resultsTo !== undefined)
     refuse(
-      fail('bad-input', 'Every member reads what is in a queue, and this job is private.', 'Leave out one of them.'),
+      fail(
+        'bad-input',
+        'A private job cannot use a queue, because every member can read queues.',
+        'Leave out one of them.',
+      ),
     );
   const folder = resolve(cwd, submission.outputFolder ?? '.');
   const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
@@ -244,8 +248,8 @@ function checkPathConflicts(files: readonly SelectedFile[]): void {
       refuse(
         fail(
           'bad-input',
-          `${readableName(other)} and ${readableName(absolute)} would both lie at ${readableName(path)} in the folder of a task.`,
-          'Submit from a folder that holds both.',
+          `${readableName(other)} and ${readableName(absolute)} would have the same path ${readableName(path)} in the task folder.`,
+          'Submit from a folder that contains both.',
         ),
       );
     known.set(path, absolute);
@@ -270,8 +274,8 @@ function longListOf(each: CheckedSubmission['each']): CompactElementList | undef
     refuse(
       fail(
         'bad-input',
-        'An element holds the control character DEL.',
-        `Take it out, or give at most ${tasksPerJobMax} elements.`,
+        'An element contains the control character DEL.',
+        `Remove it, or give at most ${tasksPerJobMax} elements.`,
       ),
     )
   );
@@ -281,8 +285,8 @@ function longListOf(each: CheckedSubmission['each']): CompactElementList | undef
 function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: CompactElementList): void {
   const isPlain = resultsTo === undefined && mayBeLongJob(spec);
   if (isPlain && count <= tasksPerLongJobMax) return;
-  const why = isPlain ? '' : ' More are for jobs that the coordinator assigns and that tell no queue.';
-  const message = `The job has ${count} tasks: it may have ${isPlain ? tasksPerLongJobMax : tasksPerJobMax}.`;
+  const why = isPlain ? '' : ' Larger jobs must be assigned by the coordinator and must not report to a queue.';
+  const message = `The job has ${count} tasks: the limit is ${isPlain ? tasksPerLongJobMax : tasksPerJobMax}.`;
   refuse(fail('limit-reached', `${message}${why}`, 'Split it, and submit a job for each part.'));
 }
 
@@ -317,7 +321,7 @@ function lineWarnings(each: CheckedSubmission['each']): readonly string[] {
   const empty = each.lines.findIndex((line) => line.trim() === '');
   const spaced = each.lines.findIndex(hasSpacesAround);
   return [
-    ...(empty < 0 ? [] : [`Line ${empty + 1} is empty, and has a task like the others.`]),
+    ...(empty < 0 ? [] : [`Line ${empty + 1} is empty but still gets a task.`]),
     ...(spaced < 0 ? [] : [spacesRemark(spaced + 1)]),
   ];
 }

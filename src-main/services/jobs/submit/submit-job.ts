@@ -199,8 +199,8 @@ export async function planFor(
   if (plan.long !== undefined) requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks`, longJobsLevel);
   if (plan.long !== undefined && returnsFiles(plan.spec))
     requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks with results`, longResultsLevel);
-  if (plan.long?.type === 'some') requireLevel(peer, 'To leave out some of so many elements', longResultsLevel);
-  if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, 'A need with alternatives', alternativesLevel);
+  if (plan.long?.type === 'some') requireLevel(peer, 'Skipping elements in a job this large', longResultsLevel);
+  if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, 'A requirement with alternatives', alternativesLevel);
   if (plan.items.some((item) => item.named !== undefined))
     requireLevel(
       peer,
@@ -267,8 +267,8 @@ export function planWarnings(plan: SubmissionPlan): string[] {
   const forAll = perTaskOutputPatterns(plan.spec.outputs, taskPlaceholderValues(plan))?.join(' ');
   return [
     ...warnings,
-    `Tasks may bring back files of the same names: each gets a folder in ${plan.folder}, such as ${folders}.`,
-    ...(forAll === undefined ? [] : [`If their names differ, ask for “${forAll}”: then all lie in one folder.`]),
+    `Tasks may return files with the same names, so each gets a folder in ${plan.folder}, such as ${folders}.`,
+    ...(forAll === undefined ? [] : [`If their names differ, ask for “${forAll}” to get them all in one folder.`]),
   ];
 }
 

@@ -29,15 +29,15 @@ export function readTable(marked: string, hasHeader = true): ParsedTable {
   const table = /^\s*(\{\s*["}]|\[\s*\{)/.test(text) ? jsonTable(text) : csvTable(text, hasHeader);
   if (table.rows.length === 0)
     refuse(
-      'The table has no rows below the names of its columns.',
+      'The table has no rows below its header.',
       'Give at least one row, or add --no-header if the first row is data.',
     );
   if (table.rows.length > tasksPerJobMax) {
-    const message = `The table has ${table.rows.length} rows: a job may have ${tasksPerJobMax} tasks.`;
+    const message = `The table has ${table.rows.length} rows: a job can have at most ${tasksPerJobMax} tasks.`;
     throw new FailureError(fail('limit-reached', message, 'Split it, and submit a job for each part.').failure);
   }
   if (table.rows.some((row) => row.some((cell) => cell.includes('\0'))))
-    refuse('A cell holds a zero character, which no program can be given.', 'Take it out.');
+    refuse('A cell contains a NUL character, which cannot be passed to a program.', 'Remove it.');
   return table;
 }
 
@@ -51,7 +51,7 @@ export function findColumn({ columns }: ParsedTable, name: string): number | nul
   const [found, second] = same.length > 0 ? same : alike;
   if (name.trim() === '') return null;
   if (found !== undefined && second !== undefined)
-    refuse(`Several columns are called ${name}.`, `Say which by its number, such as {${found + 1}}.`);
+    refuse(`Several columns are called ${name}.`, `Refer to the column by its number, such as {${found + 1}}.`);
   if (found !== undefined) return found;
   return /^[1-9]\d{0,4}$/.test(name) && Number(name) <= columns.length ? Number(name) - 1 : null;
 }
@@ -80,7 +80,7 @@ function csvTable(text: string, hasHeader: boolean): ParsedTable {
   if (long !== undefined)
     refuse(
       `Line ${long.line} has ${filledWidth(long.cells)} cells, but line ${header?.line ?? 1} names ${columns.length} columns.`,
-      'Put quotes around a cell that holds the separator, and the names of the columns into the first line.',
+      'Put quotes around cells that contain the separator, and put the column names in the first line.',
     );
   const above = rows.slice(0, Math.max(0, title)).map(({ cells }) => `“${cells[0] ?? ''}”`);
   const remarks: string[] = [];
@@ -121,7 +121,7 @@ function csvRows(text: string, delimiter: string, linesAbove: number, to = -1): 
     return refuse(
       error.code === 'CSV_QUOTE_NOT_CLOSED'
         ? 'A quote is opened and never closed.'
-        : `Line ${line}: a quote stands where none may be.`,
+        : `Line ${line}: a quote is misplaced.`,
       'Put quotes around the whole cell, right beside the separators, and double those inside: "5"" disk".',
     );
   }
@@ -152,7 +152,7 @@ function detectSeparator(text: string): string {
   if (best !== undefined && other !== undefined)
     refuse(
       `The cells may be separated by “${best.separator}” or by “${other.separator}”.`,
-      `Say which in a first line of its own: sep=${best.separator}`,
+      `Add a first line that names the separator: sep=${best.separator}`,
     );
   return best?.separator ?? noSeparator;
 }
@@ -204,14 +204,14 @@ const jsonObject = (text: string, where: string): Readonly<Record<string, unknow
 function objectOf(value: unknown, where: string): Readonly<Record<string, unknown>> {
   return isRecord(value) && !rawJson.isRawJSON(value)
     ? value
-    : refuse(`${where} is no JSON object.`, 'Give an object such as {"name": "Anna"} a line.');
+    : refuse(`${where} is not a JSON object.`, 'Write one object per line, such as {"name": "Anna"}.');
 }
 
 function jsonValue(text: string, where: string): unknown {
   try {
     return JSON.parse(text, preserveNumbers) as unknown;
   } catch {
-    return refuse(`${where} is no JSON.`, 'Give an object such as {"name": "Anna"} a line.');
+    return refuse(`${where} is not valid JSON.`, 'Write one object per line, such as {"name": "Anna"}.');
   }
 }
 

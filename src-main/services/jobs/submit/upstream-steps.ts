@@ -89,7 +89,7 @@ export function requireFetched({ delivery }: ResultsPeer, id: number): void {
 export function selectWholeJob({ replica, self }: Pick<ResultsPeer, 'replica' | 'self'>, selector: string): JobId {
   const { job, index } = parseJobSelector(replica.state(), self, selector);
   if (index === null) return job;
-  throw new FailureError(fail('bad-input', `${selector} is a task.`, 'A job can follow whole jobs.').failure);
+  throw new FailureError(fail('bad-input', `${selector} is a task.`, 'A job can only follow whole jobs.').failure);
 }
 
 async function lineageOf(peer: ResultsPeer, job: Job): Promise<{ links: readonly Link[]; reused: ReusedTasks }> {

@@ -71,7 +71,7 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
 const formatDeputyNote = (peer: ExplainDependencies, job: Job): string =>
   job.endedAt !== null || peer.jobs.view.isSubmitterPresent(job)
     ? ''
-    : `${nodeRef(peer.membership, job.submitter).name} is away, and the others go on without it. `;
+    : `${nodeRef(peer.membership, job.submitter).name} is offline, and the others continue without it. `;
 
 /** The sleeping machines that could run the job, and whether they were woken. */
 function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['machines'] {
@@ -86,9 +86,9 @@ function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['mac
 
 function formatWakeStatus(peer: ExplainDependencies, node: NodeId): string {
   const last = peer.waker.lastOf(node);
-  if (last === null) return 'sleeps: it is woken when no other machine has room';
+  if (last === null) return 'is asleep: it is woken when no other machine has capacity';
   const again = last.times === 1 ? '' : `, ${last.times} times so far`;
-  return `woken up ${formatApproximateDuration(last.agoMs)} ago${again}: not here yet`;
+  return `woken up ${formatApproximateDuration(last.agoMs)} ago${again}: not online yet`;
 }
 
 /** The machines too old to follow the job's log. They only take tasks from the coordinator until they are updated. */
@@ -99,7 +99,7 @@ function olderMachines(peer: ExplainDependencies, { id }: Job): Explanation['mac
     .filter((member) => log?.isOutdated(member.id))
     .map(({ id: node }) => ({
       node: nodeRef(peer.membership, node),
-      verdict: 'waits for its update: its version of Skein takes tasks from the coordinator only',
+      verdict: 'needs an update: its version of Skein takes tasks from the coordinator only',
       eligible: false,
     }));
 }

@@ -12,7 +12,7 @@ const exitCodeMeanings: Readonly<Record<number, string>> = {
   130: 'interrupted',
   137: 'killed, probably out of memory',
   139: 'crashed with a memory fault',
-  143: 'asked to end',
+  143: 'asked to terminate',
 };
 
 /** Describes how an attempt ended. */
@@ -102,8 +102,8 @@ export function formatJobStatus(
   }
   const live = counts.assigned + counts.fetching + counts.running + counts.uploading;
   if (live === 0 && counts.waiting > 0) return waiting || 'waiting for a machine';
-  const moving = transfer === null ? '' : `, files on their way: ${transferText(transfer)}`;
+  const moving = transfer === null ? '' : `, transferring files: ${transferText(transfer)}`;
   const soon = left === '' ? '' : `, ${left}`;
-  const progress = taskCount === 1 ? job.state : `${done} of ${taskCount} done, ${live} at work${soon}${moving}`;
+  const progress = taskCount === 1 ? job.state : `${done} of ${taskCount} done, ${live} running${soon}${moving}`;
   return waiting === '' || counts.waiting === 0 ? progress : `${progress}; the others wait: ${waiting}`;
 }

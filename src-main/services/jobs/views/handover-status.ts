@@ -29,7 +29,7 @@ export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new 
   const { view, stores } = peer.jobs;
   const state = peer.replica.state();
   const needed = (why: string): JobView['handover'] => ({ state: 'needed', words: `Keep this machine on: ${why}.` });
-  const done = { state: 'done', words: 'You can close this machine now. The results come when it is back.' } as const;
+  const done = { state: 'done', words: 'You can close this machine now. The results arrive when it is back.' } as const;
   if (!view.isResilient(job)) return needed('not all machines have been updated');
   const isAgreed = stores.of(job.id)?.owner === null;
   if (isAgreed && !hasMajorityWithout(peer, peer.self))
@@ -53,7 +53,7 @@ export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new 
   const { files } = job.spec;
   const bytesLeft = copy?.bytesLeft ?? (files && files.sharedBytes + files.ownBytes * job.taskCount);
   if (bytesLeft === undefined)
-    return { state: 'copying', words: `Keep this machine on: the inputs are still to copy to ${name}.` };
+    return { state: 'copying', words: `Keep this machine on: the inputs still have to be copied to ${name}.` };
   if (copy?.error)
     return { state: 'needed', words: `Keep this machine on: the inputs could not be copied to ${name}. ${copy.error}` };
 

@@ -12,7 +12,7 @@ export function faultNotice({
   readonly jobs: JobManager;
   readonly faults: LocalFaultBreaker;
 }): string {
-  if (faults.message !== null) return `A fault on this machine keeps tasks from running here: ${faults.message}`;
+  if (faults.message !== null) return `A fault on this machine prevents tasks from running here: ${faults.message}`;
   const failure = jobs.logs.all.find((log) => log.failure !== null)?.failure;
   return failure ? `This machine cannot store its list of jobs: ${failure.message}` : '';
 }

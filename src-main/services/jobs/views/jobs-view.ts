@@ -216,7 +216,7 @@ export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
     return `the lock ${lock} is held by ${nodeRef(peer.membership, holder.node).name} (${holder.label})`;
   }
   if (lock !== null && holder === null && (state.locks.get(lock)?.delays.length ?? 0) > 0) {
-    return `the lock ${lock} was lost by its holder and is not given to anyone for a while`;
+    return `the lock ${lock} was lost by its holder and is blocked until its delay ends`;
   }
   if (lock !== null && state.tasks.attemptsUnder(lock) > 0) return `the lock ${lock} lets one task run at a time`;
   const workers = workersFor(peer, job);
@@ -237,12 +237,12 @@ export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
   const machines = `the ${able.length === 1 ? 'machine' : `${able.length} machines`} that may run it`;
   return able.every((worker) => taken(worker).slots + job.spec.slots > worker.slots)
     ? `all slots of ${machines} are taken`
-    : `other tasks have the memory or the cores of ${machines}`;
+    : `other tasks are using the memory or the cores of ${machines}`;
 }
 
 function formatFasterMachine(peer: WaitReasonDependencies, job: Job): string {
   const sooner = findAwaitedFasterWorker(placementOf(peer, job), job);
-  return sooner === null ? '' : `${sooner} is done with it before the machines that are free`;
+  return sooner === null ? '' : `${sooner} is expected to finish it sooner than the free machines`;
 }
 
 function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: JobManifest | null): TaskView {

@@ -33,5 +33,5 @@ export function formatTaskSuspension(
   const node = task.state === 'running' ? task.attempts.at(-1)?.node : undefined;
   const unavailability = node === undefined || node === submitter ? null : peer.hints.unavailabilityOf(node);
   if (node === undefined || unavailability === null) return '';
-  return `stands still on ${nodeRef(peer.membership, node).name}: ${formatUnavailability(unavailability, Date.now())}`;
+  return `suspended on ${nodeRef(peer.membership, node).name}: ${formatUnavailability(unavailability, Date.now())}`;
 }

@@ -54,16 +54,19 @@ export function unmetRequirementsAmong(candidates: readonly Candidate[]): UnmetR
   const isFit = ({ lacks }: Candidate): boolean => lacks?.length === 0;
   if (candidates.some((each) => each.isHere && isFit(each))) return null;
   const fit = candidates.find(isFit);
-  if (fit !== undefined) return { words: `${fit.name} has what it needs, and is away`, isHopeless: false };
+  if (fit !== undefined) return { words: `${fit.name} meets its requirements but is offline`, isHopeless: false };
   const unknown = candidates.find(({ lacks }) => lacks === null);
   if (unknown !== undefined)
-    return { words: `no machine is known to have what it needs; ${unknown.name} has not said yet`, isHopeless: false };
+    return {
+      words: `no machine is known to meet its requirements; ${unknown.name} has not reported yet`,
+      isHopeless: false,
+    };
   const [closest] = candidates.toSorted((left, right) => (left.lacks?.length ?? 0) - (right.lacks?.length ?? 0));
   return {
     words:
       closest === undefined
-        ? 'it is kept off every machine that could run it'
-        : `no machine has what it needs; ${closest.name} comes closest, but ${(closest.lacks ?? []).join(' and ')}`,
+        ? 'every machine that could run it is excluded'
+        : `no machine meets its requirements; ${closest.name} comes closest, but ${(closest.lacks ?? []).join(' and ')}`,
     isHopeless: true,
   };
 }

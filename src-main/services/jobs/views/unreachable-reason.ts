@@ -34,13 +34,13 @@ function missingWriter(peer: AbsenceDependencies, job: Job): WaitReason | null {
   if (store === null || store.writer !== null) return null;
   if (store.owner === null)
     return {
-      reason: 'this job needs a majority of the voters, and no coordinator is heard',
+      reason: 'this job needs a majority of the voters, and no coordinator is reachable',
       hint: 'Turn on the voters that “skein status” names.',
     };
   const failure = job.submitter === peer.self ? peer.jobs.logs.own.failure : null;
   if (failure !== null) return { reason: failure.message, hint: 'See “skein doctor”.' };
   return {
-    reason: `${nameOf(peer, job.submitter)} is out of reach, and no other machine has taken over its jobs yet`,
+    reason: `${nameOf(peer, job.submitter)} is unreachable, and no other machine has taken over its jobs yet`,
     hint: '',
   };
 }
@@ -56,7 +56,7 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
   for (const task of selectedTask === null ? waitingTasks(record) : [selectedTask]) {
     if (isReady(task))
       return catchUp.holds(job)
-        ? { reason: 'this machine was out of touch, and waits to hear what the others have done', hint: '' }
+        ? { reason: 'this machine was disconnected and is catching up with the others', hint: '' }
         : null;
     first ??= task;
     if (task.attempts.length === 0) break;
@@ -66,14 +66,14 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
   if (silent !== undefined) return silentWorker(peer, job, first, silent.node);
   if (first.index < startable)
     return {
-      reason: `it is tried again in ${formatApproximateDuration(view.delayMs(job, first))}; last time: ${first.reason}`,
+      reason: `it will be retried in ${formatApproximateDuration(view.delayMs(job, first))}; last time: ${first.reason}`,
       hint: '',
     };
   const name = nameOf(peer, job.submitter);
   return {
     reason: view.needsSubmitter(job)
-      ? `only ${name} may start its tasks, and is out of reach`
-      : `its remaining inputs are on ${name}, which is out of reach`,
+      ? `only ${name} may start its tasks, and it is unreachable`
+      : `its remaining inputs are on ${name}, which is unreachable`,
     hint: `Turn on ${name}.`,
   };
 }
@@ -81,7 +81,7 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
 function silentWorker(peer: AbsenceDependencies, job: Job, task: Task, node: NodeId): WaitReason {
   const { view, catchUp } = peer.jobs;
   const name = nameOf(peer, node);
-  const silence = `${name} is out of reach, and may still be running it`;
+  const silence = `${name} is unreachable and may still be running it`;
   const id = `${job.id}.${task.index}`;
   const mayMove =
     task.index < view.startableTasks(job) &&
@@ -114,7 +114,7 @@ function missingResults(peer: AbsenceDependencies, job: Job): WaitReason | null 
   if (peer.jobs.view.workers().some((worker) => worker.node === node))
     return { reason: `results are on their way from ${name}`, hint: '' };
   return {
-    reason: `results are still on ${name}, which is out of reach`,
+    reason: `results are still on ${name}, which is unreachable`,
     hint: `Turn on ${name}, or run the task again with “skein retry ${job.id}.${task.index}”.`,
   };
 }

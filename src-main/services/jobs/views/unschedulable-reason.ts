@@ -32,7 +32,7 @@ export function unschedulableReason(
   if (candidates.length === 0) {
     const missing = boundTo(job.spec)?.map(name).join(' or ');
     return {
-      reason: missing === undefined ? 'no machine is here to run it' : `it asks for ${missing}, not here now`,
+      reason: missing === undefined ? 'no machine is online to run it' : `it requires ${missing}, currently offline`,
       owner: null,
     };
   }
@@ -41,7 +41,7 @@ export function unschedulableReason(
   );
   if (awaitingApproval.length > 0) {
     const names = awaitingApproval.slice(0, machinesNamed).map((worker) => worker.name);
-    return { reason: `it waits until the owner of ${names.join(' or ')} says yes`, owner: null };
+    return { reason: `it waits for approval from the owner of ${names.join(' or ')}`, owner: null };
   }
   const { true: refusing = [], false: others = [] } = Object.groupBy(candidates, (worker) =>
     unavailabilityOf(worker.node) === null && isUpToOwner(job, worker) ? 'true' : 'false',

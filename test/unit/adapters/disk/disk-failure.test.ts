@@ -8,7 +8,7 @@ describe('a file without read permission', () => {
   it('is reported by name, not as a disk failure', () => {
     expect(unreadableFailure(denied('/home/anna/secret'), files)).toMatchObject({
       code: 'not-authorised',
-      message: '/home/anna/secret may not be read by this user.',
+      message: 'You do not have permission to read /home/anna/secret.',
     });
   });
 

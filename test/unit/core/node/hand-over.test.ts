@@ -161,6 +161,6 @@ describe('a voter that is preferred as coordinator', () => {
     expect(coordinatesAt(cluster, old)).toBe(true);
     cluster.until(() => coordinatesAt(cluster, wanted), 25 * 60_000);
     const reasons = cluster.events(wanted, 'role-changed').map(({ reason }) => reason);
-    expect(reasons).toContain('handed over: it is wanted more as coordinator');
+    expect(reasons).toContain('handed over: it is the preferred coordinator');
   });
 });

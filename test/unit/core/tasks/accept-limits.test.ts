@@ -47,7 +47,7 @@ it('a machine that requires consent gets nothing until its owner approves, and t
   log.submit(2, {}, 'ada');
   expect(placed(log)).toEqual([]);
   expect(explainJob(placementViewOf(log.state), log.job(1)).sentence).toBe(
-    '2 waiting. It waits until the owner of ben says yes.',
+    '2 waiting. It waits for approval from the owner of ben.',
   );
   log.open('carla', 1);
   expect(placed(log)).toEqual([1]);

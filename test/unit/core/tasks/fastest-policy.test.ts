@@ -90,10 +90,10 @@ describe('the policy fastest', () => {
     log.submit(1, render);
     log.now = 44_000;
     const explained = explainTask(viewOf(log), log.job(3), log.task(3, 0));
-    expect(explained.sentence).toBe('It waits for fast, which is done with it before the machines that are free.');
+    expect(explained.sentence).toBe('It waits for fast, which is expected to finish it sooner than the free machines.');
     expect(explained.machines.map(({ name, doneInMs, verdict }) => [name, doneInMs, verdict])).toEqual([
       ['fast', 16_000, 'full: 2 of 2 slots used'],
-      ['slow', 40_000, 'free, but others are done sooner: 0 of 2 slots used'],
+      ['slow', 40_000, 'free, but others would finish sooner: 0 of 2 slots used'],
     ]);
     const running = explainTask(viewOf(log), log.job(2), log.task(2, 0));
     expect(running.machines.map(({ doneInMs, verdict }) => [doneInMs, verdict])).toEqual([

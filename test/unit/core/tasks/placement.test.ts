@@ -45,7 +45,7 @@ describe('place', () => {
     const absent = swarm({ a: 2 });
     absent.submit(1, { among: [nodeId('x'), nodeId('y')] });
     expect(nodes(absent)).toEqual([]);
-    expect(explainJob(viewOf(absent), absent.job(1)).sentence).toContain('none of them is here');
+    expect(explainJob(viewOf(absent), absent.job(1)).sentence).toContain('all of them are offline');
   });
 
   it('rotates for round-robin jobs, and continues the rotation in the next call', () => {
@@ -250,7 +250,7 @@ describe('place', () => {
       "refused by a machine's owner: not today",
     ]);
     expect(log.place().assignments.map(({ index, node }) => [index, node])).toEqual([[1, 'a']]);
-    expect(explainTask(viewOf(log), log.job(1), log.task(1, 2)).sentence).toContain('which is not here');
+    expect(explainTask(viewOf(log), log.job(1), log.task(1, 2)).sentence).toContain('which is offline');
     expect(log.submit(2, { among, eachMachine: true })).toMatchObject({ type: 'refused' });
   });
 

@@ -61,7 +61,7 @@
  */
 export const upcomingLevel = 34;
 
-/** The highest level that this version supports. */
+/** The highest level that this version supports. @alias */
 export const supportedLevel = upcomingLevel;
 
 /** Level from which a job may have a priority. */
@@ -160,7 +160,7 @@ export const adaptivePrefetchLevel = 30;
 /** Level from which ordinary tasks survive lost contact and need no majority. */
 export const resilientJobsLevel = 33;
 
-/** Level from which workers return the files that a task created, and quote placeholders for shells. */
+/** Level from which workers return the files that a task created, and quote placeholders for shells. @alias */
 export const safeDefaultsLevel = upcomingLevel;
 
 /** The level assumed for versions that predate feature levels, and the initial level of their swarms. */

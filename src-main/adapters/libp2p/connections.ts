@@ -1,4 +1,4 @@
-/** Helpers to choose among a peer's connections and to read what libp2p's `WindowConnection` interface hides. */
+/** Helpers to choose among a peer's connections and to read what libp2p's `Connection` interface hides. */
 import type { Socket } from 'node:net';
 import type { Connection, MultiaddrConnection, Stream } from '@libp2p/interface';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';

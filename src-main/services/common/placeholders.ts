@@ -12,7 +12,7 @@ type PlaceholderName = (typeof placeholderNames)[number];
 const inBraces = /(?<!\$)\{(?:\{([^{}]*)\}|([^{}]*))\}/g;
 
 /**
- * Replaces each `{name}` for which `unwrapResult` has a value, and turns `{{name}}` into a literal `{name}` for the same names. All other
+ * Replaces each `{name}` for which `valueOf` has a value, and turns `{{name}}` into a literal `{name}` for the same names. All other
  * braces, as in `awk '{print $1}'`, are kept. It is one pass, so a file whose name holds `{line}` is left as it is.
  */
 export const replaceBraces = (

@@ -96,7 +96,7 @@ export class MessageDeliveries {
     };
   }
 
-  /** Returns false if the client must not work on the message. `pid` is as in `ResultDelivery`. */
+  /** Returns false if the client must not work on the message. `pid` is as in `Delivery`. */
   begin(ref: DeliveryRef, pid: number | null): boolean {
     const delivery = this.#open.get(keyOf(nameOf(ref), ref.token));
     if (delivery?.state !== 'begun' && (delivery?.state !== 'delivered' || this.#isDraining)) return false;

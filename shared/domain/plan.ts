@@ -59,14 +59,14 @@ export function describePlanTrigger({
 export const planFlags = {
   every: {
     flag: '--every <time>',
-    help: 'run again and again, with the files as they are then: day at 02:00, monday at 9:00, weekday at 18:30, hour, 15 minutes, or a cron line',
+    help: 'run on a schedule, with the current files each time: “day at 02:00”, “monday at 9:00”, “weekday at 18:30”, “hour”, “15 minutes”, or a cron expression',
   },
-  at: { flag: '--at <time>', help: 'run once, later: tomorrow 7:00, 2026-12-24 18:00, in 2 hours' },
+  at: { flag: '--at <time>', help: 'run once at a later time: “tomorrow 7:00”, “2026-12-24 18:00”, “in 2 hours”' },
   missed: {
     flag: '--missed <what>',
-    help: 'when this machine was off or asleep at the time: run once when it is back (run, by default), or leave it out (skip)',
+    help: 'if this machine was off or asleep at the scheduled time: “run” once when it returns (default), or “skip”',
   },
-  overlap: { flag: '--overlap', help: 'begin also while the run before is still going' },
+  overlap: { flag: '--overlap', help: 'start even if the previous run has not finished' },
 } as const;
 
 /** Whether the steps form a workflow: they are named, or gather the results of an existing job. */

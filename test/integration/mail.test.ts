@@ -38,7 +38,7 @@ it('messages for an offline machine are queued without a majority, arrive in ord
   await ben.start();
   expect((await patient)[0]).toBe(0);
   const failing = ['read', 'orders', '--', process.execPath, '-e', 'process.exit(3)'];
-  expect(await mail(ben, ...failing)).toEqual([1, '', expect.stringContaining('of ada: exit code 3. It stays')]);
+  expect(await mail(ben, ...failing)).toEqual([1, '', expect.stringContaining('from ada: exit code 3. It stays')]);
   expect(await mail(ben, 'read', 'orders')).toEqual([0, 'ada\tone\nada\ttwo\nada\tthree\n', '']);
   expect((await mail(ben, 'peek', 'orders'))[0]).toBe(3);
 }, 90_000);

@@ -62,7 +62,7 @@ it('consumers on two machines share the messages from a third, and a failed mess
   expect(await countsOf(nodeAt(0), 'letters')).toMatchObject({ done: 12, failed: 1, ready: 0 });
   const [, shown] = await runQueueCommand(nodeAt(0), '', 'show', 'letters');
   expect(shown).toMatch(/failed +bad +1 of 1 .*exit code 3/);
-  expect((await runQueueCommand(nodeAt(0), '', 'retry', 'letters'))[2]).toContain('1 of “letters”');
+  expect((await runQueueCommand(nodeAt(0), '', 'retry', 'letters'))[2]).toContain('1 of the messages in “letters”');
   expect((await runQueueCommand(nodeAt(0), '', 'take', 'letters'))[1]).toBe('bad\n');
   const slow = ['--timeout', '500ms', '--until-empty', '--', process.execPath, '-e', 'setInterval(() => 0, 1_000)'];
   await nodeAt(0).api.queues.put({ queue: 'letters', messages: [{ body: 'endless', retries: 0 }] });

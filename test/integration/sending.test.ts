@@ -106,7 +106,7 @@ it('transfers a file once the recipient accepts, without overwriting a file of t
   expect((await ben.api.swarm.overview()).view.inbox).toEqual(['ada sends photo.jpg, 5 B']);
   const path = downloads(ben, 'photo (2).jpg');
   expect(await skein(ben, 'inbox', 'accept').end).toEqual([0, `${path}\n`, expect.any(String)]);
-  expect(await sending.end).toEqual([0, '', expect.stringContaining('ben has photo.jpg.')]);
+  expect(await sending.end).toEqual([0, '', expect.stringContaining('ben received photo.jpg.')]);
   expect(await readFile(path, 'utf8')).toBe('yours');
   expect(await readFile(downloads(ben, 'photo.jpg'), 'utf8')).toBe('mine');
   expect((await readdir(downloads(ben))).toSorted()).toEqual(['photo (2).jpg', 'photo.jpg']);

@@ -23,7 +23,7 @@ export interface ExplainDependencies extends OutlookDependencies {
   readonly delivery: ResultDelivery;
   readonly hints: PeerHints;
   readonly waker: {
-    sleepingMachines(): readonly Worker[];
+    sleepers(): readonly Worker[];
     lastOf(node: NodeId): { readonly agoMs: number; readonly times: number } | null;
   };
 }
@@ -76,7 +76,7 @@ const formatDeputyNote = (peer: ExplainDependencies, job: Job): string =>
 /** The sleeping machines that could run the job, and whether they were woken. */
 function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['machines'] {
   if (job.counts.waiting === 0) return [];
-  const able = peer.waker.sleepingMachines().filter((worker) => whyIneligible(job, worker) === null);
+  const able = peer.waker.sleepers().filter((worker) => whyIneligible(job, worker) === null);
   return able.map(({ node }) => ({
     node: nodeRef(peer.membership, node),
     verdict: formatWakeStatus(peer, node),

@@ -330,7 +330,7 @@ export const saidOfTasks: Words = {
   'all {1} tasks succeeded': 'alle {1} Aufgaben gelungen',
   'timed out': 'zu lange gelaufen',
   'stopped after {1}: {2}': 'aufgehört nach <1>: <2>',
-  'transfer in progress: {1}': 'Dateien unterwegs: <1>',
+  'files being transferred: {1}': 'Dateien unterwegs: <1>',
   '{1} of {2} done, {3} running{4}{5}': '{1} von {2} fertig, {3} in Arbeit<4><5>',
   '{1}; the others wait: {2}': '<1>; die anderen warten: <2>',
   'Files of job {1} were deleted to free disk space.': 'Dateien von Auftrag {1} mussten auf der Platte Platz machen.',

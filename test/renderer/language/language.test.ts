@@ -13,7 +13,7 @@ afterEach(() => setLanguage('en', null));
 
 test.each([
   [
-    '228 of 480 done, 36 running, about 25 min left, transfer in progress: 1.2 GiB of 3.0 GiB, 46.0 MiB/s, 40 s left',
+    '228 of 480 done, 36 running, about 25 min left, files being transferred: 1.2 GiB of 3.0 GiB, 46.0 MiB/s, 40 s left',
     '228 von 480 fertig, 36 in Arbeit, noch etwa 25 min, Dateien unterwegs: 1,2 GiB von 3,0 GiB, 46,0 MiB/s, noch 40 s',
   ],
   [

@@ -102,7 +102,7 @@ export function formatJobStatus(
   }
   const live = counts.assigned + counts.fetching + counts.running + counts.uploading;
   if (live === 0 && counts.waiting > 0) return waiting || 'waiting for a machine';
-  const moving = transfer === null ? '' : `, transfer in progress: ${transferText(transfer)}`;
+  const moving = transfer === null ? '' : `, files being transferred: ${transferText(transfer)}`;
   const soon = left === '' ? '' : `, ${left}`;
   const progress = taskCount === 1 ? job.state : `${done} of ${taskCount} done, ${live} running${soon}${moving}`;
   return waiting === '' || counts.waiting === 0 ? progress : `${progress}; the others wait: ${waiting}`;

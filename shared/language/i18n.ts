@@ -1,22 +1,22 @@
 import { IntlMessageFormat, type Formatters } from 'intl-messageformat';
 import { messages as english, type MessageId, type Messages } from './english/messages.ts';
 import type { Language } from './languages.ts';
-import { Sentences } from './sentences.ts';
-import type { Words } from './words.ts';
+import { SentenceTranslator } from './sentence-translator.ts';
+import type { Dictionary } from './dictionary.ts';
 
 export interface Translation {
   readonly language: Language;
   /** The texts of the window and the desktop app, by message id. */
   readonly messages: Messages;
   /** The sentences that the node sends in English, by their English pattern. */
-  readonly sentences: Words;
+  readonly sentences: Dictionary;
   /** The lower-case words of times that users type, each with its English equivalent. */
-  readonly typed: Words;
+  readonly typed: Dictionary;
 }
 
 let locale = 'en';
 let translation: Translation | null = null;
-let sentences: Sentences | null = null;
+let sentences: SentenceTranslator | null = null;
 let formatters = createFormatters('en');
 /** Long lists render the same message thousands of times, so each message is parsed only once. */
 const parsed = new Map<MessageId, IntlMessageFormat>();
@@ -25,7 +25,8 @@ const parsed = new Map<MessageId, IntlMessageFormat>();
 export function setLanguage(userLocale: string, chosen: Translation | null): void {
   locale = userLocale;
   translation = chosen;
-  sentences = chosen === null ? null : new Sentences(chosen.sentences, (0.5).toLocaleString(locale).slice(1, 2));
+  sentences =
+    chosen === null ? null : new SentenceTranslator(chosen.sentences, (0.5).toLocaleString(locale).slice(1, 2));
   formatters = createFormatters(chosen?.language ?? 'en');
   parsed.clear();
 }

@@ -1,17 +1,17 @@
-/** The languages that Skein speaks with people, each by its own name. */
+/** The supported languages, with their native names. */
 export const languages = { en: 'English', de: 'Deutsch' } as const;
 export type Language = keyof typeof languages;
 
 export const languageNames = Object.keys(languages) as readonly Language[];
 
-/** What a reader is spoken to in. */
+/** The language and locale of a user. */
 export interface Reading {
   readonly language: Language;
-  /** How they write dates and numbers where they live. */
+  /** The locale for dates and numbers. */
   readonly locale: string;
 }
 
-/** The first of the reader's languages that is spoken here. Who reads none of them has English, with dates and numbers of their own. */
+/** Returns the chosen language, else the first supported one among the user's preferences, else English. */
 export function readersLanguage(preferred: readonly string[], chosen: Language | null): Reading {
   const languageOf = (locale: string): Language | undefined =>
     languageNames.find((language) => locale.toLowerCase().split('-')[0] === language);

@@ -1,13 +1,13 @@
 import type { Translation } from '../i18n.ts';
 import { messages } from './messages.ts';
-import { saidOfFiles } from './said-of-files.ts';
-import { saidOfJobs } from './said-of-jobs.ts';
-import { saidOfMachines } from './said-of-machines.ts';
-import { saidOfTasks } from './said-of-tasks.ts';
-import { saidOfTheSwarm } from './said-of-the-swarm.ts';
-import { singleWords } from './single-words.ts';
-import { typedWords } from './typed-words.ts';
-import { unreachable } from './unreachable.ts';
+import { fileSentences } from './node/files.ts';
+import { jobSentences } from './node/jobs.ts';
+import { machineSentences } from './node/machines.ts';
+import { taskSentences } from './node/tasks.ts';
+import { swarmSentences } from './node/swarm.ts';
+import { terms } from './node/terms.ts';
+import { timeWords } from './time-words.ts';
+import { outageSentences } from './node/outages.ts';
 
 /**
  * German texts are as short and plain as the English ones and address the user as „du“. Buttons use the infinitive („Einladen“), hints
@@ -33,14 +33,14 @@ import { unreachable } from './unreachable.ts';
 export const german: Translation = {
   language: 'de',
   messages,
-  typed: typedWords,
+  typed: timeWords,
   sentences: {
-    ...singleWords,
-    ...saidOfFiles,
-    ...saidOfTasks,
-    ...saidOfJobs,
-    ...unreachable,
-    ...saidOfTheSwarm,
-    ...saidOfMachines,
+    ...terms,
+    ...fileSentences,
+    ...taskSentences,
+    ...jobSentences,
+    ...outageSentences,
+    ...swarmSentences,
+    ...machineSentences,
   },
 };

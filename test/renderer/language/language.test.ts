@@ -1,13 +1,13 @@
 import { afterEach, expect, test } from 'vitest';
 import { german } from '../../../shared/language/german/german.ts';
 import { readersLanguage } from '../../../shared/language/languages.ts';
-import { Sentences } from '../../../shared/language/sentences.ts';
+import { SentenceTranslator } from '../../../shared/language/sentence-translator.ts';
 import { setLanguage, t, toEnglishTime } from '../../../shared/language/i18n.ts';
 import { parseSchedule } from '../../../src-main/services/plans/parse-schedule.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
 
-const sentences = new Sentences(german.sentences, ',');
+const sentences = new SentenceTranslator(german.sentences, ',');
 
 afterEach(() => setLanguage('en', null));
 

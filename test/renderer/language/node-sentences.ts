@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { parse } from 'yaml';
-import { sentencesIn } from '../../../shared/language/sentences.ts';
+import { sentencesIn } from '../../../shared/language/sentence-translator.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 

@@ -1,7 +1,7 @@
 import { IntlMessageFormat } from 'intl-messageformat';
 import { expect, test } from 'vitest';
 import { messages as english, type MessageId } from '../../../shared/language/english/messages.ts';
-import { singleWords } from '../../../shared/language/german/single-words.ts';
+import { terms } from '../../../shared/language/german/node/terms.ts';
 import { german } from '../../../shared/language/german/german.ts';
 import { nodeSentences } from './node-sentences.ts';
 import { windowTexts } from './window-texts.ts';
@@ -51,7 +51,7 @@ test('every message of the node process that can reach the window has a German t
 
 test('no German translation of a node message is obsolete or uses a placeholder that the English text lacks', () => {
   const entries = Object.entries(german.sentences);
-  expect(entries.filter(([source]) => singleWords[source] === undefined && !sentences.has(source))).toEqual([]);
+  expect(entries.filter(([source]) => terms[source] === undefined && !sentences.has(source))).toEqual([]);
   expect(
     entries.filter(([source, text]) => [...placeholdersOf(text)].some((hole) => !placeholdersOf(source).has(hole))),
   ).toEqual([]);

@@ -1,2 +1,2 @@
 /** A dictionary from texts of one language to texts of another. */
-export type Words = Readonly<Record<string, string>>;
+export type Dictionary = Readonly<Record<string, string>>;

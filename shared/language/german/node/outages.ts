@@ -1,7 +1,7 @@
-import type { Words } from '../words.ts';
+import type { Dictionary } from '../../dictionary.ts';
 
-/** What the node process says about jobs while machines are unreachable or broken. */
-export const unreachable: Words = {
+/** The node's sentences about jobs while machines are unreachable or broken. */
+export const outageSentences: Dictionary = {
   'the job log holds a job that its owner has not signed':
     'das Auftragsprotokoll enthält einen Auftrag, den sein Besitzer nicht signiert hat',
   'the snapshot of a job log is incomplete': 'der Zwischenstand eines Auftragsprotokolls ist unvollständig',

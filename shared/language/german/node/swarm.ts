@@ -1,7 +1,7 @@
-import type { Words } from '../words.ts';
+import type { Dictionary } from '../../dictionary.ts';
 
-/** What the node process says of the swarm: who coordinates, who belongs, who holds a lock. */
-export const saidOfTheSwarm: Words = {
+/** The node's sentences about the swarm: who coordinates, who belongs, who holds a lock. */
+export const swarmSentences: Dictionary = {
   '{1} is the coordinator: another machine takes over within seconds.':
     '{1} koordiniert: Ein anderer Rechner übernimmt innerhalb von Sekunden.',
   'Tasks running there now: {1}.': 'Aufgaben, die gerade dort laufen: {1}.',

@@ -1,7 +1,7 @@
-import type { Words } from '../words.ts';
+import type { Dictionary } from '../../dictionary.ts';
 
-/** What the node process says of jobs as they are typed, saved and planned, and of the log that they are in. */
-export const saidOfJobs: Words = {
+/** The node's sentences about jobs as they are typed, saved and planned, and of the log that they are in. */
+export const jobSentences: Dictionary = {
   'by {1}: {2}': 'von {1}: {2}',
   '{1} is not running in session {2}': '{1} läuft nicht in Sitzung {2}',
   'Stop it: its result would be refused too.': 'Beende es: Sein Ergebnis würde auch abgelehnt.',

@@ -1,7 +1,7 @@
-import type { Words } from '../words.ts';
+import type { Dictionary } from '../../dictionary.ts';
 
-/** What the node process says of files, disks, queues, messages, values and services. */
-export const saidOfFiles: Words = {
+/** The node's sentences about files, disks, queues, messages, values and services. */
+export const fileSentences: Dictionary = {
   'no space left while {1} {2} ({3})': 'kein Platz mehr beim <1> {2} ({3})',
   'free some space on this disk, then start again': 'schaff etwas Platz auf dieser Platte und starte dann neu',
   '{1} does not exist (while {2})': '{1} gibt es nicht (beim <2>)',

@@ -1,7 +1,7 @@
-import type { Words } from '../words.ts';
+import type { Dictionary } from '../../dictionary.ts';
 
-/** What the node process says of this machine, its network, and joining. */
-export const saidOfMachines: Words = {
+/** The node's sentences about this machine, its network, and joining. */
+export const machineSentences: Dictionary = {
   'This machine has stopped participating in the swarm: {1}': 'Dieser Rechner macht nicht mehr mit: <1>',
   'the journal in {1} was missing': 'das Protokoll in {1} fehlte',
   'the journal in {1} is a copy, as from a backup': 'das Protokoll in {1} ist eine Kopie, etwa aus einer Sicherung',

@@ -1,7 +1,7 @@
-import type { Words } from '../words.ts';
+import type { Dictionary } from '../../dictionary.ts';
 
-/** What the node process says of tasks: where they run, why they wait, how they ended. */
-export const saidOfTasks: Words = {
+/** The node's sentences about tasks: where they run, why they wait, how they ended. */
+export const taskSentences: Dictionary = {
   'the one that failed least recently': 'der, dessen Fehler am längsten her ist',
   'the only one available': 'der einzige, der da ist',
   'the less busy of two picked at random': 'der freiere von zwei ausgelosten',

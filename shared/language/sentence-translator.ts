@@ -1,49 +1,49 @@
-/** More texts than a window shows in a while. */
-const knownMax = 5_000;
+/** The size of the cache of translated texts. */
+const cachedMax = 5_000;
 const sentenceMax = 400;
-/** What joins parts that have each been said by somebody else. */
-const joints = ['; ', ': ', ', ', ' and ', ' or '] as const;
-/** “1.2 GiB”, “30.1 MiB/s”. */
+/** Separators at which a sentence may be split into parts that are translated separately. */
+const separators = ['; ', ': ', ', ', ' and ', ' or '] as const;
+/** Decimal amounts such as “1.2 GiB” and “30.1 MiB/s”. */
 const amounts = /(\d)\.(\d+ (?:[KMGT]iB|s|h)\b)/g;
-/** Names, which have no spaces or are quoted, lists of them, paths and amounts: they are the same in every language. */
-const needsNoWords =
+/** Text that needs no translation: names (quoted or without spaces), lists of names, paths and amounts. */
+const languageNeutral =
   /^(?:\S+(?:, \S+)*)?$|^“[^”]*”$|^(?:[~/]|[A-Z]:\\).*$|^[\d.,]+ ?(?:B|[KMGT]iB|ms|s|min|h|%)(?:\/s)?(?: \d+ (?:s|min|h))?$/;
 
-/** Patterns with fewer letters, such as `{1} of {2}`, would fit whatever is said: only names and amounts fill their holes. */
-const tellingLeast = 15;
-/** And with still fewer, only what has no parts of its own. */
-const joiningLeast = 10;
+/** A pattern with less fixed text, such as `{1} of {2}`, matches too much, so its placeholders accept only names and amounts. */
+const specificCharsMin = 15;
+/** In a pattern with less fixed text than this, a placeholder may not contain separators either. */
+const compoundCharsMin = 10;
 
 const wordsIn = /\p{L}+/gu;
 
 interface Pattern {
   readonly text: string;
   readonly expression: RegExp;
-  /** The longest one that is always there; empty where a hole touches them all. */
+  /** The pattern's longest whole word; empty if every word touches a placeholder. */
   readonly word: string;
   readonly weight: number;
   readonly holes: number;
-  /** The holes after a colon, a bracket or a quotation mark: what the system, a program or a person has said may stand there, in any language. */
+  /** The placeholders after a colon, bracket or quotation mark, which may hold quoted text in any language. */
   readonly quoted: ReadonlySet<number>;
 }
 
 /**
- * Translates finished sentences by the patterns that they were made of. In the English, `{1}` stands for anything; in the
- * translation, `{1}` is that as it is, such as a name, and `<1>` is words that are translated in their turn. A sentence that
- * cannot be translated whole stays as it is.
+ * Translates the node's English sentences by matching them against patterns. In an English pattern, `{1}` matches any text. In
+ * the translation, `{1}` inserts that text unchanged, and `<1>` translates it first. A sentence that cannot be translated
+ * completely stays English.
  */
-export class Sentences {
-  readonly #words: Readonly<Record<string, string>>;
+export class SentenceTranslator {
+  readonly #dictionary: Readonly<Record<string, string>>;
   readonly #decimalSign: string;
-  /** By a word that each needs: to try them all would take longer than to draw the list that they are in. */
+  /** Patterns indexed by their longest word, because trying all of them is too slow for long lists. */
   readonly #patterns: ReadonlyMap<string, readonly Pattern[]>;
-  readonly #known = new Map<string, string>();
-  /** Parts of the text at hand: the same part comes up in many ways to cut it. */
+  readonly #cache = new Map<string, string>();
+  /** Memoises the parts of the current sentence, since different splits produce the same part. */
   readonly #parts = new Map<string, string | null>();
 
-  /** `decimalSign` stands where the English has a point. */
+  /** `decimalSign` replaces the decimal point in amounts. */
   constructor(words: Readonly<Record<string, string>>, decimalSign = '.') {
-    this.#words = words;
+    this.#dictionary = words;
     this.#decimalSign = decimalSign;
     const patterns = Object.entries(words)
       .filter(([english]) => english.includes('{1}'))
@@ -52,39 +52,39 @@ export class Sentences {
   }
 
   translate(text: string): string {
-    const known = this.#known.get(text);
+    const known = this.#cache.get(text);
     if (known !== undefined) return known;
     const found = sentencesIn(text)
       .map((sentence) => this.#sentence(sentence) ?? sentence)
       .join(' ')
       .replaceAll(amounts, `$1${this.#decimalSign}$2`);
-    if (this.#known.size >= knownMax) this.#known.clear();
-    this.#known.set(text, found);
+    if (this.#cache.size >= cachedMax) this.#cache.clear();
+    this.#cache.set(text, found);
     return found;
   }
 
   #sentence(text: string): string | null {
-    // Nobody makes longer ones; programs may.
+    // Skein's own sentences are shorter; this one comes from a task's output.
     if (text.length > sentenceMax) return null;
     this.#parts.clear();
     return this.#find(text) ?? this.#quoting(text);
   }
 
-  /** Null for what nobody has translated. */
+  /** Returns null if there is no translation. */
   #find(text: string): string | null {
     const known = this.#parts.get(text);
     if (known !== undefined) return known;
     const words = text.trim();
-    const found = words === '' ? '' : (this.#whole(words) ?? this.#otherwiseWritten(words) ?? this.#joined(words));
+    const found = words === '' ? '' : (this.#whole(words) ?? this.#variant(words) ?? this.#joined(words));
     const spaced = found === null ? null : text.replace(words, () => found);
     this.#parts.set(text, spaced);
     return spaced;
   }
 
   #whole(text: string): string | null {
-    const same = this.#words[text];
+    const same = this.#dictionary[text];
     if (same !== undefined) return same;
-    // The more a pattern says, the less can be meant by it.
+    // Try the most specific pattern first.
     const patterns = [...new Set(['', ...(text.match(wordsIn) ?? [])])]
       .flatMap((word) => this.#patterns.get(word) ?? [])
       .sort((left, right) => right.weight - left.weight || right.holes - left.holes);
@@ -98,21 +98,21 @@ export class Sentences {
 
   #fill({ text, weight, quoted }: Pattern, [, ...holes]: readonly string[]): string | null {
     const parts = holes.map((hole, at) => {
-      const isFree = quoted.has(at) || needsNoWords.test(hole);
-      if (!isFree && weight < joiningLeast && /[:;,] | \(/.test(hole)) return null;
+      const isFree = quoted.has(at) || languageNeutral.test(hole);
+      if (!isFree && weight < compoundCharsMin && /[:;,] | \(/.test(hole)) return null;
       if (text.includes(`<${at + 1}>`)) return this.#part(hole) ?? (quoted.has(at) ? hole : null);
-      return isFree || (weight >= tellingLeast && !/[:;,] /.test(hole)) ? hole : null;
+      return isFree || (weight >= specificCharsMin && !/[:;,] /.test(hole)) ? hole : null;
     });
     if (parts.includes(null)) return null;
     return text.replaceAll(/[{<](\d)[}>]/g, (_, number: string) => parts[Number(number) - 1] ?? '');
   }
 
   #part(text: string): string | null {
-    return this.#find(text) ?? (needsNoWords.test(text) ? text : null);
+    return this.#find(text) ?? (languageNeutral.test(text) ? text : null);
   }
 
-  /** The same words as a sentence of their own, or within another. */
-  #otherwiseWritten(text: string): string | null {
+  /** Retries without the final full stop, or with a lower-case first letter. */
+  #variant(text: string): string | null {
     if (/\w\.$/.test(text)) {
       const found = this.#find(text.slice(0, -1));
       return found === null ? null : `${found}.`;
@@ -124,35 +124,35 @@ export class Sentences {
   }
 
   #joined(text: string): string | null {
-    for (const joint of joints) {
-      const at = text.indexOf(joint);
+    for (const separator of separators) {
+      const at = text.indexOf(separator);
       if (at < 0) continue;
       const before = this.#part(text.slice(0, at));
-      const after = this.#part(text.slice(at + joint.length));
-      const between = joint.replace(/\w+/, (word) => this.#words[word] ?? word);
+      const after = this.#part(text.slice(at + separator.length));
+      const between = separator.replace(/\w+/, (word) => this.#dictionary[word] ?? word);
       if (before !== null && after !== null) return `${before}${between}${after}`;
     }
     return this.#bracketed(text) ?? this.#named(text);
   }
 
-  /** “least busy of 3 machines (4 of 12 slots used)”. */
+  /** Splits at brackets, as in “least busy of 3 machines (4 of 12 slots used)”. */
   #bracketed(text: string): string | null {
     const parts = /^(.+?) \((.+)\)(.*)$/s.exec(text)?.slice(1);
     const [before, inside, after] = parts?.map((part) => this.#part(part)) ?? [null];
     return before === null || inside === null || after === null ? null : `${before} (${inside})${after}`;
   }
 
-  /** “running on attic, 18 %: frame 432”: after a colon, a program or a person may have said it. */
+  /** Translates only the part before a colon and keeps the quoted rest, as in “running on attic, 18 %: frame 432”. */
   #quoting(text: string): string | null {
     const [, said = '', quoted = ''] = /^(.*?): (.*)$/s.exec(text) ?? [];
     const found = said === '' ? null : this.#find(said);
     return found === null ? null : `${found}: ${quoted}`;
   }
 
-  /** “attic sleeps”, “1.2 GiB are in use”. */
+  /** Keeps a leading name or amount and translates the rest, as in “attic sleeps” or “1.2 GiB are in use”. */
   #named(text: string): string | null {
     for (let at = text.indexOf(' '); at >= 0; at = text.indexOf(' ', at + 1)) {
-      if (!needsNoWords.test(text.slice(0, at))) continue;
+      if (!languageNeutral.test(text.slice(0, at))) continue;
       const after = this.#whole(text.slice(at + 1));
       if (after !== null) return `${text.slice(0, at)} ${after}`;
     }

@@ -1,7 +1,7 @@
-import type { Words } from '../words.ts';
+import type { Dictionary } from '../dictionary.ts';
 
 /** German words in typed times, such as “morgen um 7 Uhr” or “werktags 18:00 bis 8:00”, and the English that the node parses. */
-export const typedWords: Words = {
+export const timeWords: Dictionary = {
   heute: 'today',
   morgen: 'tomorrow',
   um: 'at',

@@ -1,7 +1,7 @@
-import type { Words } from '../words.ts';
+import type { Dictionary } from '../../dictionary.ts';
 
-/** Single words and counts, which stand in the texts of the window and in those of the node process. */
-export const singleWords: Words = {
+/** Single words and counts that occur in the node's sentences. */
+export const terms: Dictionary = {
   applied: 'übernommen',
   '{1} entry': '{1} Eintrag',
   '{1} entries': '{1} Einträge',

@@ -1,6 +1,3 @@
-import type { Queue } from '../../../shared/contract/queues.ts';
-import type { Topic } from '../../../shared/contract/topics.ts';
-import type { Service } from '../../../shared/contract/services.ts';
 import type { ConsensusView, LogEntry } from '../../../shared/contract/consensus.ts';
 import type { Call, SkeinServices } from '../../../src-main/api/service-interfaces.ts';
 import type { Job, JobDetail, Task } from '../../../shared/contract/tasks.ts';
@@ -12,12 +9,12 @@ import { fakeFiles } from './fake-files.ts';
 import { fakeLoads } from './fake-loads.ts';
 import { fakeTable, notStubbed } from './fake-dht.ts';
 import { fakeOutages } from './fake-drills.ts';
+import { anna, berta, noon } from './sample-machines.ts';
+import { sampleQueues, sampleServices, sampleTopics } from './sample-messaging.ts';
 import { samplePlan } from './sample-plan.ts';
 
-/** 2026-11-23T12:00:00Z */
-export const noon = 1_795_435_200_000;
-export const anna = { id: '12D3KooWanna', name: 'anna' };
-export const berta = { id: '12D3KooWberta', name: 'berta' };
+export { anna, berta, noon };
+
 const provenance = { consistency: 'quorum', ageMs: 40, slot: 120 } as const;
 
 export const framed = <View>(view: View, sequence = 1) => ({ sequence, provenance, view });
@@ -253,54 +250,6 @@ export const logEntries: LogEntry[] = [
     refused: true,
   },
   { slot: 499, at: noon, type: 'session-renewed', node: anna, text: 'renewal 7 of anna', outcome: '', refused: false },
-];
-
-export const sampleQueues: Queue[] = [
-  { name: 'letters', ready: 12, taken: 2, resting: 1, failed: 3, done: 148, waiting: 0, bytes: 2_048 },
-];
-
-export const sampleTopics: Topic[] = [
-  { name: 'builds', order: 'sender', kept: 12, perMinute: 3, lastAt: noon, lastBy: anna },
-];
-
-const callStats = { roundTripMs: 0.6, open: 0, done: 0, failed: 0, restsMs: 0 };
-export const sampleServices: Service[] = [
-  {
-    name: 'resize',
-    instances: [
-      {
-        ...{
-          id: 'skein/services/resize/a/1',
-          node: anna,
-          speaks: 'http',
-          version: '2.1',
-          tags: ['photos'],
-          since: noon,
-        },
-        ...{ ...callStats, open: 2, done: 148 },
-      },
-      {
-        ...{
-          id: 'skein/services/resize/b/1',
-          node: berta,
-          speaks: 'http',
-          version: '2.0',
-          tags: ['photos'],
-          since: noon,
-        },
-        ...{ ...callStats, done: 96, failed: 3, restsMs: 4_000 },
-      },
-    ],
-  },
-  {
-    name: 'db',
-    instances: [
-      {
-        ...{ id: 'skein/services/db/b/2', node: berta, speaks: 'tcp', version: '', tags: [], since: noon },
-        ...{ ...callStats, open: 1, done: 12 },
-      },
-    ],
-  },
 ];
 
 export type Fakes = { readonly [Area in keyof SkeinServices]?: Partial<SkeinServices[Area]> };

@@ -20,8 +20,6 @@ import { taskResourcesLevel, type JobSpec } from '../../../shared/domain/task.ts
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { Task } from '../../../src-main/core/tasks/job.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
-import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
-import { ResultUploader } from '../../../src-main/services/files/results/result-uploader.ts';
 import { TaskExecutor } from '../../../src-main/services/jobs/run/task-executor.ts';
 import { signJob, type SignedJobFields } from '../../../src-main/services/jobs/job-signature.ts';
 import {
@@ -29,16 +27,12 @@ import {
   ownDelaysLevel,
   supportedLevel,
 } from '../../../src-main/core/levels/feature-levels.ts';
-import { LocalFaultBreaker } from '../../../src-main/services/jobs/run/fault-breaker.ts';
 import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
 import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
-import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
-import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
-import { jobsOver } from './fake-jobs.ts';
+import { startExecutor } from './executor-fixture.ts';
 import { FakeProcessRunner, none } from './fake-process-runner.ts';
-import { emptyTable, LocalReplica, ManualClock, settled, plainJob, silentLogger, quietTransfers } from './fakes.ts';
+import { LocalReplica, ManualClock, settled, plainJob } from './fakes.ts';
 import { createSigner } from '../swarm/signers.ts';
-import { StreamSwitch } from './paired-streams.ts';
 
 const ttlMs = 20_000;
 const session = sessionId('self#aa.1');
@@ -76,54 +70,18 @@ describe('the executor', () => {
     limits = noLimits;
     rest = null;
     hasProgram = true;
-    const network = new StreamSwitch();
-    const streams = network.of(replica.self);
-    const lines = network.bulkConnectionsOf(replica.self);
-    const records = new SubmissionRecords(join(root, 'submissions'));
-    const common = { self: replica.self, replica, store, records, streams, clock, logger: silentLogger };
-    keeper = new SessionManager({
-      ...common,
-      name: 'me',
-      ttlMs,
-      capacity: () => ({ slots: 2 + executor.suspendedSlots, os: 'linux', arch: 'x64', memoryBytes: 1, accepts }),
-      firstRecord: { incarnation: 'aa', boot: 1 },
-      nextRecord: async () => ({ incarnation: 'aa', boot: 2 }),
-    });
-    lostLocks = new LockDelayReleaser({ ...common, keeper, earlierTasksEnded: true });
-
-    executor = new TaskExecutor({
-      ...jobsOver(replica, { clock, keeper, connected: () => [nodeId('other')] }),
-      faults: new LocalFaultBreaker(clock, () => undefined),
-      ...common,
+    const owner = () => ({ accepts, limits, rest, hasProgram });
+    ({ keeper, executor, lostLocks } = startExecutor({
+      root,
+      clock,
+      replica,
+      store,
+      programs,
       swarm,
-      lostLocks,
-      attemptsHome: join(root, 'attempts'),
-      exchange: new BlobExchange({
-        ...{ ...common, ...emptyTable },
-        lines,
-        level: () => supportedLevel,
-        jobs: () => replica.state().tasks.jobs(),
-      }),
-      manifests: new ManifestStore(store),
-      transfers: quietTransfers(clock),
-      progress: { follow: () => () => undefined },
-      runner: programs,
-      confinement: { isOn: false, refusal: () => null, wrapRunner: () => programs },
-      hasProgram: async () => hasProgram,
-      programPath: async (program) => ({ file: `/usr/bin/${program}`, folders: '/usr/bin' }),
-      versionOf: async () => '4.4.1',
-      inputs: { of: async function* () {} },
-      courier: new ResultUploader(common),
-      tailSender: { send: () => undefined, flush: () => undefined },
-      killGraceMs: 7,
-      policy: () => ({ accepts, limits, slots: 2 }),
-      rest: () => rest,
-      lookAtRest: async () => rest,
-      roleOf: (node) => roles.get(node) ?? null,
-      connected: () => [nodeId('other')],
-    });
-    executor.start();
-    keeper.start();
+      roles,
+      ttlMs,
+      owner,
+    }));
     await settled();
   });
 

@@ -1,0 +1,96 @@
+import { type AcceptLimits } from '../../../shared/domain/accept-limits.ts';
+import { join } from 'node:path';
+import { nodeId, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
+import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import type { AcceptPolicy, Role } from '../../../shared/domain/member.ts';
+import type { ContentStore } from '../../../src-main/ports/content-store.ts';
+import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
+import { ResultUploader } from '../../../src-main/services/files/results/result-uploader.ts';
+import { TaskExecutor } from '../../../src-main/services/jobs/run/task-executor.ts';
+import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import { LocalFaultBreaker } from '../../../src-main/services/jobs/run/fault-breaker.ts';
+import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
+import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
+import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
+import { jobsOver } from './fake-jobs.ts';
+import { FakeProcessRunner } from './fake-process-runner.ts';
+import { emptyTable, LocalReplica, ManualClock, silentLogger, quietTransfers } from './fakes.ts';
+import { StreamSwitch } from './paired-streams.ts';
+
+interface Fixture {
+  readonly root: string;
+  readonly clock: ManualClock;
+  readonly replica: LocalReplica;
+  readonly store: ContentStore;
+  readonly programs: FakeProcessRunner;
+  readonly swarm: SwarmId;
+  readonly roles: ReadonlyMap<NodeId, Role>;
+  readonly ttlMs: number;
+  /** The machine's current policy and state, which tests change. */
+  readonly owner: () => {
+    accepts: AcceptPolicy;
+    limits: AcceptLimits;
+    rest: Unavailability | null;
+    hasProgram: boolean;
+  };
+}
+
+/** Starts an executor with two slots, and its session. */
+export function startExecutor({ root, clock, replica, store, programs, swarm, roles, ttlMs, owner }: Fixture) {
+  const network = new StreamSwitch();
+  const streams = network.of(replica.self);
+  const lines = network.bulkConnectionsOf(replica.self);
+  const records = new SubmissionRecords(join(root, 'submissions'));
+  const common = { self: replica.self, replica, store, records, streams, clock, logger: silentLogger };
+  const keeper: SessionManager = new SessionManager({
+    ...common,
+    name: 'me',
+    ttlMs,
+    capacity: () => ({
+      slots: 2 + executor.suspendedSlots,
+      os: 'linux',
+      arch: 'x64',
+      memoryBytes: 1,
+      accepts: owner().accepts,
+    }),
+    firstRecord: { incarnation: 'aa', boot: 1 },
+    nextRecord: async () => ({ incarnation: 'aa', boot: 2 }),
+  });
+  const lostLocks = new LockDelayReleaser({ ...common, keeper, earlierTasksEnded: true });
+
+  const executor: TaskExecutor = new TaskExecutor({
+    ...jobsOver(replica, { clock, keeper, connected: () => [nodeId('other')] }),
+    faults: new LocalFaultBreaker(clock, () => undefined),
+    ...common,
+    swarm,
+    lostLocks,
+    attemptsHome: join(root, 'attempts'),
+    exchange: new BlobExchange({
+      ...{ ...common, ...emptyTable },
+      lines,
+      level: () => supportedLevel,
+      jobs: () => replica.state().tasks.jobs(),
+    }),
+    manifests: new ManifestStore(store),
+    transfers: quietTransfers(clock),
+    progress: { follow: () => () => undefined },
+    runner: programs,
+    confinement: { isOn: false, refusal: () => null, wrapRunner: () => programs },
+    hasProgram: async () => owner().hasProgram,
+    programPath: async (program) => ({ file: `/usr/bin/${program}`, folders: '/usr/bin' }),
+    versionOf: async () => '4.4.1',
+    inputs: { of: async function* () {} },
+    courier: new ResultUploader(common),
+    tailSender: { send: () => undefined, flush: () => undefined },
+    killGraceMs: 7,
+    policy: () => ({ accepts: owner().accepts, limits: owner().limits, slots: 2 }),
+    rest: () => owner().rest,
+    lookAtRest: async () => owner().rest,
+    roleOf: (node) => roles.get(node) ?? null,
+    connected: () => [nodeId('other')],
+  });
+  executor.start();
+  keeper.start();
+  return { keeper, executor, lostLocks };
+}

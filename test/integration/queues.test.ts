@@ -69,7 +69,8 @@ it('consumers on two machines share the messages from a third, and a failed mess
   expect((await runQueueCommand(nodeAt(0), '', 'take', 'letters', ...slow))[0]).toBe(0);
   expect((await runQueueCommand(nodeAt(0), '', 'show', 'letters'))[1]).toMatch(/failed +endless .*took over 500 ms/);
   expect((await runQueueCommand(nodeAt(0), '', 'purge', 'letters'))[0]).toBe(0);
-  expect((await nodeAt(1).api.queues.list()).view.queues).toEqual([]);
+  // The list is a local read, and this node may not have applied the purge yet.
+  await expect.poll(async () => (await nodeAt(1).api.queues.list()).view.queues, { timeout: waitMs }).toEqual([]);
 }, 120_000);
 
 const workSource = `

@@ -14,8 +14,8 @@ import { SessionManager } from '../../../src-main/services/replica/session-manag
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 import { jobsOver } from './fake-jobs.ts';
-import { FakeProcessRunner } from './fake-process-runner.ts';
-import { emptyTable, LocalReplica, ManualClock, silentLogger, quietTransfers } from './fakes.ts';
+import type { FakeProcessRunner } from './fake-process-runner.ts';
+import { emptyTable, type LocalReplica, type ManualClock, silentLogger, quietTransfers } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 interface Fixture {
@@ -92,5 +92,5 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
   });
   executor.start();
   keeper.start();
-  return { keeper, executor, lostLocks };
+  return { keeper, executor };
 }

@@ -20,15 +20,14 @@ import { taskResourcesLevel, type JobSpec } from '../../../shared/domain/task.ts
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { Task } from '../../../src-main/core/tasks/job.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
-import { TaskExecutor } from '../../../src-main/services/jobs/run/task-executor.ts';
+import type { TaskExecutor } from '../../../src-main/services/jobs/run/task-executor.ts';
 import { signJob, type SignedJobFields } from '../../../src-main/services/jobs/job-signature.ts';
 import {
   missingExecutableLevel,
   ownDelaysLevel,
   supportedLevel,
 } from '../../../src-main/core/levels/feature-levels.ts';
-import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
-import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
+import type { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
 import { startExecutor } from './executor-fixture.ts';
 import { FakeProcessRunner, none } from './fake-process-runner.ts';
 import { LocalReplica, ManualClock, settled, plainJob } from './fakes.ts';
@@ -46,7 +45,6 @@ describe('the executor', () => {
   let keeper: SessionManager;
   let executor: TaskExecutor;
 
-  let lostLocks: LockDelayReleaser;
   let accepts: AcceptPolicy;
   let limits: AcceptLimits;
   let rest: Unavailability | null;
@@ -71,7 +69,7 @@ describe('the executor', () => {
     rest = null;
     hasProgram = true;
     const owner = () => ({ accepts, limits, rest, hasProgram });
-    ({ keeper, executor, lostLocks } = startExecutor({
+    ({ keeper, executor } = startExecutor({
       root,
       clock,
       replica,

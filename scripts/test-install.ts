@@ -69,8 +69,8 @@ skein.api.kv.get({ kye: 'x' }).catch((error: unknown) => {
 
 /** Compiles a program that imports `skein/client` with default settings, then runs it on the machine's own Node.js. */
 async function useAsLibrary(project: string, context: RunContext): Promise<void> {
-  await writeFile(join(project, 'run-cli.ts'), program);
-  run(process.execPath, [compiler, '--strict', 'run-cli.ts'], { ...context, cwd: project });
+  await writeFile(join(project, 'program.ts'), program);
+  run(process.execPath, [compiler, '--strict', 'program.ts'], { ...context, cwd: project });
   const output = run('node', ['program.js'], { ...context, cwd: project });
   if (output !== 'true 1') throw new Error(`the program said ${output}`);
 }

@@ -40,7 +40,7 @@ export function contenderOf(api: SkeinClient, name: string): LockContender {
       for (;;) {
         const next = await events.next();
         if (next.done === true) throw new Error(`the wait for ${name} ended without a grant`);
-        if (next.value.type === 'granted') return { events, leaving: abort };
+        if (next.value.type === 'granted') return { events, abort };
       }
     },
     async release(held) {

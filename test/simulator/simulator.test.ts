@@ -18,7 +18,11 @@ describe('the simulated swarm', () => {
 });
 
 describe('the mutants', () => {
-  it.each(mutants)('$name matches its source snippet exactly once', ({ file, original }) => {
+  const pieces = mutants.flatMap(({ name, also = [], ...first }) =>
+    [first, ...also].map((piece) => ({ name, ...piece })),
+  );
+
+  it.each(pieces)('$name matches its source snippet exactly once', ({ file, original }) => {
     expect(readFileSync(new URL(file, root), 'utf8').split(original).length).toBe(2);
   });
 });

@@ -75,5 +75,11 @@ export async function withConfirmedOutput(
 }
 
 /** The stream's file descriptor if it writes to a regular file, otherwise null. */
-const regularFileDescriptor = (stream: OutputStream): number | null =>
-  'fd' in stream && typeof stream.fd === 'number' && fstatSync(stream.fd).isFile() ? stream.fd : null;
+function regularFileDescriptor(stream: OutputStream): number | null {
+  try {
+    return 'fd' in stream && typeof stream.fd === 'number' && fstatSync(stream.fd).isFile() ? stream.fd : null;
+  } catch {
+    // On Windows, fstat fails for some kinds of pipes.
+    return null;
+  }
+}

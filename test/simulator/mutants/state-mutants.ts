@@ -295,7 +295,7 @@ export const stateMutants: readonly Mutant[] = [
       },
       {
         file: 'src-main/core/node/checkpoints.ts',
-        original: 'const settled = agreed && sharing(best, [...all.values()]) > 1;',
+        original: 'const settled = agreed && countMatching(best, [...all.values()]) > 1;',
         mutated: 'const settled = agreed;',
       },
     ],

@@ -23,6 +23,9 @@ const posixOnly = [
   'brings folders as they are, with odd names, links, modes and times',
   'tells the sender of a no, and the person of what was taken back',
   'a command answers calls of other machines',
+  'calls to a busy command are queued',
+  'output streams before the command exits',
+  'a consumer resumes after its node restarts',
   'a call that nobody waits for any more ends its program',
 ];
 

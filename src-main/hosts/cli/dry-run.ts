@@ -1,9 +1,10 @@
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
-import { formatBinarySize, formatArgv, formatCountOf } from './format.ts';
+import { formatArgv, formatCountOf } from './format.ts';
 
 type DryRun = Awaited<ReturnType<SkeinClient['tasks']['dryRun']>>;
 
@@ -52,7 +53,7 @@ async function previewStep(context: CliContext, step: Step): Promise<DryRun | nu
 function print(context: CliContext, { taskCount, inputBytes, warnings, files, tasks, resultsFolder }: DryRun): void {
   const printFiles = (sent: DryRun['files']): void => {
     for (const { path, bytes } of sent)
-      context.out(`  ${readableName(path)} ${context.paint('quiet', `(${formatBinarySize(bytes)})`)}`);
+      context.out(`  ${readableName(path)} ${context.paint('quiet', `(${formatIecSize(bytes)})`)}`);
   };
   const isOne = taskCount === 1;
   for (const task of tasks) {
@@ -67,5 +68,5 @@ function print(context: CliContext, { taskCount, inputBytes, warnings, files, ta
   for (const warning of warnings) context.note(context.paint('warn', warning));
   const results = resultsFolder === null ? 'No files would come back.' : `Results would go to ${resultsFolder}.`;
   if (taskCount > 0)
-    context.note(`${formatCountOf(taskCount, 'task')}, ${formatBinarySize(inputBytes)} of input. ${results}`);
+    context.note(`${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input. ${results}`);
 }

@@ -15,18 +15,6 @@ export function formatTimeSpan(ms: number): string {
   return `${Math.floor(hours / 24)} d`;
 }
 
-/** Formats a size: "0 B", "2.0 KiB", "13.4 MiB". */
-export function formatBinarySize(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1_024 && unit < units.length - 1) {
-    value /= 1_024;
-    unit += 1;
-  }
-  return `${unit === 0 ? value : value.toFixed(1)} ${units[unit] ?? 'B'}`;
-}
-
 /** Formats a count with its noun: "1 task", "3 tasks". */
 export const formatCountOf = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;

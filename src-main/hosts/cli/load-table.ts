@@ -1,8 +1,9 @@
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { loadMinutesMax, type MachineLoad } from '../../../shared/contract/machine-load.ts';
 import { parseDuration } from '../../../shared/domain/duration.ts';
 import { formatLocalTimeOfDay } from '../../os/local-time-zone.ts';
 import { usage, type CliContext } from './cli-context.ts';
-import { formatTimeAgo, formatBinarySize } from './format.ts';
+import { formatTimeAgo } from './format.ts';
 
 /** The number of rows that fit on a screen. */
 const rowsMax = 24;
@@ -30,13 +31,7 @@ export function showLoad(context: CliContext, { name, state, told: history }: Ma
       const from = formatLocalTimeOfDay(lastAt - (cores.length - 1 - at) * stepMs);
       if (share === null) return [from, '—', '', '', ''];
       const bar = '▇'.repeat(Math.round(share * barChars));
-      return [
-        from,
-        `${Math.round(share * 100)} %`,
-        bar,
-        formatBinarySize(memoryBytes[at] ?? 0),
-        String(tasks[at] ?? 0),
-      ];
+      return [from, `${Math.round(share * 100)} %`, bar, formatIecSize(memoryBytes[at] ?? 0), String(tasks[at] ?? 0)];
     });
     context.table(['FROM', 'PROCESSORS', '', 'MEMORY', 'TASKS'], rows);
     if (cores.includes(null)) context.note('— means that the machine was asleep, off or not running Skein.');

@@ -1,7 +1,8 @@
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { Job } from '../../../shared/contract/tasks.ts';
 import type { CliContext } from './cli-context.ts';
 import { sanitizeForTerminal } from './sanitize-output.ts';
-import { formatBinarySize, formatTimeSpan } from './format.ts';
+import { formatTimeSpan } from './format.ts';
 
 /** A status line that is overwritten in place. It is shown only if standard error is a terminal. */
 export class ProgressLine {
@@ -34,8 +35,8 @@ export class ProgressLine {
 
 /** Formats a transfer's progress, such as "1.2 GiB of 3.0 GiB, 30.1 MiB/s, 1m left". */
 export function formatTransferProgress({ bytes, total, bytesPerSecond }: NonNullable<Job['transfer']>): string {
-  const progress = `${formatBinarySize(bytes)} of ${formatBinarySize(total)}`;
+  const progress = `${formatIecSize(bytes)} of ${formatIecSize(total)}`;
   if (bytesPerSecond === 0) return progress;
   const leftMs = (1_000 * (total - bytes)) / bytesPerSecond;
-  return `${progress}, ${formatBinarySize(Math.round(bytesPerSecond))}/s, ${formatTimeSpan(leftMs)} left`;
+  return `${progress}, ${formatIecSize(Math.round(bytesPerSecond))}/s, ${formatTimeSpan(leftMs)} left`;
 }

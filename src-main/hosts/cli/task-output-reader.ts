@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeConnection } from './node-connection.ts';
-import { formatBinarySize } from './format.ts';
 
 const waitMs = 10_000;
 const bytesMax = 1_048_576;
@@ -127,6 +127,6 @@ const unreachableError = ({ selector, attempt, stream }: LogRequest): FailureErr
 export function describeMissingOutput(chunk: LogChunk | null, stream: string): string {
   if (chunk === null) return '';
   if (chunk.droppedBytes > 0)
-    return `The program wrote ${formatBinarySize(chunk.droppedBytes)} more to ${stream} than is kept.`;
-  return chunk.missingBytes > 0 ? `… ${formatBinarySize(chunk.missingBytes)} of ${stream} are not kept here …` : '';
+    return `The program wrote ${formatIecSize(chunk.droppedBytes)} more to ${stream} than is kept.`;
+  return chunk.missingBytes > 0 ? `… ${formatIecSize(chunk.missingBytes)} of ${stream} are not kept here …` : '';
 }

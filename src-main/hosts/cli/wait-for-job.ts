@@ -1,3 +1,4 @@
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { Job, JobDetail } from '../../../shared/contract/tasks.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
@@ -5,7 +6,7 @@ import type { CliContext } from './cli-context.ts';
 import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
 import { ProgressLine, formatTransferProgress } from './progress-line.ts';
 import { formatJobWait, WaitNotice } from './wait-notice.ts';
-import { formatBinarySize, formatCountOf, formatLocalTime, formatTimeSpan } from './format.ts';
+import { formatCountOf, formatLocalTime, formatTimeSpan } from './format.ts';
 
 /**
  * Waits until a job or task has finished and its outputs are delivered. The returned detail includes only one task.
@@ -95,6 +96,6 @@ export function resultRemarks({ id, delivery }: Job): readonly string[] {
   const { remarks = [], deferred } = delivery ?? {};
   if (deferred === undefined) return remarks;
   const machines = deferred.on.map(({ name }) => name).join(', ');
-  const retained = `Large results (${formatCountOf(deferred.files, 'file')}, ${formatBinarySize(deferred.bytes)}) stay on ${machines} until ${formatLocalTime(deferred.expiresAt)}.`;
+  const retained = `Large results (${formatCountOf(deferred.files, 'file')}, ${formatIecSize(deferred.bytes)}) stay on ${machines} until ${formatLocalTime(deferred.expiresAt)}.`;
   return [...remarks, `${retained} Get them: skein fetch ${id}`];
 }

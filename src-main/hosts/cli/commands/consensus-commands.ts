@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { ConsensusView, ReplicaView } from '../../../../shared/contract/consensus.ts';
 import { warnIfStale, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -7,7 +8,7 @@ import { followUntilInterrupted } from '../reconnect.ts';
 import { provenanceFields } from '../json-output.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTable } from '../format-table.ts';
-import { formatTimeAgo, formatBinarySize, formatTimeSpan } from '../format.ts';
+import { formatTimeAgo, formatTimeSpan } from '../format.ts';
 
 const eventsShown = 8;
 
@@ -66,7 +67,7 @@ function statusLines(context: CliContext, view: ConsensusView): string[] {
     ['may fail', quorum.words],
     [
       'log',
-      `decided to ${log.committed}, applied here to ${log.applied}, ${formatBinarySize(log.journalBytes)} of journal`,
+      `decided to ${log.committed}, applied here to ${log.applied}, ${formatIecSize(log.journalBytes)} of journal`,
     ],
     ['snapshot', log.snapshot === null ? 'none yet' : `up to slot ${log.snapshot.slot}`],
     ['compared', log.comparedSlot === null ? 'not yet' : `log and state with the others, at slot ${log.comparedSlot}`],

@@ -1,15 +1,15 @@
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { createdFilesLimits, deferredDays } from '../../../../shared/domain/created-files.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { isDelivering } from '../job-outcome.ts';
 import { reportResultFiles, waitForJob } from '../wait-for-job.ts';
-import { formatBinarySize } from '../format.ts';
 
 const help = `
 Without --output, the files that a task creates are returned automatically, up
-to ${formatBinarySize(createdFilesLimits.bytes)} and ${createdFilesLimits.fileCount} files. Larger results stay on the machine that
+to ${formatIecSize(createdFilesLimits.bytes)} and ${createdFilesLimits.fileCount} files. Larger results stay on the machine that
 produced them for ${deferredDays} days.`;
 
 export function addFetchCommand(program: Command, run: ActionFactory): void {

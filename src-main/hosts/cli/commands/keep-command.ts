@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseSizeArgument } from '../parse-size.ts';
-import { formatBinarySize } from '../format.ts';
 
 export function addKeepCommand(program: Command, run: ActionFactory): void {
   program
@@ -32,10 +32,9 @@ async function keep(context: CliContext, flags: { free?: boolean }, size: string
   const freed = flags.free === true ? await client.disk.free() : null;
   const kept = freed ?? (await client.disk.kept());
   if (context.outJson('Kept', kept)) return exitCodes.done;
-  if (freed !== null) context.note(`${formatBinarySize(freed.freedBytes)} freed.`);
-  context.out(`${formatBinarySize(kept.bytes)} of at most ${formatBinarySize(kept.limitBytes)} in ${kept.folder}`);
+  if (freed !== null) context.note(`${formatIecSize(freed.freedBytes)} freed.`);
+  context.out(`${formatIecSize(kept.bytes)} of at most ${formatIecSize(kept.limitBytes)} in ${kept.folder}`);
   for (const sentence of kept.stays) context.out(sentence);
-  if (kept.freeableBytes > 0)
-    context.note(`${formatBinarySize(kept.freeableBytes)} can be freed now: skein keep --free`);
+  if (kept.freeableBytes > 0) context.note(`${formatIecSize(kept.freeableBytes)} can be freed now: skein keep --free`);
   return exitCodes.done;
 }

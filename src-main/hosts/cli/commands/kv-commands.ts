@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { KvEntry, KvTransactionInput } from '../../../../shared/contract/kv.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -8,7 +9,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { provenanceFields } from '../json-output.ts';
 import { readStdin } from '../standard-input.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
-import { formatTimeAgo, formatBinarySize } from '../format.ts';
+import { formatTimeAgo } from '../format.ts';
 import { watchKeys } from './kv-watch-command.ts';
 
 const revisionMax = Number.MAX_SAFE_INTEGER;
@@ -227,7 +228,7 @@ async function showUsage(context: CliContext): Promise<number> {
   const { provenance, ...usage } = await client.kv.usage();
   if (context.outJson('KvUsage', { ...provenanceOf(context, provenance), ...usage })) return exitCodes.done;
   context.out(
-    `${usage.keys} of ${usage.keysMax} keys, ${formatBinarySize(usage.bytes)} of ${formatBinarySize(usage.bytesMax)}; a watch may begin at revision ${usage.oldestRevision}.`,
+    `${usage.keys} of ${usage.keysMax} keys, ${formatIecSize(usage.bytes)} of ${formatIecSize(usage.bytesMax)}; a watch may begin at revision ${usage.oldestRevision}.`,
   );
   return exitCodes.done;
 }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { Peer } from '../../../../shared/contract/peers.ts';
 import { parseTag } from '../../../../shared/domain/machine-attributes.ts';
@@ -10,7 +11,7 @@ import { provenanceFields } from '../json-output.ts';
 import { parseLoadSpan, showLoad, type LoadSpan } from '../load-table.ts';
 import { resolvePeer, resolveMachineId } from '../resolve-machine.ts';
 import { formatTable } from '../format-table.ts';
-import { formatTimeAgo, formatBinarySize, formatTimeSpan } from '../format.ts';
+import { formatTimeAgo, formatTimeSpan } from '../format.ts';
 
 /** Adds `skein peer show`, which prints a machine's attributes, tags and installed programs, or its load history. */
 export function addPeerShow(peer: Command, run: ActionFactory): void {
@@ -88,12 +89,12 @@ function peerRows(peer: Peer, now: number): string[][] {
     ['slots', peer.slots === null ? '—' : `${peer.running} of ${peer.slots} in use`],
     ['system', peer.os === '' ? '—' : `${peer.os} ${peer.arch}`],
     ...(facts === undefined
-      ? [['memory', peer.memoryBytes === null ? '—' : formatBinarySize(peer.memoryBytes)]]
+      ? [['memory', peer.memoryBytes === null ? '—' : formatIecSize(peer.memoryBytes)]]
       : [
           ['processor', facts.processor || '—'],
           ['cores', String(facts.cores)],
-          ['memory', formatBinarySize(facts.memoryBytes)],
-          ['free disk', `about ${formatBinarySize(facts.diskBytes)}`],
+          ['memory', formatIecSize(facts.memoryBytes)],
+          ['free disk', `about ${formatIecSize(facts.diskBytes)}`],
           ['graphics', facts.graphics.join(', ') || 'none'],
           ['tags', facts.tags.join(', ') || 'none'],
         ]),

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { MailMessage } from '../../../../shared/contract/mail.ts';
 import type { MessageOutcome } from '../../../../shared/contract/queues.ts';
@@ -14,7 +15,7 @@ import { acrossRestarts } from '../reconnect.ts';
 import { readStdin } from '../standard-input.ts';
 import { untilInterrupted } from '../until-interrupted.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
-import { formatTimeAgo, formatBinarySize, formatCountOf } from '../format.ts';
+import { formatTimeAgo, formatCountOf } from '../format.ts';
 
 const inputBytesMax = 256 * 1_024;
 /** The initial delay before retrying a message on which the command failed. */
@@ -220,7 +221,7 @@ async function list(context: CliContext): Promise<number> {
   context.list('Mailboxes', frame, boxes, {
     headers: ['BOX', 'WAITING', 'SIZE', 'OLDEST', 'FROM'],
     rows: boxes.map(({ name, messages, bytes, oldestAt, from }) => [
-      ...[name, String(messages), formatBinarySize(bytes), formatTimeAgo(oldestAt, context.world.wall())],
+      ...[name, String(messages), formatIecSize(bytes), formatTimeAgo(oldestAt, context.world.wall())],
       from.map(({ machine }) => machine.name).join(', '),
     ]),
     names: boxes.map(({ name }) => name),
@@ -238,7 +239,7 @@ async function outbox(context: CliContext): Promise<number> {
   context.list('Outbox', frame, messages, {
     headers: ['NUMBER', 'TO', 'BOX', 'SIZE', 'SENT', 'WHY IT IS HERE'],
     rows: messages.map(({ id, to, box, bytes, at, reason }) => [
-      ...[String(id), to.name, box, formatBinarySize(bytes), formatTimeAgo(at, context.world.wall()), reason],
+      ...[String(id), to.name, box, formatIecSize(bytes), formatTimeAgo(at, context.world.wall()), reason],
     ]),
     names: messages.map(({ id }) => String(id)),
     empty: 'All messages have been delivered.',

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { Queue, QueueMessage } from '../../../../shared/contract/queues.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -11,7 +12,7 @@ import { sendLines, withEachLineHint } from '../input-lines.ts';
 import { withStdinFile } from '../standard-input.ts';
 import { readingFile } from '../unfinished-files.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
-import { formatTimeAgo, formatBinarySize } from '../format.ts';
+import { formatTimeAgo } from '../format.ts';
 import { takeFromQueue } from './queue-take-command.ts';
 
 /** The limits on what the node accepts in one call. */
@@ -95,7 +96,7 @@ async function list(context: CliContext): Promise<number> {
   context.list('Queues', frame, queues, {
     headers: ['NAME', 'READY', 'TAKEN', 'RESTING', 'FAILED', 'DONE', 'WAITING PROGRAMS', 'SIZE'],
     rows: queues.map(({ name, ready, taken, resting, failed, done, waiting, bytes }) => [
-      ...[name, ...[ready, taken, resting, failed, done, waiting].map(String), formatBinarySize(bytes)],
+      ...[name, ...[ready, taken, resting, failed, done, waiting].map(String), formatIecSize(bytes)],
     ]),
     names: queues.map(({ name }) => name),
     empty: 'No queues yet. The first message creates one: skein queue put NAME TEXT',
@@ -177,7 +178,7 @@ function rowOf(context: CliContext, message: QueueMessage): readonly string[] {
 function previewBody({ body, bytes }: QueueMessage): string {
   const line = body.split('\n', 1)[0] ?? '';
   const short = line.length < body.length || line.length > bodyChars ? `${line.slice(0, bodyChars)}…` : line;
-  return bytes === undefined ? short : `${short} (${formatBinarySize(bytes)})`.trimStart();
+  return bytes === undefined ? short : `${short} (${formatIecSize(bytes)})`.trimStart();
 }
 
 async function peek(context: CliContext, _flags: object, name: string): Promise<number> {

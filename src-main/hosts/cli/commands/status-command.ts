@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { DiskUsage } from '../../../../shared/contract/disk.ts';
 import type { Overview } from '../../../../shared/contract/swarm.ts';
 import { warnIfStale, type CliContext, type ViewFrame } from '../cli-context.ts';
@@ -8,7 +9,7 @@ import { provenanceFields } from '../json-output.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { formatApprovalRequest } from './accept-command.ts';
 import { formatTable } from '../format-table.ts';
-import { formatBinarySize, formatCountOf, formatTimeSpan } from '../format.ts';
+import { formatCountOf, formatTimeSpan } from '../format.ts';
 
 /** The most join or approval requests that the status shows; their own commands list the rest. */
 const requestsMax = 3;
@@ -126,4 +127,4 @@ const inboxRows = ([first, ...others]: readonly string[]): [string, string][] =>
     : [['inbox', `${first}${others.length === 0 ? '' : `, and ${others.length} more`}: skein inbox`]];
 
 const formatDiskUsage = ({ bytes, limitBytes }: DiskUsage): string =>
-  `${formatBinarySize(bytes)} of at most ${formatBinarySize(limitBytes)}`;
+  `${formatIecSize(bytes)} of at most ${formatIecSize(limitBytes)}`;

@@ -19,7 +19,7 @@ import { reportHandover, submitWithProgress, type Submitted } from '../submit-jo
 import { formatTaskState } from '../terminal-colours.ts';
 import { addTaskFlags, passesInput, type SubmissionFlags } from '../submission-flags.ts';
 import { parseSizeArgument } from '../parse-size.ts';
-import { toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
+import { formatIecSize, toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { stdinUnsupportedMessage, withInputFile } from '../standard-input.ts';
 import { formatTable } from '../format-table.ts';
@@ -27,7 +27,7 @@ import { groupJobFlags } from '../help-groups.ts';
 import { reportJobOutcome, resultRemarks, waitForJob } from '../wait-for-job.ts';
 import { addLogsCommand } from './logs-command.ts';
 import { addPlanFlags, scheduleJob } from './plan-commands.ts';
-import { formatTimeAgo, formatBinarySize, formatArgv, formatCountOf, formatTimeSpan } from '../format.ts';
+import { formatTimeAgo, formatArgv, formatCountOf, formatTimeSpan } from '../format.ts';
 
 interface WaitFlags {
   readonly wait?: boolean;
@@ -188,7 +188,7 @@ async function reportSubmission(context: CliContext, submitted: Submitted | null
   const { job, taskCount, inputBytes, warnings = [] } = submitted;
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (flags.wait === true) {
-    context.note(`Job ${job}: ${formatCountOf(taskCount, 'task')}, ${formatBinarySize(inputBytes)} of input.`);
+    context.note(`Job ${job}: ${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input.`);
     const detail = await waitForJob(context, String(job), null);
     reportJobOutcome(context, detail);
     if (!context.outJson('Job', detail.job)) context.out(String(job));
@@ -197,7 +197,7 @@ async function reportSubmission(context: CliContext, submitted: Submitted | null
   if (context.outJson('Submission', { id: job, taskCount, inputBytes, warnings })) return exitCodes.done;
   context.out(String(job));
   context.note(
-    `${formatCountOf(taskCount, 'task')}, ${formatBinarySize(inputBytes)} of input. Next: skein wait ${job}, skein show ${job}`,
+    `${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input. Next: skein wait ${job}, skein show ${job}`,
   );
   await reportHandover(context, job);
   return exitCodes.done;
@@ -323,7 +323,7 @@ function printDetail(context: CliContext, detail: JobDetail): void {
       formatTaskState(at === task.attempts.length - 1 ? task.state : attempt.state, context.paint),
       attempt.node.name,
       String(attempt.number),
-      ...memory(attempt.peakBytes === undefined ? '—' : formatBinarySize(attempt.peakBytes)),
+      ...memory(attempt.peakBytes === undefined ? '—' : formatIecSize(attempt.peakBytes)),
       at === 0 ? (task.label ?? '—') : '',
       attempt.outcome === '' && at === task.attempts.length - 1 ? task.reason : attempt.outcome,
     ]);

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { UserTransfer } from '../../../../shared/contract/sending.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
@@ -14,7 +15,7 @@ import { exitCodes } from '../exit-codes.ts';
 import { ProgressLine, formatTransferProgress } from '../progress-line.ts';
 import { withInputToSend } from '../standard-input.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
-import { formatTimeAgo, formatBinarySize } from '../format.ts';
+import { formatTimeAgo } from '../format.ts';
 
 interface SendFlags {
   readonly text?: string;
@@ -138,7 +139,7 @@ async function waitForState(
       if (line.isVisible) line.show(formatSendStatus(transfer));
       else if (transfer.state !== last)
         context.note(
-          transfer.state === 'coming' ? `On its way: ${formatBinarySize(transfer.bytes)}.` : formatSendStatus(transfer),
+          transfer.state === 'coming' ? `On its way: ${formatIecSize(transfer.bytes)}.` : formatSendStatus(transfer),
         );
       last = transfer.state;
     }
@@ -157,12 +158,12 @@ function formatSendStatus(transfer: UserTransfer): string {
   const { machine, state, bytes, arrived, bytesPerSecond, note } = transfer;
   switch (state) {
     case 'reading':
-      return `Reading ${formatBinarySize(bytes)}…`;
+      return `Reading ${formatIecSize(bytes)}…`;
     case 'away':
       return `${machine.name} is offline. The transfer continues when it returns; Ctrl+C cancels it.`;
     case 'asked':
       if (transfer.text !== null) return `Sending it to ${machine.name}…`;
-      return `Waiting for ${machine.name} to accept ${describeTransferContent(transfer)}, ${formatBinarySize(bytes)}. ${note}`.trim();
+      return `Waiting for ${machine.name} to accept ${describeTransferContent(transfer)}, ${formatIecSize(bytes)}. ${note}`.trim();
     default:
       return formatTransferProgress({ bytes: arrived, total: bytes, bytesPerSecond });
   }
@@ -179,7 +180,7 @@ async function list(context: CliContext): Promise<number> {
       String(transfer.id),
       transfer.machine.name,
       transfer.text ?? describeTransferContent(transfer),
-      formatBinarySize(transfer.bytes),
+      formatIecSize(transfer.bytes),
       formatTimeAgo(transfer.at, now),
       formatInboxState(transfer),
     ]),

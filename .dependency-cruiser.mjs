@@ -2,7 +2,8 @@
  * Who may import whom (ARCHITECTURE.md, "Modules"), as rules. Each module names what it may use;
  * everything else is refused, and a file in no module is refused too.
  */
-const domain = ['^shared/domain/', '^shared/assert\\.ts$'];
+const nodeMessages = ['^shared/language/(msg|stored-text)\\.ts$'];
+const domain = ['^shared/domain/', '^shared/assert\\.ts$', ...nodeMessages];
 const contract = ['^shared/contract/'];
 const language = ['^shared/language/'];
 const windows = ['^src-main/windows/'];
@@ -19,7 +20,7 @@ const libp2pFamily = npm(
 
 /** Module → [the module's own files, what else it may import]. Files of one module may import each other. */
 const modules = {
-  'shared-domain': ['^shared/(domain/|assert\\.ts$)', []],
+  'shared-domain': ['^shared/(domain/|assert\\.ts$)', nodeMessages],
   'shared-language': ['^shared/language/', [npm('intl-messageformat')]],
   'shared-contract': [
     '^shared/contract/',

@@ -4,6 +4,7 @@ import { FailureError, isFailure, type Failure } from '../domain/failure.ts';
 import type { SkeinContract } from './contract.ts';
 import { extractValidationIssues, badInputFailure } from './input-errors.ts';
 import type { JoinEvent } from './swarm.ts';
+import { msg } from '../language/msg.ts';
 
 export type SkeinClient = ContractRouterClient<SkeinContract>;
 
@@ -24,7 +25,7 @@ export async function joinSwarm(
     if (event.type === 'joined') return event;
     onWords(event.words, event.caution);
   }
-  throw new FailureError({ code: 'not-running', message: 'the node stopped before the other side had decided' });
+  throw new FailureError({ code: 'not-running', message: msg('join.nodeStopped') });
 }
 
 /** Converts any error thrown by a call to a `Failure`, unchanged if the node sent one. */
@@ -39,8 +40,8 @@ export function failureOf(error: unknown): Failure {
     if (error.code === 'NOT_FOUND')
       return {
         code: 'unsupported-version',
-        message: 'The running node was started before the last update and does not support this.',
-        hint: 'Restart it: skein daemon stop, then skein daemon start',
+        message: msg('node.outdatedProcess'),
+        hint: msg('node.restartDaemon'),
       };
     if (error.code === 'UNAUTHORIZED') return { code: 'not-authorised', message: error.message };
     return { code: 'internal', message: error.message };

@@ -1,5 +1,6 @@
 import { usageError } from '../domain/failure.ts';
 import type { Submission } from './tasks.ts';
+import { msg } from '../language/msg.ts';
 
 /** The maximum number of tasks in a job. */
 const tasksMax = 100_000;
@@ -46,18 +47,19 @@ export async function parseEachOptions(options: EachOptions, context: EachOption
     array !== undefined && 'array',
   ];
   const names = given.filter((name) => typeof name === 'string').map((name) => dashes + name);
-  if (names.length > 1) throw usageError(`${names.join(' and ')} cannot be used together`, 'Choose one of them.');
+  if (names.length > 1)
+    throw usageError(msg('input.mutuallyExclusive', { names: names.join(' and ') }), msg('input.chooseOne'));
   if (encoding !== undefined && eachLine === undefined && eachRow === undefined)
-    throw usageError(`${dashes}encoding has nothing to read`, `Use it with ${dashes}each-line or ${dashes}each-row.`);
+    throw usageError(msg('input.encodingWithoutList', { dashes }), msg('input.useEncodingWithList', { dashes }));
   if (options.header === false && eachRow === undefined)
-    throw usageError(`${dashes}no-header has no table to read`, `Use it with ${dashes}each-row.`);
+    throw usageError(msg('input.noHeaderWithoutTable', { dashes }), msg('input.useWithEachRow', { dashes }));
   if (eachFile) return { type: 'files', globs: [...eachFile] };
   if (eachLine !== undefined) return { type: 'lines', lines: await readLines(eachLine, encoding, context) };
   if (eachRow !== undefined) {
     const name = `${dashes}each-row`;
     const text = await context.readList({ name, source: eachRow, encoding });
     if (text.trim() === '')
-      throw usageError(`${name} ${eachRow} is empty`, 'Give a table with a header and at least one row.');
+      throw usageError(msg('input.emptyTable', { flag: name, source: eachRow }), msg('input.giveTable'));
     return { type: 'rows', text, ...(options.header === false ? { header: false } : {}) };
   }
   if (eachMessage !== undefined) return { type: 'messages', queue: eachMessage };
@@ -68,11 +70,11 @@ export async function parseEachOptions(options: EachOptions, context: EachOption
 async function readLines(source: string, encoding: string | undefined, context: EachOptionsContext): Promise<string[]> {
   const name = `${context.dashes}each-line`;
   const lines = splitLines(await context.readList({ name, source, encoding }));
-  if (lines.length === 0) throw usageError(`${name} ${source} has no lines`, 'Give a file with at least one line.');
+  if (lines.length === 0) throw usageError(msg('input.noLines', { flag: name, source }), msg('input.giveLines'));
   if (lines.length > linesMax) {
     throw usageError(
-      `${name} ${source} has ${lines.length} lines: a job can have at most ${linesMax} tasks`,
-      `Split it, and submit a job for each part: split -l ${linesMax} FILE`,
+      msg('input.tooManyLines', { flag: name, source, count: lines.length, max: linesMax }),
+      msg('input.splitList', { max: linesMax }),
     );
   }
   return lines;
@@ -95,10 +97,7 @@ export function parseArrayOption(text: string, name: string): NonNullable<Submis
   if (only !== undefined && second === undefined) return { type: 'range', ...only };
   const count = ranges.reduce((sum, { from, to, step }) => sum + Math.floor((to - from) / step) + 1, 0);
   if (count > tasksMax)
-    throw usageError(
-      `${name} ${text} has ${count} numbers: a job can have at most ${tasksMax} tasks`,
-      'Split the job.',
-    );
+    throw usageError(msg('input.tooManyNumbers', { flag: name, text, count, max: tasksMax }), msg('files.splitJob'));
   const digitsOf = new Map<number, number>();
   for (const { from, to, step, digits = 0 } of ranges)
     for (let number = from; number <= to; number += step) digitsOf.set(number, digitsOf.get(number) ?? digits);
@@ -115,10 +114,7 @@ function parseRange(
   const match = /^(\d{1,15})(?:\s*(?:[-–]|\.\.)\s*(\d{1,15})(?:(?::|\.\.)(\d{1,15}))?)?$/.exec(part);
   const [, from, to = from, step = '1'] = match ?? [];
   if (from === undefined || Number(to) < Number(from) || Number(step) < 1) {
-    throw usageError(
-      `${name} cannot be “${whole}”`,
-      'Give numbers, such as 1,3,5, or the first and the last, such as 1-100, or 1-100:2 for every second.',
-    );
+    throw usageError(msg('jobFile.invalidValue', { key: name, text: whole }), msg('input.rangeExamples'));
   }
   const padded = [from, to].find((end) => /^0\d/.test(end ?? ''));
   return {

@@ -1,4 +1,5 @@
 import type { Failure } from '../domain/failure.ts';
+import { msg } from '../language/msg.ts';
 
 /** Labels for fields whose names mean nothing to users who have not seen the contract. */
 const fieldLabels: Readonly<Record<string, string>> = {
@@ -7,7 +8,7 @@ const fieldLabels: Readonly<Record<string, string>> = {
   env: 'variable',
   globs: 'patterns',
   on: 'machine',
-  ttl: 'time to live',
+  ttl: msg('input.timeToLive'),
 };
 
 /**
@@ -16,7 +17,8 @@ const fieldLabels: Readonly<Record<string, string>> = {
  */
 export function formatFieldPath(path: readonly PropertyKey[]): string {
   const [first, second] = path;
-  if (first === 'argv' && typeof second === 'number') return second === 0 ? 'program' : `argument ${second}`;
+  if (first === 'argv' && typeof second === 'number')
+    return second === 0 ? 'program' : msg('input.argument', { number: second });
   const words = path
     .filter((part, at) => at > 0 || part !== 'each')
     .map((part, at, parts) => {
@@ -43,7 +45,7 @@ export function badInputFailure(issues: readonly ValidationIssue[]): Failure {
     const names = path.map((part) => (typeof part === 'object' ? part.key : part));
     return `${formatFieldPath(names)}: ${message}`;
   });
-  return { code: 'bad-input', message: lines.join('; '), hint: 'Correct it and try again.' };
+  return { code: 'bad-input', message: lines.join('; '), hint: msg('input.correctAndRetry') };
 }
 
 const fieldLabel = (name: string): string =>

@@ -1,4 +1,5 @@
 import type { Failure } from '../domain/failure.ts';
+import { msg } from '../language/msg.ts';
 
 /**
  * Service calls are plain HTTP: a request to `/api/call/NAME/...` is proxied to an instance of that service anywhere in
@@ -29,18 +30,18 @@ export const serviceCallHeaders = {
 /** The failure for a call whose request or response was interrupted. */
 export const callInterruptedFailure = (service: string): Failure => ({
   code: 'unknown-outcome',
-  message: `the call to ${service} was interrupted and may have taken effect`,
-  hint: 'See which machines offer it with “skein services”, and check the outcome before you try again.',
+  message: msg('messaging.callInterrupted', { service }),
+  hint: msg('messaging.checkOutcome'),
 });
 
 export const callTimedOutFailure = (timeoutMs: number): Failure => ({
   code: 'timed-out',
-  message: `No answer came within ${timeoutMs} ms.`,
+  message: msg('messaging.callTimedOut', { timeoutMs }),
 });
 
 /** The failure for a response whose command failed after it had started writing output. */
 export const truncatedResponseFailure = (service: string, exitCode: string): Failure => ({
   code: 'malformed',
-  message: `the answer from ${service} is incomplete: its command exited with code ${exitCode}`,
-  hint: 'The standard error of the command is shown where “skein serve” runs.',
+  message: msg('messaging.incompleteAnswer', { service, exitCode }),
+  hint: msg('messaging.seeServeOutput'),
 });

@@ -3,6 +3,7 @@ import { fail, ok, type Result } from './failure.ts';
 import type { ContentHash, NodeId } from './ids.ts';
 import { formatIecSize } from './byte-sizes.ts';
 import { isCommandLauncher } from './command-launchers.ts';
+import { msg } from '../language/msg.ts';
 
 /** The feature level from which machines publish their `AcceptLimits`. */
 export const acceptLimitsLevel = 21;
@@ -98,7 +99,7 @@ export interface TaskInputSummary {
   readonly hasLinks: boolean;
 }
 
-export const awaitingConsentReason = 'waits until its owner says yes';
+export const awaitingConsentReason = msg('placement.awaitingApproval');
 
 /** Returns why these limits forbid work that the machine otherwise accepts; null if they allow it. */
 export function whyLimited(limits: AcceptLimits, work: LimitedWork): string | null {
@@ -109,7 +110,7 @@ export function whyLimited(limits: AcceptLimits, work: LimitedWork): string | nu
   if (tooLarge !== null) return tooLarge;
   if (!asks) return null;
   const answer = findConsent(limits, work);
-  return answer === true ? null : answer === false ? 'its owner said no' : awaitingConsentReason;
+  return answer === true ? null : answer === false ? msg('placement.ownerDeclined') : awaitingConsentReason;
 }
 
 function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork): string | null {
@@ -120,10 +121,10 @@ function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork
   if (!isChosen && allowed.length === 0) {
     const similar = saved.filter((command) => command.argv[0] === program);
     return similar.length === 0
-      ? `runs only ${formatAllowlist(only)} for others`
-      : `runs ${program} for others only as ${namesOf(similar)} had it when its owner allowed that`;
+      ? msg('placement.onlyPrograms', { programs: formatAllowlist(only) })
+      : msg('placement.onlyAllowedCommand', { program, names: namesOf(similar) });
   }
-  if (!setsNoEnv(work)) return `runs ${program} for others only without variables that the job sets`;
+  if (!setsNoEnv(work)) return msg('placement.onlyWithoutVariables', { program });
   return isChosen || work.given === undefined ? null : whyInputsNotAllowed(allowed, program, work.given);
 }
 
@@ -134,11 +135,11 @@ function whyInputsNotAllowed(
   { values, hasInput, hasLinks }: TaskInputSummary,
 ): string | null {
   const name = namesOf(allowed);
-  if (hasInput && !allowed.some(({ input }) => input)) return `runs ${name} for others only without standard input`;
-  if (hasLinks) return `runs ${name} for others only without links among its files`;
+  if (hasInput && !allowed.some(({ input }) => input)) return msg('placement.onlyWithoutStdin', { name });
+  if (hasLinks) return msg('placement.onlyWithoutLinks', { name });
   const odd = values.find((value) => !isSafeValue(value, isCommandLauncher(program)));
   if (odd === undefined) return null;
-  return `runs ${name} for others only with plain names, not with “${odd.text.slice(0, quotedCharsMax)}”`;
+  return msg('placement.onlyPlainNames', { name, text: odd.text.slice(0, quotedCharsMax) });
 }
 
 const quotedCharsMax = 100;
@@ -155,9 +156,9 @@ export const mayProbeVersion = (limits: AcceptLimits, submitter: NodeId, program
 
 function whyTooLarge({ cores = Infinity, memoryBytes = Infinity }: AcceptLimits, { spec }: LimitedWork): string | null {
   const { slots = 0, cores: takes = slots, memoryBytes: needs = 0 } = spec;
-  if (takes > cores) return `lends others only ${cores} of its cores, a task of this job takes ${takes}`;
+  if (takes > cores) return msg('placement.sharesFewerCores', { cores, needed: takes });
   if (needs <= memoryBytes) return null;
-  return `lends others only ${formatIecSize(memoryBytes)} of memory, a task of this job takes ${formatIecSize(needs)}`;
+  return msg('placement.sharesLessMemory', { memory: formatIecSize(memoryBytes), needed: formatIecSize(needs) });
 }
 
 /**
@@ -188,9 +189,5 @@ export function parseLocalExecutable(typed: string): Result<string> {
   const isPath = /^(\/|[A-Za-z]:[\\/])/.test(program);
   const isOwn = isPath ? !/[\\/]\.\.?([\\/]|$)/.test(program) : /^[^\s\\/]+$/.test(program);
   if (isOwn && program.length <= programCharsMax && !/[{}]/.test(program)) return ok(program);
-  return fail(
-    'bad-input',
-    `“${typed}” is no program of this machine.`,
-    'Give its name, such as ffmpeg, or its path from the root.',
-  );
+  return fail('bad-input', msg('input.invalidProgram', { text: typed }), msg('input.giveProgramName'));
 }

@@ -1,4 +1,5 @@
 import { usageError } from './failure.ts';
+import { msg } from '../language/msg.ts';
 
 const units: readonly (readonly [RegExp, number])[] = [
   [/^(ms|msecs?|milliseconds?)$/, 1],
@@ -8,7 +9,7 @@ const units: readonly (readonly [RegExp, number])[] = [
   [/^(d|days?)$/, 86_400_000],
 ];
 
-const hint = 'Give a duration such as 90s, 10 min, 1h30m or 1:30:00.';
+const hint = msg('input.durationExamples');
 
 /**
  * Parses “1h30m”, “90 min”, “1 hour 30 minutes”, “1:30:00” or “500ms”; a bare number means seconds. Returns
@@ -16,7 +17,7 @@ const hint = 'Give a duration such as 90s, 10 min, 1h30m or 1:30:00.';
  */
 export function parseDuration(text: string, flag: string): number {
   const ms = parseMilliseconds(text, flag);
-  if (!Number.isSafeInteger(ms)) throw usageError(`${flag} cannot be “${text}”`, hint);
+  if (!Number.isSafeInteger(ms)) throw usageError(msg('jobFile.invalidValue', { key: flag, text }), hint);
   return ms;
 }
 
@@ -27,7 +28,7 @@ function parseMilliseconds(text: string, flag: string): number {
   if (clock !== null) return Number(clock[1]) * 3_600_000 + Number(clock[2]) * 60_000 + Number(clock[3]) * 1_000;
   if (/^\d+:\d\d$/.test(trimmed)) {
     const [first = '', second = ''] = trimmed.split(':');
-    throw usageError(`${flag}: “${text}” may be hours or minutes`, `Give ${first}h${second}m or ${first}m${second}s.`);
+    throw usageError(msg('input.ambiguousDuration', { flag, text }), msg('input.giveDurationUnits', { first, second }));
   }
   const parts = [...trimmed.matchAll(/(\d+(?:\.\d+)?)\s*([a-z]+)[\s,]*/g)];
   const amounts = parts.map(
@@ -35,7 +36,7 @@ function parseMilliseconds(text: string, flag: string): number {
   );
   const totalMs = amounts.reduce((sum, ms) => sum + ms, 0);
   if (parts.length === 0 || parts.map(([part]) => part).join('') !== trimmed || Number.isNaN(totalMs))
-    throw usageError(`${flag} cannot be “${text}”`, hint);
+    throw usageError(msg('jobFile.invalidValue', { key: flag, text }), hint);
   return Math.round(totalMs);
 }
 

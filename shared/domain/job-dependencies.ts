@@ -1,5 +1,6 @@
 import { fail, ok, type Result } from './failure.ts';
 import { jobId, type JobId } from './ids.ts';
+import { msg } from '../language/msg.ts';
 
 export const dependencyConditions = ['succeeded', 'ended', 'failed'] as const;
 /** How a job must finish to satisfy a dependency. `failed` means any outcome other than success. */
@@ -20,7 +21,7 @@ export function parseAfterOption(
   const [selector = '', word = 'succeeded', ...more] = text.trim().split(':');
   const end = dependencyConditions.find((known) => known === word);
   if (end !== undefined && more.length === 0) return ok({ selector, end });
-  return fail('bad-input', `A job cannot begin after “${text}”.`, 'Say: 81, 81:ended or 81:failed');
+  return fail('bad-input', msg('input.invalidDependency', { text }), msg('input.dependencyExamples'));
 }
 
 /** Encodes a dependency as it is stored in the log. */
@@ -34,4 +35,5 @@ export function decodeJobDependency(text: string): JobDependency | null {
 }
 
 /** Formats a dependency for users: “job 81 has succeeded”. */
-export const describeJobDependency = ({ job, end }: JobDependency): string => `job ${job} has ${end}`;
+export const describeJobDependency = ({ job, end }: JobDependency): string =>
+  msg('placement.jobHasEnded', { job, end });

@@ -4,6 +4,7 @@ import type { FieldKind } from './job-fields.ts';
 import { parseByteSize, toSizeOption } from './byte-sizes.ts';
 import { taskMemoryMin } from './task.ts';
 import { parseIntegerOption } from './parse-integer.ts';
+import { msg } from '../language/msg.ts';
 
 /** The context in which the user entered a field. */
 export interface FieldParseContext {
@@ -41,7 +42,10 @@ export function parseFieldValue(kind: FieldKind, input: unknown, context: FieldP
       return parseIntegerOption(name, String(input), kind.least, kind.most);
     case 'choice':
       if (!kind.words.includes(String(input)))
-        throw usageError(`${name} cannot be “${String(input)}”`, `Give one of ${kind.words.join(', ')}.`);
+        throw usageError(
+          msg('jobFile.invalidValue', { key: name, text: String(input) }),
+          msg('messaging.choosePolicy', { choices: kind.words.join(', ') }),
+        );
       return input === kind.usual ? undefined : input;
   }
 }
@@ -69,7 +73,7 @@ const toStrings = (value: unknown): readonly string[] => [value].flat().map(Stri
 function parseMemorySize(input: string, name: string): number {
   const bytes = parseByteSize(input);
   if (bytes === null || bytes < taskMemoryMin)
-    throw usageError(`${name} cannot be “${input}”`, 'Give a size such as 4G or 500 MB.');
+    throw usageError(msg('jobFile.invalidValue', { key: name, text: input }), msg('input.sizeExamples'));
   return bytes;
 }
 
@@ -80,12 +84,9 @@ function parseEnvPairs(pairs: readonly string[], { name: field, variable }: Fiel
     const name = at < 0 ? pair : pair.slice(0, at);
     const value = at < 0 ? variable(name) : pair.slice(at + 1);
     if (name === '')
-      throw usageError(`${field} cannot be “${pair}”`, 'Give NAME=VALUE, or NAME to pass on your own variable.');
+      throw usageError(msg('jobFile.invalidValue', { key: field, text: pair }), msg('input.variableSyntax'));
     if (value === undefined)
-      throw usageError(
-        `${field} ${name}: there is no such variable here`,
-        `Set it, or give its value: ${field} ${name}=VALUE`,
-      );
+      throw usageError(msg('input.noSuchVariable', { field, name }), msg('input.setVariable', { field, name }));
     env[name] = value;
   }
   return env;

@@ -1,6 +1,7 @@
 import { fail, ok, type Result } from './failure.ts';
 import { parseTag, type MachineAttributes } from './machine-attributes.ts';
 import { parseByteSize } from './byte-sizes.ts';
+import { msg } from '../language/msg.ts';
 
 /** One requirement that a job places on a machine. */
 export type Requirement =
@@ -33,7 +34,7 @@ export const hasAlternatives = (needs: readonly string[]): boolean => needs.some
 
 const isTag = /^tag:/i;
 
-const examples = 'Such as: gpu, ram>=8G, cores>=4, disk>=50G, os=linux, arch=arm64, tag:studio, ffmpeg>=6';
+const examples = msg('input.requirementExamples');
 
 const systems: Readonly<Record<string, string>> = {
   ...{ linux: 'linux', macos: 'darwin', mac: 'darwin', darwin: 'darwin', windows: 'win32', win32: 'win32' },
@@ -50,11 +51,7 @@ const processors: Readonly<Record<string, string>> = {
 export function parseRequirementList(input: string): Result<readonly string[]> {
   const needs = [...new Set(input.split(',').map((each) => each.replace(/\s+/g, '')))].filter((each) => each !== '');
   if (needs.length > requirementsMax)
-    return fail(
-      'limit-reached',
-      `A job has up to ${requirementsMax} needs.`,
-      'A tag can stand for several: tag:studio',
-    );
+    return fail('limit-reached', msg('input.tooManyRequirements', { max: requirementsMax }), msg('input.useTag'));
   const read: string[] = [];
   for (const text of needs) {
     const need = parseRequirement(text);
@@ -110,13 +107,14 @@ function parseAlternatives(text: string): Result<Requirement> {
     const need = part === '' ? unreadable(text) : parseRequirement(part);
     if (!need.ok) return need;
     if (need.value.type === 'program')
-      return fail('bad-input', `“${part}” is a program, which has no alternatives.`, 'Have the command look for both.');
+      return fail('bad-input', msg('input.programAlternatives', { part }), msg('input.checkInCommand'));
     needs.push(need.value);
   }
   return ok({ type: 'either', needs });
 }
 
-const unreadable = (text: string): ReturnType<typeof fail> => fail('bad-input', `“${text}” is no need.`, examples);
+const unreadable = (text: string): ReturnType<typeof fail> =>
+  fail('bad-input', msg('input.invalidRequirement', { text }), examples);
 
 const oneOf = (
   text: string,
@@ -155,30 +153,34 @@ const memoryTolerance = 0.9;
 export const describeUnmetRequirements = (needs: readonly string[], attributes: MachineAttributes): readonly string[] =>
   needs.flatMap((text) => {
     const need = parseRequirement(text);
-    return need.ok ? (whyUnmet(need.value, attributes) ?? []) : `has nothing called ${text}`;
+    return need.ok ? (whyUnmet(need.value, attributes) ?? []) : msg('placement.unknownRequirement', { text });
   });
 
 function whyUnmet(need: Requirement, attributes: MachineAttributes): string | null {
   switch (need.type) {
     case 'system':
-      return attributes.os === need.os ? null : `runs ${systemNames[attributes.os] ?? attributes.os}`;
+      return attributes.os === need.os
+        ? null
+        : msg('placement.otherSystem', { os: systemNames[attributes.os] ?? attributes.os });
     case 'processor':
-      return attributes.arch === need.arch ? null : `has a processor of kind ${attributes.arch}`;
+      return attributes.arch === need.arch ? null : msg('placement.otherArchitecture', { arch: attributes.arch });
     case 'cores':
-      return attributes.cores >= need.least ? null : `has ${attributes.cores} of ${need.least} cores`;
+      return attributes.cores >= need.least
+        ? null
+        : msg('placement.fewerCores', { cores: attributes.cores, needed: need.least });
     case 'memory':
       return attributes.memoryBytes >= memoryTolerance * need.least
         ? null
-        : `has ${gibibytes(attributes.memoryBytes)} of ${gibibytes(need.least)} GiB memory`;
+        : msg('placement.lessMemory', { memory: gibibytes(attributes.memoryBytes), needed: gibibytes(need.least) });
     case 'disk':
       return attributes.diskBytes >= need.least
         ? null
-        : `has about ${gibibytes(attributes.diskBytes)} of ${gibibytes(need.least)} GiB free disk`;
+        : msg('placement.lessDisk', { free: gibibytes(attributes.diskBytes), needed: gibibytes(need.least) });
     case 'graphics':
       if (attributes.graphics.some((card) => card.toLowerCase().replace(/\s+/g, '').includes(need.named))) return null;
-      return `has no ${need.named === '' ? '' : `${need.named} `}graphics card`;
+      return msg('placement.noGraphicsCard', { vendor: need.named === '' ? '' : `${need.named} ` });
     case 'tag':
-      return attributes.tags.includes(need.tag) ? null : `has no tag ${need.tag}`;
+      return attributes.tags.includes(need.tag) ? null : msg('placement.noTag', { tag: need.tag });
     case 'either': {
       const lacks = need.needs.map((each) => whyUnmet(each, attributes));
       return lacks.includes(null) ? null : lacks.join(' and ');

@@ -1,5 +1,6 @@
 import { fail, ok, type Result } from './failure.ts';
 import type { WakeOnLanInfo } from './wake-on-lan.ts';
+import { msg } from '../language/msg.ts';
 
 /** A machine's self-detected attributes, plus the `tags` that its owner set. */
 export interface MachineAttributes {
@@ -30,9 +31,5 @@ const tagPattern = /^[\p{L}\p{N}][\p{L}\p{N}._-]*$/u;
 export function parseTag(input: string): Result<string> {
   const tag = input.trim().toLowerCase().normalize('NFC');
   if (tag.length <= tagCharsMax && tagPattern.test(tag)) return ok(tag);
-  return fail(
-    'bad-input',
-    `“${input}” cannot be a tag.`,
-    `A tag is one word of up to ${tagCharsMax} letters, digits, “.”, “_” and “-”.`,
-  );
+  return fail('bad-input', msg('input.invalidTag', { input }), msg('input.tagRule', { max: tagCharsMax }));
 }

@@ -1,4 +1,5 @@
 import { usageError } from './failure.ts';
+import { msg } from '../language/msg.ts';
 
 /** Parses an option as an integer within limits; undefined is passed through. Throws `bad-input`. */
 export function parseIntegerOption(
@@ -10,7 +11,7 @@ export function parseIntegerOption(
   if (text === undefined) return undefined;
   const value = Number(text);
   if (!/^\d+$/.test(text) || value < min || value > max) {
-    throw usageError(`${flag} cannot be “${text}”`, `Give a whole number from ${min} to ${max}.`);
+    throw usageError(msg('jobFile.invalidValue', { key: flag, text }), msg('input.giveInteger', { min, max }));
   }
   return value;
 }

@@ -1,5 +1,6 @@
 import type { DependencyCondition } from './job-dependencies.ts';
 import { usageError } from './failure.ts';
+import { msg } from '../language/msg.ts';
 
 /** What to do with a run that fell due while the machine was off or asleep: run it late, or skip it. */
 export const missedRunPolicies = ['run', 'skip'] as const;
@@ -33,14 +34,14 @@ export const planRunStates = [
 export type PlanRunState = (typeof planRunStates)[number];
 
 export const planRunLabels: Readonly<Record<PlanRunState, string>> = {
-  submitting: 'not submitted yet',
-  going: 'going on',
+  submitting: msg('schedule.runPending'),
+  going: msg('schedule.runActive'),
   succeeded: 'succeeded',
   failed: 'failed',
   cancelled: 'cancelled',
-  'left-out': 'left out',
-  refused: 'not submitted',
-  unknown: 'no longer known',
+  'left-out': msg('schedule.runSkippedLabel'),
+  refused: msg('schedule.runNotSubmitted'),
+  unknown: msg('schedule.runForgotten'),
 };
 
 /** Formats a plan's trigger: “every day at 02:00”, “once”, “after shrink”. */
@@ -51,8 +52,8 @@ export function describePlanTrigger({
   readonly type: 'every' | 'at' | 'after';
   readonly text: string;
 }): string {
-  if (type === 'after') return text === '' ? 'at once' : `after ${text}`;
-  return type === 'at' ? 'once' : `every ${text.trim().replace(/^every /i, '')}`;
+  if (type === 'after') return text === '' ? msg('schedule.immediately') : msg('schedule.after', { text });
+  return type === 'at' ? 'once' : msg('schedule.every', { text: text.trim().replace(/^every /i, '') });
 }
 
 /** The scheduling flags of `skein submit`, which the window also shows. */
@@ -101,16 +102,16 @@ export function parseScheduleOptions(
 ): JobSchedule | null {
   const { every, at, missed = fallback?.missed ?? 'run', overlap = fallback?.overlap === true } = options;
   if (every !== undefined && at !== undefined)
-    throw usageError(`${dashes}every and ${dashes}at cannot be used together`, 'Make a plan for each.');
+    throw usageError(msg('schedule.everyAndAt', { dashes }), msg('schedule.onePlanEach'));
   const known = missedRunPolicies.find((word) => word === missed);
   if (known === undefined)
-    throw usageError(`${dashes}missed cannot be “${missed}”`, `Give one of ${missedRunPolicies.join(', ')}.`);
+    throw usageError(
+      msg('schedule.invalidMissed', { dashes, missed }),
+      msg('messaging.choosePolicy', { choices: missedRunPolicies.join(', ') }),
+    );
   if (every !== undefined) return { when: { type: 'every', text: every }, missed: known, overlap };
   if (at !== undefined) return { when: { type: 'at', text: at }, missed: known, overlap };
   if (fallback !== null) return { ...fallback, missed: known, overlap };
   if (options.missed === undefined && !overlap) return null;
-  throw usageError(
-    `${dashes}missed and ${dashes}overlap apply only to scheduled jobs`,
-    `Set a schedule with ${dashes}every.`,
-  );
+  throw usageError(msg('schedule.onlyForSchedules', { dashes }), msg('schedule.setSchedule', { dashes }));
 }

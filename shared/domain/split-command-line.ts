@@ -1,4 +1,5 @@
 /** The result of splitting a command line into arguments. */
+import { msg } from '../language/msg.ts';
 
 export type ArgvResult =
   { readonly ok: true; readonly argv: readonly string[] } | { readonly ok: false; readonly message: string };
@@ -64,13 +65,13 @@ function readPart(line: string, at: number, isPath: boolean): Part {
   if (character === '"') return readDoubleQuoted(line, at);
   if (character !== '\\' || isPath || needsNoEscape.test(line.slice(at + 1)))
     return { ok: true, text: character, next: at + 1 };
-  if (at + 1 >= line.length) return { ok: false, message: 'The line ends with a lone backslash.' };
+  if (at + 1 >= line.length) return { ok: false, message: msg('input.trailingBackslash') };
   return { ok: true, text: line.charAt(at + 1), next: at + 2 };
 }
 
 function readSingleQuoted(line: string, at: number): Part {
   const end = line.indexOf("'", at + 1);
-  if (end < 0) return { ok: false, message: `The ' at character ${at + 1} is never closed.` };
+  if (end < 0) return { ok: false, message: msg('input.unclosedSingleQuote', { at: at + 1 }) };
   return { ok: true, text: line.slice(at + 1, end), next: end + 1 };
 }
 
@@ -93,5 +94,5 @@ function readDoubleQuoted(line: string, at: number): Part {
       text += character;
     }
   }
-  return { ok: false, message: `The " at character ${at + 1} is never closed.` };
+  return { ok: false, message: msg('input.unclosedDoubleQuote', { at: at + 1 }) };
 }

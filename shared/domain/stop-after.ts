@@ -1,4 +1,5 @@
 import { fail, ok, type Result } from './failure.ts';
+import { msg } from '../language/msg.ts';
 
 /** The condition on which a job stops although tasks remain. */
 export interface StopAfter {
@@ -15,7 +16,7 @@ export function parseStopAfter(text: string): Result<StopAfter> {
   const [found, number = '', outcome = '', share] = pattern.exec(text.trim()) ?? [];
   const count = share === undefined ? (/^first$/i.test(number) ? 1 : Number(number)) : Number(share);
   if (found === undefined || count < 1 || (share !== undefined && count > 100))
-    return fail('bad-input', `A job cannot stop after “${text}”.`, 'Say: 3 failures, 10%, or first success');
+    return fail('bad-input', msg('input.invalidStopCondition', { text }), msg('input.stopConditionExamples'));
   const isSuccess = share === undefined && outcome.toLowerCase() === 'success';
   return ok({ outcome: isSuccess ? 'success' : 'failure', count, isShare: share !== undefined });
 }

@@ -1,3 +1,5 @@
+import { msg } from '../language/msg.ts';
+
 /**
  * Ordering guarantees for a topic's subscribers. `none`: posts are delivered as they arrive, and lost ones are not
  * recovered. `sender`: FIFO per sender. `causal`: also after every post that the sender had read. `total`: the same
@@ -7,8 +9,8 @@ export const topicOrders = ['none', 'sender', 'causal', 'total'] as const;
 export type TopicOrder = (typeof topicOrders)[number];
 
 export const topicOrderLabels: Readonly<Record<TopicOrder, string>> = {
-  none: 'whatever comes, at once',
-  sender: 'each sender’s own order',
-  causal: 'answers after what they answer',
-  total: 'the same order for everybody',
+  none: msg('messaging.unordered'),
+  sender: msg('messaging.fifoOrder'),
+  causal: msg('messaging.causalOrder'),
+  total: msg('messaging.totalOrder'),
 };

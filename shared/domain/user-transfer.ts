@@ -1,5 +1,6 @@
 import { readableName } from './file-name-encoding.ts';
 import { escapeControls } from './escape-controls.ts';
+import { msg } from '../language/msg.ts';
 
 /**
  * The states of a transfer of files or text between users. `reading`: the files are being read. `away`: the other
@@ -29,9 +30,9 @@ export const transferTextCharsMax = 64 * 1_024;
  * a picture, are made visible.
  */
 export function describeTransferContent({ text, names, nameCount }: TransferContent): string {
-  if (text !== null) return 'a text';
+  if (text !== null) return msg('transfer.text');
   const first = escapeControls(readableName(names[0] ?? ''));
-  return nameCount <= 1 ? first : `${first} and ${nameCount - 1} more`;
+  return nameCount <= 1 ? first : msg('transfer.firstAndMore', { first, count: nameCount - 1 });
 }
 
 interface TransferContent {

@@ -1,32 +1,34 @@
 import { IntlMessageFormat, type Formatters } from 'intl-messageformat';
 import { messages as english, type MessageId, type Messages } from './english/messages.ts';
 import type { Language } from './languages.ts';
-import { SentenceTranslator } from './sentence-translator.ts';
-import type { Dictionary } from './dictionary.ts';
+import type { NodeMessages } from './english/node/messages.ts';
+import { NodeTranslator } from './node-translator.ts';
 
 export interface Translation {
   readonly language: Language;
   /** The texts of the window and the desktop app, by message id. */
   readonly messages: Messages;
-  /** The sentences that the node sends in English, by their English pattern. */
-  readonly sentences: Dictionary;
+  /** The messages that the node sends in English, by message id. */
+  readonly nodeMessages: NodeMessages;
   /** The lower-case words of times that users type, each with its English equivalent. */
-  readonly typed: Dictionary;
+  readonly typed: Readonly<Record<string, string>>;
 }
+
+type Values = Readonly<Record<string, string | number>>;
 
 let locale = 'en';
 let translation: Translation | null = null;
-let sentences: SentenceTranslator | null = null;
+let nodeTranslator: NodeTranslator | null = null;
 let formatters = createFormatters('en');
 /** Long lists render the same message thousands of times, so each message is parsed only once. */
-const parsed = new Map<MessageId, IntlMessageFormat>();
+const parsed = new Map<string, IntlMessageFormat>();
 
 /** Selects the language; null means English. Call it before loading any view, because many texts are module constants. */
 export function setLanguage(userLocale: string, chosen: Translation | null): void {
   locale = userLocale;
   translation = chosen;
-  sentences =
-    chosen === null ? null : new SentenceTranslator(chosen.sentences, (0.5).toLocaleString(locale).slice(1, 2));
+  nodeTranslator =
+    chosen === null ? null : new NodeTranslator(chosen.nodeMessages, format, (0.5).toLocaleString(locale).slice(1, 2));
   formatters = createFormatters(chosen?.language ?? 'en');
   parsed.clear();
 }
@@ -35,22 +37,19 @@ export function setLanguage(userLocale: string, chosen: Translation | null): voi
 export const currentLocale = (): string => locale;
 
 /** Formats a message in the user's language. A plain `{placeholder}` inserts a number as it is, without separators. */
-export function t(id: MessageId, values?: Readonly<Record<string, string | number>>): string {
-  let message = parsed.get(id);
+export const t = (id: MessageId, values?: Values): string => format((translation?.messages ?? english)[id], values);
+
+function format(source: string, values?: Values): string {
+  let message = parsed.get(source);
   if (message === undefined) {
-    message = new IntlMessageFormat(
-      (translation?.messages ?? english)[id],
-      locale,
-      {},
-      { formatters, ignoreTag: true },
-    );
-    parsed.set(id, message);
+    message = new IntlMessageFormat(source, locale, {}, { formatters, ignoreTag: true });
+    parsed.set(source, message);
   }
   return String(message.format(values));
 }
 
 /** Translates a sentence that the node sent in English. It stays English if there is no translation. */
-export const translated = (text: string): string => sentences?.translate(text) ?? text;
+export const translated = (text: string): string => nodeTranslator?.translate(text) ?? text;
 
 /** Converts a typed time, such as “morgen 7:00” or “24.12.2026 18:00”, to the English that the node parses. */
 export const toEnglishTime = (text: string): string =>

@@ -5,6 +5,7 @@ import { contract } from '../../shared/contract/contract.ts';
 import { badInputFailure } from '../../shared/contract/input-errors.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { fail, ok, type Result } from '../../shared/domain/failure.ts';
+import { msg } from '../../shared/language/msg.ts';
 import type { Call, SkeinServices } from './service-interfaces.ts';
 
 /** A procedure of the contract bound to its service method, with its input and output validation. */
@@ -47,7 +48,7 @@ function bindProcedure(procedure: AnyContractProcedure, method: Method): BoundPr
     call: (input, call) => method(input, call),
     check: (input) => {
       const checked = schema['~standard'].validate(input);
-      if (checked instanceof Promise) return fail('internal', 'an input schema of the contract must check at once');
+      if (checked instanceof Promise) return fail('internal', msg('input.asyncSchema'));
       if (checked.issues === undefined) return ok(checked.value);
       return { ok: false, failure: badInputFailure(checked.issues) };
     },
@@ -56,6 +57,6 @@ function bindProcedure(procedure: AnyContractProcedure, method: Method): BoundPr
 
 const noInput: Failure = {
   code: 'bad-input',
-  message: 'this procedure takes no input',
-  hint: 'Leave the input out.',
+  message: msg('input.takesNoInput'),
+  hint: msg('input.omitInput'),
 };

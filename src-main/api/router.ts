@@ -4,6 +4,7 @@ import * as z from 'zod/mini';
 import english from 'zod/v4/locales/en.js';
 import { contract } from '../../shared/contract/contract.ts';
 import type { SkeinContract } from '../../shared/contract/contract.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { createProcedureTable } from './procedure-table.ts';
 import { failureToRpcError, toRpcError, type DefectLog } from './rpc-errors.ts';
 import { validationMessage } from './validation-messages.ts';
@@ -44,8 +45,8 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
       if (caller.openCalls >= openCallsMax) {
         throw failureToRpcError({
           code: 'limit-reached',
-          message: `this connection already has ${openCallsMax} calls open`,
-          hint: 'Close a subscription first, or open another connection.',
+          message: msg('input.tooManyCalls', { max: openCallsMax }),
+          hint: msg('input.closeSubscription'),
         });
       }
       caller.openCalls += 1;

@@ -1,6 +1,7 @@
 import { ORPCError } from '@orpc/server';
 import { extractValidationIssues, badInputFailure } from '../../shared/contract/input-errors.ts';
 import { FailureError, type Failure } from '../../shared/domain/failure.ts';
+import { msg } from '../../shared/language/msg.ts';
 
 /** The node's log, which receives the details of unexpected errors that callers are not shown. */
 export interface DefectLog {
@@ -21,13 +22,13 @@ export function toRpcError(error: unknown, procedure: string, signal: AbortSigna
   if (error instanceof FailureError) return failureToRpcError(error.failure);
   if (error instanceof ORPCError && error.code !== 'INTERNAL_SERVER_ERROR') return withInputFailure(error);
   if (signal.aborted) {
-    return failureToRpcError({ code: 'cancelled', message: `${procedure} was cancelled by its caller` });
+    return failureToRpcError({ code: 'cancelled', message: msg('input.cancelledByCaller', { procedure }) });
   }
   log.error('a call failed in a way it must not', { procedure, error: describeDefect(error) });
   return failureToRpcError({
     code: 'internal',
-    message: `${procedure} failed inside this node`,
-    hint: 'The log of the node has the details; please report them.',
+    message: msg('input.internalError', { procedure }),
+    hint: msg('input.reportLog'),
   });
 }
 

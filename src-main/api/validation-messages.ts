@@ -1,4 +1,5 @@
 import type * as z from 'zod/mini';
+import { msg } from '../../shared/language/msg.ts';
 
 type RawIssue = Parameters<z.core.$ZodErrorMap>[0];
 
@@ -10,23 +11,28 @@ export function validationMessage(issue: RawIssue): string | null {
   switch (issue.code) {
     case 'too_small':
       return issue.minimum === 1 && issue.origin !== 'number'
-        ? 'must not be empty'
-        : `must ${bound(issue, 'at least', issue.minimum)}`;
+        ? msg('input.mustNotBeEmpty')
+        : bound(issue, 'min', Number(issue.minimum));
     case 'too_big':
-      return `must ${bound(issue, 'at most', issue.maximum)}`;
+      return bound(issue, 'max', Number(issue.maximum));
     case 'invalid_type':
-      return issue.input === undefined ? 'is missing' : `must be ${article(issue.expected)}`;
+      return issue.input === undefined
+        ? msg('input.isMissing')
+        : msg('input.mustBeType', { type: article(issue.expected) });
     case 'invalid_value':
-      return `must be one of: ${issue.values.map(String).join(', ')}`;
+      return msg('input.mustBeOneOf', { values: issue.values.map(String).join(', ') });
     default:
       return null;
   }
 }
 
-function bound({ origin, path }: RawIssue & { readonly origin: string }, side: string, count: number | bigint): string {
-  if (origin === 'string') return `have ${side} ${count} characters`;
-  if (origin === 'array' || origin === 'set') return `have ${side} ${count} entries`;
-  return String(path?.at(-1)).endsWith('Ms') ? `be ${side} ${Number(count) / 1_000} seconds` : `be ${side} ${count}`;
+function bound({ origin, path }: RawIssue & { readonly origin: string }, side: 'min' | 'max', count: number): string {
+  if (origin === 'string') return msg(side === 'min' ? 'input.minCharacters' : 'input.maxCharacters', { count });
+  if (origin === 'array' || origin === 'set')
+    return msg(side === 'min' ? 'input.minEntries' : 'input.maxEntries', { count });
+  return String(path?.at(-1)).endsWith('Ms')
+    ? msg(side === 'min' ? 'input.minSeconds' : 'input.maxSeconds', { count: count / 1_000 })
+    : msg(side === 'min' ? 'input.minValue' : 'input.maxValue', { count });
 }
 
 const article = (type: string): string => `${/^[aeiou]/.test(type) ? 'an' : 'a'} ${type}`;

@@ -38,6 +38,7 @@ import { autosaveMembership, saveMembership } from '../swarm/membership-file.ts'
 import { openNodeStorage } from './node-storage.ts';
 import { type Result, unwrapResult } from '../../shared/domain/failure.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import type { SkeinNetwork } from '../adapters/libp2p/network.ts';
 import type { RecoveredNodeData } from '../core/node/messages.ts';
 import type { ContentStore } from '../ports/content-store.ts';
@@ -205,12 +206,12 @@ function buildConsensusStack(machine: MachineContext, opened: OpenedStorage): Co
       if (event.type === 'hours-counted') void evidence.save(event.evidence);
       if (event.type === 'diverged' && event.divergence.node === self && event.divergence.settled)
         driver.halt(divergenceFailure(event.divergence));
-      if (event.type === 'outdated') driver.halt(outdatedFailure(event.outdated));
+      if (event.type === 'outdated') driver.halt(outdatedFailure);
     },
     onFailed: (failure) => {
       logger.error('the node has halted', { ...failure });
       coordination.recordHalt(failure.message);
-      activity.record('refused', `This machine has stopped participating in the swarm: ${failure.message}`);
+      activity.record('refused', msg('node.halted', { message: failure.message }));
       requests.end(failure);
       reads.end(failure);
       const { config } = node;

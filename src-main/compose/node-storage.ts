@@ -12,6 +12,7 @@ import type { PeerOpening } from '../services/peer-lifecycle.ts';
 import { quarantineJournal } from '../services/disk/journal-quarantine.ts';
 import type { SwarmHome } from '../services/common/home-paths.ts';
 import { fail, FailureError, ok, type Failure, type Result, unwrapResult } from '../../shared/domain/failure.ts';
+import { msg } from '../../shared/language/msg.ts';
 
 /** This machine's persisted state for one membership. */
 export interface NodeStorage {
@@ -65,15 +66,15 @@ async function whyJournalUntrusted(
   founding: boolean,
 ): Promise<Failure | null> {
   if (founding || record.boot === 1) return null;
-  if (opened.created) return fail('corrupt', `the journal in ${home.journal} was missing`).failure;
+  if (opened.created) return fail('corrupt', msg('node.journalMissing', { journal: home.journal })).failure;
   const birth = await folderFingerprint(home.journal);
   if (record.journal === null || birth === null || record.journal === birth) return null;
-  return fail('corrupt', `the journal in ${home.journal} is a copy, as from a backup`).failure;
+  return fail('corrupt', msg('node.journalIsCopy', { journal: home.journal })).failure;
 }
 
 /** Nothing is discarded automatically: the user may have a backup, or salvage data from the damaged journal. */
 const hintForTheOnlyMember = (home: SwarmHome): string =>
-  `No other machine has a copy. Restore ${home.journal} from a backup, or, to start a new swarm, move it and ${join(home.root, 'swarm.json')} to another folder.`;
+  msg('node.restoreJournal', { journal: home.journal, swarmFile: join(home.root, 'swarm.json') });
 
 async function startWithEmptyJournal(disk: DiskMonitor, home: SwarmHome, reason: Failure): Promise<NodeStorage> {
   const record = await quarantineJournal(home, systemClock.wall());

@@ -1,4 +1,5 @@
 import type { Failure } from '../../shared/domain/failure.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
@@ -29,11 +30,7 @@ export async function createMessageParts(
     takes: (bytes) => disk.canAccept(bytes),
   });
   const tooEarly = (): Failure | null =>
-    checkFeatureLevel(
-      'A message that is too large for the log',
-      largeMessagesLevel,
-      levelViewOf({ replica, membership }),
-    );
+    checkFeatureLevel(msg('feature.largeMessage'), largeMessagesLevel, levelViewOf({ replica, membership }));
   const exceedsLogQuota = (bytes: number): boolean => {
     const { queues, levels } = replica.state();
     return levels.level >= sharedMessagesLevel && queues.bytes + bytes > queueBytesInLog;

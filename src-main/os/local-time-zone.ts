@@ -3,6 +3,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { isTimeZone, isZoneName, localClockToTime, zoneOffsets, type OffsetAt } from '../../shared/domain/time-zone.ts';
+import { msg } from '../../shared/language/msg.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -47,8 +48,8 @@ export function timeZoneFailure(env: Environment = process.env): Failure | null 
   if (isTimeZone(localTimeZone(env))) return null;
   return {
     code: 'bad-input',
-    message: `the environment variable TZ is “${env['TZ'] ?? ''}”, which is not a time zone`,
-    hint: 'Set it to a name such as Europe/Berlin, a time zone file or a POSIX rule, or unset it.',
+    message: msg('files.invalidTimeZone', { value: env['TZ'] ?? '' }),
+    hint: msg('files.setTimeZone'),
   };
 }
 

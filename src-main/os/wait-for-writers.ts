@@ -3,6 +3,7 @@ import { fstatSync, statSync } from 'node:fs';
 import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readableName } from '../../shared/domain/file-name-encoding.ts';
+import { msg } from '../../shared/language/msg.ts';
 
 /** A file counts as complete once it has been unchanged for this long, so only recently written files cause a delay. */
 const quietMs = 250;
@@ -22,7 +23,7 @@ interface SeenFile extends FileState {
 }
 
 export const stillBeingWrittenWarning = (name: string): string =>
-  `${readableName(name)} is still being written: what was read may be incomplete.`;
+  msg('files.stillBeingWritten', { path: readableName(name) });
 
 /** Also true for a time slightly ahead, as the clock of a file server may be. */
 const isWithin = ({ modifiedMs }: FileState, ms: number): boolean => Math.abs(Date.now() - modifiedMs) < ms;

@@ -1,5 +1,6 @@
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import type { Instant } from '../core/machine/time.ts';
 import type { NodeEvent, NodeDurableRecord, NodeInput, NodeMessage, NodeTimer } from '../core/node/messages.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -217,7 +218,7 @@ export class Driver {
     this.#fail({
       code: 'internal',
       message,
-      hint: 'Restart the node; it continues from its disk. Please report this message.',
+      hint: msg('log.restartAndReport'),
     });
   }
 

@@ -1,5 +1,6 @@
 import type { Failure, Result } from '../../shared/domain/failure.ts';
 import type { LockName, SessionId } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import type { LockOwner } from '../core/locks/commands.ts';
 import { isSameClaim, type Lock } from '../core/locks/records.ts';
 import { isStandbyClaim, standbyOwner, findLocalHolder, type LocalLockHolder } from '../core/locks/local-handoff.ts';
@@ -308,7 +309,7 @@ export class LockClaims {
     const queue = this.#queues.get(name);
     const claim = queue?.claims.find((each) => isSameClaim(each, ended));
     if (queue === undefined) return;
-    if (claim !== undefined) this.#lose(queue, claim, `the lock was revoked: ${cause}`);
+    if (claim !== undefined) this.#lose(queue, claim, msg('coordination.lockRevoked', { cause }));
     else if (queue.ended.has(ended.owner)) this.#onReleaseCommitted(ended.owner);
     this.#advance(queue);
   }
@@ -354,4 +355,4 @@ export class LockClaims {
   }
 }
 
-const outOfTouch = 'the lock was revoked while this machine was disconnected';
+const outOfTouch = msg('coordination.lockRevokedWhileAway');

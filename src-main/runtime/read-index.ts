@@ -1,5 +1,6 @@
 import { fail, ok, type Failure, type Result } from '../../shared/domain/failure.ts';
 import type { Slot } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import type { NodeEvent } from '../core/node/messages.ts';
 
 type ReadCallback = (result: Result<Slot>) => void;
@@ -74,4 +75,4 @@ export class ReadIndex {
   }
 }
 
-const readCancelled = fail('cancelled', 'The read was cancelled.');
+const readCancelled = fail('cancelled', msg('log.readCancelled'));

@@ -1,9 +1,11 @@
 import { fail, ok, type Failure, type Result } from '../../shared/domain/failure.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { outstandingRequestsMax } from '../core/machine/limits.ts';
 import type { NodeEvent } from '../core/node/messages.ts';
 import type { Command, CommandResult, Request } from '../core/state-machine/command.ts';
 import type { Clock } from '../ports/clock.ts';
 import { normaliseRequest } from '../wire/command-codecs.ts';
+import { currentWording } from '../../shared/language/stored-text.ts';
 
 export interface RequestTrackerOptions {
   /** Identifies this run of the process; unique across runs. */
@@ -59,7 +61,7 @@ export class RequestTracker {
   ): Promise<Result<CommandResult>> {
     return new Promise((resolve) => {
       if (signal?.aborted === true) {
-        resolve(fail('cancelled', 'The request was cancelled before it was sent.'));
+        resolve(fail('cancelled', msg('log.cancelledBeforeSending')));
         return;
       }
       let stopWaiting: ((failure: Failure) => void) | null = null;
@@ -100,12 +102,9 @@ export class RequestTracker {
     const answers = event.type === 'applied' || event.type === 'request-answered';
     if (answers && event.request?.client === this.#options.client) {
       const { result } = event;
-      this.#settle(
-        event.request.sequence,
-        result.type === 'refused' ? { ok: false, failure: result.failure } : ok(result),
-      );
+      this.#settle(event.request.sequence, result.type === 'refused' ? refusal(result.failure) : ok(result));
     } else if (event.type === 'request-refused') {
-      this.#settle(event.sequence, { ok: false, failure: event.failure });
+      this.#settle(event.sequence, refusal(event.failure));
     }
   }
 
@@ -146,27 +145,31 @@ export class RequestTracker {
   #timedOut(command: Command, timeoutMs: number): Failure {
     const seconds = Math.ceil(timeoutMs / 1_000);
     if (this.#options.hasCoordinator()) {
-      const message = `No answer to ${command.type} within ${seconds} s: it may have taken effect or may still do so.`;
-      return { code: 'unknown-outcome', message, hint: 'Check the current state before you try again.' };
+      const message = msg('log.noAnswer', { type: command.type, seconds });
+      return { code: 'unknown-outcome', message, hint: msg('log.checkStateFirst') };
     }
-    const message = `No coordinator was found within ${seconds} s for ${command.type}. It takes effect once a coordinator is elected, if this machine is still running.`;
-    return { code: 'no-coordinator', message, hint: 'Wait until a majority of the voters is reachable.' };
+    const message = msg('log.requestWithoutCoordinator', { seconds, type: command.type });
+    return { code: 'no-coordinator', message, hint: msg('log.waitForMajority') };
   }
 }
 
 const cancelled: Failure = {
   code: 'cancelled',
-  message: 'Stopped waiting for the answer; the request may still take effect.',
+  message: msg('log.stoppedWaiting'),
 };
 
 const tooMany: Failure = {
   code: 'limit-reached',
-  message: `This machine has ${outstandingRequestsMax} requests unanswered.`,
-  hint: 'Wait until some are answered, then try again.',
+  message: msg('log.requestLimit', { max: outstandingRequestsMax }),
+  hint: msg('log.waitForAnswers'),
 };
 
 const unknownAfter = (failure: Failure): Failure => ({
   code: 'unknown-outcome',
-  message: `The node stopped before the answer came: ${failure.message}`,
-  hint: 'After a restart, check the current state before you try again.',
+  message: msg('log.stoppedBeforeAnswer', { message: failure.message }),
+  hint: msg('log.checkStateAfterRestart'),
 });
+
+/** Converts a refusal by the state machine into the failure that users read. */
+export const refusal = ({ code, message, hint }: Failure): Result<never> =>
+  fail(code, currentWording(message), hint === undefined ? hint : currentWording(hint));

@@ -10,6 +10,7 @@ import {
 import type { Invitation } from '../../shared/contract/swarm.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
+import { msg } from '../../shared/language/msg.ts';
 import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -178,7 +179,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   async enter(granted: GrantedMembership): Promise<Result<null>> {
     try {
       return await this.#exclusively(async () => {
-        if (this.current !== null) return fail('already-exists', 'This machine already belongs to a swarm.');
+        if (this.current !== null) return fail('already-exists', msg('node.alreadyInSwarm'));
         await this.#adoptMembership(granted);
         return ok(null);
       });
@@ -195,7 +196,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   }
 
   async invite(request: InviteParameters): Promise<Result<Invitation>> {
-    if (this.#opened === null) return fail('not-a-member', 'This machine is not in a swarm yet.');
+    if (this.#opened === null) return fail('not-a-member', msg('node.notInSwarm'));
     return this.#options.invite(this.#opened, request);
   }
 
@@ -224,7 +225,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
 
   revoke(member: string, reason: string): Result<null> {
     const peer = this.current;
-    if (peer === null) return fail('not-a-member', 'This machine is not in a swarm yet.');
+    if (peer === null) return fail('not-a-member', msg('node.notInSwarm'));
     const found = resolveMember(peer.membership, member);
     return found.ok ? this.#options.revoke(peer.membership, found.value, reason) : found;
   }
@@ -236,7 +237,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     await peer.keeper.stop();
     // Hand over before signing the departure: after that the others ignore this machine, including its votes.
     await this.#handOver(peer, 'leave', leaveHandoverMs);
-    const revoked = this.#options.revoke(peer.membership, this.self, 'left the swarm');
+    const revoked = this.#options.revoke(peer.membership, this.self, msg('node.leftSwarm'));
     if (!revoked.ok)
       this.#options.logger.warn('the departure could not be signed', { reason: revoked.failure.message });
     // Give the departure announcement time to reach the others.
@@ -301,10 +302,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
 
   async #exclusively<Value>(work: () => Promise<Value>): Promise<Value> {
     if (this.#busy)
-      throw new FailureError(
-        fail('precondition-failed', 'This machine is joining or leaving a swarm right now.', 'Try again in a moment.')
-          .failure,
-      );
+      throw new FailureError(fail('precondition-failed', msg('node.joiningOrLeaving'), msg('node.retrySoon')).failure);
     this.#busy = true;
     try {
       return await work();

@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { randomBytes } from 'node:crypto';
 import { fail, ok } from '../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { renameWithRetry } from '../os/rename-with-retry.ts';
 
 /** A file that is being written. Offsets are bytes. */
@@ -68,13 +69,9 @@ export async function writeFileAtomically(
     await files.remove(temporary).catch(() => undefined);
     const code = errorCode(cause);
     if (code === 'ENOSPC' || code === 'EDQUOT') {
-      return fail('disk-full', `There is not enough disk space to write ${path}.`, 'Free some space and try again.');
+      return fail('disk-full', msg('files.noSpaceToWrite', { path }), msg('files.freeSpaceAndRetry'));
     }
-    return fail(
-      'disk-failed',
-      `${path} could not be written (${code}).`,
-      'Check that the folder exists and that you can write to it.',
-    );
+    return fail('disk-failed', msg('files.writeFailed', { path, code }), msg('files.checkFolderWritable'));
   }
 }
 
@@ -122,19 +119,15 @@ export async function readSmallFile(path: string, bytesMax: number): Promise<Res
     if (bytes.length > bytesMax) {
       return fail(
         'corrupt',
-        `${path} has ${String(bytes.length)} bytes; the limit is ${String(bytesMax)}.`,
-        'Restore it from a backup.',
+        msg('files.tooLarge', { path, count: String(bytes.length), max: String(bytesMax) }),
+        msg('files.restoreFromBackup'),
       );
     }
     return ok(bytes);
   } catch (cause) {
     const code = errorCode(cause);
     if (code === 'ENOENT') return ok(null);
-    return fail(
-      'disk-failed',
-      `${path} could not be read (${code}).`,
-      'Check that you have permission to read the file.',
-    );
+    return fail('disk-failed', msg('files.unreadable', { path, code }), msg('files.checkReadPermission'));
   }
 }
 

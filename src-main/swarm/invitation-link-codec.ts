@@ -3,6 +3,7 @@ import { base32 } from 'multiformats/bases/base32';
 import { fail, ok } from '../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
 import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 
 /**
  * The contents of an invitation link. A shorter link gives a QR code that is easier to scan, so the inviter sends
@@ -48,17 +49,16 @@ export function encodeInvitationLink(bytes: Uint8Array): string {
 /** Verifies a link's checksum and returns its payload. */
 export function decodeLinkPayload(link: string): Result<Buffer> {
   const text = link.trim().toLowerCase();
-  if (text.length > linkCharsMax || !text.startsWith(prefix))
-    return malformedInvitation('it does not start with skein://join/ or is too long');
+  if (text.length > linkCharsMax || !text.startsWith(prefix)) return malformedInvitation(msg('join.badLinkPrefix'));
   let bytes;
   try {
     bytes = Buffer.from(base32.baseDecode(text.slice(prefix.length).replace(/\/$/, '')));
   } catch {
-    return malformedInvitation('it contains invalid characters or is truncated');
+    return malformedInvitation(msg('join.badLinkCharacters'));
   }
   const content = bytes.subarray(0, -checksumBytes);
   const isIntact = checksumOf(content).equals(bytes.subarray(-checksumBytes));
-  return isIntact ? ok(content) : malformedInvitation('it is cut short or mistyped');
+  return isIntact ? ok(content) : malformedInvitation(msg('join.badLinkChecksum'));
 }
 
 /**
@@ -77,13 +77,9 @@ const checksumOf = (content: Uint8Array): Buffer =>
 
 export const newerInvitationFailure: { ok: false; failure: Failure } = fail(
   'unsupported-version',
-  'The invitation was created by a newer version of Skein.',
-  'Update Skein on this machine, then use the link again.',
+  msg('join.invitationTooNew'),
+  msg('join.updateAndReuseLink'),
 );
 
 export const malformedInvitation = (why: string): { ok: false; failure: Failure } =>
-  fail(
-    'invitation-malformed',
-    `This invitation is incomplete or invalid: ${why}.`,
-    'Copy the whole link again, or ask for a new invitation.',
-  );
+  fail('invitation-malformed', msg('join.invalidInvitation', { why }), msg('join.copyLinkAgain'));

@@ -4,6 +4,7 @@ import type { Result } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
 import type { SwarmId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { packAddresses, unpackAddresses } from './address-codec.ts';
 import {
   decodeLinkPayload,
@@ -46,7 +47,7 @@ export function parseInvitation(link: string): Result<InvitationLink> {
   if (bytes === null) return parseLegacyInvitation(content.value);
   if (bytes[0] !== version) return newerInvitationFailure;
   const addresses = unpackAddresses(bytes.subarray(53));
-  if (addresses === null) return malformedInvitation('its contents are invalid');
+  if (addresses === null) return malformedInvitation(msg('join.badLinkContents'));
   return ok({
     inviter: nodeIdOf(bytes.subarray(1, 33)),
     addresses,

@@ -1,6 +1,7 @@
 import { ok } from '../../shared/domain/failure.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import { swarmId, wallTime } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { invitationAddressesMax } from './address-codec.ts';
 import { malformedInvitation, newerInvitationFailure, type InvitationLink } from './invitation-link-codec.ts';
 import { parseJson } from './signed-records.ts';
@@ -12,11 +13,11 @@ import { isNodeId } from './signature.ts';
  */
 export function parseLegacyInvitation(content: Buffer): Result<InvitationLink> {
   const fields = parseJson(content.toString('utf8'));
-  if (!Array.isArray(fields)) return malformedInvitation('its contents are invalid');
+  if (!Array.isArray(fields)) return malformedInvitation(msg('join.badLinkContents'));
   const [version, swarm, , inviter, addresses, secret, , expiresAt] = fields as readonly unknown[];
   if (version !== 1) return newerInvitationFailure;
   if (!isHex(swarm, 64) || !isNodeId(inviter) || !isAddresses(addresses) || !isHex(secret, 32) || !isTime(expiresAt))
-    return malformedInvitation('its contents are invalid');
+    return malformedInvitation(msg('join.badLinkContents'));
   return ok({ swarm: swarmId(swarm), inviter, addresses, secret, expiresAt: wallTime(expiresAt) });
 }
 

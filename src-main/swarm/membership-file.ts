@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { fail, ok } from '../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
 import type { WallTime } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { CoalescingFileWriter, readSmallFile, writeFileAtomically } from './atomic-file.ts';
 import { decodeMembership, membershipBytesMax } from './membership-set.ts';
 import type { MembershipSet } from './membership-set.ts';
@@ -22,8 +23,8 @@ export async function openMembership(home: string): Promise<Result<MembershipSet
   if (decoded.ok || decoded.failure.code === 'unsupported-version') return decoded;
   return fail(
     'corrupt',
-    `${pathOf(home)} is damaged: ${decoded.failure.message}`,
-    'Restore it from a backup, or remove it and join the swarm again with a new invitation.',
+    msg('join.membershipFileDamaged', { path: pathOf(home), message: decoded.failure.message }),
+    msg('join.restoreOrRejoin'),
   );
 }
 
@@ -40,8 +41,8 @@ export function foundSwarm(
     if (!valid) {
       return fail(
         'bad-input',
-        `${JSON.stringify(name.slice(0, 80))} is not a valid name.`,
-        `Use 1 to ${String(nameCharsMax)} characters, none of them control characters.`,
+        msg('join.invalidName', { name: JSON.stringify(name.slice(0, 80)) }),
+        msg('join.nameRule', { max: String(nameCharsMax) }),
       );
     }
   }

@@ -4,6 +4,7 @@ import type { Result } from '../../shared/domain/failure.ts';
 import { compareText } from '../../shared/domain/ids.ts';
 import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { isObject, parseGenesis, parseJson, parseMembershipRecord, swarmIdOf } from './signed-records.ts';
 import type { Genesis, MembershipRecord, SignedRecord } from './signed-records.ts';
 import { isLeave } from './record-ordering.ts';
@@ -103,7 +104,7 @@ export class MembershipSet {
     const genesis = parseGenesis(document.value.genesis);
     if (!genesis.ok) return genesis;
     if (swarmIdOf(genesis.value.signed) !== this.swarm) {
-      return fail('invitation-foreign', 'The membership list belongs to another swarm.');
+      return fail('invitation-foreign', msg('join.foreignMembershipList'));
     }
     return this.#add(document.value.records);
   }
@@ -116,11 +117,11 @@ export class MembershipSet {
     signer: Signer,
     options: { readonly member: NodeId; readonly name: string; readonly role: Role; readonly now: WallTime },
   ): Result<null> {
-    if (this.member(signer.id)?.role !== 'admin') return notAdmin('admit members');
+    if (this.member(signer.id)?.role !== 'admin') return notAdmin(msg('join.admitMembers'));
     const { member, role, now } = options;
     // A grant of a lesser role does not demote an admin by itself, so revoke first.
     if (role !== 'admin' && this.member(member)?.role === 'admin') {
-      const removed = this.revoke(signer, { member, reason: 'gets another role', now });
+      const removed = this.revoke(signer, { member, reason: msg('join.roleChanged'), now });
       if (!removed.ok) return removed;
     }
     return this.#addOwn(signAdmission(signer, this.#known, options));
@@ -132,8 +133,8 @@ export class MembershipSet {
     options: { readonly member: NodeId; readonly reason: string; readonly now: WallTime },
   ): Result<null> {
     const { member } = options;
-    if (this.member(signer.id)?.role !== 'admin' && signer.id !== member) return notAdmin('remove members');
-    if (!this.isMember(member)) return fail('not-found', `${member} is not a member of this swarm.`);
+    if (this.member(signer.id)?.role !== 'admin' && signer.id !== member) return notAdmin(msg('join.removeMembers'));
+    if (!this.isMember(member)) return fail('not-found', msg('join.notAMember', { member }));
     return this.#addOwn(signRemoval(signer, this.#known, options));
   }
 
@@ -144,7 +145,7 @@ export class MembershipSet {
   #addOwn(signed: readonly SignedRecord[]): Result<null> {
     const added = this.#add(signed);
     if (!added.ok) return added;
-    return added.value ? ok(null) : fail('internal', 'The signed record did not pass its own check.');
+    return added.value ? ok(null) : fail('internal', msg('join.recordFailedCheck'));
   }
 
   #add(values: readonly unknown[]): Result<boolean> {
@@ -164,8 +165,8 @@ export class MembershipSet {
     if (kept.length > membershipRecordsMax) {
       return fail(
         'limit-reached',
-        `The membership list would exceed ${String(membershipRecordsMax)} records.`,
-        'Create a new swarm with the current members.',
+        msg('join.membershipListFull', { max: String(membershipRecordsMax) }),
+        msg('join.createNewSwarm'),
       );
     }
     const records = new Map(kept.map((record) => [keyOf(record.signed), record]));
@@ -195,18 +196,14 @@ export function decodeMembership(text: string): Result<MembershipSet> {
 function parseDocument(text: string): Result<{ readonly genesis: unknown; readonly records: readonly unknown[] }> {
   const document = text.length <= membershipBytesMax ? parseJson(text) : null;
   if (!isObject(document) || !Array.isArray(document['records']))
-    return fail('malformed', 'The received data is not a membership list.');
+    return fail('malformed', msg('join.notAMembershipList'));
   if (document['version'] !== 1) {
-    return fail(
-      'unsupported-version',
-      'The membership list has a version this program does not know.',
-      'Update Skein on this machine.',
-    );
+    return fail('unsupported-version', msg('join.unknownMembershipVersion'), msg('join.updateThisMachine'));
   }
   const records: readonly unknown[] = document['records'];
   // Each record costs a signature check: bound the work before starting it.
   if (records.length > membershipRecordsMax)
-    return fail('limit-reached', `A membership list has at most ${String(membershipRecordsMax)} records.`);
+    return fail('limit-reached', msg('join.membershipListTooLong', { max: String(membershipRecordsMax) }));
   return ok({ genesis: document['genesis'], records });
 }
 
@@ -222,7 +219,7 @@ const notAdmin = (what: string): { ok: false; failure: { code: 'not-authorised';
   ok: false,
   failure: {
     code: 'not-authorised',
-    message: `This machine may not ${what}: it is not an admin of the swarm.`,
-    hint: 'Ask an admin to do it.',
+    message: msg('join.notAnAdmin', { what }),
+    hint: msg('join.askAdmin'),
   },
 });

@@ -1,6 +1,7 @@
 import { ok, fail } from '../../shared/domain/failure.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import type { WallTime } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import type { Invitation } from './invitation.ts';
 import { computePairingProof, proofsMatch } from './pairing-protocol.ts';
 import type { Transcript } from './pairing-protocol.ts';
@@ -57,30 +58,20 @@ export class OpenInvitation {
    */
   check(swarm: string, now: WallTime, isMember = false): Result<null> {
     if (swarm !== this.invitation.swarm) {
-      return fail(
-        'invitation-foreign',
-        'The invitation is for a different swarm than the one this machine is in.',
-        'Ask a member of that swarm for an invitation.',
-      );
+      return fail('invitation-foreign', msg('join.invitationForOtherSwarm'), msg('join.askThatSwarm'));
     }
-    if (this.#withdrawn) return fail('invitation-expired', 'The invitation was revoked.', newInvitationHint);
+    if (this.#withdrawn) return fail('invitation-expired', msg('join.invitationRevoked'), newInvitationHint);
     if (!isMember && this.#used + this.#reserved >= this.machines) {
       const message =
-        this.machines === 1
-          ? 'The invitation has already been used.'
-          : `The invitation has reached its limit of ${this.machines} machines.`;
+        this.machines === 1 ? msg('join.invitationUsed') : msg('join.invitationFull', { machines: this.machines });
       return fail('invitation-used', message, newInvitationHint);
     }
     if (this.#wrongSecrets >= wrongSecretsMax)
-      return fail('invitation-wrong-secret', 'The invitation was closed after three wrong secrets.', newInvitationHint);
+      return fail('invitation-wrong-secret', msg('join.tooManyWrongSecrets'), newInvitationHint);
     if (!isMember && this.#abandoned >= abandonedJoinsMax)
-      return fail(
-        'invitation-used',
-        `${abandonedJoinsMax} machines tried this invitation and disconnected before a decision.`,
-        newInvitationHint,
-      );
+      return fail('invitation-used', msg('join.tooManyAbandonedTries', { max: abandonedJoinsMax }), newInvitationHint);
     if (now >= this.invitation.expiresAt)
-      return fail('invitation-expired', 'The invitation has expired.', newInvitationHint);
+      return fail('invitation-expired', msg('join.invitationExpired'), newInvitationHint);
     return ok(null);
   }
 
@@ -90,11 +81,7 @@ export class OpenInvitation {
     if (!checked.ok) return checked;
     if (!proofsMatch(proof, computePairingProof(this.invitation.secret, 'joiner', transcript))) {
       this.#wrongSecrets += 1;
-      return fail(
-        'invitation-wrong-secret',
-        'The secret in the link does not match this invitation.',
-        'Copy the whole link again, or ask for a new invitation.',
-      );
+      return fail('invitation-wrong-secret', msg('join.wrongSecret'), msg('join.copyLinkAgain'));
     }
     if (!isMember) this.#reserved += 1;
     return ok(null);
@@ -116,4 +103,4 @@ export class OpenInvitation {
   }
 }
 
-const newInvitationHint = 'Ask for a new invitation.';
+const newInvitationHint = msg('join.askForNewInvitation');

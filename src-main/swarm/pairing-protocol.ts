@@ -3,6 +3,7 @@ import { failureCodes } from '../../shared/domain/failure.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { NodeId, SwarmId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { isDisplayName, isObject, isRole, parseJson } from './signed-records.ts';
 import { bytesToVerificationWords } from './verification-words.ts';
 
@@ -99,8 +100,7 @@ export interface WordComparison {
 }
 
 /** Shown if the other side does not support commitments, which could also be a downgrade by a man in the middle. */
-export const legacyPeerCaution =
-  'The other machine uses the pairing protocol of an older version of Skein: an attacker on the network could make these words match. If Skein is up to date on that machine, do not continue.';
+export const legacyPeerCaution = msg('join.legacyPairingWarning');
 
 /** Derives the four verification words that both screens show. They match only if there is no man in the middle. */
 export const comparisonWords = (secret: string, transcript: Transcript): readonly string[] =>

@@ -1,5 +1,6 @@
 import { fail, ok, type Result } from '../../shared/domain/failure.ts';
 import { nodeId, swarmId, wallTime, type NodeId, type SwarmId, type WallTime } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { isObject, parseJson, type SignedRecord } from './signed-records.ts';
 import { isNodeId, verifySignature, type Signer } from './signature.ts';
 
@@ -84,13 +85,13 @@ export function parseRecovery(swarm: SwarmId, value: unknown): Result<SignedOrde
   const fields = text.length <= recordCharsMax ? parseJson(text) : null;
   if (!isObject(fields) || fields['type'] !== 'recovery') return malformed;
   if (fields['version'] !== 1)
-    return fail('unsupported-version', 'The recovery order has a version this program does not know.', 'Update Skein.');
+    return fail('unsupported-version', msg('recovery.unknownOrderVersion'), msg('recovery.updateSkein'));
   const { epoch, opener, abandoned, issuedAt, admin } = fields;
   if (!isCount(epoch) || !isNodeId(opener) || !isNodeId(admin) || !isCount(issuedAt)) return malformed;
   if (!Array.isArray(abandoned) || abandoned.length > abandonedMax || !abandoned.every(isNodeId)) return malformed;
-  if (fields['swarm'] !== swarm) return fail('not-authorised', 'The recovery order is for another swarm.');
+  if (fields['swarm'] !== swarm) return fail('not-authorised', msg('recovery.foreignOrder'));
   if (!verifySignature(admin, orderBytes(text), Buffer.from(signature, 'base64')))
-    return fail('not-authorised', 'The recovery order has no valid signature.');
+    return fail('not-authorised', msg('recovery.unsignedOrder'));
   return ok({
     order: {
       swarm: swarmId(swarm),
@@ -109,7 +110,7 @@ export function parseRecovery(swarm: SwarmId, value: unknown): Result<SignedOrde
   });
 }
 
-const malformed = fail('malformed', 'The received data is not a recovery order.');
+const malformed = fail('malformed', msg('recovery.notAnOrder'));
 
 const signBase64 = (signer: Signer, bytes: Uint8Array): string => Buffer.from(signer.sign(bytes)).toString('base64');
 

@@ -3,6 +3,7 @@
  * "BatBadBut"). Text is put in double quotes, with quotes doubled: unlike carets, that survives when a batch file passes it on with `%*`.
  */
 import { fail, FailureError } from '../../shared/domain/failure.ts';
+import { msg } from '../../shared/language/msg.ts';
 
 /** Replaces the placeholders in an argument with their values, passed through `encode`. */
 export type Substitute = (word: string, encode: (value: string) => string) => string;
@@ -32,8 +33,7 @@ export function refuseWindowsCommand(why: string): never {
 
 /** cmd ends its command at a line break, also between quotes. */
 function refuseLineBreaks(texts: readonly string[]): void {
-  if (texts.some((text) => /[\r\n]/.test(text)))
-    refuseWindowsCommand('cmd.exe and batch files cannot take an argument that contains a line break');
+  if (texts.some((text) => /[\r\n]/.test(text))) refuseWindowsCommand(msg('run.cmdLineBreak'));
 }
 
 /** Builds the command line that runs a batch file with exactly these arguments. Throws `bad-input` for a line break. */
@@ -71,7 +71,7 @@ function refuseExpansions(switches: string, template: string, values: readonly s
   const isPercentUnsafe = /\/e:off/i.test(switches) || /(?<!\|)\|(?!\|)|\bcall\s/i.test(template);
   const all = values.join(' ');
   if ((isPercentUnsafe && /%.*%/.test(all)) || (/\/v\b(?!:off)/i.test(switches) && all.includes('!')))
-    refuseWindowsCommand(`cmd.exe would expand variables in “${all.slice(0, 100)}”; pass the value with --env instead`);
+    refuseWindowsCommand(msg('run.cmdExpandsVariables', { text: all.slice(0, 100) }));
 }
 
 class CmdLine {

@@ -2,6 +2,7 @@
 import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
 import { delimiter, extname, join, resolve } from 'node:path';
 import { batchCommandLine, cmdCommandIndex, joinCmdCommand, refuseWindowsCommand } from './cmd-quoting.ts';
+import { msg } from '../../shared/language/msg.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -128,8 +129,7 @@ function interpretedLaunch(
   const [name, ...options] = isPowerShell
     ? ['PowerShell', '-NoProfile', '-ExecutionPolicy', 'Bypass', '-File']
     : shebangCommand(line);
-  if (name === undefined)
-    refuseWindowsCommand('Windows runs only .exe, .cmd, .bat and .ps1 files, and scripts that name their interpreter');
+  if (name === undefined) refuseWindowsCommand(msg('run.notExecutableOnWindows'));
   const names = isPowerShell
     ? ['pwsh', 'powershell']
     : Object.hasOwn(interpreterNames, name)
@@ -140,7 +140,7 @@ function interpretedLaunch(
     const launch = interpreter === null ? null : directLaunch(interpreter, [...options, file, ...args]);
     if (launch !== null) return launch;
   }
-  refuseWindowsCommand(`it is a script for ${name}, which is not in the PATH of this machine`);
+  refuseWindowsCommand(msg('run.interpreterMissing', { name }));
 }
 
 /** The interpreter of a `#!` line, without its POSIX folder and without `env`, and its options. Empty for other lines. */

@@ -49,7 +49,7 @@ it.each([undefined, 'balanced'] as const)(
     expect([job.state, job.reason]).toEqual(['waiting', 'it waits for approval from the owner of ben']);
     const { sentence, machines: verdicts } = await ada.api.tasks.explain({ selector });
     expect(sentence).toContain('It waits for approval from the owner of ben.');
-    expect(verdicts.find(({ node }) => node.name === 'ben')?.verdict).toContain('waits until its owner says yes');
+    expect(verdicts.find(({ node }) => node.name === 'ben')?.verdict).toContain('waits for approval from its owner');
 
     await ben.api.policy.answer({ job: Number(selector), yes: true });
     expect(await ended(ada, selector)).toBe('succeeded');
@@ -88,7 +88,7 @@ it('a remembered answer skips further approval requests until it is withdrawn', 
     const { job } = (await ada.api.tasks.show({ selector: third })).view;
     return job.reason.includes('said no') ? job.reason : null;
   });
-  expect(reason).toBe('ben may not run it: its owner said no');
+  expect(reason).toBe('ben may not run it: its owner declined');
 }, 90_000);
 
 it('only the allowed executable runs, also in a sandbox, and never an input file of the same name', async () => {
@@ -148,7 +148,7 @@ it('a saved job runs only as its owner allowed it, with numeric fields filled in
   expect(await ended(ada, selector)).toBe('succeeded');
   expect((await ada.api.tasks.readLog({ selector, stream: 'stdout' })).text).toContain('he');
 
-  const asAllowed = 'runs head for others only as “begin” had it when its owner allowed that';
+  const asAllowed = 'runs head for others only with the command of “begin” that its owner allowed';
   expect(await refusal(await submitSaved({ bytes: '2;id' }))).toBe(asAllowed);
   expect(await refusal(await submitSaved({}, { argv: ['head', '-c', '3', '/etc/passwd'] }))).toBe(asAllowed);
   expect(await refusal(await submitSaved({}, { env: { PATH: '.' } }))).toContain('only without variables');
@@ -200,7 +200,7 @@ it('an allowed saved job receives the names of gathered results, but none that i
   expect((await ada.api.tasks.readLog({ selector, stream: 'stdout' })).text).toBe('a.txt\nb c.txt\n');
   const { job } = (await ada.api.tasks.show({ selector: await joined('a.txt', 'stop') })).view;
   expect(job.reason).toBe(
-    'ben may not run it: runs cat for others only as “joined” had it when its owner allowed that',
+    'ben may not run it: runs cat for others only with the command of “joined” that its owner allowed',
   );
   await ben.api.policy.set({ only: [] });
 }, 90_000);
@@ -227,7 +227,7 @@ it('other members get no more cores and memory than the owner shares, and the li
   const large = await submit(ada, { cores: 2 });
   const { machines: verdicts } = await ada.api.tasks.explain({ selector: large });
   expect(verdicts.find(({ node }) => node.name === 'ben')?.verdict).toBe(
-    'lends others only 1 of its cores, a task of this job takes 2',
+    'shares only 1 of its cores, a task of this job takes 2',
   );
   await ben.api.policy.set({ cores: null, memoryBytes: null });
   expect(await ended(ada, large)).toBe('succeeded');

@@ -1,13 +1,7 @@
 import type { Translation } from '../i18n.ts';
 import { messages } from './messages.ts';
-import { fileSentences } from './node/files.ts';
-import { jobSentences } from './node/jobs.ts';
-import { machineSentences } from './node/machines.ts';
-import { taskSentences } from './node/tasks.ts';
-import { swarmSentences } from './node/swarm.ts';
-import { terms } from './node/terms.ts';
+import { nodeMessages } from './node/messages.ts';
 import { timeWords } from './time-words.ts';
-import { outageSentences } from './node/outages.ts';
 
 /**
  * German texts are as short and plain as the English ones and address the user as „du“. Buttons use the infinitive („Einladen“), hints
@@ -34,13 +28,5 @@ export const german: Translation = {
   language: 'de',
   messages,
   typed: timeWords,
-  sentences: {
-    ...terms,
-    ...fileSentences,
-    ...taskSentences,
-    ...jobSentences,
-    ...outageSentences,
-    ...swarmSentences,
-    ...machineSentences,
-  },
+  nodeMessages,
 };

@@ -1,7 +1,5 @@
-import type { Dictionary } from '../dictionary.ts';
-
 /** German words in typed times, such as “morgen um 7 Uhr” or “werktags 18:00 bis 8:00”, and the English that the node parses. */
-export const timeWords: Dictionary = {
+export const timeWords: Readonly<Record<string, string>> = {
   heute: 'today',
   morgen: 'tomorrow',
   um: 'at',

@@ -1,4 +1,5 @@
 import { type Failure } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 const fullCodes: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
 
@@ -21,15 +22,15 @@ export function diskFailure(error: unknown, action: string, path: string): Failu
   if (fullCodes.has(code)) {
     return {
       code: 'disk-full',
-      message: `no space left while ${action} ${path} (${code})`,
-      hint: 'free some space on this disk, then start again',
+      message: msg('disk.noSpaceWhile', { action, path, code }),
+      hint: msg('disk.freeSpaceAndRestart'),
     };
   }
-  if (code === 'ENOENT') return { code: 'not-found', message: `${path} does not exist (while ${action})` };
+  if (code === 'ENOENT') return { code: 'not-found', message: msg('disk.missingWhile', { path, action }) };
   return {
     code: 'disk-failed',
-    message: `the disk failed while ${action} ${path}: ${reason}`,
-    hint: 'check the disk and the permissions of this folder',
+    message: msg('disk.failedWhile', { action, path, reason }),
+    hint: msg('disk.checkDiskAndPermissions'),
   };
 }
 
@@ -43,7 +44,7 @@ export function unreadableFailure(error: unknown, files: readonly { readonly abs
   if (refused === undefined) return null;
   return {
     code: 'not-authorised',
-    message: `You do not have permission to read ${refused.absolute}.`,
-    hint: 'Change its permissions, or leave it out.',
+    message: msg('disk.readDenied', { path: refused.absolute }),
+    hint: msg('disk.changePermissions'),
   };
 }

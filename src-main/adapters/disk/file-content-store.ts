@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type {
   BlobPin,
   ContentStore,
@@ -88,7 +89,7 @@ export async function openContentStore(
     for await (const entry of listBlobs(dir)) bytes += entry.bytes;
     return ok(new FileContentStore(dir, bytes, { owner, roomFor, departures, flushAll }));
   } catch (error) {
-    return { ok: false, failure: diskFailure(error, 'opening the file store in', dir) };
+    return { ok: false, failure: diskFailure(error, msg('disk.openingStore'), dir) };
   }
 }
 
@@ -160,9 +161,11 @@ class FileContentStore implements ContentStore {
 
   async putBytes(bytes: Uint8Array, hold?: BlobPin, expected?: ContentHash): Promise<Result<StoredBlob>> {
     const wanted = expected === undefined ? null : { hash: expected, bytes: bytes.length };
-    if (bytes.length > inlineHashBytesMax) return this.#store([bytes], wanted, 'given bytes', bytes.length, hold);
+    if (bytes.length > inlineHashBytesMax)
+      return this.#store([bytes], wanted, msg('disk.givenBytes'), bytes.length, hold);
     const content = { hash: contentHash(createHash('sha256').update(bytes).digest('hex')), bytes: bytes.length };
-    if (wanted !== null && wanted.hash !== content.hash) return unexpected(`stored file ${wanted.hash}`, content);
+    if (wanted !== null && wanted.hash !== content.hash)
+      return unexpected(msg('disk.storedFile', { hash: wanted.hash }), content);
     const temporary = this.#temporary();
     hold?.keep([content.hash]);
     try {
@@ -170,12 +173,12 @@ class FileContentStore implements ContentStore {
       return ok(content);
     } catch (error) {
       await rm(temporary, { force: true });
-      return { ok: false, failure: blobStoreFailure(error, false, 'given bytes') };
+      return { ok: false, failure: blobStoreFailure(error, false, msg('disk.givenBytes')) };
     }
   }
 
   putStream(expected: StoredBlob, chunks: AsyncIterable<Uint8Array>): Promise<Result<StoredBlob>> {
-    return this.#store(chunks, expected, `stored file ${expected.hash}`, expected.bytes);
+    return this.#store(chunks, expected, msg('disk.storedFile', { hash: expected.hash }), expected.bytes);
   }
 
   async stage(files: readonly FileToStore[], options: StagingOptions): Promise<Result<readonly StoredFile[]>> {
@@ -197,7 +200,7 @@ class FileContentStore implements ContentStore {
         ),
       );
     } catch (error) {
-      if (options.signal?.aborted === true) return fail('cancelled', 'Reading the files was cancelled.');
+      if (options.signal?.aborted === true) return fail('cancelled', msg('disk.readingCancelled'));
       const unreadable = unreadableFailure(error, files);
       return { ok: false, failure: unreadable ?? blobStoreFailure(error, false, errorPath(error) ?? 'files') };
     }
@@ -253,7 +256,10 @@ class FileContentStore implements ContentStore {
     try {
       const read = await this.#pool.run({ type: 'read', path, bytesMax });
       if (typeof read === 'number')
-        return fail('limit-reached', `stored file ${hash} has ${String(read)} bytes, more than ${String(bytesMax)}`);
+        return fail(
+          'limit-reached',
+          msg('disk.storedFileTooLarge', { hash, read: String(read), max: String(bytesMax) }),
+        );
       return read === null ? absent(hash) : ok(Buffer.from(read.buffer, read.byteOffset, read.byteLength));
     } catch (error) {
       return { ok: false, failure: diskFailure(error, 'reading', path) };
@@ -478,13 +484,13 @@ class FileContentStore implements ContentStore {
   }
 }
 
-const absent = (hash: ContentHash): Result<never> => fail('not-found', `file ${hash} is not stored here`);
+const absent = (hash: ContentHash): Result<never> => fail('not-found', msg('disk.notStoredHere', { hash }));
 
 const unexpected = (what: string, { bytes }: StoredBlob): Result<never> =>
-  fail('corrupt', `${what}: ${String(bytes)} bytes arrived that do not match it`, 'fetch it from another member');
+  fail('corrupt', msg('disk.receivedBytesMismatch', { what, bytes: String(bytes) }), msg('disk.fetchElsewhere'));
 
 const damaged = (hash: ContentHash): Result<never> =>
-  fail('corrupt', `the stored file ${hash} no longer matches its hash`, 'fetch it again from a member that has it');
+  fail('corrupt', msg('disk.storedFileCorrupt', { hash }), msg('disk.fetchAgain'));
 
 const errorPath = (error: unknown): string | null =>
   error instanceof Error && 'path' in error && typeof error.path === 'string' && error.path !== '' ? error.path : null;

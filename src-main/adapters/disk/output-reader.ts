@@ -2,6 +2,7 @@ import { open, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { diskFailure } from './disk-failure.ts';
 
 export interface OutputPiece {
@@ -46,7 +47,7 @@ export async function readOutput(
       await pause(pollMs, null, stopWaiting === undefined ? {} : { signal: stopWaiting }).catch(() => null);
       found = await listParts(path);
     }
-    if (found === null) return fail('not-found', `${path} does not exist.`);
+    if (found === null) return fail('not-found', msg('disk.pathMissing', { path }));
     const { parts, totalBytes } = found;
     for (const part of parts.filter((_, at) => (parts[at + 1]?.start ?? Infinity) > offset)) {
       const from = Math.max(offset, part.start);

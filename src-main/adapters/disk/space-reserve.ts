@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { open, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ok, type Result } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { DiskSpace, SpaceReserve } from '../../ports/space-reserve.ts';
 import { diskFailure } from './disk-failure.ts';
 
@@ -34,7 +35,7 @@ async function readDiskSpace(folder: string): Promise<Result<DiskSpace>> {
     const { bavail, bsize, blocks } = await statfs(folder);
     return ok({ freeBytes: bavail * bsize, totalBytes: blocks * bsize });
   } catch (error) {
-    return { ok: false, failure: diskFailure(error, 'checking free space in', folder) };
+    return { ok: false, failure: diskFailure(error, msg('disk.checkingFreeSpace'), folder) };
   }
 }
 
@@ -80,7 +81,7 @@ class FileReserve implements SpaceReserve {
       return ok(null);
     } catch (error) {
       await this.release();
-      return { ok: false, failure: diskFailure(error, 'reserving space in', this.#path) };
+      return { ok: false, failure: diskFailure(error, msg('disk.reservingSpace'), this.#path) };
     }
   }
 

@@ -3,6 +3,7 @@ import type { OnReadOpts, Socket } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { BulkConnection, BulkConnections } from '../../ports/bulk-connections.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
@@ -206,7 +207,7 @@ export class Libp2pBulkConnections implements BulkConnections {
     const service = Buffer.alloc(length[0] ?? 0);
     await connection.read(service);
     if (!this.#handlers.has(service.toString()) || this.#issuedKeys.size >= keysMax)
-      throw new FailureError({ code: 'limit-reached', message: 'no connection is available for this service' });
+      throw new FailureError({ code: 'limit-reached', message: msg('network.noBulkConnection') });
     const identity = randomUUID();
     const key = randomBytes(keyBytes);
     this.#issuedKeys.set(identity, { peer: stream.peer, service: service.toString(), key });

@@ -1,6 +1,7 @@
 import type { Stream, StreamMessageEvent } from '@libp2p/interface';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { ByteStream } from '../../ports/streams.ts';
 import { waitForDrain } from './wait-for-drain.ts';
 import { chunkBytesMax, readBufferBytesLow, readBufferBytesMax, writeStallMs } from './limits.ts';
@@ -38,7 +39,7 @@ export class Libp2pByteStream implements ByteStream {
     });
     if (stream.remoteWriteStatus === 'closed' && stream.status === 'open') this.#ended = true;
     // No event reports a reset that happened before the listeners were attached.
-    if (stream.status === 'reset' || stream.status === 'aborted') this.#broken = 'the other side closed it immediately';
+    if (stream.status === 'reset' || stream.status === 'aborted') this.#broken = msg('network.closedImmediately');
   }
 
   get closed(): boolean {
@@ -122,8 +123,8 @@ export class Libp2pByteStream implements ByteStream {
     return new FailureError(
       {
         code: 'peer-unreachable',
-        message: `The stream with ${this.peer} broke: ${reason}.`,
-        hint: 'Try again once the machine is reachable.',
+        message: msg('network.streamBroke', { peer: this.peer, reason }),
+        hint: msg('network.retryWhenReachable'),
       },
       { cause },
     );

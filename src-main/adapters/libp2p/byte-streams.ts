@@ -4,6 +4,7 @@ import { assert } from '../../../shared/assert.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
@@ -173,18 +174,18 @@ function openFailure(
 ): FailureError {
   const { cause } = how;
   if (how.cancelled)
-    return new FailureError({ code: 'cancelled', message: `Opening ${service} with ${to} was cancelled.` }, { cause });
+    return new FailureError({ code: 'cancelled', message: msg('network.openCancelled', { service, to }) }, { cause });
   if (how.timedOut)
     return new FailureError(
-      { code: 'timed-out', message: `${to} did not answer for ${service} in time.`, hint: 'Try again.' },
+      { code: 'timed-out', message: msg('network.openTimedOut', { to, service }), hint: msg('disk.tryAgain') },
       { cause },
     );
   const reason = cause instanceof Error ? cause.message : String(cause);
   return new FailureError(
     {
       code: 'peer-unreachable',
-      message: `${to} cannot be reached for ${service}: ${reason}.`,
-      hint: 'Check that the machine is on and connected to the network.',
+      message: msg('network.serviceUnreachable', { to, service, reason }),
+      hint: msg('network.checkMachineIsOn'),
     },
     { cause },
   );

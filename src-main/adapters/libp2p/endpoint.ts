@@ -1,6 +1,7 @@
 /** Conversions between multiaddrs, socket endpoints and `HOST[:PORT]` user input. */
 import { isIP } from 'node:net';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 export interface Endpoint {
   /** A name or an IP address. A link-local IPv6 address may end in `%zone`. */
@@ -40,7 +41,7 @@ export function parseHostAndPort(input: string): Result<{ readonly host: string;
     return ok({ host: withoutZone(host), port });
   return fail(
     'bad-input',
-    `“${text.slice(0, 100)}” is not a host name or address.`,
-    'Write it like desk.local, 192.168.1.20, 192.168.1.20:41731 or [fd00::20]:41731.',
+    msg('network.invalidEndpoint', { text: text.slice(0, 100) }),
+    msg('network.endpointExamples'),
   );
 }

@@ -6,6 +6,7 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id';
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
 import { keyFile, type Signer } from '../../swarm/signature.ts';
 
@@ -36,11 +37,7 @@ export async function openIdentity(home: string): Promise<Result<Identity>> {
 export const createIdentity = async (): Promise<Identity> => identityOf(await generateKeyPair('Ed25519'));
 
 function parseKey(path: string, bytes: Uint8Array): Result<Identity> {
-  const damaged = fail(
-    'corrupt',
-    `${path} does not contain an Ed25519 key.`,
-    'Restore it from a backup, or remove it and join the swarm again as a new machine.',
-  );
+  const damaged = fail('corrupt', msg('network.invalidKeyFile', { path }), msg('network.restoreKey'));
   try {
     const privateKey = privateKeyFromProtobuf(bytes);
     return privateKey.type === 'Ed25519' ? ok(identityOf(privateKey)) : damaged;

@@ -6,6 +6,7 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime } from '../../../shared/domain/ids.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { invitationAddressesMax } from '../../swarm/address-codec.ts';
 import { formatInvitation } from '../../swarm/invitation.ts';
 import type { Invitation } from '../../swarm/invitation.ts';
@@ -73,18 +74,14 @@ class Libp2pInviter implements Inviter {
   async open(settings: InvitationSettings): Promise<Result<IssuedInvitation>> {
     const { identity, membership } = this.#options;
     if (membership.member(identity.id)?.role !== 'admin') {
-      return fail(
-        'not-authorised',
-        'This machine may not invite: it is not an admin of the swarm.',
-        'Ask an admin to invite.',
-      );
+      return fail('not-authorised', msg('join.mayNotInvite'), msg('join.askAdminToInvite'));
     }
     const over = [...this.#sessions].filter((session) => session.isOver);
     if (this.#sessions.size - over.length >= invitationsOpenMax) {
       return fail(
         'limit-reached',
-        `${String(invitationsOpenMax)} invitations are open already.`,
-        'Revoke one, or wait until one is used or expires.',
+        msg('join.tooManyInvitations', { max: String(invitationsOpenMax) }),
+        msg('join.revokeAnInvitation'),
       );
     }
     // Free a port that firewall rules cover, by closing a finished invitation that only listens to refuse joiners.

@@ -5,6 +5,7 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import { swarmId } from '../../../shared/domain/ids.ts';
 import type { SwarmId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { parseInvitation } from '../../swarm/invitation.ts';
 import type { InvitationLink } from '../../swarm/invitation-link-codec.ts';
 import { decodeMembership } from '../../swarm/membership-set.ts';
@@ -67,11 +68,7 @@ export async function joinWithLink(link: string, options: JoinOptions): Promise<
   if (!parsed.ok) return parsed;
   const invitation = parsed.value;
   if (invitation.inviter === options.identity.id) {
-    return fail(
-      'invitation-foreign',
-      'This machine made the invitation itself.',
-      'Open the link on the machine that you want to add.',
-    );
+    return fail('invitation-foreign', msg('join.ownInvitation'), msg('join.openLinkElsewhere'));
   }
   const node = await createPairingNode(options.identity);
   try {
@@ -83,12 +80,12 @@ export async function joinWithLink(link: string, options: JoinOptions): Promise<
     const mayBeStale =
       !joined.ok && joined.failure.code === (channel.ok ? 'invitation-wrong-secret' : 'peer-unreachable');
     return mayBeStale && (options.now?.() ?? Date.now()) >= invitation.expiresAt
-      ? fail('invitation-expired', 'The invitation has expired.', 'Ask for a new invitation.')
+      ? fail('invitation-expired', msg('join.invitationExpired'), msg('join.askForNewInvitation'))
       : joined;
   } catch (cause) {
-    if (options.signal?.aborted === true) return fail('cancelled', 'Joining was cancelled.');
+    if (options.signal?.aborted === true) return fail('cancelled', msg('join.cancelled'));
     if (cause instanceof FailureError) return { ok: false, failure: cause.failure };
-    return fail('internal', `Joining failed: ${cause instanceof Error ? cause.message : String(cause)}.`);
+    return fail('internal', msg('join.failed', { reason: cause instanceof Error ? cause.message : String(cause) }));
   } finally {
     await node.stop();
   }
@@ -133,18 +130,14 @@ async function dial(node: Libp2p, invitation: InvitationLink, options: JoinOptio
     );
     return ok(channel);
   } catch (cause) {
-    if (options.signal?.aborted === true) return fail('cancelled', 'Joining was cancelled.');
+    if (options.signal?.aborted === true) return fail('cancelled', msg('join.cancelled'));
     if (isOtherPeer(cause)) {
-      return fail(
-        'invitation-foreign',
-        'Another machine answers at the address in the invitation.',
-        'Ask for a new invitation.',
-      );
+      return fail('invitation-foreign', msg('join.wrongMachineAnswers'), msg('join.askForNewInvitation'));
     }
     return fail(
       'peer-unreachable',
-      `The inviting machine does not answer at ${addresses.join(', ') || 'any address'}.`,
-      `Check that both machines are in the same network and that the inviting one still shows the invitation.${localNetworkHint} If that one has a firewall, run this there: skein doctor`,
+      msg('join.inviterUnreachable', { addresses: addresses.join(', ') || msg('join.anyAddress') }),
+      msg('join.checkNetworkAndInvitation', { localNetworkHint }),
     );
   }
 }
@@ -178,19 +171,19 @@ export async function requestAdmission(
     if (agrees) await channel.send({ type: 'agreed' });
     else if (!disconnected.signal.aborted) {
       channel.close('the person said no');
-      return fail('cancelled', 'This machine did not join: the request was declined on this machine.');
+      return fail('cancelled', msg('join.declinedHere'));
     }
   }
   const answer = await answered;
   if (answer.type !== 'admitted') return refusalOf(answer);
   if (!proofsMatch(answer.proof, computePairingProof(secret, 'inviter', transcript)))
-    return foreign('The inviting machine does not know the secret of the invitation.');
+    return foreign(msg('join.inviterLacksSecret'));
   const decoded = decodeMembership(answer.membership);
   if (!decoded.ok) return decoded;
   const membership = decoded.value;
-  if (membership.swarm !== swarm) return foreign('The inviting machine answered with another swarm.');
+  if (membership.swarm !== swarm) return foreign(msg('join.inviterInOtherSwarm'));
   const member = membership.member(identity.id);
-  if (member === undefined) return foreign('The inviting machine sent no valid grant for this one.');
+  if (member === undefined) return foreign(msg('join.noValidGrant'));
   return ok({ membership, addresses: answer.addresses, role: member.role, words: compared.value.words });
 }
 
@@ -215,18 +208,16 @@ async function deriveComparison(
   if (!channel.commits) return ok({ words: comparisonWords(secret, transcript), caution: legacyPeerCaution });
   const reveal = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: answerTimeoutMs });
   if (reveal.type !== 'reveal') return refusalOf(reveal);
-  if (commitmentTo(reveal.nonce) !== transcript.inviterNonce)
-    return foreign('The inviting machine changed its part of the verification words after it received ours.');
+  if (commitmentTo(reveal.nonce) !== transcript.inviterNonce) return foreign(msg('join.inviterChangedWords'));
   return ok({ words: comparisonWords(secret, { ...transcript, inviterNonce: reveal.nonce }) });
 }
 
 const refusalOf = (message: PairingMessage): Result<never> =>
   message.type === 'refused'
     ? { ok: false, failure: message.failure }
-    : fail('malformed', 'The inviting machine sent an unexpected pairing message.');
+    : fail('malformed', msg('join.unexpectedInviterMessage'));
 
-const foreign = (message: string): Result<never> =>
-  fail('invitation-foreign', message, 'Do not join; ask for a new invitation.');
+const foreign = (message: string): Result<never> => fail('invitation-foreign', message, msg('join.doNotJoin'));
 
 /** Whether the handshake found a different peer id than expected. libp2p wraps that error once per address. */
 const isOtherPeer = (cause: unknown): boolean =>

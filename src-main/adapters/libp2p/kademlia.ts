@@ -8,6 +8,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinNode } from './create-node.ts';
 import type { ClosestPeer, SwarmDht } from './network-types.ts';
 import type { Identity } from './identity.ts';
@@ -131,10 +132,10 @@ export class Libp2pDht implements SwarmDht {
 
   async put(name: string, value: Uint8Array | null, sequence: number): Promise<Result<null>> {
     const node = this.#node;
-    if (node === null) return fail('not-running', 'The network is not running.');
+    if (node === null) return fail('not-running', msg('network.notRunning'));
     const bytes = signDhtRecord(this.#identity, { name, sequence, value });
     if (bytes.length > hashTableRecordBytesMax)
-      return fail('limit-reached', `A signed record has at most ${String(hashTableRecordBytesMax)} bytes.`);
+      return fail('limit-reached', msg('network.recordTooLarge', { max: String(hashTableRecordBytesMax) }));
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
     let isStored = false;
     try {
@@ -143,19 +144,18 @@ export class Libp2pDht implements SwarmDht {
         for await (const event of node.services.dht.put(dhtRecordKey(this.#identity.id, name), bytes, { signal }))
           isStored ||= event.name === 'PEER_RESPONSE' && event.record !== undefined && bytes.equals(event.record.value);
         if (isStored || this.#isAlone()) return ok(null);
-        if (node.getPeers().length === 0)
-          return fail('peer-unreachable', `No other machine has stored “${name}”: none is connected.`);
+        if (node.getPeers().length === 0) return fail('peer-unreachable', msg('network.noPeerForRecord', { name }));
         if (attempt < putAttemptsMax) await pause(putRetryMs, null, { signal });
       }
     } catch (cause) {
       if (isStored) return ok(null);
-      return fail('timed-out', `The record ${name} was not stored: ${reasonOf(cause)}.`);
+      return fail('timed-out', msg('network.recordNotStored', { name, reason: reasonOf(cause) }));
     }
-    return fail('peer-unreachable', `No other machine has stored “${name}”: they refused it or did not answer.`);
+    return fail('peer-unreachable', msg('network.recordRefused', { name }));
   }
 
   async get(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>> {
-    if (this.#node === null) return fail('not-running', 'The network is not running.');
+    if (this.#node === null) return fail('not-running', msg('network.notRunning'));
     const key = dhtRecordKey(owner, name);
     let newest: SignedDhtRecord | null = this.#mayPublish(owner) ? (this.records.get(owner, name) ?? null) : null;
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
@@ -167,16 +167,17 @@ export class Libp2pDht implements SwarmDht {
         if (record !== null && record.sequence >= (newest?.sequence ?? 0)) newest = record;
       }
     } catch (cause) {
-      if (newest === null && signal.aborted)
-        return fail('timed-out', `The lookup of record ${name} timed out: the hash table did not answer.`);
-      if (newest === null) return fail('not-found', `No record ${name} of ${owner} was found: ${reasonOf(cause)}.`);
+      if (newest === null && signal.aborted) return fail('timed-out', msg('network.lookupTimedOut', { name }));
+      if (newest === null)
+        return fail('not-found', msg('network.lookupFailed', { name, owner, reason: reasonOf(cause) }));
     }
-    if (newest === null || newest.value === null) return fail('not-found', `No record ${name} of ${owner} was found.`);
+    if (newest === null || newest.value === null)
+      return fail('not-found', msg('network.recordNotFound', { name, owner }));
     return ok({ value: newest.value, sequence: newest.sequence });
   }
 
   async provide(content: ContentHash): Promise<Result<null>> {
-    if (this.#node === null) return fail('not-running', 'The network is not running.');
+    if (this.#node === null) return fail('not-running', msg('network.notRunning'));
     const { dht } = this.#node.services;
     const key = contentKey(content);
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
@@ -184,7 +185,7 @@ export class Libp2pDht implements SwarmDht {
       for await (const event of dht.provide(key, { signal })) void event;
       return ok(null);
     } catch (cause) {
-      return fail('timed-out', `File ${content} could not be announced: ${reasonOf(cause)}.`);
+      return fail('timed-out', msg('network.announceFailed', { content, reason: reasonOf(cause) }));
     } finally {
       // kad-dht would otherwise reprovide the blob forever, even after it is evicted.
       await dht.cancelReprovide(key);

@@ -2,6 +2,7 @@
 import type { Libp2p } from '@libp2p/interface';
 import { isLoopbackOnly } from '../../../shared/domain/address.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { isLoopback } from './endpoint.ts';
 
 export interface ListenAt {
@@ -48,16 +49,12 @@ export function outwardAddresses(node: Libp2p): readonly string[] {
 function listenFailure(cause: unknown, host: string, port: number): ReturnType<typeof fail> {
   const text = cause instanceof Error ? cause.message : String(cause);
   const reason = /Error: ([^\n]+)/.exec(text)?.[1] ?? text;
-  const where = `port ${String(port)} on ${host}`;
+  const where = msg('network.portOnHost', { port: String(port), host });
   if (reason.includes('EADDRINUSE'))
-    return fail(
-      'port-in-use',
-      `Another program is using ${where}.`,
-      'Choose another port with --port, or stop that program.',
-    );
+    return fail('port-in-use', msg('network.addressInUse', { where }), msg('network.chooseOtherPort'));
   if (reason.includes('EACCES'))
-    return fail('not-authorised', `This user may not listen on ${where}.`, 'Choose a port above 1023 with --port.');
+    return fail('not-authorised', msg('network.listenDenied', { where }), msg('network.chooseHighPort'));
   if (reason.includes('EADDRNOTAVAIL'))
-    return fail('bad-input', `This machine has no address ${host}.`, 'Choose one of its addresses with --listen.');
-  return fail('internal', `The network could not start on ${where}: ${reason}.`);
+    return fail('bad-input', msg('network.noSuchAddress', { host }), msg('network.chooseOwnAddress'));
+  return fail('internal', msg('network.startFailed', { where, reason }));
 }

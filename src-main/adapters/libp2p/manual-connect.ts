@@ -1,6 +1,7 @@
 import { defaultPorts } from '../../../shared/domain/address.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { AddressBook } from './address-book.ts';
 import { byteStreamProtocol as membersProtocol } from './byte-streams.ts';
 import { peerOf } from './connections.ts';
@@ -48,18 +49,14 @@ export async function connectManually(node: SkeinNode, book: AddressBook, text: 
 
 function connectFailure(errors: readonly Error[], text: string, host: string): Result<never> {
   if (errors.some(({ name }) => name === 'ConnectionInterceptedError'))
-    return fail('not-a-member', `The machine at ${text} is not a member of this swarm.`, 'Invite it: skein invite');
+    return fail('not-a-member', msg('network.notAMember', { text }), msg('network.inviteIt'));
   if (errors.some(({ name }) => name === 'InvalidPeerIdError'))
-    return fail('bad-input', `${text} is this machine.`, 'Enter the address of another member.');
+    return fail('bad-input', msg('network.ownAddress', { text }), msg('network.enterOtherAddress'));
   if (errors.every(({ message }) => message.startsWith('getaddrinfo')))
-    return fail(
-      'peer-unreachable',
-      `The name “${host}” could not be resolved.`,
-      'Use the IP address. To see it, run this on that machine: skein doctor',
-    );
+    return fail('peer-unreachable', msg('network.unresolvedHost', { host }), msg('network.useIpAddress'));
   return fail(
     'peer-unreachable',
-    `No member answers at ${text}.`,
-    `Check that Skein runs there.${localNetworkHint} To see its address, port and firewall rule, run this on that machine: skein doctor`,
+    msg('network.noMemberAnswers', { text }),
+    msg('network.checkSkeinRuns', { localNetworkHint }),
   );
 }

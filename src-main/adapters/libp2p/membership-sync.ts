@@ -1,5 +1,6 @@
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -158,7 +159,7 @@ async function readAll(stream: ByteStream): Promise<Uint8Array> {
       stream.abort('too long');
       throw new FailureError({
         code: 'limit-reached',
-        message: `${stream.peer} sent more than ${String(syncBytesMax)} bytes of membership data.`,
+        message: msg('network.membershipDataTooLarge', { peer: stream.peer, max: String(syncBytesMax) }),
       });
     }
     chunks.push(chunk);

@@ -6,6 +6,7 @@ import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { nodeId, swarmId, wallTime } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { OpenInvitation } from '../../swarm/open-invitation.ts';
@@ -161,11 +162,7 @@ export class NearbyPairing {
     if (begun !== undefined) return begun;
     const seen = this.#seen.get(id);
     if (seen === undefined || this.#node === null)
-      return fail(
-        'not-found',
-        'That machine is no longer visible on this network.',
-        'Check that Skein is running on that machine.',
-      );
+      return fail('not-found', msg('join.noLongerVisible'), msg('join.checkSkeinRuns'));
     const node = this.#node;
     const open = async (): Promise<PairingChannel> => {
       const signal = AbortSignal.timeout(pairingHandshakeMs);
@@ -195,8 +192,8 @@ export class NearbyPairing {
       this.#options.logger.debug('nobody at a typed address', { host, cause: String(cause) });
       return fail(
         'peer-unreachable',
-        `No machine with Skein answers at ${host}.`,
-        `Start Skein there, and allow port ${port} in its firewall.${localNetworkHint} Or use a link: skein invite`,
+        msg('join.nobodyAnswers', { host }),
+        msg('join.startSkeinAndOpenPort', { port, localNetworkHint }),
       );
     }
   }
@@ -236,16 +233,12 @@ export class NearbyPairing {
     void run()
       .catch((cause: unknown) => {
         this.#options.logger.debug('a meeting ended early', { peer: id, cause: String(cause) });
-        return fail(
-          'peer-unreachable',
-          `${name} does not answer or has disconnected.`,
-          'Check that Skein is running on that machine.',
-        );
+        return fail('peer-unreachable', msg('join.peerDisconnected', { name }), msg('join.checkSkeinRuns'));
       })
       .then((result) => {
         if (this.#pairings.get(id) === pairing) this.#pairings.delete(id);
         outcome.resolve(result);
-        shown.resolve(result.ok ? fail('already-exists', `${name} already belongs to the swarm.`) : result);
+        shown.resolve(result.ok ? fail('already-exists', msg('join.alreadyMember', { name })) : result);
       });
     return pairing;
   }
@@ -354,18 +347,18 @@ export class NearbyPairing {
 
 const discoveryDisabled: { readonly ok: false; readonly failure: Failure } = fail(
   'precondition-failed',
-  'This machine does not look for others: it was started with --no-mdns.',
-  'Start it without that option, or use a link: skein invite',
+  msg('join.discoveryOff'),
+  msg('join.enableDiscoveryOrInvite'),
 );
 
 const notAnAdmin: { readonly ok: false; readonly failure: Failure } = fail(
   'not-authorised',
-  'That machine cannot admit members: it is not an admin of its swarm.',
-  'Ask an admin machine instead.',
+  msg('join.peerIsNoAdmin'),
+  msg('join.askAdminMachine'),
 );
 
 const withoutSwarm: { readonly ok: false; readonly failure: Failure } = fail(
   'precondition-failed',
-  'Neither machine belongs to a swarm.',
-  'Create a swarm on one of them first.',
+  msg('join.neitherHasSwarm'),
+  msg('join.createSwarmFirst'),
 );

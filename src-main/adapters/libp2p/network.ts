@@ -5,6 +5,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import {
   AddressBook,
   parseDnsaddrRecords,
@@ -93,7 +94,7 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   async start(): Promise<Result<null>> {
-    if (this.#node !== null) return fail('already-exists', 'The network is already running.');
+    if (this.#node !== null) return fail('already-exists', msg('network.alreadyRunning'));
     this.#addressBook = await openAddressBook(this.#options.home);
     this.#savedChanges = -1;
     const started = await startOnFirstFree(this.#options.listenHost, this.#ports(), (listen) => this.#build(listen));
@@ -148,7 +149,7 @@ class Libp2pNetwork implements SkeinNetwork {
   }
 
   async connect(address: string): Promise<Result<NodeId>> {
-    if (this.#node === null) return fail('peer-unreachable', 'The network is not running.');
+    if (this.#node === null) return fail('peer-unreachable', msg('network.notRunning'));
     const connected = await connectManually(this.#node, this.#addressBook, address);
     await this.#saveAddressBook();
     return connected;
@@ -167,17 +168,13 @@ class Libp2pNetwork implements SkeinNetwork {
     try {
       const connection = this.#connectionWith(id);
       if (connection === undefined || !this.transport.isConnected(id))
-        return fail(
-          'peer-unreachable',
-          `${id} is not connected.`,
-          'Check that the machine is on and connected to the network.',
-        );
+        return fail('peer-unreachable', msg('network.notConnected', { id }), msg('network.checkMachineIsOn'));
       const from = performance.now();
       await ping(connection, signal);
       return ok(Math.round(performance.now() - from));
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause);
-      return fail(signal.aborted ? 'timed-out' : 'peer-unreachable', `${id} did not answer a ping: ${reason}.`);
+      return fail(signal.aborted ? 'timed-out' : 'peer-unreachable', msg('network.pingFailed', { id, reason }));
     }
   }
 

@@ -4,6 +4,7 @@ import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { OpenInvitation } from '../../swarm/open-invitation.ts';
@@ -70,7 +71,7 @@ export async function admitJoiner(
   const now = (): WallTime => timeOf(context);
   const hello = await channel.receive({ bytesMax: pairingHelloBytesMax, timeoutMs: stepTimeoutMs });
   if (hello.type === 'refused') return { ok: false, failure: hello.failure };
-  if (hello.type === 'offer') return fail('already-exists', 'That machine has joined a swarm in the meantime.');
+  if (hello.type === 'offer') return fail('already-exists', msg('join.joinedMeanwhile'));
   if (hello.type !== 'hello') return unexpected;
   // A machine that is already a member retries if its connection broke while it was being admitted.
   const isMember = context.membership.isMember(channel.peer);
@@ -130,19 +131,15 @@ async function awaitApproval(
   const answer = await Promise.race([both, aborted]);
   if (answer === 'aborted') {
     open.release();
-    if (joinerLeft.signal.aborted) return fail('peer-unreachable', `${name} disconnected or declined the request.`);
+    if (joinerLeft.signal.aborted) return fail('peer-unreachable', msg('join.disconnectedOrDeclined', { name }));
     const checked = open.check(transcript.swarm, timeOf(context));
     return checked.ok
-      ? fail('invitation-expired', 'The request was not confirmed in time.', 'Ask for a new invitation.')
+      ? fail('invitation-expired', msg('join.notConfirmedInTime'), msg('join.askForNewInvitation'))
       : checked;
   }
   if (answer) return ok(null);
   open.settle();
-  return fail(
-    'invitation-denied',
-    'The inviting machine declined the request.',
-    'Compare the words on both screens and ask for a new invitation.',
-  );
+  return fail('invitation-denied', msg('join.inviterDeclined'), msg('join.compareWords'));
 }
 
 async function admit(
@@ -182,7 +179,4 @@ async function sendAdmitted(
 
 const timeOf = (context: AdmissionContext): WallTime => context.now?.() ?? wallTime(Date.now());
 
-const unexpected: { readonly ok: false; readonly failure: Failure } = fail(
-  'malformed',
-  'Unexpected message during pairing.',
-);
+const unexpected: { readonly ok: false; readonly failure: Failure } = fail('malformed', msg('join.unexpectedMessage'));

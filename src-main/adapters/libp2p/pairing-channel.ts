@@ -1,6 +1,7 @@
 import type { Stream } from '@libp2p/interface';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { decodePairing, encodePairing } from '../../swarm/pairing-protocol.ts';
 import type { PairingMessage } from '../../swarm/pairing-protocol.ts';
 import { Libp2pByteStream } from './byte-stream.ts';
@@ -78,6 +79,6 @@ export class PairingChannel {
 
   #malformed(): FailureError {
     this.close('broken message');
-    return new FailureError({ code: 'malformed', message: `${this.peer} sent an invalid pairing message.` });
+    return new FailureError({ code: 'malformed', message: msg('join.invalidMessage', { peer: this.peer }) });
   }
 }

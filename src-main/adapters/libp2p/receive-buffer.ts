@@ -1,5 +1,6 @@
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 interface PendingRead {
   readonly into: Uint8Array;
@@ -62,8 +63,8 @@ export class ReceiveBuffer {
   fail(reason: string): void {
     this.#broken ??= new FailureError({
       code: 'peer-unreachable',
-      message: `The connection to ${this.#peer} was lost: ${reason}.`,
-      hint: 'Try again once the machine is reachable.',
+      message: msg('network.connectionLost', { peer: this.#peer, reason }),
+      hint: msg('network.retryWhenReachable'),
     });
     const reader = this.#reader;
     this.#reader = null;

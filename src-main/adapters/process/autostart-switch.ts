@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { AutostartSetting } from '../../ports/autostart.ts';
 
 /** The system's service manager may be slow to respond. */
@@ -37,6 +38,6 @@ function parseFailure(stderr: string): FailureError {
     const { message, hint } = (JSON.parse(stderr) as { error: { message: string; hint: string } }).error;
     return new FailureError({ code: 'internal', message, hint });
   } catch {
-    return new FailureError({ code: 'internal', message: 'The system did not answer.', hint: 'Try: skein service on' });
+    return new FailureError({ code: 'internal', message: msg('run.systemSilent'), hint: msg('run.tryServiceOn') });
   }
 }

@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type {
   ProcessExit,
@@ -108,9 +109,9 @@ export class ChildProcessRunner implements ProcessRunner {
   }
 
   async start(request: ProcessRequest): Promise<Result<RunningProcess>> {
-    if (this.#stopped) return fail('not-running', 'this node is stopping and starts no programs');
+    if (this.#stopped) return fail('not-running', msg('run.nodeStopping'));
     if (this.#children.size >= processesMax)
-      return fail('limit-reached', `${String(processesMax)} programs are already running`);
+      return fail('limit-reached', msg('run.tooManyProcesses', { max: String(processesMax) }));
     const id = ++this.#counter;
     const mark = `${this.#runPrefix}${String(id)}`;
     const exit = Promise.withResolvers<ProcessExit>();
@@ -231,11 +232,11 @@ export class ChildProcessRunner implements ProcessRunner {
     for (const child of children) {
       child.taken(false);
       clearTimeout(child.unheard);
-      if (child.pid === 0) child.started(fail('internal', `the helper process that starts programs exited: ${reason}`));
+      if (child.pid === 0) child.started(fail('internal', msg('run.helperExited', { reason })));
       else
         child.ended({
           type: 'killed',
-          reason: `the helper process that starts programs exited: ${reason}`,
+          reason: msg('run.helperExited', { reason }),
           dropped: { stdout: 0, stderr: 0 },
         });
     }

@@ -1,5 +1,6 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { lineReader, type HelperCommand, type HelperReport } from './spawn-messages.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 export interface SpawnHelperClientOptions {
   readonly nodePath: string;
@@ -52,7 +53,7 @@ export class SpawnHelperClient {
     };
     this.#reportGone = gone;
     this.#child.on('error', (error) => gone(error.message));
-    this.#child.on('close', (code, signal) => gone(`it ended with ${String(signal ?? code)}.`));
+    this.#child.on('close', (code, signal) => gone(msg('run.helperSignalled', { signal: String(signal ?? code) })));
     // The pipe breaks when the helper exits; the handlers above report that.
     this.#child.stdin.on('error', (error) => {
       stderrTail = (stderrTail + error.message).slice(-stderrTailCharsMax);
@@ -74,7 +75,7 @@ export class SpawnHelperClient {
   /** Kills an unresponsive helper and reports it as gone immediately. */
   abandon(): void {
     this.#child.kill('SIGKILL');
-    this.#reportGone('it did not answer.');
+    this.#reportGone(msg('run.helperSilent'));
   }
 
   /** Closes the helper's stdin, which makes it kill all its process trees and exit. */

@@ -17,6 +17,7 @@ import {
 } from './spawn-messages.ts';
 import { TrackedTree } from './tracked-tree.ts';
 import { killJob } from '../../windows/job-object.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 const markPrefix = process.argv[2] ?? '';
 const children = new Map<number, SupervisedProcess>();
@@ -25,7 +26,7 @@ const starting = new Map<number, Promise<void>>();
 let isExiting = false;
 let guarded: readonly GuardedTree[] = [];
 const lease = new LeaseWatchdog(({ graceMs }) => {
-  const reason = 'the lease of this machine could not be renewed in time';
+  const reason = msg('run.leaseNotRenewed');
   const killAfter = (afterMs: number) => (child: SupervisedProcess) => {
     if (!child.outlivesLease) child.kill(afterMs, { type: 'killed', reason });
   };

@@ -14,6 +14,7 @@ import type { HelperExit, HelperReport, StartProcessCommand } from './spawn-mess
 import { spawnWithNode, type SpawnedProcess } from './spawned-process.ts';
 import { isJobRunning, killJob } from '../../windows/job-object.ts';
 import { firstLine } from '../../windows/resolve-command.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** How long a process that timed out gets to clean up before it is killed. */
 const timeoutGraceMs = 2_000;
@@ -256,29 +257,29 @@ function refuse(command: StartProcessCommand, error: unknown, report: Report): v
       type: 'refused',
       id: command.id,
       code: 'internal',
-      message: `the working folder ${command.cwd} does not exist`,
+      message: msg('run.workingFolderMissing', { cwd: command.cwd }),
     });
   } else if (code === 'ENOENT' && program.includes('/') && /^#!.*\r$/s.test(firstLine(resolve(command.cwd, program)))) {
     // The script was saved on Windows, so the kernel looked for an interpreter whose name ends in a carriage return.
-    const message = `${program} has Windows line endings; save it with LF`;
+    const message = msg('run.windowsLineEndings', { program });
     report({ type: 'refused', id: command.id, code: 'bad-input', message });
   } else if (code === 'ENOENT') {
     report({
       type: 'refused',
       id: command.id,
       code: 'not-found',
-      message: `there is no program ${program} on this machine`,
+      message: msg('run.programMissing', { program }),
     });
   } else if (code === 'EACCES' || code === 'EPERM') {
     report({
       type: 'refused',
       id: command.id,
       code: 'not-authorised',
-      message: `${program} may not be executed here (${reason})`,
+      message: msg('run.programNotExecutable', { program, reason }),
     });
   } else {
     // The command is at fault, not this machine: see `resolveSpawnArguments`.
     const failure = code === 'ENOEXEC' && process.platform === 'win32' ? 'bad-input' : 'internal';
-    report({ type: 'refused', id: command.id, code: failure, message: `cannot start ${program}: ${reason}` });
+    report({ type: 'refused', id: command.id, code: failure, message: msg('run.cannotStart', { program, reason }) });
   }
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type NetConnectOpts, type Socket } from 'node:net';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 import { DoubleBufferedReader } from './double-buffered-reader.ts';
 
@@ -56,7 +57,7 @@ function wrapSocket(
   // Errors are reported by the next read or write.
   socket.on('error', () => undefined);
   const broken = (cause?: unknown): FailureError =>
-    new FailureError({ code: 'peer-unreachable', message: 'The local program has closed the connection.' }, { cause });
+    new FailureError({ code: 'peer-unreachable', message: msg('network.localProgramClosed') }, { cause });
   return {
     async write(bytes) {
       if (!socket.writable) throw broken(socket.errored);
@@ -85,11 +86,11 @@ function wrapSocket(
 }
 
 function unreachableFailure(target: LocalTarget) {
-  const where = 'port' in target ? `port ${target.port}` : target.path;
+  const where = 'port' in target ? msg('network.port', { port: target.port }) : target.path;
   return {
     code: 'peer-unreachable',
-    message: `No program answers at ${where} of that machine.`,
-    hint: 'Check that it runs there.',
+    message: msg('network.noProgramAnswers', { where }),
+    hint: msg('network.checkProgramRuns'),
   } as const;
 }
 
@@ -98,14 +99,14 @@ function listenFailure(port: number, cause: unknown) {
   if (code === 'EADDRINUSE')
     return {
       code: 'port-in-use',
-      message: `Port ${port} of this machine is used by another program.`,
-      hint: 'Choose another, or leave it out to get a free one.',
+      message: msg('network.localPortInUse', { port }),
+      hint: msg('network.chooseOrOmitPort'),
     } as const;
   if (code === 'EACCES')
     return {
       code: 'not-authorised',
-      message: `This user may not listen on port ${port}.`,
-      hint: 'Choose a port above 1023.',
+      message: msg('network.localPortDenied', { port }),
+      hint: msg('network.chooseHighLocalPort'),
     } as const;
-  return { code: 'internal', message: `Cannot listen on port ${port}: ${String(cause)}` } as const;
+  return { code: 'internal', message: msg('network.cannotListen', { port, cause: String(cause) }) } as const;
 }

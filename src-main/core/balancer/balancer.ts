@@ -1,5 +1,6 @@
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** A backend that the load balancer may send work to. */
 export interface BalancerCandidate {
@@ -59,9 +60,9 @@ export class Balancer {
     const [first, ...others] = available;
     if (first === undefined) {
       const longest = minBy(candidates, ({ id }) => this.#stateOf(id).restsUntil);
-      return longest === null ? null : { id: longest.id, reason: 'the one that failed least recently' };
+      return longest === null ? null : { id: longest.id, reason: msg('placement.failedLeastRecently') };
     }
-    if (others.length === 0) return { id: first.id, reason: 'the only one available' };
+    if (others.length === 0) return { id: first.id, reason: msg('placement.onlyInstance') };
     return this.#chooseAmong(available, policy, random);
   }
 
@@ -104,20 +105,20 @@ export class Balancer {
         const one = Math.floor(random() * available.length);
         const other = (one + 1 + Math.floor(random() * (available.length - 1))) % available.length;
         const pair = [available[one], available[other]].filter((candidate) => candidate !== undefined);
-        return toChoice(this.#leastBusy(pair), 'the less busy of two picked at random');
+        return toChoice(this.#leastBusy(pair), msg('placement.powerOfTwoChoices'));
       }
       case 'least-loaded':
-        return toChoice(this.#leastBusy(available), 'the least busy');
+        return toChoice(this.#leastBusy(available), msg('placement.leastBusyInstance'));
       case 'round-robin': {
         const inOrder = [...available].sort((left, right) => compareText(left.id, right.id));
-        return toChoice(inOrder.find(({ id }) => id > this.#last) ?? inOrder[0] ?? null, 'the next in turn');
+        return toChoice(inOrder.find(({ id }) => id > this.#last) ?? inOrder[0] ?? null, msg('placement.nextInstance'));
       }
       case 'weighted':
-        return toChoice(this.#nextWeighted(available), 'the next in turn, weighted by capacity');
+        return toChoice(this.#nextWeighted(available), msg('placement.nextWeightedInstance'));
       case 'nearest':
         return toChoice(
           minBy(available, ({ distanceMs }) => distanceMs ?? Number.POSITIVE_INFINITY),
-          'the nearest',
+          msg('placement.nearestInstance'),
         );
     }
   }

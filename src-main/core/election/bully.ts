@@ -1,5 +1,6 @@
 import { assertNever } from '../../../shared/assert.ts';
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { majority } from '../machine/quorum.ts';
 import type { Random } from '../machine/random.ts';
 import type { Instant } from '../machine/time.ts';
@@ -67,7 +68,7 @@ export class BullyElection {
    * rank.
    */
   #isHeir = false;
-  #reason = 'no coordinator seen since startup';
+  #reason = msg('log.noCoordinatorSinceStart');
   #attempt = 0;
   #preVotesGranted = new Set<NodeId>();
   #challenged = new Set<NodeId>();
@@ -126,7 +127,7 @@ export class BullyElection {
     if (!stays) {
       this.#coordinator = null;
       this.#heardAt = null;
-      this.#reason = 'the voters changed';
+      this.#reason = msg('log.votersChanged');
     }
     if (!this.#selfIsVoter) return this.#cancel('suspect');
     // A longer heartbeat interval announced to this node as a learner does not apply to a voter.
@@ -168,7 +169,7 @@ export class BullyElection {
   peerDisconnected(peer: NodeId): void {
     this.#connected.delete(peer);
     if (peer !== this.#coordinator || this.#state !== 'following') return;
-    this.#suspect(`the connection to the coordinator closed`);
+    this.#suspect(msg('log.coordinatorDisconnected'));
     if (this.#selfIsVoter) this.#armSuspicion(this.#random.below(20));
   }
 
@@ -243,7 +244,7 @@ export class BullyElection {
   /** After sleep, all knowledge of other nodes is stale, so wait a full suspicion timeout first. */
   woke(): void {
     this.#heardAt = null;
-    this.#reason = 'this machine woke up';
+    this.#reason = msg('log.wokeUp');
     this.#follow();
     if (this.#selfIsVoter) this.#armSuspicion(this.#timing.suspectMs);
   }
@@ -253,17 +254,17 @@ export class BullyElection {
     if (timer === 'suspect') return this.#onSuspectTimer(now);
     switch (this.#state) {
       case 'pre-voting':
-        this.lost('not enough voters answered');
+        this.lost(msg('log.tooFewAnswers'));
         break;
       case 'challenging':
-        this.#startPhase1('no voter of higher rank answered');
+        this.#startPhase1(msg('log.noHigherRankAnswered'));
         break;
       case 'deferring':
-        this.#startPhase1('the voter of higher rank did not take over in time');
+        this.#startPhase1(msg('log.higherRankTimedOut'));
         break;
       case 'trying':
         this.#out.push({ type: 'give-up' });
-        this.lost('no majority answered the election in time');
+        this.lost(msg('log.electionTimedOut'));
         break;
       case 'following':
       case 'leading':
@@ -283,7 +284,7 @@ export class BullyElection {
     }
     if (this.#coordinator !== null) {
       this.#silentCoordinator = this.#coordinator;
-      this.#suspect(`the coordinator was silent for ${Math.round(afterMs)} ms`);
+      this.#suspect(msg('log.coordinatorSilentFor', { afterMs: Math.round(afterMs) }));
     }
     this.#preVote();
   }
@@ -312,7 +313,7 @@ export class BullyElection {
    * connection may stay open long after it has failed, and waiting for its answer would only prolong the outage.
    */
   #challenge(): void {
-    if (this.#isHeir) return this.#startPhase1('it was the coordinator until the voters changed');
+    if (this.#isHeir) return this.#startPhase1(msg('log.previousCoordinator'));
     this.#challenged = new Set(
       this.#voters
         .filter((voter) => this.#outranksSelf(voter) && this.#isReachable(voter.node))
@@ -373,12 +374,12 @@ export class BullyElection {
    * block it or other candidates. Connections preserve order, so the request cannot date from before that node won.
    */
   #suspectIfCoordinator(candidate: NodeId): void {
-    if (candidate === this.#coordinator && candidate !== this.#self) this.#suspect('the coordinator asks for votes');
+    if (candidate === this.#coordinator && candidate !== this.#self) this.#suspect(msg('log.coordinatorAsksForVotes'));
   }
 
   #onPreVoteAnswer(from: NodeId, message: MessageOfType<'pre-vote-answer'>): void {
     if (this.#state !== 'pre-voting' || message.attempt !== this.#attempt) return;
-    if (message.coordinatorAlive) return this.lost('another voter is still in contact with the coordinator');
+    if (message.coordinatorAlive) return this.lost(msg('log.voterSeesCoordinator'));
     this.#preVotesGranted.add(from);
     if (this.#preVotesGranted.size >= this.#quorum) this.#challenge();
   }
@@ -389,7 +390,7 @@ export class BullyElection {
     const verdict = alive ? 'coordinator-alive' : this.#reachesQuorum() && !this.reluctant ? 'fit' : 'not-fit';
     this.#send(from, { type: 'answer', attempt: message.attempt, verdict });
     if (verdict === 'fit' && this.#state === 'following') {
-      this.#reason = 'a voter of lower rank started an election';
+      this.#reason = msg('log.lowerRankStartedElection');
       this.#preVote();
     }
   }
@@ -406,11 +407,11 @@ export class BullyElection {
         this.#arm('election', 2 * this.#timing.answerMs);
         break;
       case 'coordinator-alive':
-        this.lost('a voter of higher rank is still in contact with the coordinator');
+        this.lost(msg('log.higherRankSeesCoordinator'));
         break;
       case 'not-fit':
         this.#challenged.delete(from);
-        if (this.#challenged.size === 0) this.#startPhase1('voters of higher rank cannot reach a quorum');
+        if (this.#challenged.size === 0) this.#startPhase1(msg('log.higherRanksLackQuorum'));
         break;
       default:
         assertNever(message.verdict);

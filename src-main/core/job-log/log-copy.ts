@@ -1,5 +1,6 @@
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { slot, type JobId, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { firstJobLogLevel, resilientJobsLevel } from '../levels/feature-levels.ts';
 import { firstLocalJob } from '../machine/limits.ts';
 import type { ApplyResult } from '../state-machine/apply-result.ts';
@@ -62,11 +63,11 @@ export class LogCopy {
     const state = restored.value;
     const records = state.tasks.toSnapshot();
     if (records.jobs.some(({ submitter, signature }) => submitter !== owner || signature === undefined))
-      return fail('malformed', 'the job log holds a job that its owner has not signed');
+      return fail('malformed', msg('log.unsignedJob'));
     if (snapshot.jobs === undefined) return ok(new LogCopy(owner, state, snapshot.slot));
     const known = new Map([...(base?.state.tasks.records() ?? []), ...records.jobs].map((job) => [job.id, job]));
     const jobs = [...new Set(snapshot.jobs)].flatMap((id) => known.get(id) ?? []);
-    if (jobs.length < snapshot.jobs.length) return fail('malformed', 'the snapshot of a job log is incomplete');
+    if (jobs.length < snapshot.jobs.length) return fail('malformed', msg('log.incompleteSnapshot'));
     return ok(new LogCopy(owner, { ...state, tasks: TaskTable.restore({ ...records, jobs }) }, snapshot.slot));
   }
 

@@ -2,6 +2,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { KvKey, NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { kvBytesMax, kvKeysMax, kvKeysPerSessionMax, kvTransactionBytesMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import { ChangeHistory } from './change-history.ts';
@@ -202,13 +203,13 @@ export class KvStore {
       bytes += (operation.type === 'put' ? bytesOf(operation.key, operation.value) : 0) - existingBytes;
       if (session !== null && session !== existing?.session) bySession.set(session, (bySession.get(session) ?? 0) + 1);
     }
-    if (keys > kvKeysMax && keys > this.size) return storeFull(`${kvKeysMax} keys are stored`);
+    if (keys > kvKeysMax && keys > this.size) return storeFull(msg('stored.tooManyKeys', { max: kvKeysMax }));
     if (bytes > kvBytesMax && bytes > this.#bytes)
-      return storeFull(`keys and values would take ${bytes} bytes of ${kvBytesMax}`);
+      return storeFull(msg('stored.storeFull', { bytes, max: kvBytesMax }));
     if (answerBytes > kvTransactionBytesMax) return responseTooLarge(answerBytes);
     for (const [session, added] of bySession) {
       if ((this.#keysBySession.get(session)?.size ?? 0) + added > kvKeysPerSessionMax) {
-        return storeFull(`a session may have ${kvKeysPerSessionMax} keys that end with it`);
+        return storeFull(msg('stored.tooManySessionKeys', { max: kvKeysPerSessionMax }));
       }
     }
     return null;
@@ -218,17 +219,13 @@ export class KvStore {
 const bytesOf = (key: string, value: string): number => utf8Bytes(key) + utf8Bytes(value);
 
 const deadSession = (session: SessionId): Failure =>
-  fail(
-    'not-found',
-    `session ${session} is not alive: a key cannot end with it`,
-    'Ask again once this machine has a session.',
-  ).failure;
+  fail('not-found', msg('stored.keySessionEnded', { session }), msg('stored.retryWithSession')).failure;
 
-const storeFull = (what: string): Failure => fail('limit-reached', what, 'Delete keys that nobody needs.').failure;
+const storeFull = (what: string): Failure => fail('limit-reached', what, msg('stored.deleteKeys')).failure;
 
 const responseTooLarge = (bytes: number): Failure =>
   fail(
     'limit-reached',
-    `the transaction would answer ${bytes} bytes; ${kvTransactionBytesMax} is the most`,
-    'Read some of the keys by themselves.',
+    msg('stored.responseTooLarge', { bytes, max: kvTransactionBytesMax }),
+    msg('stored.readKeysSeparately'),
   ).failure;

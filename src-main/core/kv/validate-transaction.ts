@@ -1,5 +1,6 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { kvKeyCharsMax, kvStepsPerTransactionMax, kvTransactionBytesMax, kvValueBytesMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { KvOperation, KvTransaction } from './commands.ts';
@@ -19,12 +20,12 @@ const isValidKey = (key: string): boolean =>
 export function validateKvTransaction({ compares, thenOperations, elseOperations }: KvTransaction): Failure | null {
   const counts = [compares.length, thenOperations.length, elseOperations.length];
   if (Math.max(...counts) > kvStepsPerTransactionMax) {
-    return badInput(`a transaction has at most ${kvStepsPerTransactionMax} comparisons and operations of a branch`);
+    return badInput(msg('stored.tooManyOperations', { max: kvStepsPerTransactionMax }));
   }
   const keysOk = thenOperations.every(hasValidKey) && elseOperations.every(hasValidKey) && compares.every(hasValidKey);
-  if (!keysOk) return badInput(`a key must have 1 to ${kvKeyCharsMax} characters, none of them control characters`);
+  if (!keysOk) return badInput(msg('stored.invalidKey', { max: kvKeyCharsMax }));
   const twice = findDuplicateKey(thenOperations) ?? findDuplicateKey(elseOperations);
-  if (twice !== null) return badInput(`one branch of the transaction names ${twice} twice`);
+  if (twice !== null) return badInput(msg('stored.duplicateKey', { key: twice }));
   return validateSize([compares, thenOperations, elseOperations]);
 }
 
@@ -46,16 +47,16 @@ function validateSize(lists: readonly (readonly Step[])[]): Failure | null {
   if (largest > kvValueBytesMax) {
     return fail(
       'limit-reached',
-      `a value has ${largest} bytes; ${kvValueBytesMax} is the most`,
-      'Store large content as a file and put its hash here.',
+      msg('stored.valueTooLarge', { bytes: largest, max: kvValueBytesMax }),
+      msg('stored.storeHashInstead'),
     ).failure;
   }
   return total <= kvTransactionBytesMax
     ? null
     : fail(
         'limit-reached',
-        `the transaction has ${total} bytes; ${kvTransactionBytesMax} is the most`,
-        'Split it, if the parts need not take effect together.',
+        msg('stored.transactionTooLarge', { bytes: total, max: kvTransactionBytesMax }),
+        msg('stored.splitTransaction'),
       ).failure;
 }
 
@@ -69,4 +70,4 @@ function findDuplicateKey(operations: readonly KvOperation[]): string | null {
   return null;
 }
 
-const badInput = (message: string): Failure => fail('bad-input', message, 'Change the request.').failure;
+const badInput = (message: string): Failure => fail('bad-input', message, msg('stored.changeRequest')).failure;

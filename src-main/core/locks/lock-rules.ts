@@ -1,5 +1,6 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { holdersPerLockMax, lockDelayMaxMs, locksPerRequestMax } from '../machine/limits.ts';
 import type { LockMode, RequestedLock } from './commands.ts';
 import type { Lock } from './records.ts';
@@ -33,25 +34,27 @@ export function checkLockKind(lock: Lock, mode: LockMode): Failure | null {
   if (used === undefined || describeKind(used) === describeKind(mode)) return null;
   return fail(
     'precondition-failed',
-    `lock ${lock.name} is in use as ${describeKind(used)}, not as ${describeKind(mode)}`,
-    'Everyone who uses a name must use it in the same way. Wait until it is free, or take another name.',
+    msg('stored.lockModeConflict', { name: lock.name, used: describeKind(used), mode: describeKind(mode) }),
+    msg('stored.useSameLockMode'),
   ).failure;
 }
 
 const describeKind = (mode: LockMode): string =>
-  mode.type === 'permit' ? `a semaphore of ${mode.permits}` : 'a lock for readers and writers';
+  mode.type === 'permit' ? msg('stored.semaphore', { permits: mode.permits }) : msg('stored.readWriteLock');
 
 /** Validates a lock request independently of the state. Returns null if it is valid. */
 export function validateLockRequest(requested: readonly RequestedLock[], delayMs: number): Failure | null {
   if (requested.length < 1 || requested.length > locksPerRequestMax)
-    return badInput(`a request names 1 to ${locksPerRequestMax} locks`);
+    return badInput(msg('stored.invalidLockCount', { max: locksPerRequestMax }));
   if (new Set(requested.map(({ name }) => name)).size !== requested.length)
-    return badInput('a request names one lock twice');
+    return badInput(msg('stored.duplicateLock'));
   const wrong = requested.find(
     ({ mode }) => mode.type === 'permit' && !(mode.permits >= 1 && mode.permits <= permitsMax),
   );
-  if (wrong !== undefined) return badInput(`a semaphore has 1 to ${permitsMax} permits`);
-  return delayMs <= lockDelayMaxMs ? null : badInput(`a lock delay is at most ${lockDelayMaxMs / 1_000} s`);
+  if (wrong !== undefined) return badInput(msg('stored.invalidPermits', { max: permitsMax }));
+  return delayMs <= lockDelayMaxMs
+    ? null
+    : badInput(msg('stored.lockDelayTooLong', { seconds: lockDelayMaxMs / 1_000 }));
 }
 
-const badInput = (message: string): Failure => fail('bad-input', message, 'Change the request.').failure;
+const badInput = (message: string): Failure => fail('bad-input', message, msg('stored.changeRequest')).failure;

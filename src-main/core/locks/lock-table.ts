@@ -2,6 +2,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { compareText, fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { locksMax, waitersPerLockMax } from '../machine/limits.ts';
 import type { LockMode, LockOwner, RequestedLock } from './commands.ts';
 import { canGrantMode, checkLockKind } from './lock-rules.ts';
@@ -176,7 +177,7 @@ export class LockTable {
     if (lock === undefined || holder === undefined) return notHeldFailure(name, token, lock);
     if (holder.mode.type === 'shared') return ok([]);
     if (holder.mode.type === 'permit') {
-      return fail('precondition-failed', `lock ${name} is a semaphore: it has no readers and writers`);
+      return fail('precondition-failed', msg('stored.semaphoreHasNoModes', { name }));
     }
     const reader: LockHolder = { ...holder, mode: { type: 'shared' } };
     lock.holders = lock.holders.map((each) => (each === holder ? reader : each));
@@ -258,7 +259,7 @@ export class LockTable {
   endDelay(name: LockName, since: Slot, moment: LockLogPosition): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     if (lock === undefined || !lock.delays.some((delay) => delay.since === since)) {
-      return fail('precondition-failed', `lock ${name} has no delay since slot ${since}`, 'It is over already.');
+      return fail('precondition-failed', msg('stored.noLockDelay', { name, since }), msg('stored.delayOver'));
     }
     lock.delays = lock.delays.filter((delay) => delay.since !== since);
     const changes = this.#grantWaiting([lock], moment);
@@ -310,8 +311,8 @@ export class LockTable {
     if (found.every(({ position, holder }) => position === 0 && holder === undefined)) return null;
     return fail(
       'precondition-failed',
-      `${claim.owner} has asked for ${wishes.map(({ name }) => name).join(', ')} before, in another way`,
-      'Release what it holds first. A reader never becomes a writer in place: two of them would wait for each other.',
+      msg('stored.conflictingLockRequest', { owner: claim.owner, locks: wishes.map(({ name }) => name).join(', ') }),
+      msg('stored.releaseBeforeUpgrade'),
     );
   }
 
@@ -319,7 +320,8 @@ export class LockTable {
     const created = wishes.filter(({ name }) => !this.#locks.has(name)).length;
     const named = wishes.filter(({ name }) => this.#free.has(name)).length;
     if (this.#locks.size + created > locksMax && this.#free.size - named < this.#locks.size + created - locksMax) {
-      return fail('limit-reached', `${locksMax} locks are held`, 'Release some, or use fewer different names.').failure;
+      return fail('limit-reached', msg('stored.tooManyLocks', { max: locksMax }), msg('stored.releaseSomeLocks'))
+        .failure;
     }
     for (const { name, mode } of wishes) {
       const lock = this.#locks.get(name);
@@ -328,7 +330,11 @@ export class LockTable {
       if (problem !== null) return problem;
       if (!wait && (lock.waiters.length > 0 || !canGrantMode(lock, mode))) return heldFailure(lock, claim);
       if (lock.waiters.length >= waitersPerLockMax) {
-        return fail('limit-reached', `${waitersPerLockMax} wait for lock ${name}`, 'Try again later.').failure;
+        return fail(
+          'limit-reached',
+          msg('stored.tooManyLockWaiters', { max: waitersPerLockMax, name }),
+          msg('stored.tryLater'),
+        ).failure;
       }
     }
     return null;
@@ -477,23 +483,27 @@ function heldFailure(lock: Lock, claim: LockClaim): Failure {
   const [delay] = lock.delays;
   const by =
     holder !== undefined
-      ? `is held by ${holder.owner} with token ${holder.token}`
+      ? msg('stored.heldBy', { owner: holder.owner, token: holder.token })
       : delay !== undefined
-        ? `was lost by ${delay.holder.owner} and is not given to anyone for ${delay.delayMs / 1_000} s`
-        : 'has others in line';
-  const message = `lock ${lock.name} ${by}`;
-  return fail('precondition-failed', message, `Wait for it, or try again later. Asked by ${claim.owner}.`).failure;
+        ? msg('stored.inLockDelay', { owner: delay.holder.owner, seconds: delay.delayMs / 1_000 })
+        : msg('stored.hasWaiters');
+  const message = msg('stored.lockUnavailable', { name: lock.name, status: by });
+  return fail('precondition-failed', message, msg('stored.waitForLock', { owner: claim.owner })).failure;
 }
 
 function notHeldFailure(name: LockName, token: FencingToken, lock: Lock | undefined): ReturnType<typeof fail> {
   const [holder, ...more] = lock?.holders ?? [];
   const now =
     holder === undefined
-      ? 'nobody holds it'
-      : `${holder.owner} holds it with token ${holder.token}${more.length > 0 ? `, and ${more.length} more` : ''}`;
+      ? msg('stored.noHolder')
+      : msg('stored.holder', {
+          owner: holder.owner,
+          token: holder.token,
+          others: more.length > 0 ? `, ${msg('stored.andMore', { count: more.length })}` : '',
+        });
   return fail(
     'precondition-failed',
-    `lock ${name} is not held with token ${token}: ${now}`,
-    'Look at the lock again; whoever worked under the old token must stop.',
+    msg('stored.staleLockToken', { name, token, status: now }),
+    msg('stored.checkLockAgain'),
   );
 }

@@ -3,6 +3,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import type { NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /**
  * One run of a node process, as recorded in the log. `Capacity` is the machine's task capacity, which is opaque to this
@@ -59,18 +60,18 @@ export class Sessions<Capacity> {
     if (known !== undefined) {
       return known.node === session.node
         ? ok(null)
-        : fail('precondition-failed', `session ${session.id} belongs to another machine`, 'Restart this node.');
+        : fail('precondition-failed', msg('stored.foreignSession', { id: session.id }), msg('stored.restartNode'));
     }
     const earlier = this.ofNode(session.node);
     if (earlier !== null && isLaterRun(earlier.id, session.id)) {
       return fail(
         'precondition-failed',
-        `session ${session.id} is an earlier run than ${earlier.id}, which is alive`,
-        'Only the latest run of a machine may open a session. Check that its state directory is not used twice.',
+        msg('stored.supersededSession', { id: session.id, newer: earlier.id }),
+        msg('stored.checkHomeUsedOnce'),
       );
     }
     if (earlier === null && this.#byId.size >= membersMax) {
-      return fail('limit-reached', `${membersMax} sessions are open`, 'Wait until a machine leaves, or revoke one.');
+      return fail('limit-reached', msg('stored.tooManySessions', { max: membersMax }), msg('stored.waitForSession'));
     }
     if (earlier !== null) this.end(earlier.id);
     this.#byId.set(session.id, session);
@@ -112,8 +113,8 @@ export const sessionNotAlive = (
   ok: false,
   failure: {
     code: 'not-found',
-    message: `session ${id} is not alive: it expired, was closed, or a later run of its machine replaced it`,
-    hint: 'Open a new session. Whatever the old one held or ran is lost.',
+    message: msg('stored.sessionEnded', { id }),
+    hint: msg('stored.openNewSession'),
   },
 });
 

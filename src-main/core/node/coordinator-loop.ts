@@ -1,5 +1,6 @@
 import { nodeId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { batchedRenewalsLevel, rolesLevel } from '../levels/feature-levels.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
@@ -48,8 +49,8 @@ const reviewsUntilIdle = 20;
 const reviewIntervalWhenIdle = 5;
 
 const departureLabels: Readonly<Record<Departure, string>> = {
-  leave: 'leave the swarm',
-  shutdown: 'shut down',
+  leave: msg('log.leaveSwarm'),
+  shutdown: msg('log.shutDown'),
   suspend: 'sleep',
 };
 
@@ -135,7 +136,7 @@ export class CoordinatorLoop {
     if (departure === null || !replica.serving) return;
     this.reviewVoters(now);
     if (node !== self || proposals.wantedVoters !== null) return;
-    this.handOver(now, null, `its machine is about to ${departureLabels[departure]}`);
+    this.handOver(now, null, msg('log.aboutToDepart', { departure: departureLabels[departure] }));
   }
 
   /** Whether no client is waiting for the latest entries, so that the next heartbeat can announce their commit. */
@@ -211,7 +212,7 @@ export class CoordinatorLoop {
     );
     if (preferred === null) return;
     this.#preferredAt = now;
-    this.handOver(now, preferred, 'it is the preferred coordinator');
+    this.handOver(now, preferred, msg('log.preferredCoordinator'));
   }
 
   assign(assignments: readonly Assignment[]): void {

@@ -1,5 +1,6 @@
 import { assertNever } from '../../../shared/assert.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { BullyElection } from '../election/bully.ts';
 import type { Random } from '../machine/random.ts';
 import { instant, type Instant } from '../machine/time.ts';
@@ -71,7 +72,7 @@ export class Leadership {
     if (!current || config?.id !== ballot.config || !replica.hasSeat || replica.phase !== 'idle') return;
     bully.takeOver();
     replica.tryToLead(now, 0, ballot);
-    this.updateRole(`handed over: ${reason}`);
+    this.updateRole(msg('log.handedOver', { reason }));
   }
 
   /** C.3 rule 5: after sleep, all beliefs about other nodes are discarded before anything else is handled. */
@@ -81,8 +82,8 @@ export class Leadership {
     work.woke();
     linearizableReads.endCoordination();
     bully.woke();
-    roleState.clearCoordinator('this machine woke up');
-    this.updateRole('this machine woke up');
+    roleState.clearCoordinator(msg('log.wokeUp'));
+    this.updateRole(msg('log.wokeUp'));
   }
 
   /** A node with a full disk should not coordinate, because the log grows fastest on the coordinator. */
@@ -92,15 +93,15 @@ export class Leadership {
     bully.reluctant = full;
     if (!full || replica.phase === 'idle') return;
     replica.stepDown();
-    this.end('the disk of this machine is full');
+    this.end(msg('log.ownDiskFull'));
   }
 
   awaitEpoch(): void {
     const { proposals, bully, roleState } = this.#options;
     proposals.clear();
     bully.configure([], false);
-    roleState.clearCoordinator('a new epoch is being opened');
-    this.updateRole('a new epoch is being opened');
+    roleState.clearCoordinator(msg('log.openingEpoch'));
+    this.updateRole(msg('log.openingEpoch'));
   }
 
   onHeartbeatTimer(now: Instant): void {
@@ -110,7 +111,7 @@ export class Leadership {
     const timeoutMs = timing.quorumMs + audience.beatMs - timing.heartbeatMs;
     if (quorumAt !== null && now - quorumAt > timeoutMs) {
       replica.stepDown();
-      this.end(`no quorum of voters answered for ${timeoutMs} ms`);
+      this.end(msg('log.quorumSilent', { timeoutMs }));
       return;
     }
     work.onBeat(now);
@@ -139,7 +140,7 @@ export class Leadership {
           break;
         case 'give-up':
           replica.stepDown();
-          this.updateRole('no majority answered the election in time');
+          this.updateRole(msg('log.electionTimedOut'));
           break;
         case 'suspected':
           roleState.clearCoordinator(output.reason);
@@ -161,7 +162,7 @@ export class Leadership {
     bully.coordinatorHeard(now, coordinator, pauseMs);
     if (!roleState.follow(coordinator, ballot)) return;
     this.#resendPending();
-    this.updateRole('follows the coordinator');
+    this.updateRole(msg('log.following'));
     requestForwarder.sendDue(now);
     consistencyChecker.onFollowing();
   }
@@ -178,7 +179,7 @@ export class Leadership {
     consistencyChecker.beginTerm();
     this.#resendPending();
     roleState.coordinate(self, ballot);
-    this.updateRole('a majority of the voters elected it');
+    this.updateRole(msg('log.elected'));
     replica.heartbeat(now, [...connected], now);
     arm('heartbeat', timing.heartbeatMs);
   }
@@ -207,7 +208,7 @@ export class Leadership {
     if (isHeir) replica.push([...connected]);
     this.#resendPending();
     emit({ type: 'config-changed', config });
-    this.updateRole('the voters changed');
+    this.updateRole(msg('log.votersChanged'));
   }
 
   updateRole(reason: string): void {

@@ -1,5 +1,6 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Request } from '../state-machine/command.ts';
 import { requiredLevelOf } from '../state-machine/command-table.ts';
 import type { SwarmState } from '../state-machine/state.ts';
@@ -47,15 +48,15 @@ export function checkFeatureLevel(what: string, level: number, view: LevelView):
   if (level <= view.state.levels.level) return null;
   return {
     code: 'unsupported-version',
-    message: `${what} needs every machine of the swarm to run a newer version of Skein${describeBlockers(level, view)}.`,
-    hint: 'Update Skein there, or remove machines that will not come back; then try again.',
+    message: msg('feature.needsUpdate', { what, detail: describeBlockers(level, view) }),
+    hint: msg('feature.updateOrRemove'),
   };
 }
 
 function describeBlockers(level: number, view: LevelView): string {
   const { levels } = view.state;
   const names = membersBelow(level, view).map((node) => levels.versionOf(node)?.name ?? node);
-  if (names.length === 0) return '; the last of them has just been updated';
-  const more = names.length > namedMax ? ` and ${names.length - namedMax} more` : '';
-  return `, and some machines still run an older version or have not reported theirs: ${names.slice(0, namedMax).join(', ')}${more}`;
+  if (names.length === 0) return `; ${msg('feature.justUpdated')}`;
+  const more = names.length > namedMax ? ` ${msg('node.andMore', { count: names.length - namedMax })}` : '';
+  return `, ${msg('feature.outdatedMachines', { names: names.slice(0, namedMax).join(', '), more })}`;
 }

@@ -1,6 +1,7 @@
 import { assertNever } from '../../../shared/assert.ts';
 import { type LockName, type NodeId, type SessionId, type Slot } from '../../../shared/domain/ids.ts';
 import type { MemberRole, Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { BullyElection } from '../election/bully.ts';
 import type { Machine } from '../machine/protocol-machine.ts';
 import type { Random } from '../machine/random.ts';
@@ -255,7 +256,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #stopIfDiverged(): void {
     if (this.#consistencyChecker.diverged === null) return;
     this.#replica.stepDown();
-    this.#leadership.end('the state of this machine differs from that of the majority');
+    this.#leadership.end(msg('log.stateDiverged'));
   }
 
   /**
@@ -267,7 +268,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     if (this.#reportedOutdated) return [];
     this.#reportedOutdated = true;
     this.#replica.stepDown();
-    this.#roleState.retire('the swarm uses features that this version of Skein does not support');
+    this.#roleState.retire(msg('log.unsupportedFeatures'));
     this.#effects.emit({ type: 'outdated', outdated });
     return this.#effects.take();
   }
@@ -348,7 +349,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#requestForwarder.sendDue(now);
         if (this.#replica.phase === 'preparing') this.#replica.repeatPrepare(now);
         // Learners take no part in elections, so they detect a silent coordinator here.
-        if (this.#bully.hearsCoordinator(now) === null) this.#roleState.clearCoordinator('the coordinator is silent');
+        if (this.#bully.hearsCoordinator(now) === null) this.#roleState.clearCoordinator(msg('log.coordinatorSilent'));
         this.#linearizableReads.expire(now);
         this.#pullWithoutCoordinator(now);
         this.#coordinatorLoop.repeatDeparture(now);
@@ -406,7 +407,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     const outcome = this.#replica.take();
     for (const effect of outcome.effects) this.#effects.push(effect);
     // Handle the loss first. Otherwise it would cancel the deferral to the winner and discard what was heard from it.
-    if (outcome.attempt === 'lost') this.#leadership.end('a higher ballot took precedence');
+    if (outcome.attempt === 'lost') this.#leadership.end(msg('log.higherBallot'));
     for (const effect of outcome.effects) {
       if (effect.type === 'send' && effect.message.type === 'promise') this.#bully.deferTo(effect.to);
     }

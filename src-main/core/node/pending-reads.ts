@@ -1,5 +1,6 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { outstandingReadsMax } from '../machine/limits.ts';
 import type { Instant } from '../machine/time.ts';
 import type { NodeEvent } from './messages.ts';
@@ -116,24 +117,24 @@ export class PendingReads {
 
 const tooManyReads: Failure = {
   code: 'limit-reached',
-  message: `${outstandingReadsMax} reads of this machine are unanswered`,
-  hint: 'Wait until some are answered, then try again.',
+  message: msg('log.tooManyReads', { max: outstandingReadsMax }),
+  hint: msg('log.waitForAnswers'),
 };
 
 const noCoordinator: Failure = {
   code: 'no-coordinator',
-  message: `No coordinator was found within ${linearizableReadTimeoutMs / 1_000} s to confirm that the data is current.`,
-  hint: 'Wait until a majority of the voters is reachable, or read the local copy.',
+  message: msg('log.readWithoutCoordinator', { seconds: linearizableReadTimeoutMs / 1_000 }),
+  hint: msg('log.waitOrReadLocally'),
 };
 
 const unanswered: Failure = {
   code: 'timed-out',
-  message: `The coordinator did not confirm within ${linearizableReadTimeoutMs / 1_000} s that the data is current.`,
-  hint: 'Try again, or read the local copy.',
+  message: msg('log.readUnconfirmed', { seconds: linearizableReadTimeoutMs / 1_000 }),
+  hint: msg('log.retryOrReadLocally'),
 };
 
 const farBehind: Failure = {
   code: 'timed-out',
-  message: `This machine did not catch up with the log within ${linearizableReadTimeoutMs / 1_000} s.`,
-  hint: 'Try again in a moment, or read the local copy.',
+  message: msg('log.readNotCaughtUp', { seconds: linearizableReadTimeoutMs / 1_000 }),
+  hint: msg('log.retrySoonOrReadLocally'),
 };

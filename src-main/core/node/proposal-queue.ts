@@ -1,5 +1,6 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { bytesInFlightMax, pendingRequestsMax } from '../machine/limits.ts';
 import type { Voter } from '../paxos/voters.ts';
 import type { AllowedDelay } from './group-commit.ts';
@@ -9,7 +10,7 @@ import { isEssential } from '../state-machine/command-table.ts';
 import { estimateCommandBytes } from './options.ts';
 import type { Command, Request } from '../state-machine/command.ts';
 
-const diskFull: Failure = { code: 'disk-full', message: 'the disk of the coordinator is full' };
+const diskFull: Failure = { code: 'disk-full', message: msg('log.coordinatorDiskFull') };
 
 /** What a coordinator has admitted but not yet proposed: requests while the window is full, and a change of voters. */
 export class ProposalQueue {
@@ -41,10 +42,10 @@ export class ProposalQueue {
    * round would make every later round slower.
    */
   admit(requests: readonly Request[], leading: boolean): Failure | null {
-    if (!leading) return { code: 'no-coordinator', message: 'this machine is not the coordinator' };
+    if (!leading) return { code: 'no-coordinator', message: msg('log.notCoordinator') };
     const fresh = requests.filter(({ client, sequence }) => this.#admitted.get(client)?.has(sequence) !== true);
     if (this.#pending.length + fresh.length > pendingRequestsMax) {
-      return { code: 'limit-reached', message: 'the coordinator has too many requests waiting' };
+      return { code: 'limit-reached', message: msg('log.coordinatorOverloaded') };
     }
     const taken = this.essentialOnly ? fresh.filter(({ command }) => isEssential(command)) : fresh;
     for (const request of taken) {

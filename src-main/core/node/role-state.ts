@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { sameBallot, type Ballot } from '../paxos/ballot.ts';
 import type { NodeEvent, NodeRole } from './messages.ts';
 
@@ -47,7 +48,7 @@ export class RoleState {
       type: 'coordinator-changed',
       coordinator: node,
       ballot,
-      reason: 'a majority of the voters elected it',
+      reason: msg('log.elected'),
     });
     return true;
   }

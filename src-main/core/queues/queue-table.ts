@@ -1,6 +1,7 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { compareText, type QueueName, type SessionId, type Slot } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import {
   largeMessageBytesMax,
   queueBytesMax,
@@ -66,18 +67,24 @@ export class QueueTable {
     if (longest > queueMessageBytesMax)
       return fail(
         'limit-reached',
-        `a message has ${longest} bytes; ${queueMessageBytesMax} is the most`,
-        'Put the name of a file or of a value into the queue, and the rest there.',
+        msg('stored.messageTooLarge', { bytes: longest, max: queueMessageBytesMax }),
+        msg('stored.enqueueReference'),
       ).failure;
     if (messages.some(({ large }) => (large?.bytes ?? 0) > largeMessageBytesMax))
-      return fail('limit-reached', `a message has more than ${largeMessageBytesMax} bytes`, 'Split it.').failure;
+      return fail(
+        'limit-reached',
+        msg('stored.messageOverLimit', { max: largeMessageBytesMax }),
+        msg('stored.splitMessage'),
+      ).failure;
     const queues = [...this.#queues.values()];
     const count = queues.reduce((sum, { size }) => sum + size, messages.length);
     const bytes = sizes.reduce((sum, size) => sum + size, this.bytes);
     if (count <= queueMessagesMax && bytes <= queueBytesMax) return null;
-    const what = count > queueMessagesMax ? `${queueMessagesMax} messages` : `${queueBytesMax} bytes of messages`;
-    return fail('limit-reached', `the queues of this swarm hold ${what} at the most`, 'Take some, or purge a queue.')
-      .failure;
+    const what =
+      count > queueMessagesMax
+        ? msg('stored.messageCount', { max: queueMessagesMax })
+        : msg('stored.messageBytes', { max: queueBytesMax });
+    return fail('limit-reached', msg('stored.queuesFull', { limit: what }), msg('stored.takeOrPurge')).failure;
   }
 
   /** Returns the queues that changed. */

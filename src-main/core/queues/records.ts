@@ -7,6 +7,7 @@ import type {
   Slot,
   WallTime,
 } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** The state of a message. Completed messages are deleted. */
 export type QueueMessageState =
@@ -58,8 +59,8 @@ export interface QueueMessage {
 }
 
 /** Reasons for tries that ended without a report from the consumer. */
-export const machineLostReason = 'The machine that had it was lost.';
-export const consumerDiedReason = 'The program that had it ended without finishing it.';
+export const machineLostReason = msg('stored.consumerMachineLost');
+export const consumerDiedReason = msg('stored.consumerExited');
 
 /**
  * What the end of a session means for the messages it holds:

@@ -16,6 +16,7 @@ import {
   type AllowedCommand,
 } from '../../../shared/domain/allowed-commands.ts';
 import { argvLengthMax } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { idCharsMax } from '../machine/limits.ts';
 import type { Capacity } from './command.ts';
 import {
@@ -57,7 +58,7 @@ export const allowedCommands = boxedList(
 
 const partialSharing: LevelRequirement = {
   level: sharedCapacityLevel,
-  what: 'A machine that lends others only a part of it',
+  what: msg('feature.partialSharing'),
 };
 
 export const acceptLimitsFields: FieldsOf<AcceptLimits> = {
@@ -66,7 +67,7 @@ export const acceptLimitsFields: FieldsOf<AcceptLimits> = {
   answers: list(3, answer, consentsMax),
   cores: added(4, count, partialSharing),
   memoryBytes: added(5, count, partialSharing),
-  saved: added(6, allowedCommands, { level: allowedCommandsLevel, what: 'A machine that runs only some saved jobs' }),
+  saved: added(6, allowedCommands, { level: allowedCommandsLevel, what: msg('feature.savedJobsOnly') }),
 };
 
 export const acceptLimits = record<AcceptLimits>('AcceptLimits', acceptLimitsFields);
@@ -76,5 +77,5 @@ export const acceptLimitsRequiredLevel = ({ capacity }: { readonly capacity: Cap
     ? null
     : (requiredLevelIn(acceptLimitsFields, capacity.limits) ?? {
         level: acceptLimitsLevel,
-        what: 'A machine that runs only some programs, or asks its owner first,',
+        what: msg('feature.restrictedPrograms'),
       });

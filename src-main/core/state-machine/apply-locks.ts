@@ -2,6 +2,7 @@ import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { validateLockRequest } from '../locks/lock-rules.ts';
 import type { LockChange } from '../locks/records.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
@@ -56,7 +57,7 @@ export function forceReleaseLock(
   { state, slot, at }: ApplyContext,
   command: CommandOf<'lock-force-released'>,
 ): ApplyResult {
-  const remark = `by ${command.by}: ${command.reason}`.slice(0, reasonCharsMax);
+  const remark = msg('stored.forcedBy', { by: command.by, reason: command.reason }).slice(0, reasonCharsMax);
   return toApplyResult(state.locks.forceRelease(command.name, command.expectedToken, remark, { slot, at }));
 }
 
@@ -105,20 +106,14 @@ function checkOwner(
   const [job, index, attempt] = [jobId(Number(match[1])), Number(match[2]), Number(match[3])];
   // Require the canonical owner name: a lock owned by `attempt:01.0#1` would outlive the attempt.
   if (owner === attemptOwner(job, index, attempt) && state.tasks.isLive(session, job, index, attempt)) return null;
-  return fail(
-    'precondition-failed',
-    `${owner} is not running in session ${session}`,
-    'Stop it: its result would be refused too.',
-  ).failure;
+  return fail('precondition-failed', msg('stored.attemptNotRunning', { owner, session }), msg('stored.stopAttempt'))
+    .failure;
 }
 
 function checkName(name: LockName): Failure | null {
   if (name.length >= 1 && name.length <= lockNameCharsMax && !hasControlCharacter(name)) return null;
-  return fail(
-    'bad-input',
-    `a lock name must have 1 to ${lockNameCharsMax} characters, none of them control characters`,
-    'Choose another name.',
-  ).failure;
+  return fail('bad-input', msg('stored.invalidLockName', { max: lockNameCharsMax }), msg('stored.chooseOtherName'))
+    .failure;
 }
 
 const checkText = (text: string, what: string): Failure | null =>
@@ -126,6 +121,6 @@ const checkText = (text: string, what: string): Failure | null =>
     ? null
     : fail(
         'bad-input',
-        `the ${what} of a lock request has ${text.length} characters; ${reasonCharsMax} is the most`,
-        'Shorten it.',
+        msg('stored.lockFieldTooLong', { field: what, count: text.length, max: reasonCharsMax }),
+        msg('stored.shortenIt'),
       ).failure;

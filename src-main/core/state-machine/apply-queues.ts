@@ -1,5 +1,6 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { QueueName } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { queuesMax, reasonCharsMax, takersPerQueueMax } from '../machine/limits.ts';
 import type { Queue, QueueLogPosition } from '../queues/queue.ts';
@@ -31,8 +32,8 @@ export function putMessages(
 
 const tooManyQueues = fail(
   'limit-reached',
-  `this swarm has ${queuesMax} queues`,
-  'Purge one that nobody needs: an empty queue goes.',
+  msg('stored.tooManyQueues', { max: queuesMax }),
+  msg('stored.purgeQueue'),
 ).failure;
 
 export function wantMessage(
@@ -47,7 +48,7 @@ export function wantMessage(
   const held = queue.heldBy(consumer);
   if (held !== null) return doneWith([{ type: 'message-taken', ...held }]);
   if (queue.takers.length >= takersPerQueueMax && !queue.isAwaitedBy(consumer))
-    return refused(fail('limit-reached', `${takersPerQueueMax} programs wait for messages of ${name}`).failure);
+    return refused(fail('limit-reached', msg('stored.tooManyConsumers', { max: takersPerQueueMax, name })).failure);
   queue.addWaiter(consumer);
   return doneWith(queueEvents(context, [queue]));
 }
@@ -78,11 +79,8 @@ export function settleMessage(context: ApplyContext, command: CommandOf<'message
   if (queue?.settle(message, session, token, boundedOutcome, context) === true)
     return doneWith(queueEvents(context, [queue]));
   return refused(
-    fail(
-      'precondition-failed',
-      `message ${message} of ${name} has been given to somebody else since, or is gone`,
-      'What this program did with it may be done a second time.',
-    ).failure,
+    fail('precondition-failed', msg('stored.staleDelivery', { message, name }), msg('stored.mayBeProcessedTwice'))
+      .failure,
   );
 }
 
@@ -106,7 +104,7 @@ export function retryMessages(
 }
 
 const noQueue = (name: QueueName) =>
-  fail('not-found', `there is no queue ${name}`, 'See what there is: skein queue list').failure;
+  fail('not-found', msg('stored.noSuchQueue', { name }), msg('stored.listQueues')).failure;
 
 export function endMessageDelay(
   context: ApplyContext,

@@ -1,4 +1,5 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { lowestLevel, safeDefaultsLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import type { Session } from '../locks/sessions.ts';
@@ -33,8 +34,8 @@ export function openSession(context: ApplyContext, command: CommandOf<'session-o
 const tooOldFor = (level: number, name: string, supports: number): Failure =>
   fail(
     'unsupported-version',
-    `the swarm has moved to level ${level}, and ${name} supports levels up to ${supports}`,
-    'Update Skein on that machine.',
+    msg('stored.levelUnsupported', { level, name, supports }),
+    msg('stored.updateThatMachine'),
   ).failure;
 
 export function renewSession({ state }: ApplyContext, command: CommandOf<'session-renewed'>): ApplyResult {
@@ -68,8 +69,8 @@ export function expireSession(context: ApplyContext, command: CommandOf<'session
   const session = sessions.get(command.session);
   if (session === null) return refused(sessionNotAlive(command.session).failure);
   if (session.renewal !== command.renewal) {
-    const message = `session ${session.id} was renewed (${session.renewal}) after renewal ${command.renewal}`;
-    return refused(fail('precondition-failed', message, 'Measure its time again from that renewal.').failure);
+    const message = msg('stored.sessionRenewed', { id: session.id, latest: session.renewal, renewal: command.renewal });
+    return refused(fail('precondition-failed', message, msg('stored.restartLeaseTimer')).failure);
   }
   sessions.end(session.id);
   return doneWith(endSession(context, session, 'expired'));

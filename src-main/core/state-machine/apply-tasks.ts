@@ -3,6 +3,7 @@ import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { fencingToken, ownerOf } from '../../../shared/domain/ids.ts';
 import type { JobId, SessionId } from '../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { signedJobsLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { reasonCharsMax, tasksPerCommandMax } from '../machine/limits.ts';
@@ -47,7 +48,7 @@ export function recordInputCopy({ state }: ApplyContext, command: CommandOf<'inp
   return doneWith();
 }
 
-const unsigned = fail('precondition-failed', 'the job is not signed by its submitter', 'Submit it again.').failure;
+const unsigned = fail('precondition-failed', msg('stored.unsignedJob'), msg('stored.submitAgain')).failure;
 
 /** Checks each assignment separately, because the state may have changed since the coordinator decided. */
 export function assignTasks(context: ApplyContext, { assignments }: CommandOf<'tasks-assigned'>): ApplyResult {
@@ -148,9 +149,9 @@ function staleEvents({ state }: ApplyContext, session: SessionId, key: AttemptKe
   const task = state.tasks.task(key.job, key.index);
   const now =
     task === null
-      ? 'the job has no such task'
-      : `the task is ${task.state}, its latest attempt is ${task.attemptCount}`;
-  const reason = `token ${key.token} of attempt ${key.attempt} is not the live one: ${now}`;
+      ? msg('stored.noSuchTaskInJob')
+      : msg('stored.taskStatus', { state: task.state, attemptCount: task.attemptCount });
+  const reason = msg('stored.staleAttemptToken', { token: key.token, attempt: key.attempt, status: now });
   const { job: id, index, attempt, token } = key;
   return [
     { type: 'result-refused', key: { job: id, index, attempt, token }, session, submitter: job.submitter, reason },
@@ -159,7 +160,7 @@ function staleEvents({ state }: ApplyContext, session: SessionId, key: AttemptKe
 
 export function cancelTasks(context: ApplyContext, command: CommandOf<'tasks-cancelled'>): ApplyResult {
   const because = command.reason === '' ? '' : `: ${command.reason}`;
-  const reason = truncateReason(`cancelled by ${command.by}${because}`);
+  const reason = truncateReason(msg('stored.cancelledBy', { by: command.by, because }));
   return toApplyResult(context, context.state.tasks.cancel(command.job, command.indices, reason, context.at));
 }
 
@@ -178,8 +179,8 @@ export function retryTasks(context: ApplyContext, command: CommandOf<'tasks-retr
     return refused(
       fail(
         'precondition-failed',
-        `the messages of tasks that failed are in the queue ${messages.queue} again`,
-        'Make a new job of them: skein submit --each-message QUEUE -- COMMAND',
+        msg('stored.messagesRequeued', { queue: messages.queue }),
+        msg('stored.submitMessagesAgain'),
       ).failure,
     );
   return toApplyResult(
@@ -206,8 +207,8 @@ const checkCount = (count: number): Failure | null =>
     ? null
     : fail(
         'limit-reached',
-        `${count} tasks in one entry; ${tasksPerCommandMax} is the most`,
-        'Send them in several requests.',
+        msg('stored.tooManyTasksInEntry', { count, max: tasksPerCommandMax }),
+        msg('stored.splitRequest'),
       ).failure;
 
 const truncateReason = (text: string): string =>

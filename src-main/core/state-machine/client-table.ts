@@ -1,6 +1,7 @@
 import { clientsMax, outstandingRequestsMax } from '../machine/limits.ts';
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Slot } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { CommandResult, Request } from './command.ts';
 
 interface Client {
@@ -117,18 +118,15 @@ function forgetAnswered(client: Client, answeredBelow: number): void {
 
 const forgotten = ({ client, sequence }: Request): CommandResult => ({
   type: 'refused',
-  failure: fail(
-    'unknown-outcome',
-    `request ${sequence} of ${client} may have taken effect earlier: its result is no longer kept`,
-    'Look at the present state before you ask again.',
-  ).failure,
+  failure: fail('unknown-outcome', msg('stored.resultForgotten', { sequence, client }), msg('stored.checkStateFirst'))
+    .failure,
 });
 
 const tooMany = ({ client }: Request): CommandResult => ({
   type: 'refused',
   failure: fail(
     'limit-reached',
-    `${client} has ${outstandingRequestsMax} requests whose answers it has not confirmed`,
-    'Wait for answers before you send more.',
+    msg('stored.tooManyUnconfirmed', { client, max: outstandingRequestsMax }),
+    msg('stored.waitForAnswers'),
   ).failure,
 });

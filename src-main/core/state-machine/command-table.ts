@@ -1,5 +1,6 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { jobControlLevel, privateJobsLevel } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { KvOperation } from '../kv/commands.ts';
 import {
   inventoryLevel,
@@ -76,32 +77,32 @@ const nobody = (): boolean => false;
 /** A machine may take locks for a task assigned to it, whatever its role. */
 const lockOfTask = {
   name: 'attempt-lock-requested',
-  right: anyRoleMay('take the lock of a task'),
+  right: anyRoleMay(msg('stored.takeTaskLock')),
   is: ({ owner }: CommandOf<'lock-requested' | 'locks-requested'>) => isAttemptOwner(owner),
 };
 
-const queuesRequirement: LevelRequirement = { level: queuesLevel, what: 'A queue' };
+const queuesRequirement: LevelRequirement = { level: queuesLevel, what: msg('feature.queue') };
 const balancedJobInLog: LevelRequirement = {
   level: unreachableLevel,
-  what: 'A job that its submitter gives out, in the log,',
+  what: msg('feature.balancedJobInLog'),
 };
-const longJobs: LevelRequirement = { level: longJobsLevel, what: `A job of more than ${tasksPerJobMax} tasks` };
+const longJobs: LevelRequirement = { level: longJobsLevel, what: msg('feature.longJob', { max: tasksPerJobMax }) };
 const longResults: LevelRequirement = {
   level: longResultsLevel,
-  what: `A job of more than ${tasksPerJobMax} tasks with results`,
+  what: msg('feature.longJobWithResults', { max: tasksPerJobMax }),
 };
 const missingExecutables: LevelRequirement = {
   level: missingExecutableLevel,
-  what: 'A job whose program some machines lack',
+  what: msg('feature.missingProgram'),
 };
-const signedJobs: LevelRequirement = { level: signedJobsLevel, what: 'A signed job' };
+const signedJobs: LevelRequirement = { level: signedJobsLevel, what: msg('feature.signedJob') };
 
-const resilientJobs: LevelRequirement = { level: resilientJobsLevel, what: 'A job that survives lost contact' };
+const resilientJobs: LevelRequirement = { level: resilientJobsLevel, what: msg('feature.resilientJob') };
 
 /** The rules for every log command. */
 export const commandTable: { readonly [Type in Command['type']]: CommandRule<CommandOf<Type>> } = {
   'session-opened': {
-    right: anyRoleMay('take part'),
+    right: anyRoleMay(msg('stored.participate')),
     isOwn: (from, command) => command.node === from && isOwnSession(from, command),
     whenFull: true,
     inJobLog: true,
@@ -109,34 +110,34 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: sessions.openSession,
   },
   'session-renewed': {
-    right: anyRoleMay('take part'),
+    right: anyRoleMay(msg('stored.participate')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: sessions.renewSession,
   },
   'sessions-renewed': {
-    right: onlyCoordinatorMay('renew the sessions of other machines'),
+    right: onlyCoordinatorMay(msg('stored.renewOtherSessions')),
     isOwn: nobody,
     whenFull: true,
-    requiredLevel: () => ({ level: batchedRenewalsLevel, what: 'One renewal for many sessions' }),
+    requiredLevel: () => ({ level: batchedRenewalsLevel, what: msg('feature.batchedRenewal') }),
     apply: sessions.renewSessions,
   },
   'session-closed': {
-    right: anyRoleMay('take part'),
+    right: anyRoleMay(msg('stored.participate')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
     apply: sessions.closeSession,
   },
   'session-expired': {
-    right: onlyCoordinatorMay('end the session of a machine'),
+    right: onlyCoordinatorMay(msg('stored.expireSession')),
     isOwn: nobody,
     whenFull: true,
     inJobLog: true,
     apply: sessions.expireSession,
   },
   'capacity-changed': {
-    right: anyRoleMay('take part'),
+    right: anyRoleMay(msg('stored.participate')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
@@ -144,84 +145,84 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: sessions.changeCapacity,
   },
   'machine-described': {
-    right: anyRoleMay('take part'),
+    right: anyRoleMay(msg('stored.participate')),
     isOwn: isOwnSession,
     whenFull: false,
     inJobLog: true,
     requiredLevel: ({ facts }) =>
       requiredLevelIn(machineAttributeFields, facts) ?? {
         level: inventoryLevel,
-        what: 'Telling what a machine can do',
+        what: msg('feature.machineAttributes'),
       },
     apply: describeMachine,
   },
   'level-raised': {
-    right: onlyCoordinatorMay('raise the feature level'),
+    right: onlyCoordinatorMay(msg('stored.raiseLevel')),
     isOwn: nobody,
     whenFull: false,
     inJobLog: true,
     apply: raiseLevel,
   },
   'ranks-changed': {
-    right: onlyCoordinatorMay('rank machines'),
+    right: onlyCoordinatorMay(msg('stored.rankMachines')),
     isOwn: nobody,
     whenFull: false,
     apply: changeRanks,
   },
   'rank-pinned': {
-    right: adminsMay('say which machine coordinates'),
+    right: adminsMay(msg('stored.pinCoordinator')),
     isOwn: anybody,
     whenFull: false,
     apply: pinRank,
   },
   'lock-requested': {
-    right: workersMay('take locks'),
+    right: workersMay(msg('stored.takeLocks')),
     lesser: lockOfTask,
     isOwn: isOwnSession,
     whenFull: false,
     apply: locks.requestLock,
   },
   'locks-requested': {
-    right: workersMay('take locks'),
+    right: workersMay(msg('stored.takeLocks')),
     lesser: lockOfTask,
     isOwn: isOwnSession,
     whenFull: false,
     requiredLevel: ({ ticketed }) =>
-      ticketed === true ? { level: ticketLevel, what: 'A lock whose token is known before its grant' } : null,
+      ticketed === true ? { level: ticketLevel, what: msg('feature.ticketedLock') } : null,
     apply: locks.requestLocks,
   },
   'lock-abandoned': {
-    right: anyRoleMay('give back locks'),
+    right: anyRoleMay(msg('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: locks.abandonLock,
   },
   'lock-released': {
-    right: anyRoleMay('give back locks'),
+    right: anyRoleMay(msg('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: locks.releaseLock,
   },
   'locks-released': {
-    right: anyRoleMay('give back locks'),
+    right: anyRoleMay(msg('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: locks.releaseLocks,
   },
   'lock-downgraded': {
-    right: anyRoleMay('give back locks'),
+    right: anyRoleMay(msg('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: locks.downgradeLock,
   },
   'lock-force-released': {
-    right: workersMay('take a lock from its holder'),
+    right: workersMay(msg('stored.forceRelease')),
     isOwn: anybody,
     whenFull: true,
     apply: locks.forceReleaseLock,
   },
   'lock-delay-ended': {
-    right: anyRoleMay('give back locks'),
+    right: anyRoleMay(msg('stored.releaseLocks')),
     // Only the machine that lost the lock knows that no work runs under it any more. A late request for an ended delay
     // is allowed too, so that it gets an answer.
     isOwn: (from, { name, since }, lockTable) =>
@@ -230,10 +231,10 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: locks.endLockDelay,
   },
   'kv-transacted': {
-    right: workersMay('change values'),
+    right: workersMay(msg('stored.changeValues')),
     lesser: {
       name: 'values-read',
-      right: anyRoleMay('read values'),
+      right: anyRoleMay(msg('stored.readValues')),
       is: (command) => operationsOf(command).every(({ type }) => type === 'get'),
     },
     isOwn: (from, command) =>
@@ -245,7 +246,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: transact,
   },
   'messages-put': {
-    right: workersMay('use queues'),
+    right: workersMay(msg('stored.useQueues')),
     isOwn: (from, { by }) => by === from,
     whenFull: false,
     requiredLevel: ({ messages }) =>
@@ -253,56 +254,56 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: queues.putMessages,
   },
   'message-wanted': {
-    right: workersMay('use queues'),
+    right: workersMay(msg('stored.useQueues')),
     isOwn: isOwnSession,
     whenFull: false,
     requiredLevel: () => queuesRequirement,
     apply: queues.wantMessage,
   },
   'messages-claimed': {
-    right: workersMay('use queues'),
+    right: workersMay(msg('stored.useQueues')),
     isOwn: isOwnSession,
     whenFull: false,
-    requiredLevel: () => ({ level: jobMessagesLevel, what: 'A job of messages' }),
+    requiredLevel: () => ({ level: jobMessagesLevel, what: msg('feature.messageJob') }),
     apply: queues.claimMessages,
   },
   'message-unwanted': {
-    right: anyRoleMay('give back messages'),
+    right: anyRoleMay(msg('stored.requeueMessages')),
     isOwn: isOwnSession,
     whenFull: true,
     requiredLevel: () => queuesRequirement,
     apply: queues.leaveQueue,
   },
   'message-settled': {
-    right: anyRoleMay('give back messages'),
+    right: anyRoleMay(msg('stored.requeueMessages')),
     isOwn: isOwnSession,
     whenFull: true,
     requiredLevel: () => queuesRequirement,
     apply: queues.settleMessage,
   },
   'queue-purged': {
-    right: workersMay('use queues'),
+    right: workersMay(msg('stored.useQueues')),
     isOwn: anybody,
     whenFull: true,
     requiredLevel: () => queuesRequirement,
     apply: queues.purgeQueue,
   },
   'messages-retried': {
-    right: workersMay('use queues'),
+    right: workersMay(msg('stored.useQueues')),
     isOwn: anybody,
     whenFull: false,
     requiredLevel: () => queuesRequirement,
     apply: queues.retryMessages,
   },
   'rest-ended': {
-    right: onlyCoordinatorMay('end the rest of a message'),
+    right: onlyCoordinatorMay(msg('stored.endMessageDelay')),
     isOwn: nobody,
     whenFull: true,
     requiredLevel: () => queuesRequirement,
     apply: queues.endMessageDelay,
   },
   'job-submitted': {
-    right: workersMay('submit work'),
+    right: workersMay(msg('stored.submitWork')),
     isOwn: (from, { submitter, spec: { messages } }) =>
       submitter === from && (messages === undefined || isSessionOf(from, messages.session)),
     whenFull: false,
@@ -319,14 +320,14 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.submitJob,
   },
   'job-numbered': {
-    right: workersMay('submit work'),
+    right: workersMay(msg('stored.submitWork')),
     isOwn: anybody,
     whenFull: false,
     requiredLevel: () => resilientJobs,
     apply: tasks.numberJob,
   },
   'job-unblocked': {
-    right: workersMay('hold jobs and change their order'),
+    right: workersMay(msg('stored.arrangeJobs')),
     isOwn: anybody,
     whenFull: true,
     inJobLog: true,
@@ -334,7 +335,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.unblockJob,
   },
   'inputs-copied': {
-    right: workersMay('take on tasks'),
+    right: workersMay(msg('stored.acceptTasks')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
@@ -342,29 +343,29 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.recordInputCopy,
   },
   'tasks-assigned': {
-    right: onlyCoordinatorMay('assign tasks'),
+    right: onlyCoordinatorMay(msg('stored.assignTasks')),
     isOwn: nobody,
     whenFull: false,
     inJobLog: true,
     apply: tasks.assignTasks,
   },
   'tasks-taken': {
-    right: workersMay('take on tasks'),
+    right: workersMay(msg('stored.acceptTasks')),
     isOwn: isOwnSession,
     whenFull: false,
     inJobLog: true,
-    requiredLevel: () => ({ level: privateJobsLevel, what: 'Taking tasks without the coordinator' }),
+    requiredLevel: () => ({ level: privateJobsLevel, what: msg('feature.takingTasks') }),
     apply: tasks.takeTasks,
   },
   'attempts-progressed': {
-    right: anyRoleMay('report on tasks'),
+    right: anyRoleMay(msg('stored.reportTasks')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
     apply: tasks.recordAttemptProgress,
   },
   'attempts-finished': {
-    right: anyRoleMay('report on tasks'),
+    right: anyRoleMay(msg('stored.reportTasks')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
@@ -379,27 +380,27 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.finishAttempts,
   },
   'tasks-cancelled': {
-    right: workersMay('cancel tasks'),
+    right: workersMay(msg('stored.cancelTasks')),
     isOwn: anybody,
     whenFull: true,
     inJobLog: true,
     apply: tasks.cancelTasks,
   },
   'tasks-retried': {
-    right: workersMay('run tasks again'),
+    right: workersMay(msg('stored.retryTasks')),
     isOwn: anybody,
     whenFull: false,
     inJobLog: true,
     apply: tasks.retryTasks,
   },
   'job-arranged': {
-    right: workersMay('hold jobs and change their order'),
+    right: workersMay(msg('stored.arrangeJobs')),
     isOwn: anybody,
     whenFull: true,
     inJobLog: true,
     requiredLevel: () => ({
       level: jobControlLevel,
-      what: 'Holding a job, or another priority for one that is there,',
+      what: msg('feature.arrangingJobs'),
     }),
     apply: tasks.arrangeJob,
   },
@@ -433,7 +434,7 @@ export function permissionFor(command: Command): CommandPermission {
 export const requiredLevelOf = (command: Command): LevelRequirement =>
   ruleOf(command).requiredLevel?.(command) ?? {
     level: ruleOf(command).since ?? lowestLevel,
-    what: `The command ${command.type}`,
+    what: msg('feature.command', { type: command.type }),
   };
 
 /** Whether a member may propose this request, which it may do only in its own name. */

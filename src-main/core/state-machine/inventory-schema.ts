@@ -11,6 +11,7 @@ import {
   type WakeOnLanInfo,
   type WakeOnLanInterface,
 } from '../../../shared/domain/wake-on-lan.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { DescribedMachine } from '../inventory/inventory.ts';
 import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import { acceptLimits } from './accept-limits-schema.ts';
@@ -42,7 +43,7 @@ export const machineAttributeFields: FieldsOf<MachineAttributes> = {
   diskBytes: required(6, count),
   graphics: list(7, text(nameCharsMax), graphicsMax),
   tags: list(8, text(tagCharsMax), tagsMax),
-  wake: added(9, wakeable, { level: wakeLevel, what: 'A machine that others may wake' }),
+  wake: added(9, wakeable, { level: wakeLevel, what: msg('feature.wakeOnLan') }),
 };
 
 export const describedMachineShape = objectOf<DescribedMachine>({

@@ -1,6 +1,7 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type SessionId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobMessages } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { MessageOutcome } from '../queues/commands.ts';
 import { claimOwnerName, type QueueConsumer } from '../queues/records.ts';
 import type { Job, Task } from '../tasks/job.ts';
@@ -19,8 +20,8 @@ export function checkClaimedMessages({ queues }: SwarmState, taskCount: number, 
     return null;
   return fail(
     'precondition-failed',
-    `messages of ${messages.queue} that were claimed for the job have gone back into the queue`,
-    'Submit it again.',
+    msg('stored.claimedMessagesRequeued', { queue: messages.queue }),
+    msg('stored.submitAgain'),
   ).failure;
 }
 
@@ -99,5 +100,8 @@ function settleTasks(context: ApplyContext, job: Job, indices: Iterable<number>)
 function outcomeOf({ state, job, index, reason }: Task): MessageOutcome {
   if (state === 'succeeded') return { type: 'done' };
   if (state === 'cancelled') return { type: 'back' };
-  return { type: 'failed', reason: `task ${job}.${index} ${state}${reason === '' ? '' : `: ${reason}`}` };
+  return {
+    type: 'failed',
+    reason: msg('stored.taskEnded', { job, index, state, detail: reason === '' ? '' : `: ${reason}` }),
+  };
 }

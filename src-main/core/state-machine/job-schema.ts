@@ -19,6 +19,7 @@ import {
   type JobMessages,
   type JobSpec,
 } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { amongLevel, jobMessagesLevel, priorityLevel, safeDefaultsLevel } from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import {
@@ -69,45 +70,45 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   policy: required(
     9,
     enumeration(placementPolicies, {
-      fastest: { level: fastestLevel, what: 'The policy “fastest”' },
-      pack: { level: packLevel, what: 'The policy “pack”' },
-      spread: { level: packLevel, what: 'The policy “spread”' },
+      fastest: { level: fastestLevel, what: msg('feature.fastestPolicy') },
+      pack: { level: packLevel, what: msg('feature.packPolicy') },
+      spread: { level: packLevel, what: msg('feature.spreadPolicy') },
     }),
   ),
   slots: required(10, count),
-  priority: added(11, enumeration(jobPriorities), { level: priorityLevel, what: 'A job with a priority' }),
+  priority: added(11, enumeration(jobPriorities), { level: priorityLevel, what: msg('feature.priority') }),
   among: added(12, boxedList('Nodes', node, membersMax), {
     level: amongLevel,
-    what: 'A job for one of several machines',
+    what: msg('feature.machineList'),
   }),
-  private: added(13, flag, { level: privateJobsLevel, what: 'A private job' }),
+  private: added(13, flag, { level: privateJobsLevel, what: msg('feature.privateJob') }),
   needs: added(16, boxedList('Needs', text(requirementCharsMax), requirementsMax), {
     level: needsLevel,
-    what: 'A job that needs something of its machine',
+    what: msg('feature.requirements'),
   }),
   notOn: added(17, boxedList('Nodes', node, membersMax), {
     level: needsLevel,
-    what: 'A job that is kept off a machine',
+    what: msg('feature.excludedMachines'),
   }),
   prefer: added(18, boxedList('Wishes', text(idCharsMax), requirementsMax), {
     level: needsLevel,
-    what: 'A job that prefers machines',
+    what: msg('feature.preferredMachines'),
   }),
-  stopAfter: added(19, text(nameCharsMax), { level: stopAfterLevel, what: 'A job that stops before its end' }),
+  stopAfter: added(19, text(nameCharsMax), { level: stopAfterLevel, what: msg('feature.stopCondition') }),
   after: added(20, boxedList('After', text(nameCharsMax), jobDependenciesMax), {
     level: afterLevel,
-    what: 'A job that follows another',
+    what: msg('feature.dependency'),
   }),
-  eachMachine: added(21, flag, { level: eachMachineLevel, what: 'A job for each machine' }),
-  atOnce: added(22, count, { level: jobControlLevel, what: 'A job with so many tasks at once' }),
-  timeoutUsual: added(24, count, { level: jobControlLevel, what: 'A time limit that follows from usual times' }),
-  cores: added(25, count, { level: taskResourcesLevel, what: 'A job that says how many cores a task uses' }),
-  memoryBytes: added(26, count, { level: taskResourcesLevel, what: 'A job that says how much memory a task takes' }),
-  files: added(27, jobFiles, { level: taskResourcesLevel, what: 'A job that says how large its files are' }),
-  createdFiles: added(28, flag, { level: safeDefaultsLevel, what: 'A job that brings back whatever it creates' }),
-  once: added(23, flag, { level: jobControlLevel, what: 'A job whose tasks never run twice' }),
-  assign: added(14, enumeration(assigners), { level: privateJobsLevel, what: 'A job with decentralized assignment' }),
-  messages: added(15, jobMessages, { level: jobMessagesLevel, what: 'A job of messages' }),
+  eachMachine: added(21, flag, { level: eachMachineLevel, what: msg('feature.eachMachine') }),
+  atOnce: added(22, count, { level: jobControlLevel, what: msg('feature.atOnce') }),
+  timeoutUsual: added(24, count, { level: jobControlLevel, what: msg('feature.automaticTimeout') }),
+  cores: added(25, count, { level: taskResourcesLevel, what: msg('feature.cores') }),
+  memoryBytes: added(26, count, { level: taskResourcesLevel, what: msg('feature.memory') }),
+  files: added(27, jobFiles, { level: taskResourcesLevel, what: msg('feature.fileSizes') }),
+  createdFiles: added(28, flag, { level: safeDefaultsLevel, what: msg('feature.createdFiles') }),
+  once: added(23, flag, { level: jobControlLevel, what: msg('feature.once') }),
+  assign: added(14, enumeration(assigners), { level: privateJobsLevel, what: msg('feature.decentralized') }),
+  messages: added(15, jobMessages, { level: jobMessagesLevel, what: msg('feature.messageJob') }),
 };
 
 const reason = required(1, text(reasonCharsMax));

@@ -1,4 +1,5 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { tasksPerBlock } from '../tasks/job.ts';
 import { isLongJob } from '../tasks/long-jobs.ts';
 import { packedIndicesOf, type PackedBlock } from '../tasks/packed-tasks.ts';
@@ -41,5 +42,5 @@ export function validatePackedTasks(
     const all = new Set([...packedIndicesOf(packed), ...known.map(({ index }) => index)]);
     return all.size === to - from && [...all].every((index) => index >= from && index < to);
   });
-  return isLongJob(job) && isRight ? null : `the finished tasks of job ${job.id} are not the ones it has`;
+  return isLongJob(job) && isRight ? null : msg('log.finishedTasksMismatch', { id: job.id });
 }

@@ -1,6 +1,7 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { roles, type Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** The roles that may submit a command to the log. SECURITY.md summarises the rules. */
 export interface CommandPermission {
@@ -21,7 +22,7 @@ export function checkPermission(role: Role, right: CommandPermission): Failure |
   if (right.roles.includes(role)) return null;
   return fail(
     'not-authorised',
-    `This machine was admitted as ${/^[aeiou]/.test(role) ? 'an' : 'a'} ${role} and may not ${right.words}.`,
-    right.roles.length === 0 ? undefined : 'Ask an admin for another role.',
+    msg('stored.roleForbids', { article: /^[aeiou]/.test(role) ? 'an' : 'a', role, action: right.words }),
+    right.roles.length === 0 ? undefined : msg('stored.askForOtherRole'),
   ).failure;
 }

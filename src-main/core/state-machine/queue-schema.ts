@@ -7,6 +7,7 @@ import type {
   Slot,
   WallTime,
 } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { largeMessagesLevel, sharedMessagesLevel } from '../levels/feature-levels.ts';
 import {
   idCharsMax,
@@ -25,7 +26,7 @@ const largeBody = record<LargeBody>('LargeBody', {
   bytes: required(2, count),
   ticket: required(3, text(idCharsMax)),
   at: list(4, text<NodeId>(idCharsMax), largeMessageCopiesMax),
-  from: added(5, count, { level: sharedMessagesLevel, what: 'A message that lies in a content with others' }),
+  from: added(5, count, { level: sharedMessagesLevel, what: msg('feature.sharedMessageBlob') }),
 });
 
 export const newMessageFields: FieldsOf<NewMessage> = {
@@ -34,7 +35,7 @@ export const newMessageFields: FieldsOf<NewMessage> = {
   key: required(3, text(nameCharsMax)),
   retries: required(4, count),
   delayMs: required(5, count),
-  large: added(6, largeBody, { level: largeMessagesLevel, what: 'A message that is too large for the log' }),
+  large: added(6, largeBody, { level: largeMessagesLevel, what: msg('feature.largeMessage') }),
 };
 
 export const queueConsumerFields: FieldsOf<QueueConsumer> = {

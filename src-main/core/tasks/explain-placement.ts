@@ -1,6 +1,7 @@
 import { awaitingConsentReason } from '../../../shared/domain/accept-limits.ts';
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type TaskState } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
 import type { Job, Task } from './job.ts';
 import { isJobAllowedOn, narrowJobToTask, attemptKeyOf, liveAttemptOf, liveCount, whyHeldBack } from './job.ts';
@@ -11,6 +12,7 @@ import { forecastCompletion, describeSlotUsage, schedulableJobs, whyIneligible }
 import { noMachines, type CompletionForecast } from './completion-estimator.ts';
 import { allocatableTo, createAllocations, type WorkerAllocation } from './worker-choosers.ts';
 import { resourcesPerTask, describeShortage } from './task-resources.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
 
 export interface MachineVerdict {
   readonly node: NodeId;
@@ -53,63 +55,84 @@ export function explainTask(
     const name = view.workers.find((worker) => worker.node === live.node)?.name ?? nameOf(live.node);
     return {
       machines,
-      sentence: `Attempt ${live.number} is ${task.state} on ${name}: ${live.reason}.${describeLosses(task)}`,
+      sentence: msg('placement.attemptStatus', {
+        number: live.number,
+        state: task.state,
+        name,
+        reason: live.reason,
+        history: describeLosses(task),
+      }),
     };
   }
   if (finalTaskStates.has(task.state)) {
-    return { machines, sentence: `It ${describeEnd(task.state)}${task.reason === '' ? '' : `: ${task.reason}`}.` };
+    return {
+      machines,
+      sentence: msg('placement.taskEnded', {
+        state: describeEnd(task.state),
+        detail: task.reason === '' ? '' : `: ${currentWording(task.reason)}`,
+      }),
+    };
   }
-  const before = task.reason === '' ? '' : ` Before that: ${task.reason}.`;
+  const before = task.reason === '' ? '' : ` ${msg('placement.previously', { reason: currentWording(task.reason) })}`;
   return { machines, sentence: `${waitingSentence(view, job, machines)}${before}` };
 }
 
-const describeLosses = ({ lost }: Task): string => (lost === 0 ? '' : ` Attempts lost with their machines: ${lost}.`);
+const describeLosses = ({ lost }: Task): string => (lost === 0 ? '' : ` ${msg('placement.lostAttempts', { lost })}`);
 
 const describeEnd = (state: TaskState): string =>
-  state === 'cancelled' ? 'was cancelled' : state === 'timed-out' ? 'ran out of time' : `has ${state}`;
+  state === 'cancelled'
+    ? msg('placement.wasCancelled')
+    : state === 'timed-out'
+      ? msg('placement.timedOut')
+      : msg('placement.hasState', { state });
 
 function jobSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
   const { waiting } = job.counts;
   const live = liveCount(job.counts);
-  if (waiting === 0 && live === 0) return `It ${describeEnd(job.state)}.`;
-  const running = live === 0 ? '' : `${live} of ${job.taskCount} tasks are on machines. `;
+  if (waiting === 0 && live === 0) return msg('placement.jobStatus', { state: describeEnd(job.state) });
+  const running = live === 0 ? '' : `${msg('placement.tasksOnMachines', { live, taskCount: job.taskCount })} `;
   if (waiting === 0) return running.trimEnd();
-  return `${running}${waiting} waiting. ${waitingSentence(view, job, machines)}`;
+  return `${running}${msg('placement.waitingCount', { waiting })} ${waitingSentence(view, job, machines)}`;
 }
 
 function waitingSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
   const program = describeExecutableAvailability(job, view.workers);
-  return `${program === '' ? '' : `It ${program}. `}${unschedulableSentence(view, job, machines)}`;
+  return `${program === '' ? '' : `${msg('placement.jobStatus', { state: program })} `}${unschedulableSentence(view, job, machines)}`;
 }
 
 function unschedulableSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
   const { lock, among } = job.spec;
   const awaited = describeUnmetDependencies(view.tasks, job.spec);
-  if (awaited !== null) return `It waits ${awaited}.`;
+  if (awaited !== null) return msg('placement.waitsUntil', { awaited });
   const held = whyHeldBack(job);
-  if (held !== null) return `It ${held}.`;
-  if (machines.length === 0) return 'It waits because no machine has an open session.';
+  if (held !== null) return msg('placement.jobStatus', { state: held });
+  if (machines.length === 0) return msg('placement.waitsForSession');
   if (!machines.some((machine) => isJobAllowedOn(job.spec, machine.node))) {
     return among === undefined
-      ? 'It waits for the machine it requires, which is offline.'
-      : `It waits for one of the ${among.length} machines it can run on: all of them are offline.`;
+      ? msg('placement.waitsForRequiredMachine')
+      : msg('placement.waitsForOfflineMachines', { count: among.length });
   }
   if (!view.workers.some((worker) => whyIneligible(job, worker) === null)) {
     const asking = machines.filter(({ verdict }) => verdict === awaitingConsentReason).map(({ name }) => name);
-    if (asking.length > 0) return `It waits for approval from the owner of ${asking.join(' or ')}.`;
-    return `It waits because none of ${machines.length} machines may run it.`;
+    if (asking.length > 0) return msg('placement.waitsForApproval', { machines: asking.join(' or ') });
+    return msg('placement.waitsNoneEligible', { count: machines.length });
   }
-  if (lock !== null && !view.isLockFree(lock)) return `It waits because lock ${lock} is held.`;
+  if (lock !== null && !view.isLockFree(lock)) return msg('placement.waitsForHeldLock', { lock });
   if (lock !== null && view.tasks.attemptsUnder(lock) > 0) {
-    return `It waits because another task that needs lock ${lock} was placed first.`;
+    return msg('placement.waitsBehindLockUser', { lock });
   }
   if (!machines.some((machine) => machine.eligible)) {
     const soonest = soonestMachine(machines);
     return soonest === null
-      ? `It waits for ${job.spec.memoryBytes === undefined && job.spec.cores === undefined ? 'a free slot' : 'a machine with enough free capacity'}.`
-      : `It waits for ${soonest}, which is expected to finish it sooner than the free machines.`;
+      ? msg('placement.waitsFor', {
+          resource:
+            job.spec.memoryBytes === undefined && job.spec.cores === undefined
+              ? msg('placement.freeSlot')
+              : msg('placement.freeCapacity'),
+        })
+      : msg('placement.waitsForFasterMachine', { machine: soonest });
   }
-  return 'It waits for its turn: a machine is free, and takes it next.';
+  return msg('placement.waitsForTurn');
 }
 
 /**
@@ -167,16 +190,23 @@ function verdictOf(
   });
   if (task !== null && live?.node === node) {
     const doneInMs = forecast?.reckoning.leftMs({ key: attemptKeyOf(task, live), node }) ?? null;
-    return of(`has it: ${usage}`, { eligible: true, doneInMs });
+    return of(msg('placement.runsHere', { usage }), { eligible: true, doneInMs });
   }
   const unschedulableReason = whyIneligible(job, workerLoad.worker);
   if (unschedulableReason !== null) return of(unschedulableReason, { doneInMs: null });
   const files = view.tasks.filesOf(job)?.describe(node) ?? '';
   const full = describeShortage(allocatableTo(workerLoad, job.submitter), workerLoad.used, resourcesPerTask(job.spec));
-  if (full !== null) return of(`full: ${full}${files}`);
-  if (avoided.has(node)) return of(`failed there before: another machine comes first (${usage})`);
+  if (full !== null) return of(msg('placement.full', { full, files }));
+  if (avoided.has(node)) return of(msg('placement.failedThereBefore', { usage }));
   if (live === null && avoided.size === 0 && forecast?.tooSlow.has(node) === true)
-    return of(`free, but others would finish sooner: ${usage}${files}`, { isPassedOver: true });
+    return of(msg('placement.freeButSlower', { usage, files }), { isPassedOver: true });
   const load = view.loadOf(node);
-  return of(`free: ${usage}${files}${load === null ? '' : `, load ${Math.round(load * 100)} %`}`, { eligible: true });
+  return of(
+    msg('placement.free', {
+      usage,
+      files,
+      detail: load === null ? '' : `, ${msg('placement.load', { load: Math.round(load * 100) })}`,
+    }),
+    { eligible: true },
+  );
 }

@@ -1,5 +1,6 @@
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { nextRound } from './attempts.ts';
 import type { Job, MutableTask, WorkerResultCounts } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
@@ -32,7 +33,7 @@ export function whyWorkerIsFaulty({ tallies }: Partial<Pick<Job, 'tallies'>>, no
   }
   return elsewhere.done < Math.max(doneMin, donePerFailed * elsewhere.failed)
     ? null
-    : `${failed} tasks of this job failed there, and others can do them`;
+    : msg('placement.excludedAfterFailures', { failed });
 }
 
 interface EndedOnWorker {
@@ -64,7 +65,7 @@ function requeueFailedOn(job: MutableJob, node: NodeId, at: WallTime, rules: Tas
   for (const task of rules.byIndex ? touchedTasksByIndex(job) : job.touched.values())
     if (failedStates.has(task.state) && failedOnlyOn(task, node)) {
       Object.assign(task, { failures: 0 }, nextRound(task, rules));
-      task.reason = 'failed on a machine that fails what others can do; waits for another';
+      task.reason = msg('stored.failedOnFaultyWorker');
       moveTask(job, task, 'waiting', at);
     }
 }

@@ -1,6 +1,7 @@
 import type { JobId, NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { JobFiles, JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Job, Task } from './job.ts';
 
 /** Number of input file sets tracked; the least recently used are evicted. */
@@ -56,7 +57,7 @@ export class JobInputLocality {
    */
   describe(node: NodeId): string {
     const present = this.presentBytes(node);
-    return present < significantBytesMin ? '' : `, has ${formatIecSize(present)} of its files already`;
+    return present < significantBytesMin ? '' : `, ${msg('placement.hasFiles', { amount: formatIecSize(present) })}`;
   }
 
   /** The fraction of the gathered results that the machine produced, and therefore has. */

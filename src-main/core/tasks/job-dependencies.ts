@@ -5,6 +5,7 @@ import {
 } from '../../../shared/domain/job-dependencies.ts';
 import type { JobId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Job } from './job.ts';
 
 interface Jobs {
@@ -24,7 +25,9 @@ function isSatisfied(jobs: Jobs, { job: id, end }: JobDependency): boolean {
 /** Describes the dependencies that a job still waits for; null if its tasks may start. */
 export function describeUnmetDependencies(jobs: Jobs, spec: JobSpec): string | null {
   const missing = jobDependenciesOf(spec).filter((each) => !isSatisfied(jobs, each));
-  return missing.length === 0 ? null : `until ${missing.map(describeJobDependency).join(' and ')}`;
+  return missing.length === 0
+    ? null
+    : msg('placement.until', { conditions: missing.map(describeJobDependency).join(' and ') });
 }
 
 /** Returns a dependency that ended in a way other than required; null while the job may still start. */
@@ -37,4 +40,4 @@ export function findFailedDependency(jobs: Jobs, spec: JobSpec): Job | null {
 }
 
 export const describeFailedDependency = ({ id, state }: Job): string =>
-  `it was to follow job ${id}, which has ${state === 'succeeded' ? 'succeeded' : 'not succeeded'}`;
+  msg('stored.dependencyUnmet', { id, outcome: state === 'succeeded' ? 'succeeded' : msg('stored.notSucceeded') });

@@ -7,6 +7,7 @@ import {
 } from '../../../shared/domain/job-requirements.ts';
 import { formatIecSize, toSizeOption } from '../../../shared/domain/byte-sizes.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Task } from './job.ts';
 import { executableNameOf } from './job.ts';
 import type { WorkerChooser, WorkerAllocation, Worker } from './worker-choosers.ts';
@@ -23,12 +24,12 @@ export function unmetJobRequirements(
   const { needs = [], cores = 0, memoryBytes = 0 } = spec;
   const isPlain = cores === 0 && memoryBytes === 0;
   if (isPlain && (needs.length === 0 || needs.length === executableRequirements(needs).length)) return [];
-  if (attributes === null || attributes === undefined) return ['has not said yet what it has'];
+  if (attributes === null || attributes === undefined) return [msg('placement.attributesUnknown')];
   const unmet = [...describeUnmetRequirements(needs, attributes)];
-  if (attributes.cores < cores) unmet.push(`has ${attributes.cores} of the ${cores} cores that a task takes`);
+  if (attributes.cores < cores) unmet.push(msg('placement.tooFewCores', { cores: attributes.cores, needed: cores }));
   const memory = memoryForTasks(attributes);
   if (memory < memoryBytes)
-    unmet.push(`has ${formatIecSize(memory)} memory for tasks, not the ${toSizeOption(memoryBytes)} that one takes`);
+    unmet.push(msg('placement.tooLittleMemory', { memory: formatIecSize(memory), needed: toSizeOption(memoryBytes) }));
   return unmet;
 }
 
@@ -53,7 +54,9 @@ export function requiredExecutables(spec: JobSpec): readonly string[] {
 /** Describes a machine that lacks at least one of the job's executables. */
 export function describeMissingExecutables(spec: JobSpec): string {
   const programs = requiredExecutables(spec);
-  return programs.length === 1 ? `has no ${programs.join('')}` : `lacks one of ${programs.join(', ')}`;
+  return programs.length === 1
+    ? msg('stored.lacksProgram', { program: programs.join('') })
+    : msg('stored.lacksOneOf', { programs: programs.join(', ') });
 }
 
 /** Whether the worker matches one of the job's `prefer` entries. */

@@ -1,6 +1,7 @@
 import type { ContentHash, JobId, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobPriority, JobSpec, TaskState } from '../../../shared/domain/task.ts';
 import { taskStates } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { JobOverrides, AttemptKey, InputCopy, OutputSummary } from './commands.ts';
 import type { TaskResources } from './task-resources.ts';
 
@@ -163,8 +164,8 @@ export const isBelowConcurrencyLimit = (
 
 /** Why the job starts no task regardless of free capacity, completing the sentence “it …”; null if it may start one. */
 export function whyHeldBack(job: Pick<Job, 'id' | 'spec' | 'counts' | 'arranged'>): string | null {
-  if (job.arranged?.held === true) return `is held until somebody lets it go on: skein release ${job.id}`;
-  return isBelowConcurrencyLimit(job) ? null : `lets only ${job.spec.atOnce} of its tasks run at once`;
+  if (job.arranged?.held === true) return msg('placement.held', { id: job.id });
+  return isBelowConcurrencyLimit(job) ? null : msg('placement.atOnceLimit', { atOnce: String(job.spec.atOnce) });
 }
 
 /** The state of a whole job: the most advanced one while tasks are unfinished, the worst one at the end. */

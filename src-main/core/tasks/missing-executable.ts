@@ -1,5 +1,6 @@
 import { awaitingConsentReason } from '../../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Job } from './job.ts';
 import {
   unmetJobRequirements,
@@ -32,7 +33,10 @@ export function whyNoWorkerHasExecutable(
   if ([...job.where, ...alsoAwaited, ...(job.spec.among ?? [])].some(isAwaited)) return null;
   return without.length === 1
     ? `${formatNames(without)} ${describeMissingExecutables(job.spec)}`
-    : `none of ${formatNames(without)} has ${requiredExecutables(job.spec).join(' and ')}`;
+    : msg('stored.nobodyHasProgram', {
+        machines: formatNames(without),
+        programs: requiredExecutables(job.spec).join(' and '),
+      });
 }
 
 /**
@@ -51,11 +55,16 @@ export function describeExecutableAvailability(job: JobConstraints, online: read
   if (without.length === 0) return '';
   const eligible = online.filter((worker) => whyIneligible(job, worker) === null);
   const isKnown = eligible.length > 0 && eligible.every(({ node }) => job.where.has(node));
-  return `needs ${requiredExecutables(job.spec).join(' and ')}: ${isKnown ? `only on ${formatNames(eligible)}` : `not on ${formatNames(without)}`}`;
+  return msg('placement.needsPrograms', {
+    programs: requiredExecutables(job.spec).join(' and '),
+    where: isKnown
+      ? msg('placement.onlyOn', { machines: formatNames(eligible) })
+      : msg('placement.notOn', { machines: formatNames(without) }),
+  });
 }
 
 function formatNames(workers: readonly Worker[]): string {
   const names = workers.map(({ name }) => name).sort();
   const more = names.length - namedMax;
-  return `${names.slice(0, namedMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${names.slice(0, namedMax).join(', ')}${more > 0 ? ` ${msg('stored.andMore', { count: more })}` : ''}`;
 }

@@ -2,6 +2,7 @@ import { whyLimited } from '../../../shared/domain/accept-limits.ts';
 import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../shared/domain/approximate-duration.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Assignment } from './commands.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
 import type { Job, Task } from './job.ts';
@@ -142,14 +143,18 @@ export function whyIneligible(job: JobConstraints, worker: Worker): string | nul
   const { slots } = job.spec;
   if (!isJobAllowedOn(job.spec, worker.node))
     return job.spec.notOn?.includes(worker.node) === true
-      ? 'the job is kept off it'
-      : 'the job asks for another machine';
+      ? msg('placement.excludedByJob')
+      : msg('placement.otherMachineRequested');
   const unmet = unmetJobRequirements(job.spec, worker.facts);
   if (unmet.length > 0) return unmet.join(', ');
-  if (worker.slots === 0) return 'runs no tasks';
+  if (worker.slots === 0) return msg('placement.runsNoTasks');
   if (worker.slots < slots)
-    return `has ${worker.slots} ${worker.slots === 1 ? 'slot' : 'slots'}, a task of this job takes ${slots}`;
-  if (!isAccepted(job.submitter, worker)) return 'its owner does not accept work from the submitting machine';
+    return msg('placement.tooFewSlots', {
+      slots: worker.slots,
+      unit: worker.slots === 1 ? 'slot' : 'slots',
+      needed: slots,
+    });
+  if (!isAccepted(job.submitter, worker)) return msg('placement.submitterNotAccepted');
   if (job.lacking.has(worker.node)) return describeMissingExecutables(job.spec);
   const why = job.rejectedBy.get(worker.node) ?? whyWorkerIsFaulty(job, worker.node);
   if (why !== null || worker.limits === undefined || worker.node === job.submitter) return why;
@@ -289,20 +294,20 @@ function assignmentOf(
     attempt,
     node: worker.node,
     session: sessionFor(job, worker) ?? worker.session,
-    reason: `${isPreferredWorker(job.spec, worker) ? 'preferred by the job, ' : ''}${describeChoice(job, plan, seat, task)}${tasks.filesOf(job)?.describe(worker.node) ?? ''}`,
+    reason: `${isPreferredWorker(job.spec, worker) ? `${msg('placement.preferred')}, ` : ''}${describeChoice(job, plan, seat, task)}${tasks.filesOf(job)?.describe(worker.node) ?? ''}`,
   };
 }
 
 /** Prefetched tasks that are waiting for a slot are not counted. */
 export const describeSlotUsage = ({ slots }: Worker, used: TaskResources): string =>
-  `${Math.min(used.slots, slots)} of ${slots} slots used`;
+  msg('placement.slotsUsed', { used: Math.min(used.slots, slots), slots });
 
 function describePolicy({ assign, policy }: JobSpec, hasEstimate: boolean): string {
-  if (assign === 'decentralized') return 'nearest with room';
-  if (policy === 'round-robin') return 'next in turn';
-  if (policy === 'pack') return 'fullest with room';
-  if (policy === 'spread') return 'fewest tasks';
-  return hasEstimate ? 'soonest done' : 'least busy';
+  if (assign === 'decentralized') return msg('placement.nearest');
+  if (policy === 'round-robin') return msg('placement.roundRobin');
+  if (policy === 'pack') return msg('placement.pack');
+  if (policy === 'spread') return msg('placement.spread');
+  return hasEstimate ? msg('placement.fastest') : msg('placement.leastLoaded');
 }
 
 function describeChoice(
@@ -314,14 +319,14 @@ function describeChoice(
   const runMs = reckoning?.knownMs(worker.node) ?? null;
   const choice =
     job.spec.eachMachine === true
-      ? 'the task of this machine'
+      ? msg('placement.ownTask')
       : job.spec.on !== null
-        ? 'the job asks for this machine'
+        ? msg('placement.requestedMachine')
         : mayRun.size === 1
-          ? 'the only machine that may run it'
-          : `${describePolicy(job.spec, runMs !== null)} of ${mayRun.size} machines`;
-  const time = runMs === null ? '' : `, in about ${formatApproximateDuration(runMs)}`;
-  const load = foreignLoad > 0 ? `, other load ${Math.round(foreignLoad * 100)} %` : '';
-  const away = task.avoided.length > 0 ? '; kept away from machines it failed on where possible' : '';
+          ? msg('placement.onlyEligible')
+          : msg('placement.bestOf', { policy: describePolicy(job.spec, runMs !== null), count: mayRun.size });
+  const time = runMs === null ? '' : `, ${msg('placement.inAbout', { duration: formatApproximateDuration(runMs) })}`;
+  const load = foreignLoad > 0 ? `, ${msg('placement.otherLoad', { percent: Math.round(foreignLoad * 100) })}` : '';
+  const away = task.avoided.length > 0 ? `; ${msg('placement.avoidsFailedMachines')}` : '';
   return `${choice}${time} (${describeSlotUsage(worker, used)}${load})${away}`;
 }

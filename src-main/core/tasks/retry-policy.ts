@@ -1,5 +1,6 @@
 import type { AttemptOutcome, TaskState } from '../../../shared/domain/task.ts';
 import { assertNever } from '../../../shared/assert.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** A task fails permanently after this many attempts that could not start or deliver their results. */
 export const brokenAttemptsMax = 20;
@@ -55,26 +56,26 @@ export function judgeAttempt(outcome: AttemptOutcome, context: RetryContext): At
 
 const reasonIn = (outcome: AttemptOutcome): string => (outcome.type === 'broken' ? outcome.reason : '');
 
-const mayHaveRun = (why: string): string => `${why}; it may have run, and is to run once: run it again if it has not`;
+const mayHaveRun = (why: string): string => msg('stored.mayHaveRun', { why });
 
 function judgeUnconstrained(outcome: AttemptOutcome, context: RetryContext): AttemptVerdict {
   switch (outcome.type) {
     case 'exited':
       return outcome.exitCode === 0
         ? { ...noPenalty, attempt: 'succeeded', task: 'succeeded', reason: '' }
-        : failed('failed', `exit code ${outcome.exitCode}`, context);
+        : failed('failed', msg('stored.exitCode', { exitCode: outcome.exitCode }), context);
     case 'signalled':
-      return failed('failed', `ended by signal ${outcome.signal}`, context);
+      return failed('failed', msg('stored.signalled', { signal: outcome.signal }), context);
     case 'timed-out':
-      return failed('timed-out', 'ran longer than its time limit', context);
+      return failed('timed-out', msg('stored.timedOut'), context);
     case 'cancelled':
-      return { ...noPenalty, attempt: 'cancelled', task: 'cancelled', reason: 'stopped on the machine that ran it' };
+      return { ...noPenalty, attempt: 'cancelled', task: 'cancelled', reason: msg('stored.stoppedOnWorker') };
     case 'rejected':
       return {
         ...noPenalty,
         attempt: 'rejected',
         task: 'waiting',
-        reason: `refused by a machine's owner: ${outcome.reason}`,
+        reason: msg('stored.refusedByOwner', { reason: outcome.reason }),
         excludeMachine: 'refuses',
       };
     case 'returned':
@@ -102,10 +103,10 @@ function failed(state: 'failed' | 'timed-out', what: string, { failures, retries
   const used = Math.min(failures, retries);
   const left = retries - used - 1;
   const reason = again
-    ? `${what}; waits for another attempt, ${left} of ${retries} retries left after it`
+    ? msg('stored.willRetry', { what, left, retries })
     : retries === 0
       ? what
-      : `${what}; all ${retries} retries are used up`;
+      : msg('stored.retriesExhausted', { what, retries });
   return { ...noPenalty, attempt: state, task: again ? 'waiting' : state, reason, usesRetry: true, avoidMachine: true };
 }
 
@@ -115,8 +116,8 @@ function broken(reason: string, retryable: boolean, context: RetryContext): Atte
   const message = !retryable
     ? reason
     : again
-      ? `${reason}; goes elsewhere first`
-      : `${reason}; gave up after ${count} attempts that could not start or deliver`;
+      ? msg('stored.triesElsewhere', { reason })
+      : msg('stored.gaveUp', { reason, count });
   return {
     ...noPenalty,
     attempt: 'failed',
@@ -130,8 +131,8 @@ function broken(reason: string, retryable: boolean, context: RetryContext): Atte
 /** The next state of a task whose attempt is known to have been lost with its machine. */
 export const judgeLoss = (isOnce: boolean): Pick<AttemptVerdict, 'task' | 'reason'> =>
   isOnce
-    ? { task: 'failed', reason: mayHaveRun('its machine was lost') }
-    : { task: 'waiting', reason: 'an attempt was lost with its machine' };
+    ? { task: 'failed', reason: mayHaveRun(msg('stored.machineLost')) }
+    : { task: 'waiting', reason: msg('stored.attemptLost') };
 
 /** Like `judgeLoss`, below feature level 33. `lost` counts the task's lost attempts, including this one. */
 export function judgeLegacyLoss(
@@ -141,11 +142,11 @@ export function judgeLegacyLoss(
 ): Pick<AttemptVerdict, 'task' | 'reason'> {
   if (isOnce) return judgeLoss(isOnce);
   if (lost < lostAttemptsMax) {
-    const count = lost <= 1 ? '' : ` (${lost} of at most ${lostAttemptsMax})`;
-    return { task: 'waiting', reason: `attempt ${attempt} was lost with its machine${count}; waits for another` };
+    const count = lost <= 1 ? '' : ` ${msg('stored.lostCount', { lost, max: lostAttemptsMax })}`;
+    return { task: 'waiting', reason: msg('stored.lostAndWaiting', { attempt, count }) };
   }
   return {
     task: 'failed',
-    reason: `${lost} attempts were lost with their machines: it may be what brings them down, so it is not run again by itself`,
+    reason: msg('stored.tooManyLostAttempts', { lost }),
   };
 }

@@ -3,6 +3,7 @@ import type { MachineAttributes } from '../../../shared/domain/machine-attribute
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** Resources that tasks use on a machine, or that a machine has for tasks. */
 export interface TaskResources {
@@ -76,10 +77,14 @@ export const scaleResources = (resources: TaskResources, factor: number): TaskRe
 /** Describes the resource that is too scarce for `wanted` in addition to `used`; null if it fits. */
 export function describeShortage(capacity: TaskResources, used: TaskResources, wanted: TaskResources): string | null {
   if (used.slots + wanted.slots > capacity.slots)
-    return `${Math.min(used.slots, capacity.slots)} of ${capacity.slots} slots used`;
-  if (used.cores + wanted.cores > capacity.cores) return `its tasks have ${used.cores} of ${capacity.cores} cores`;
+    return msg('placement.slotsUsed', { used: Math.min(used.slots, capacity.slots), slots: capacity.slots });
+  if (used.cores + wanted.cores > capacity.cores)
+    return msg('placement.coresInUse', { used: used.cores, total: capacity.cores });
   if (used.memoryBytes + wanted.memoryBytes > capacity.memoryBytes)
-    return `its tasks may take ${formatIecSize(used.memoryBytes)} of ${formatIecSize(capacity.memoryBytes)} memory`;
+    return msg('placement.memoryInUse', {
+      used: formatIecSize(used.memoryBytes),
+      total: formatIecSize(capacity.memoryBytes),
+    });
   return null;
 }
 

@@ -4,6 +4,7 @@ import { jobId, ownerOf } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, TaskState } from '../../../shared/domain/task.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { jobsMax } from '../machine/limits.ts';
 import {
   applyVerdict,
@@ -206,7 +207,7 @@ export class TaskTable {
     if (problem !== null) return { ok: false, failure: problem };
     const { number } = command;
     if (number !== undefined && (number < 1 || number >= this.#nextJob || this.#jobs.has(number)))
-      return fail('precondition-failed', `job number ${number} is not available`, 'Submit it again.');
+      return fail('precondition-failed', msg('stored.jobNumberTaken', { number }), msg('stored.submitAgain'));
     const removed: JobId[] = [];
     while (this.#jobs.size >= jobsMax || this.#retainedTaskCount() > touchedTasksMax) {
       const oldest = this.#oldestFinished();
@@ -217,7 +218,7 @@ export class TaskTable {
       if (rules.isResilient) this.#removedUpTo = Math.max(this.#removedUpTo ?? 0, oldest.submittedAt);
     }
     if (this.#jobs.size >= jobsMax) {
-      return fail('limit-reached', `${jobsMax} jobs are unfinished`, 'Wait until some end, or cancel some.');
+      return fail('limit-reached', msg('stored.tooManyJobs', { max: jobsMax }), msg('stored.waitOrCancelJobs'));
     }
     const id = number ?? this.reserveNumber(0);
     this.#jobs.set(id, createJob(id, command, at));
@@ -369,7 +370,7 @@ export class TaskTable {
     const problem = checkIndices(job, indices);
     if (problem !== null) return { ok: false, failure: problem };
     const before = job.counts.waiting;
-    const reason = `asked for again by ${by}`;
+    const reason = msg('stored.retriedBy', { by });
     for (const index of indices ?? [...job.touched.keys()].sort((left, right) => left - right)) {
       const state = taskOf(job, index)?.state;
       if (state === undefined || !finalTaskStates.has(state)) continue;
@@ -394,7 +395,7 @@ export class TaskTable {
     const job = this.#jobs.get(id);
     if (job === undefined) return noSuchJob(id);
     if (job.endedAt !== null)
-      return fail('precondition-failed', `job ${id} has ended`, 'Run it again: skein again, or skein retry.');
+      return fail('precondition-failed', msg('stored.jobEnded', { id }), msg('stored.runAgain'));
     job.arranged = arrangement;
     if (rules.isResilient) job.arrangedAt = Math.max(at, (job.arrangedAt ?? 0) + 1);
     return ok(null);
@@ -511,13 +512,13 @@ export class TaskTable {
 function checkIndices(job: MutableJob, indices: readonly number[] | null): Failure | null {
   const wrong = indices?.find((index) => !Number.isInteger(index) || index < 0 || index >= job.taskCount);
   if (wrong === undefined) return null;
-  const range = `its tasks are ${job.id}.0 to ${job.id}.${job.taskCount - 1}`;
-  return fail('bad-input', `job ${job.id} has no task ${wrong}: ${range}`, 'Name one of these.').failure;
+  const range = msg('stored.taskRange', { id: job.id, last: job.taskCount - 1 });
+  return fail(
+    'bad-input',
+    msg('stored.noSuchTask', { id: job.id, index: wrong, range }),
+    msg('stored.chooseExistingTask'),
+  ).failure;
 }
 
 const noSuchJob = (id: JobId): ReturnType<typeof fail> =>
-  fail(
-    'not-found',
-    `there is no job ${id}`,
-    'It may have been removed to make room. List the jobs to see which are there.',
-  );
+  fail('not-found', msg('stored.noSuchJob', { id }), msg('stored.listJobs'));

@@ -1,6 +1,7 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import { mayBeLongJob } from './long-jobs.ts';
@@ -19,36 +20,44 @@ export function validateJobSubmission({
 }): Failure | null {
   const most = mayBeLongJob(spec) ? tasksPerLongJobMax : tasksPerJobMax;
   if (!isWithin(taskCount, 1, most)) {
-    return fail('bad-input', `a job of ${taskCount} tasks: it must have 1 to ${most}`, 'Split it into several jobs.')
+    return fail('bad-input', msg('stored.invalidTaskCount', { count: taskCount, max: most }), msg('stored.splitJob'))
       .failure;
   }
-  if (spec.argv.length === 0) return fail('bad-input', 'the job has no program to run', 'Name one after "--".').failure;
+  if (spec.argv.length === 0) return fail('bad-input', msg('stored.noProgram'), msg('stored.nameProgram')).failure;
   if (!isWithin(spec.retries, 0, retriesMax)) {
-    return fail('bad-input', `${spec.retries} retries: it must be 0 to ${retriesMax}`, 'Give a number in that range.')
-      .failure;
+    return fail(
+      'bad-input',
+      msg('stored.invalidRetries', { retries: spec.retries, max: retriesMax }),
+      msg('stored.giveNumberInRange'),
+    ).failure;
   }
   if (!isWithin(spec.slots, 1, slotsPerTaskMax)) {
-    return fail('bad-input', `${spec.slots} slots: it must be 1 to ${slotsPerTaskMax}`, 'Give a number in that range.')
-      .failure;
+    return fail(
+      'bad-input',
+      msg('stored.invalidSlots', { slots: spec.slots, max: slotsPerTaskMax }),
+      msg('stored.giveNumberInRange'),
+    ).failure;
   }
   if (spec.cores !== undefined && !isWithin(spec.cores, 1, coresPerTaskMax)) {
-    return fail('bad-input', `${spec.cores} cores: it must be 1 to ${coresPerTaskMax}`, 'Give a number in that range.')
-      .failure;
+    return fail(
+      'bad-input',
+      msg('stored.invalidCores', { cores: spec.cores, max: coresPerTaskMax }),
+      msg('stored.giveNumberInRange'),
+    ).failure;
   }
-  if (spec.memoryBytes === 0)
-    return fail('bad-input', 'no memory: nothing could run', 'Say how much a task takes, such as 4G.').failure;
+  if (spec.memoryBytes === 0) return fail('bad-input', msg('stored.zeroMemory'), msg('stored.giveMemory')).failure;
   if (spec.once === true && spec.retries > 0)
-    return fail('bad-input', 'a task that is to run once cannot have retries', 'Leave out one of them.').failure;
-  if (spec.atOnce === 0)
-    return fail('bad-input', 'no task at once: nothing would ever run', 'Give a number from 1 on.').failure;
+    return fail('bad-input', msg('stored.onceWithRetries'), msg('stored.omitOne')).failure;
+  if (spec.atOnce === 0) return fail('bad-input', msg('stored.zeroAtOnce'), msg('stored.givePositiveNumber')).failure;
   if (spec.eachMachine === true && spec.among?.length !== taskCount)
-    return fail('bad-input', `${taskCount} tasks for ${spec.among?.length ?? 0} machines: each must have one`).failure;
+    return fail('bad-input', msg('stored.taskPerMachineMismatch', { taskCount, count: spec.among?.length ?? 0 }))
+      .failure;
   const bytesMax = specBytesMax(spec);
   if (bytesMax > jobSpecBytesMax) {
     return fail(
       'limit-reached',
-      `the command, environment and outputs of the job take up to ${bytesMax} bytes; ${jobSpecBytesMax} is the most`,
-      'Put long arguments into an input file.',
+      msg('stored.jobTooLarge', { bytes: bytesMax, max: jobSpecBytesMax }),
+      msg('stored.useInputFile'),
     ).failure;
   }
   return null;

@@ -1,4 +1,5 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 
 const timeoutMs = 2_000;
@@ -20,8 +21,8 @@ export async function checkServiceHealth(
       await socket.write(Buffer.from(`GET ${checkPath} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n`));
       const status = await firstBytes(socket.chunks);
       if (/^HTTP\/1\.[01] [23]\d\d\b/.test(status)) return null;
-      const statusCode = /^HTTP\/1\.[01] (\d{3})/.exec(status)?.[1] ?? 'no HTTP';
-      return fail('precondition-failed', `The program answered its health check with ${statusCode}.`).failure;
+      const statusCode = /^HTTP\/1\.[01] (\d{3})/.exec(status)?.[1] ?? msg('messaging.noHttp');
+      return fail('precondition-failed', msg('messaging.healthCheckFailed', { statusCode })).failure;
     } finally {
       // Close gracefully, because many servers log a reset connection as an error.
       void closeGracefully(socket).finally(() => clearTimeout(timer));

@@ -1,6 +1,7 @@
 import { balancePolicies } from '../../../shared/domain/balance-policies.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { ServiceCalls } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
@@ -17,12 +18,15 @@ export interface ServiceCallsDependencies {
 /** Yields the instances to try for one call, best first. Each instance is yielded at most once. */
 export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>): ServiceCalls {
   return function* ({ name, on, policy: policyName }) {
-    const { membership, switchboard } = requireNonObserver(holder, 'call services');
+    const { membership, switchboard } = requireNonObserver(holder, msg('messaging.callServices'));
     const policy = policyName === undefined ? 'two-random' : balancePolicies.find((known) => known === policyName);
     if (policy === undefined)
       throw new FailureError(
-        fail('bad-input', `“${policyName}” is not a balancing policy.`, `Give one of ${balancePolicies.join(', ')}.`)
-          .failure,
+        fail(
+          'bad-input',
+          msg('messaging.unknownPolicy', { policyName: policyName ?? '' }),
+          msg('messaging.choosePolicy', { choices: balancePolicies.join(', ') }),
+        ).failure,
       );
     const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
     const tried = new Set<string>();

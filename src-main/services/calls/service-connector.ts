@@ -1,6 +1,7 @@
 import { FailureError, fail, toFailure, isFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { LocalSocket, LocalSockets } from '../../ports/local-sockets.ts';
 import type { BulkConnections as BulkLines } from '../../ports/bulk-connections.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
@@ -70,8 +71,8 @@ export class ServiceConnector {
         : await streams.open(node, streamName, { timeoutMs: openWithinMs });
     } catch (cause) {
       // The network's error names the machine only by its id, which means nothing to the caller.
-      const message = `${nameOf(node)} cannot be reached.`;
-      const hint = 'Check that it is on and connected, or see which other machines offer the service: skein services';
+      const message = msg('messaging.unreachable', { machine: nameOf(node) });
+      const hint = msg('messaging.checkOrListServices');
       throw new FailureError({ code: toFailure(cause).code, message, hint }, { cause });
     }
   }
@@ -94,8 +95,7 @@ export class ServiceConnector {
   async #connectLocal(instance: string, caller: NodeId, isBulk = false): Promise<LocalSocket> {
     const { offers, sockets } = this.#options;
     const registration = offers.find(instance);
-    if (registration === null)
-      throw new FailureError(fail('not-found', 'That machine no longer offers this service.').failure);
+    if (registration === null) throw new FailureError(fail('not-found', msg('messaging.serviceWithdrawn')).failure);
     const refusal = this.#refusal(registration.callers, caller);
     if (refusal !== null) throw new FailureError(refusal);
     try {
@@ -111,9 +111,9 @@ export class ServiceConnector {
     if (caller === self) return null;
     const role = roleOf(caller);
     if (role === null || role === 'observer')
-      return fail('not-authorised', 'Observers may not call services.', 'Ask an admin for another role.').failure;
+      return fail('not-authorised', msg('messaging.observersMayNotCall'), msg('node.askForOtherRole')).failure;
     if (callers === null || callers.includes(caller)) return null;
-    return fail('refused-by-owner', 'The owner of that machine does not let this one call the service.').failure;
+    return fail('refused-by-owner', msg('messaging.callerNotAllowed')).failure;
   }
 }
 

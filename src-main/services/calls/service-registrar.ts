@@ -1,5 +1,6 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import { kvKey, type KvKey, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { KvOperation } from '../../core/kv/commands.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
@@ -69,7 +70,7 @@ export class ServiceRegistrar {
   ): AsyncGenerator<ServiceRegistrationState> {
     if (this.#registrations.size >= registrationsMax)
       throw new FailureError(
-        fail('limit-reached', `This machine offers ${registrationsMax} services already.`).failure,
+        fail('limit-reached', msg('messaging.tooManyServices', { max: registrationsMax })).failure,
       );
     const { self, sockets, clock } = this.#options;
     const instance = serviceInstanceKey(registration.service, self, ++this.#count);
@@ -99,9 +100,7 @@ export class ServiceRegistrar {
   async #publish(key: KvKey, registration: LocalServiceRegistration): Promise<Failure | null> {
     const { replica, keeper } = this.#options;
     const session = keeper.held;
-    if (session === null)
-      return fail('no-coordinator', 'This machine has no valid session now, so the service cannot be registered.')
-        .failure;
+    if (session === null) return fail('no-coordinator', msg('messaging.registerWithoutSession')).failure;
     if (replica.state().kv.get(key)?.session === session) return null;
     return this.#propose({ type: 'put', key, value: encodeRegistration(registration), session });
   }

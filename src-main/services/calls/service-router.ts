@@ -1,6 +1,7 @@
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { Balancer, type BalancerStats } from '../../core/balancer/balancer.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LocalSocket } from '../../ports/local-sockets.ts';
@@ -102,7 +103,5 @@ export class ServiceRouter {
 
 const notOffered = (service: string, isElsewhere: boolean) =>
   isElsewhere
-    ? fail('not-found', `That machine does not offer “${service}”.`, 'See which machines offer it: skein services')
-        .failure
-    : fail('not-found', `No machine offers “${service}” right now.`, 'List the available services: skein services')
-        .failure;
+    ? fail('not-found', msg('messaging.notOfferedThere', { service }), msg('messaging.listProviders')).failure
+    : fail('not-found', msg('messaging.notOffered', { service }), msg('messaging.listServices')).failure;

@@ -1,6 +1,7 @@
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { Service } from '../../../shared/contract/services.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { LocalSockets } from '../../ports/local-sockets.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -43,13 +44,13 @@ export function createServicesService(
     },
     watch: ({ signal }) => changes.watch(view, signal),
     offer: ({ name, callers, checkPath, ...settings }, { signal }) => {
-      const { membership } = requireNonObserver(holder, 'offer services');
+      const { membership } = requireNonObserver(holder, msg('messaging.offerServices'));
       const allowed = callers?.map((text) => unwrapResult(resolveMember(membership, text))) ?? null;
       const registration = { ...settings, service: name, checkPath: checkPath ?? null, callers: allowed };
       return fromEachPeer(holder, signal, ({ offers }, until) => offers.register(registration, until));
     },
     forward: ({ name, on, policy, port }, { signal }) => {
-      const { membership } = requireNonObserver(holder, 'connect to services');
+      const { membership } = requireNonObserver(holder, msg('messaging.connectToServices'));
       const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
       const nameOf = (node: Parameters<typeof nodeRef>[1]): string => nodeRef(membership, node).name;
       const connect = (wanted: ServiceQuery) => requirePeer(holder).switchboard.connect(wanted);

@@ -1,4 +1,5 @@
 import { usageError } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** The value that replaces one occurrence of a placeholder. */
 export interface CommandValue {
@@ -40,8 +41,8 @@ export class CommandValues {
     const unsafe = this.#markedIn(text).find((value) => !isSafe(value.text));
     if (unsafe === undefined) return;
     throw usageError(
-      `The value “${unsafe.given.text.slice(0, 100)}” cannot be quoted inside ${syntax}.`,
-      'Move the placeholder elsewhere in the script, or pass the value with --env.',
+      msg('submit.cannotQuote', { text: unsafe.given.text.slice(0, 100), syntax }),
+      msg('submit.movePlaceholder'),
     );
   }
 

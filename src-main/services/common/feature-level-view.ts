@@ -1,6 +1,7 @@
 import type { LevelView } from '../../core/node/level-gate.ts';
 import { taskRulesOf, type SwarmStateView } from '../../core/state-machine/state.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 export interface LevelViewDependencies {
   readonly membership: MembershipSet;
@@ -15,6 +16,4 @@ export const levelViewOf = ({ replica, membership }: LevelViewDependencies): Lev
 
 /** A message for users about what still works without a majority. */
 export const noMajorityMessage = (state: SwarmStateView): string =>
-  taskRulesOf(state).isResilient
-    ? 'Jobs continue on the machines that are online; locks, queues and values wait.'
-    : 'New tasks, locks, queues and values wait.';
+  taskRulesOf(state).isResilient ? msg('node.onlyJobsContinue') : msg('node.everythingWaits');

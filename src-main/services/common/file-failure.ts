@@ -1,4 +1,5 @@
 import { fail, unwrapResult, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** Converts a file system error to a Failure that names the file and the cause. */
 export function readFailure(what: string, error: unknown): Failure {
@@ -6,21 +7,13 @@ export function readFailure(what: string, error: unknown): Failure {
   const path = error instanceof Error && 'path' in error && typeof error.path === 'string' ? error.path : what;
   switch (code) {
     case 'ENOENT':
-      return fail('not-found', `${path} does not exist.`, 'Check the path.').failure;
+      return fail('not-found', msg('disk.pathMissing', { path }), msg('files.checkPath')).failure;
     case 'EACCES':
     case 'EPERM':
-      return fail(
-        'not-authorised',
-        `You do not have permission to read ${path}.`,
-        'Change its permissions, or leave it out.',
-      ).failure;
+      return fail('not-authorised', msg('disk.readDenied', { path }), msg('disk.changePermissions')).failure;
     case 'ENOSPC':
     case 'EDQUOT':
-      return fail(
-        'disk-full',
-        `The disk is full: ${path} could not be written.`,
-        'Free some space; Skein tries again by itself.',
-      ).failure;
+      return fail('disk-full', msg('files.diskFull', { path }), msg('files.freeSpace')).failure;
     default:
       return fail('disk-failed', `${path}: ${error instanceof Error ? error.message : String(error)}`).failure;
   }

@@ -1,4 +1,5 @@
 import { usageError } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { cmdCommandIndex, isPlainForCmd, joinCmdCommand } from '../../windows/cmd-quoting.ts';
 import { CommandValues, valueMark, type CommandValue } from './command-values.ts';
 import { quoteForPosix } from './posix-quoting.ts';
@@ -22,7 +23,7 @@ export function fillCommand(template: Template, joinsCmd: CmdJoining): readonly 
   const values = new CommandValues();
   const words = template((value) => values.add(value));
   if (words.some((word) => word.replace(valueMark, '').includes('\0')))
-    throw usageError('The command contains a NUL character, which cannot be passed to a program.', 'Remove it.');
+    throw usageError(msg('submit.nulInCommand'), msg('submit.removeIt'));
   quoteScripts(words, values);
   const cmdAt = joinsCmd === 'never' ? -1 : cmdCommandIndex(words);
   const isCmdLine = cmdAt >= 0 && cmdAt === words.length - 1;

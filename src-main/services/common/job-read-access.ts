@@ -1,5 +1,6 @@
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { mayReadJob, type Job } from '../../core/tasks/job.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from './name-resolution.ts';
@@ -11,6 +12,6 @@ export function requireReadable(
 ): void {
   if (mayReadJob(job, self)) return;
   const { name } = nodeRef(membership, job.submitter);
-  const message = `Job ${job.id} is private to ${name} and the machines that run it.`;
-  throw new FailureError(fail('not-authorised', message, `Read it on ${name}.`).failure);
+  const message = msg('node.privateJob', { id: job.id, name });
+  throw new FailureError(fail('not-authorised', message, msg('node.readOnSubmitter', { name })).failure);
 }

@@ -1,4 +1,5 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 
 /** Changes within this interval are coalesced into one frame. */
@@ -66,8 +67,7 @@ export class ChangeNotifier {
   ): AsyncGenerator<View> {
     if (this.#watchers.size >= watchersMax) {
       throw new FailureError(
-        fail('limit-reached', `${watchersMax} live views are open on this machine.`, 'Close some windows or commands.')
-          .failure,
+        fail('limit-reached', msg('node.tooManyViews', { max: watchersMax }), msg('node.closeViews')).failure,
       );
     }
     let wake: (() => void) | null = null;

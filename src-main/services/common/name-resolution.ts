@@ -1,6 +1,7 @@
 import { FailureError, fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
@@ -24,15 +25,16 @@ export function resolveMember(membership: MembershipSet, text: string): Result<N
     const [former] = matchMachines(membership.formerMembers(), text);
     return fail(
       'not-found',
-      former === undefined ? `No member is called ${text}.` : memberRemoved(former.name).message,
-      `Members are: ${members
-        .map((member) => member.name)
-        .join(', ')
-        .slice(0, 300)}.`,
+      former === undefined ? msg('node.noSuchMember', { text }) : memberRemoved(former.name).message,
+      msg('node.memberList', {
+        members: members
+          .map((member) => member.name)
+          .join(', ')
+          .slice(0, 300),
+      }),
     );
   }
-  if (second !== undefined)
-    return fail('bad-input', `Several members are called ${text}.`, 'Use the id of the one you mean.');
+  if (second !== undefined) return fail('bad-input', msg('node.ambiguousMember', { text }), msg('node.useMemberId'));
   return ok(found.id);
 }
 
@@ -53,23 +55,19 @@ export function parseJobSelector(state: SwarmStateView, self: NodeId, selector: 
   const match = /^(last|\d{1,15})(?:\.(\d{1,9}))?$/.exec(selector);
   if (match === null)
     throw new FailureError(
-      fail(
-        'bad-input',
-        `“${selector}” is not a valid job or task.`,
-        'Use a job number such as 81, a task such as 81.3, or last.',
-      ).failure,
+      fail('bad-input', msg('node.invalidSelector', { selector }), msg('node.selectorExamples')).failure,
     );
   const job = match[1] === 'last' ? lastJob(state, self) : state.tasks.job(jobId(Number(match[1])));
   if (job === null)
     throw new FailureError(
       match[1] === 'last'
-        ? fail('not-found', 'There is no job yet.', 'Submit one with “skein submit”.').failure
-        : fail('not-found', `There is no job ${match[1] ?? ''}.`, 'List the jobs with “skein ps”.').failure,
+        ? fail('not-found', msg('node.noJobsYet'), msg('node.submitAJob')).failure
+        : fail('not-found', msg('node.noSuchJob', { job: match[1] ?? '' }), msg('node.listJobs')).failure,
     );
   const index = match[2] === undefined ? null : Number(match[2]);
   if (index !== null && index >= job.taskCount) {
     throw new FailureError(
-      fail('not-found', `Job ${job.id} has no task ${index}: it has ${job.taskCount}, counted from 0.`).failure,
+      fail('not-found', msg('node.noSuchTask', { id: job.id, index, taskCount: job.taskCount })).failure,
     );
   }
   return { job: job.id, index };

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
 import { isRecord } from './stream-messages.ts';
 
@@ -71,8 +72,8 @@ async function readRecord(home: string): Promise<NodeRecord | null> {
     const journal = typeof parsed['journal'] === 'string' ? parsed['journal'] : null;
     return { incarnation: parsed['incarnation'], boot: parsed['boot'], journal };
   }
-  const hint = 'This directory cannot be used as a voter again. Move it aside and join the swarm again.';
-  throw new FailureError(fail('corrupt', `${path} is damaged.`, hint).failure);
+  const hint = msg('node.moveHomeAside');
+  throw new FailureError(fail('corrupt', msg('node.damagedFile', { path }), hint).failure);
 }
 
 /** Parses JSON; returns undefined if the text is not valid JSON. */

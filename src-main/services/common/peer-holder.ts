@@ -1,5 +1,6 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** The peer of this machine, while there is one. A home without a swarm has none. `Dependencies`: the parts of it that a service uses. */
 export interface PeerHolder<Dependencies> {
@@ -37,8 +38,4 @@ export async function* fromEachPeer<Dependencies, Frame>(
   }
 }
 
-const notInSwarm: Failure = fail(
-  'not-a-member',
-  'This machine is not in a swarm yet.',
-  'Create one with “skein init”, or join one with “skein join LINK”.',
-).failure;
+const notInSwarm: Failure = fail('not-a-member', msg('node.notInSwarm'), msg('node.initOrJoin')).failure;

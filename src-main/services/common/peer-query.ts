@@ -1,5 +1,6 @@
 import { fail, FailureError, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
 import { breakOnAbort, isRecord, malformed, StreamReader, writeMessage } from './stream-messages.ts';
 
@@ -39,7 +40,7 @@ export async function queryPeer(
     }
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
-    return signal.aborted ? fail('timed-out', 'The other machine did not answer in time.') : failureOf(error);
+    return signal.aborted ? fail('timed-out', msg('node.peerTimedOut')) : failureOf(error);
   }
 }
 

@@ -1,4 +1,5 @@
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { ByteStream } from '../../ports/streams.ts';
 
 /** The most bytes in one stream write; larger writes would delay everything else on the connection. */
@@ -39,7 +40,7 @@ export class StreamReader {
     try {
       return JSON.parse(Buffer.from(body ?? []).toString('utf8'));
     } catch (error) {
-      throw new FailureError(fail('malformed', 'the other machine sent a message that is not JSON').failure, {
+      throw new FailureError(fail('malformed', msg('node.peerSentNoJson')).failure, {
         cause: error,
       });
     }
@@ -87,7 +88,7 @@ export class StreamReader {
     const silence = new Promise<never>((_resolve, reject) => {
       timer = setTimeout(() => {
         this.#stream.abort('the other machine went silent');
-        reject(new FailureError(fail('timed-out', `The other machine sent nothing for ${idleTimeoutMs} ms.`).failure));
+        reject(new FailureError(fail('timed-out', msg('node.peerSilent', { idleTimeoutMs })).failure));
       }, idleTimeoutMs);
     });
     try {
@@ -110,10 +111,7 @@ export const isRecord = (value: unknown): value is Readonly<Record<string, unkno
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const malformed = (what: string): FailureError =>
-  new FailureError(
-    fail('malformed', `the other machine sent ${what}`, 'Check that both machines run the same version of Skein.')
-      .failure,
-  );
+  new FailureError(fail('malformed', msg('node.peerSent', { what }), msg('node.checkVersions')).failure);
 
 /** Aborts the stream as soon as `signal` aborts. Returns a function that removes the listener. */
 export function breakOnAbort(stream: ByteStream, signal: AbortSignal): () => void {

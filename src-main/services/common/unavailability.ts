@@ -1,5 +1,6 @@
 import { wallTime } from '../../../shared/domain/ids.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { formatLocalTimeOfDay, localClock } from '../../os/local-time-zone.ts';
 import { isRecord } from './stream-messages.ts';
 
@@ -7,19 +8,19 @@ const dayMs = 24 * 3_600_000;
 
 /** Describes why a machine is unavailable, as a phrase to follow its name: "is unavailable until 22:00". */
 export function formatUnavailability(unavailability: Unavailability, now: number): string {
-  if (unavailability.why === 'battery') return 'runs on battery';
-  if (unavailability.why === 'person') return 'is in use';
+  if (unavailability.why === 'battery') return msg('node.onBattery');
+  if (unavailability.why === 'person') return msg('node.inUse');
   const until = localClock(unavailability.until);
   const day =
     unavailability.until - now < dayMs
       ? ''
       : `${until.toLocaleDateString('en', { weekday: 'long', timeZone: 'UTC' })}, `;
-  return `is unavailable until ${day}${formatLocalTimeOfDay(unavailability.until)}`;
+  return msg('node.unavailableUntil', { day, until: formatLocalTimeOfDay(unavailability.until) });
 }
 
 /** The explanation given to submitters whose work must wait for this machine. */
 export const unavailableMessage = (unavailability: Unavailability, now: number): string =>
-  `the machine is not taking tasks from others now (${formatUnavailability(unavailability, now)})`;
+  msg('node.notTakingTasks', { unavailability: formatUnavailability(unavailability, now) });
 
 /** Parses the unavailability that another machine reports; null if the value is not recognised. */
 export function parseUnavailability(value: unknown): Unavailability | null {

@@ -1,5 +1,6 @@
 import type { LogEntry } from '../../../shared/contract/consensus.ts';
 import { ownerOf } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { CommandResult } from '../../core/state-machine/command.ts';
 import { consensusView, type ConsensusViewDependencies } from './consensus-view.ts';
@@ -9,6 +10,7 @@ import { nodeRef } from '../common/name-resolution.ts';
 import { formatLogCommand } from '../replica/format-log-command.ts';
 import { provenanceOf, type Frame } from '../common/provenance.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
 
 type LogTail = Awaited<ReturnType<SkeinServices['consensus']['log']>>['view'];
 type Status = Awaited<ReturnType<SkeinServices['consensus']['status']>>['view'];
@@ -42,7 +44,7 @@ function logTail(peer: ConsensusViewDependencies, limit: number): LogTail {
 
 function entryView(peer: ConsensusViewDependencies, { slot, at, request, result }: AppliedEntry): LogEntry {
   if (request === null) {
-    const text = 'An entry without a command: a barrier, a filled gap or a change of voters';
+    const text = msg('log.emptyEntry');
     return { slot, at, type: 'barrier', node: null, text, outcome: '', refused: false };
   }
   const { command, client } = request;
@@ -58,10 +60,10 @@ function entryView(peer: ConsensusViewDependencies, { slot, at, request, result 
 }
 
 function formatOutcome(result: CommandResult): string {
-  if (result.type === 'refused') return `refused: ${result.failure.message}`;
-  if (result.type === 'lock-granted') return `granted, token ${result.token}`;
-  if (result.type === 'lock-waiting') return `waiting at position ${result.position}`;
-  if (result.type === 'job-accepted') return `job ${result.job}`;
-  if (result.type === 'kv-transacted') return result.succeeded ? 'applied' : 'condition not met';
-  return result.type === 'tasks-changed' ? `${result.count} changed` : '';
+  if (result.type === 'refused') return msg('log.refused', { message: currentWording(result.failure.message) });
+  if (result.type === 'lock-granted') return msg('log.granted', { token: result.token });
+  if (result.type === 'lock-waiting') return msg('log.waitingAt', { position: result.position });
+  if (result.type === 'job-accepted') return msg('node.job', { job: result.job });
+  if (result.type === 'kv-transacted') return result.succeeded ? 'applied' : msg('log.conditionNotMet');
+  return result.type === 'tasks-changed' ? msg('log.changedCount', { count: result.count }) : '';
 }

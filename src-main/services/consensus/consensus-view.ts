@@ -1,5 +1,6 @@
 import type { ConsensusView, ReplicaView } from '../../../shared/contract/consensus.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { quorumOf, findVoter, type VoterConfig } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
@@ -132,8 +133,7 @@ function quorumView(
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
 ): ConsensusView['quorum'] {
-  if (config === null)
-    return { needed: 1, reachable: 0, mayFail: 0, words: 'This machine does not know the voters yet.' };
+  if (config === null) return { needed: 1, reachable: 0, mayFail: 0, words: msg('log.votersUnknown') };
   const needed = quorumOf(config);
   const count = config.voters.length;
   const reachable = config.voters.filter((voter) => connected.has(voter.node)).length;
@@ -166,7 +166,7 @@ function soleVoterName(peer: ConsensusViewDependencies, config: VoterConfig): st
   const [only] = config.voters;
   if (only === undefined || config.voters.length !== 1) return '';
   const { name } = nodeRef(peer.membership, only.node);
-  return pinAndRank(peer, only.node).pin === 'home-base' ? `the home base, ${name}` : name;
+  return pinAndRank(peer, only.node).pin === 'home-base' ? msg('log.homeBase', { name }) : name;
 }
 
 function describeFaultTolerance(
@@ -176,17 +176,12 @@ function describeFaultTolerance(
   mayFail: number,
   lone: string,
 ): string {
-  if (reachable < needed)
-    return `${reachable} of ${count} voters can be reached and ${needed} are needed: no changes can be committed.`;
-  if (count === 1) return `The swarm depends on ${lone}: while it is off, no changes can be committed.`;
-  const numbers = ['none', 'one', 'two', 'three'];
-  const may = numbers[mayFail] ?? String(mayFail);
+  if (reachable < needed) return msg('log.noQuorum', { reachable, count, needed });
+  if (count === 1) return msg('log.singleVoter', { voter: lone });
   const off = count - reachable;
-  if (mayFail === 0)
-    return `${off} of ${count} voters ${off === 1 ? 'is' : 'are'} already offline: if one more fails, no changes can be committed.`;
-  return off === 0
-    ? `${may[0]?.toUpperCase() ?? ''}${may.slice(1)} of ${count} voters can go offline without interrupting work.`
-    : `${off} of ${count} voters ${off === 1 ? 'is' : 'are'} offline; ${may} more can fail.`;
+  if (off === 0 && mayFail > 0) return msg('log.votersMayFail', { mayFail, count });
+  const offline = off === 1 ? msg('log.oneVoterOffline', { count }) : msg('log.votersOffline', { off, count });
+  return mayFail === 0 ? msg('log.noVoterMayFail', { offline }) : msg('log.moreVotersMayFail', { offline, mayFail });
 }
 
 /** Sentences that name the missing voters and count the tasks and lock requests blocked meanwhile. */
@@ -195,17 +190,16 @@ function describeBlockedWork(
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
 ): ConsensusView['waits'] {
-  if (config === null) return ['This machine waits for any member that knows the swarm’s state.'];
+  if (config === null) return [msg('log.waitingForState')];
   const missing = config.voters.filter((voter) => !connected.has(voter.node));
-  if (config.voters.length - missing.length >= quorumOf(config))
-    return ['The voters that are online are electing a coordinator.'];
+  if (config.voters.length - missing.length >= quorumOf(config)) return [msg('log.electing')];
   const { tasks, locks } = peer.replica.state();
   const waitingTasks = tasks.jobs().reduce((sum, job) => sum + job.counts.waiting, 0);
   const waiters = locks.list().reduce((sum, lock) => sum + waitersOf(lock).length, 0);
   const names = missing.map((voter) => nodeRef(peer.membership, voter.node).name);
-  const lines = [`The swarm is waiting for ${names.join(' or ')} to come back: ${quorumOf(config)} voters are needed.`];
+  const lines = [msg('log.waitingForVoters', { names: names.join(' or '), quorum: quorumOf(config) })];
   if (waitingTasks > 0)
-    lines.push(`${waitingTasks} ${waitingTasks === 1 ? 'task waits' : 'tasks wait'} for a machine.`);
-  if (waiters > 0) lines.push(`${waiters} ${waiters === 1 ? 'request waits' : 'requests wait'} for a lock.`);
+    lines.push(waitingTasks === 1 ? msg('log.oneTaskWaits') : msg('log.tasksWait', { count: waitingTasks }));
+  if (waiters > 0) lines.push(waiters === 1 ? msg('log.oneRequestWaits') : msg('log.requestsWait', { count: waiters }));
   return lines;
 }

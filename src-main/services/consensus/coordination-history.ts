@@ -1,4 +1,5 @@
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Divergence } from '../../core/node/checkpoints.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { formatBallot, type Ballot } from '../../core/paxos/ballot.ts';
@@ -87,7 +88,7 @@ export class CoordinationHistory {
   }
 
   recordHalt(reason: string): void {
-    this.#addEvent('halted', { text: 'This machine stopped participating', reason });
+    this.#addEvent('halted', { text: msg('log.halted'), reason });
   }
 
   record(event: NodeEvent): void {
@@ -108,20 +109,23 @@ export class CoordinationHistory {
         const { voters, id, firstSlot } = event.config;
         const names = voters.map((voter) => this.#name(voter.node)).join(', ');
         this.#addEvent('voters', {
-          text: `Voters: ${names}`,
-          reason: `configuration ${id}, from slot ${firstSlot} on`,
+          text: msg('log.voters', { names }),
+          reason: msg('log.configuration', { id, firstSlot }),
         });
         return;
       }
       case 'snapshot-taken':
         this.#snapshot = { slot: event.snapshot.slot, at: this.#clock.wall() };
-        this.#addEvent('snapshot', { text: `Snapshot up to slot ${event.snapshot.slot}`, reason: 'created here' });
+        this.#addEvent('snapshot', {
+          text: msg('log.snapshot', { slot: event.snapshot.slot }),
+          reason: msg('log.snapshotCreated'),
+        });
         return;
       case 'state-replaced':
         this.#snapshot = { slot: event.slot, at: this.#clock.wall() };
         this.#addEvent('snapshot', {
-          text: `Snapshot up to slot ${event.slot}`,
-          reason: 'received from another machine',
+          text: msg('log.snapshot', { slot: event.slot }),
+          reason: msg('log.snapshotReceived'),
         });
         return;
       case 'diverged':
@@ -150,7 +154,7 @@ export class CoordinationHistory {
       this.#silentSince ??= now;
       this.#coordinator = null;
       const text =
-        before === null ? 'There is no coordinator' : `Lost contact with the coordinator ${this.#name(before)}`;
+        before === null ? msg('log.noCoordinator') : msg('log.coordinatorLost', { machine: this.#name(before) });
       this.#addEvent('silence', { node: before, text, reason });
       return;
     }
@@ -161,7 +165,7 @@ export class CoordinationHistory {
     this.#addEvent('coordinator', {
       node,
       ballot: ballot === null ? '' : formatBallot(ballot),
-      text: `${this.#name(node)} is the coordinator`,
+      text: msg('log.coordinatorIs', { machine: this.#name(node) }),
       reason,
       silentMs,
     });

@@ -1,6 +1,7 @@
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { CoordinationPin } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { findVoter } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/name-resolution.ts';
@@ -27,13 +28,7 @@ export function pinAndRank(peer: PinContext, node: NodeId): { pin: CoordinationP
  */
 export async function pinMachine(peer: PinContext, node: NodeId, pin: CoordinationPin): Promise<void> {
   if (peer.membership.member(peer.self)?.role !== 'admin') {
-    throw new FailureError(
-      fail(
-        'not-authorised',
-        'Only an admin can choose the coordinator.',
-        'Run this on a machine with the admin role: skein peer list shows the roles.',
-      ).failure,
-    );
+    throw new FailureError(fail('not-authorised', msg('log.onlyAdminPins'), msg('log.runOnAdmin')).failure);
   }
   const by = nodeRef(peer.membership, peer.self).name;
   const logPin = pin === 'never-coordinate' ? 'never' : pin;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { isPlausibleUptimeRecord, type UptimeRecord } from '../../core/ranks/uptime-record.ts';
 import { branded, isCount, isNumber, isText, listOf, objectOf } from '../../core/state-machine/shape-guards.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -43,7 +44,7 @@ export class UptimeEvidenceFile {
     const found =
       isStoredEvidence(stored) && stored.version === version && isPlausibleUptimeRecord(stored, self) ? stored : null;
     if (found === null && !(read.ok && read.value === null)) {
-      const reason = read.ok ? 'it is damaged, or of another machine or version' : read.failure.message;
+      const reason = read.ok ? msg('log.unusableEvidence') : read.failure.message;
       logger.warn('the hours of other machines are counted anew', { path, reason });
     }
     return new UptimeEvidenceFile(path, logger, found);

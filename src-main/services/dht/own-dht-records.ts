@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { dhtValueBytesMax } from '../../../shared/contract/dht.ts';
 import { FailureError, fail, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
@@ -82,21 +83,17 @@ export class OwnDhtRecords {
   async put(name: string, value: string): Promise<OwnDhtRecord> {
     if (!this.#options.mayPublish())
       throw new FailureError(
-        fail('not-authorised', 'Observers can read notes but cannot publish them.', 'Ask an admin for another role.')
-          .failure,
+        fail('not-authorised', msg('messaging.observersMayNotPutNotes'), msg('node.askForOtherRole')).failure,
       );
     if (!this.#records.has(name) && this.#records.size >= ownDhtRecordsMax)
       throw new FailureError(
-        fail(
-          'limit-reached',
-          `This machine has ${ownDhtRecordsMax} records in the table.`,
-          'Remove one: skein dht rm NAME',
-        ).failure,
+        fail('limit-reached', msg('messaging.tooManyRecords', { max: ownDhtRecordsMax }), msg('messaging.removeRecord'))
+          .failure,
       );
     const bytes = Buffer.byteLength(value);
     if (bytes > dhtValueBytesMax)
       throw new FailureError(
-        fail('limit-reached', `The note has ${bytes} bytes in UTF-8; the limit is ${dhtValueBytesMax}.`).failure,
+        fail('limit-reached', msg('messaging.noteTooLarge', { bytes, max: dhtValueBytesMax })).failure,
       );
     const record = { value, at: this.#nextSequence(name) };
     this.#removals.delete(name);
@@ -107,7 +104,7 @@ export class OwnDhtRecords {
     if (!published.ok && (await this.#publishRemovals())) published = await this.#publish(name, record);
     if (published.ok) return record;
     this.#renewAfter(retryAfterMs);
-    throw new FailureError({ ...published.failure, hint: 'This machine keeps the note and tries again every minute.' });
+    throw new FailureError({ ...published.failure, hint: msg('messaging.noteWillBeRetried') });
   }
 
   /** `published` is false if no other machine has stored the removal yet. */

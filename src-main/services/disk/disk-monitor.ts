@@ -3,6 +3,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { SpaceReserve } from '../../ports/space-reserve.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { formatLocalTimeOfDay } from '../../os/local-time-zone.ts';
 
 /** Interval for polling free space while it is short (`pollMs`) and while the disk is healthy (`idlePollMs`). */
@@ -82,21 +83,32 @@ export class DiskMonitor {
   /** A few sentences for the user on what is wrong and what to do; empty when the disk is healthy. */
   notice(votes: boolean): string {
     const { folder } = this.#options.reserve;
-    const space = `${formatIecSize(this.#freeBytes)} free, ${formatIecSize(this.#neededBytes)} needed`;
-    const since = this.#haltedAt === null ? '' : ` of ${formatLocalTimeOfDay(this.#haltedAt)}`;
+    const space = msg('disk.freeAndNeeded', {
+      free: formatIecSize(this.#freeBytes),
+      needed: formatIecSize(this.#neededBytes),
+    });
+    const since = this.#haltedAt === null ? '' : ` ${msg('disk.asOf', { time: formatLocalTimeOfDay(this.#haltedAt) })}`;
     switch (this.#state) {
       case 'low':
-        return `The disk of ${folder} is full: ${space}. This machine takes no new work and cannot be the coordinator; cancelling, releasing and cleaning up still work. Free some space there: it resumes automatically.`;
+        return msg('disk.fullButRunning', { folder, space });
       case 'full':
-        return `The disk of ${folder} is full: ${space}. This machine shows its last known state${since} and does not participate. Free some space there: it resumes automatically.`;
+        return msg('disk.fullAndHalted', { folder, space, since });
       case 'failed':
-        return `${this.#failure?.code === 'corrupt' ? 'The stored state of this machine cannot be trusted' : 'The disk failed'}: ${sentence(this.#failure?.message ?? folder)} This machine shows its last known state${since} and acknowledges nothing. It tries to recover automatically; check the disk.`;
+        return msg('disk.halted', {
+          title: this.#failure?.code === 'corrupt' ? msg('disk.stateUntrusted') : msg('disk.failed'),
+          cause: sentence(this.#failure?.message ?? folder),
+          since,
+        });
       case 'ready':
         if (votes) return '';
         if (this.#staleCopyReason !== null)
-          return `This machine has no vote until the others give it one, because ${sentence(this.#staleCopyReason.message)} If there is no coordinator, an admin can continue with the remaining data: skein recover.`;
+          return msg('disk.voteLost', { cause: sentence(this.#staleCopyReason.message) });
         if (this.#suspectAt === null) return '';
-        return `This machine restarted at ${formatLocalTimeOfDay(this.#suspectAt)} without its copy of the log, because ${sentence(this.#suspect?.message ?? 'it could not be trusted')} It copies the state from the other machines and votes again once they make it a voter. Check the disk; the old data was moved to ${folder}/suspect.`;
+        return msg('disk.restartedWithoutLog', {
+          time: formatLocalTimeOfDay(this.#suspectAt),
+          cause: sentence(this.#suspect?.message ?? msg('disk.untrusted')),
+          folder,
+        });
     }
   }
 
@@ -104,7 +116,7 @@ export class DiskMonitor {
   refusal(): Failure | null {
     if (this.#state === 'ready') return null;
     const code = this.#state === 'failed' ? 'disk-failed' : 'disk-full';
-    return { code, message: this.notice(false), hint: 'Free some space or repair the disk; nothing was started.' };
+    return { code, message: this.notice(false), hint: msg('disk.freeOrRepair') };
   }
 
   onState(listener: (state: DiskState) => void): () => void {

@@ -1,4 +1,5 @@
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** Retained bytes by reason, with the number of jobs they belong to. */
 export interface RetainedBytes {
@@ -22,14 +23,17 @@ export function formatRetentionReasons({
   again,
   inUseBytes,
 }: RetainedBytes): string[] {
-  const reasons: [number, string][] = [
-    [unfinished.bytes, `are needed by ${formatJobCount('unfinished', unfinished.jobs)}`],
-    [results.bytes, `are results of ${formatJobCount('', results.jobs)} that have not been saved to their folder yet`],
-    [messagesBytes, 'are messages that wait in queues'],
-    [inUseBytes, 'are in use right now'],
-    [again.bytes, `are kept for a week so that ${formatJobCount('failed', again.jobs)} can be run again`],
+  const sentence = (bytes: number, format: (size: string) => string): string[] =>
+    bytes === 0 ? [] : [format(formatIecSize(bytes))];
+  return [
+    ...sentence(unfinished.bytes, (size) =>
+      msg('disk.neededByJobs', { size, jobs: formatJobCount('unfinished', unfinished.jobs) }),
+    ),
+    ...sentence(results.bytes, (size) => msg('disk.unsavedResults', { size, jobs: formatJobCount('', results.jobs) })),
+    ...sentence(messagesBytes, (size) => msg('disk.queuedMessages', { size })),
+    ...sentence(inUseBytes, (size) => msg('disk.inUse', { size })),
+    ...sentence(again.bytes, (size) => msg('disk.keptForRetry', { size, jobs: formatJobCount('failed', again.jobs) })),
   ];
-  return reasons.flatMap(([bytes, why]) => (bytes === 0 ? [] : [`${formatIecSize(bytes)} ${why}.`]));
 }
 
 const formatJobCount = (kind: string, count: number): string =>

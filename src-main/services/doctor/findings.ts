@@ -1,6 +1,7 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { isVirtualInterface } from '../../../shared/domain/address.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { MulticastProbeResult, NetworkLink, NetworkProbe } from '../../ports/network-probe.ts';
 import { firewallRules, tcpPorts } from './firewall-rules.ts';
 
@@ -66,39 +67,18 @@ function checkInterfaces({ links, port }: DoctorObservations): readonly Finding[
   const vpns = links.filter(({ name }) => vpnNames.test(name));
   const plain = links.filter((link) => !vpns.includes(link) && !isVirtualInterface(link.name));
   if (plain.length + vpns.length === 0)
-    return [
-      finding(
-        'network',
-        'bad',
-        'This machine is not connected to a network.',
-        'Connect it to the network of your other machines.',
-      ),
-    ];
+    return [finding('network', 'bad', msg('doctor.noNetwork'), msg('doctor.connectToNetwork'))];
   const found = plain.map(({ name, address }) => `${name} ${address}`).join(', ');
   return [
-    ...(plain.length === 0 ? [] : [finding('network', 'good', `This machine is connected to a network: ${found}.`)]),
-    ...(port === null ? [] : [finding('network', 'good', `Skein listens for members on TCP port ${port}.`)]),
-    ...vpns.map(({ name }) =>
-      finding(
-        'network',
-        'notice',
-        `A VPN is on (${name}). Some VPNs block access to the local network.`,
-        'If a machine is missing, allow the local network in the settings of the VPN, or turn it off for a moment.',
-      ),
-    ),
+    ...(plain.length === 0 ? [] : [finding('network', 'good', msg('doctor.connected', { addresses: found }))]),
+    ...(port === null ? [] : [finding('network', 'good', msg('doctor.listening', { port }))]),
+    ...vpns.map(({ name }) => finding('network', 'notice', msg('doctor.vpnOn', { name }), msg('doctor.allowLanInVpn'))),
   ];
 }
 
 function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
   if (multicast === null)
-    return [
-      finding(
-        'discovery',
-        'notice',
-        'Skein was started with --no-mdns: it does not look for other machines.',
-        'Start it without that option, or join with a link.',
-      ),
-    ];
+    return [finding('discovery', 'notice', msg('doctor.discoveryOff'), msg('doctor.enableDiscovery'))];
   const copy =
     multicast.copyAt === null
       ? []
@@ -106,34 +86,15 @@ function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
           finding(
             'identity',
             'bad',
-            `Another machine has the same key as this one, at ${multicast.copyAt}: one is a copy of the other. Only one of them can be in the swarm.`,
-            'On the copy, create a new key: skein doctor --new-key. It can then join as a separate machine.',
+            msg('doctor.duplicateKey', { address: multicast.copyAt }),
+            msg('doctor.createNewKey'),
           ),
         ];
   if (!multicast.hearsItself)
-    return [
-      ...copy,
-      finding(
-        'discovery',
-        'bad',
-        'Local discovery (mDNS) does not work: this machine does not receive its own query.',
-        'Let Skein use UDP port 5353 in the firewall of this machine, and local networks in its privacy settings.',
-      ),
-    ];
+    return [...copy, finding('discovery', 'bad', msg('doctor.multicastBlocked'), msg('doctor.allowMdns'))];
   if (multicast.others === 0)
-    return [
-      ...copy,
-      finding(
-        'discovery',
-        'notice',
-        'No other device in the network answers. Guest networks and some routers isolate devices from each other.',
-        'Use the main network on both machines. Or join with an address: skein join 192.168.1.20',
-      ),
-    ];
-  return [
-    ...copy,
-    finding('discovery', 'good', `Local discovery works on this network: ${multicast.others} answered.`),
-  ];
+    return [...copy, finding('discovery', 'notice', msg('doctor.nobodyAnswers'), msg('doctor.useMainNetwork'))];
+  return [...copy, finding('discovery', 'good', msg('doctor.discoveryWorks', { others: multicast.others }))];
 }
 
 /** A machine cannot test its own firewall, so this relies on other members' reports. */
@@ -141,22 +102,19 @@ function checkReachability({ reached, links, port, system }: DoctorObservations)
   const namesOf = (arrives: boolean): string[] =>
     reached.filter((one) => one.arrives === arrives).map(({ name }) => name);
   const [arriving, blocked] = [namesOf(true), namesOf(false)];
-  const good = arriving.map((name) => finding('reach', 'good', `${name} reaches this machine.`));
+  const good = arriving.map((name) => finding('reach', 'good', msg('doctor.reachableFrom', { name })));
   const ports = tcpPorts(port).join(', ');
   const withRules = (state: Finding['state'], text: string, next: string): Finding => ({
     ...finding('reach', state, text, next),
     rules: firewallRules(port, system),
   });
-  const open = `If this machine has a firewall, allow TCP ports ${ports} and UDP port 5353:`;
+  const open = msg('doctor.openPorts', { ports });
   if (blocked.length > 0) {
-    const next =
-      arriving.length === 0
-        ? open
-        : `Other machines can connect, so a router may be isolating these two. If it is the firewall, allow TCP ports ${ports}:`;
-    return [...good, withRules('bad', `${blocked.join(', ')} cannot connect to this machine directly.`, next)];
+    const next = arriving.length === 0 ? open : msg('doctor.routerMayIsolate', { ports });
+    return [...good, withRules('bad', msg('doctor.unreachableFrom', { machines: blocked.join(', ') }), next)];
   }
   if (arriving.length > 0 || links.length === 0) return good;
-  return [withRules('notice', 'No other member has confirmed that this machine accepts connections.', open)];
+  return [withRules('notice', msg('doctor.reachabilityUnconfirmed'), open)];
 }
 
 const checkRelays = ({ relayed }: DoctorObservations): readonly Finding[] =>
@@ -164,8 +122,8 @@ const checkRelays = ({ relayed }: DoctorObservations): readonly Finding[] =>
     finding(
       'reach',
       'notice',
-      `Traffic with ${peers.map(({ name }) => name).join(', ')} is relayed through ${via}. That is slower, and needs a relaying member to stay on.`,
-      'For a direct connection it is enough that one of the two machines accepts connections from the other.',
+      msg('doctor.relayed', { peers: peers.map(({ name }) => name).join(', '), via }),
+      msg('doctor.oneSideIsEnough'),
     ),
   );
 
@@ -176,15 +134,15 @@ function checkClockSkew({ name, aheadMs }: DoctorObservations['reached'][number]
     finding(
       'clock',
       'notice',
-      `The clock of ${name} is ${minutes} min ${aheadMs > 0 ? 'ahead of' : 'behind'} this one. Times in lists and on files are off by the same amount.`,
-      'Turn on automatic time synchronization on both machines.',
+      msg(aheadMs > 0 ? 'doctor.clockAhead' : 'doctor.clockBehind', { name, minutes }),
+      msg('doctor.synchronizeClocks'),
     ),
   ];
 }
 
 function checkSwarm({ removal, swarm, nearby }: DoctorObservations): readonly Finding[] {
-  const seen = nearby.map((machine) => `${machine.name} (${machine.swarm ?? 'no swarm yet'})`).join(', ');
-  const near = seen === '' ? [] : [finding('swarm', 'good', `Skein is seen nearby on ${seen}.`)];
+  const seen = nearby.map((machine) => `${machine.name} (${machine.swarm ?? msg('doctor.noSwarmYet')})`).join(', ');
+  const near = seen === '' ? [] : [finding('swarm', 'good', msg('doctor.seenNearby', { machines: seen }))];
   if (removal) return [...near, finding('swarm', 'bad', removal.message, removal.hint)];
   if (swarm === null)
     return [
@@ -192,8 +150,8 @@ function checkSwarm({ removal, swarm, nearby }: DoctorObservations): readonly Fi
       finding(
         'swarm',
         'notice',
-        'This machine has not joined a swarm yet.',
-        seen === '' ? 'Start Skein on the other machine, then: skein nearby' : 'Join one of them: skein join NAME',
+        msg('doctor.notJoined'),
+        seen === '' ? msg('doctor.startOtherMachine') : msg('doctor.joinNearby'),
       ),
     ];
   const { name, away, members, versions } = swarm;
@@ -201,12 +159,16 @@ function checkSwarm({ removal, swarm, nearby }: DoctorObservations): readonly Fi
     ...near,
     ...(versions === '' ? [] : [finding('swarm', 'notice', versions)]),
     away.length === 0
-      ? finding('swarm', 'good', `All ${members} machines of “${name}” are online.`)
+      ? finding('swarm', 'good', msg('doctor.allOnline', { members, name }))
       : finding(
           'swarm',
           'notice',
-          `${away.join(', ')} ${away.length === 1 ? 'is' : 'are'} offline, of the ${members} machines of “${name}”.`,
-          'Check that they are on, on the same network and running Skein; then run skein doctor on them. If an address has changed: skein peer connect HOST',
+          msg(away.length === 1 ? 'doctor.oneOffline' : 'doctor.severalOffline', {
+            names: away.join(', '),
+            members,
+            name,
+          }),
+          msg('doctor.checkOfflineMachines'),
         ),
   ];
 }

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { quorumOf, findVoter } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { noMajorityMessage } from '../common/feature-level-view.ts';
@@ -32,19 +33,16 @@ export function previewDrillEffects(
   const ifQuorum = (sentence: string): readonly string[] => (stops === null ? [sentence] : []);
   const effects = [
     stops === null && peer.replica.status().coordinator === node
-      ? [`${nodeRef(peer.membership, node).name} is the coordinator: another machine takes over within seconds.`]
+      ? [msg('drill.coordinatorFailsOver', { name: nodeRef(peer.membership, node).name })]
       : [],
     tasks === 0
       ? []
-      : [
-          `Tasks running there now: ${tasks}.`,
-          `They keep running, and others start them too after ${seconds(1.5 * ttlMs)} s at the earliest.`,
-        ],
+      : [msg('drill.runningTasks', { tasks }), msg('drill.tasksContinue', { seconds: seconds(1.5 * ttlMs) })],
     locks.length === 0
       ? []
       : [
-          `Locks that it holds: ${named.join(', ')}.`,
-          ...ifQuorum(`Other machines can acquire them after about ${seconds(ttlMs + delayMs)} s.`),
+          msg('drill.heldLocks', { locks: named.join(', ') }),
+          ...ifQuorum(msg('drill.locksExpire', { seconds: seconds(ttlMs + delayMs) })),
         ],
   ];
   return { stops, effects: effects.flatMap((sentences) => (sentences.length === 0 ? [] : sentences.join(' '))) };
@@ -59,5 +57,10 @@ function describeQuorumLoss({ self, network, replica }: OutageEffectsDependencie
   const remaining = config.voters.filter((voter) => voter.node !== node && online.has(voter.node)).length;
   const needed = quorumOf(config);
   if (remaining >= needed) return null;
-  return `No changes can be committed until it is back: ${remaining} of ${config.voters.length} voters would be left, and ${needed} must agree. ${noMajorityMessage(replica.state())}`;
+  return msg('drill.losesMajority', {
+    remaining,
+    count: config.voters.length,
+    needed,
+    effect: noMajorityMessage(replica.state()),
+  });
 }

@@ -1,5 +1,6 @@
 import type { DrillReport } from '../../../shared/contract/outage-drills.ts';
 import { ownerOf, type JobId, type LockName, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { StateEvent } from '../../core/state-machine/events.ts';
@@ -117,9 +118,8 @@ export class DrillTimeline {
     const { name } = this.#options.nameOf(node ?? this.#drill.machine);
     // The machine that takes over has detected the failure, and this may be known before anything times out here.
     if (before === this.#drill.machine) this.#recordDetection(node ?? this.#drill.seenBy);
-    if (node !== null) this.#recordStep('coordinator', `${name} is now the coordinator`);
-    else if (before !== this.#drill.machine)
-      this.#recordStep('silence', 'There is no coordinator: locks, queues and values wait');
+    if (node !== null) this.#recordStep('coordinator', msg('drill.newCoordinator', { name }));
+    else if (before !== this.#drill.machine) this.#recordStep('silence', msg('drill.noCoordinator'));
     this.#coordinator = node;
   }
 
@@ -130,18 +130,15 @@ export class DrillTimeline {
     if (change.type === 'attempt-assigned' && this.#wasOnMachine(change.key))
       this.#recordReassignment(change.node, this.#nameOfTask(change.key));
     if (change.type === 'result-refused' && ownerOf(change.session) === machine)
-      this.#recordStep(
-        'refused',
-        `A late result of task ${this.#nameOfTask(change.key)} was refused: a newer attempt counts`,
-      );
+      this.#recordStep('refused', msg('drill.lateResultRefused', { task: this.#nameOfTask(change.key) }));
     if (change.type === 'lock-ended' && ownerOf(change.session) === machine && this.#isMissing) {
       if (change.delayMs > 0) this.#delayed.add(change.name);
-      else this.#recordStep('lock', `Lock “${change.name}” is free for others`);
+      else this.#recordStep('lock', msg('drill.lockFree', { name: change.name }));
     }
     if (change.type === 'lock-delay-ended' && this.#delayed.delete(change.name))
-      this.#recordStep('lock', `Lock “${change.name}” is free for others`);
+      this.#recordStep('lock', msg('drill.lockFree', { name: change.name }));
     if (change.type === 'session-ended' && change.node === machine && change.expired)
-      this.#recordStep('given-up', `${nameOf(machine).name} is considered lost: its locks are released`);
+      this.#recordStep('given-up', msg('drill.machineLost', { name: nameOf(machine).name }));
   }
 
   #wasOnMachine({ job, index }: AttemptKey): boolean {
@@ -177,7 +174,7 @@ export class DrillTimeline {
     }
     if (here && this.#isCut && this.#backAt === null) {
       this.#backAt = clock.now();
-      this.#recordStep('back', `${name} is back`);
+      this.#recordStep('back', msg('drill.machineBack', { name }));
     }
     const isSettled = [...this.#jobs].every((id) => state().tasks.job(id)?.endedAt !== null);
     if (this.#backAt !== null && (isSettled || clock.now() - this.#backAt > settlingMsMax))
@@ -185,7 +182,7 @@ export class DrillTimeline {
     if (this.#backAt === null && this.#afterMs() > forMs + settlingMsMax)
       this.#end = {
         good: false,
-        text: `${name} has not come back: check that it is running and connected to the network.`,
+        text: msg('drill.machineNotBack', { name }),
       };
     if (this.#end !== null) return changed();
     this.#cancelPoll = clock.setTimer(pollMs, () => this.#poll());
@@ -195,7 +192,10 @@ export class DrillTimeline {
     if (this.#isNoticed) return;
     this.#isNoticed = true;
     const { nameOf } = this.#options;
-    this.#recordStep('noticed', `${nameOf(by).name} notices that ${nameOf(this.#drill.machine).name} is silent`);
+    this.#recordStep(
+      'noticed',
+      msg('drill.silenceNoticed', { name: nameOf(by).name, other: nameOf(this.#drill.machine).name }),
+    );
   }
 
   #recordStep(kind: Step['kind'], text: string): void {
@@ -224,7 +224,7 @@ export class DrillTimeline {
 
 function formatReassignment(tasks: readonly string[], name: string): string {
   const named = tasks.slice(0, tasksNamedMax).join(', ');
-  if (tasks.length === 1) return `Task ${named} goes to ${name}`;
-  if (tasks.length <= tasksNamedMax) return `Tasks ${named} go to ${name}`;
-  return `Tasks ${named} and ${tasks.length - tasksNamedMax} more go to ${name}`;
+  if (tasks.length === 1) return msg('drill.taskMoves', { task: named, name });
+  if (tasks.length <= tasksNamedMax) return msg('drill.tasksMove', { tasks: named, name });
+  return msg('drill.manyTasksMove', { tasks: named, count: tasks.length - tasksNamedMax, name });
 }

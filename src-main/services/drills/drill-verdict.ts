@@ -1,7 +1,9 @@
 import type { DrillReport } from '../../../shared/contract/outage-drills.ts';
 import type { JobId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import type { Job, Task } from '../../core/tasks/job.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
 
 type Jobs = Pick<SwarmStateView['tasks'], 'job' | 'tasksPage'>;
 
@@ -22,7 +24,7 @@ const sum = (jobs: readonly Job[], count: (job: Job) => number): number =>
 export function summarizeDrillProgress(tasks: Jobs, ids: Iterable<JobId>): NonNullable<DrillReport['result']> {
   const jobs = jobsOf(tasks, ids);
   const all = sum(jobs, ({ taskCount }) => taskCount);
-  return { good: true, text: `${sum(jobs, ({ counts }) => counts.succeeded)} of ${all} tasks are done so far.` };
+  return { good: true, text: msg('drill.doneSoFar', { done: sum(jobs, ({ counts }) => counts.succeeded), all }) };
 }
 
 /** Checks in the log, task by task, that these jobs lost no task and completed none twice. */
@@ -31,19 +33,16 @@ export function computeDrillVerdict(tasks: Jobs, ids: Iterable<JobId>): NonNulla
   if (jobs.length === 0)
     return {
       good: true,
-      text: 'No job ran meanwhile, so none could be lost. Start a job, then unplug the machine again.',
+      text: msg('drill.noJobRan'),
     };
   const problems = jobs.flatMap((job) => findProblems(tasks, job));
   if (problems.length > 0) return { good: false, text: problems.slice(0, sentencesMax).join(' ') };
   const all = sum(jobs, ({ taskCount }) => taskCount);
   const done = sum(jobs, ({ counts }) => counts.succeeded);
-  if (done < all) return { good: true, text: `${done} of ${all} tasks are done, each once. None is missing.` };
+  if (done < all) return { good: true, text: msg('drill.noneMissing', { done, all }) };
   return {
     good: true,
-    text:
-      all === 1
-        ? 'The task is done, once: nothing was lost.'
-        : `All ${all} tasks are done, each once: nothing was lost.`,
+    text: all === 1 ? msg('drill.taskDone') : msg('drill.allTasksDone', { all }),
   };
 }
 
@@ -60,12 +59,18 @@ function findProblems(tasks: Jobs, job: Job): readonly string[] {
     }
   const [first] = failed;
   return [
-    ...(listed === job.taskCount ? [] : [`Job ${job.id} has ${listed} of its ${job.taskCount} tasks.`]),
-    ...twice.map(({ index }) => `Task ${formatTaskRef(job, index)} counts as done more than once.`),
+    ...(listed === job.taskCount ? [] : [msg('drill.tasksMissing', { id: job.id, listed, taskCount: job.taskCount })]),
+    ...twice.map(({ index }) => msg('drill.doneTwice', { task: formatTaskRef(job, index) })),
     ...(first === undefined
       ? []
       : [
-          `${failed.length} of ${job.taskCount} tasks of job ${job.id} failed, such as ${formatTaskRef(job, first.index)}: ${first.reason || first.state}.`,
+          msg('drill.tasksFailed', {
+            count: failed.length,
+            taskCount: job.taskCount,
+            id: job.id,
+            task: formatTaskRef(job, first.index),
+            reason: currentWording(first.reason) || first.state,
+          }),
         ]),
   ];
 }

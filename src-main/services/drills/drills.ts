@@ -9,6 +9,7 @@ import {
 import { fail, FailureError, isFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { nodeId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { adminsMay, checkPermission } from '../../core/state-machine/permissions.ts';
 import type { Cable } from '../../ports/network-cable.ts';
@@ -32,7 +33,7 @@ const timelinesMax = 10;
 const timelinePollMs = 1_000;
 const failedPollsMax = 20;
 
-const drillPermission = adminsMay('unplug another machine');
+const drillPermission = adminsMay(msg('drill.unplugOthers'));
 
 export interface DrillsOptions extends Omit<DrillTimelineOptions, 'isHere'> {
   readonly self: NodeId;
@@ -117,13 +118,9 @@ export class Drills {
 
   #explainFailure(machine: NodeId, failure: Failure | null, name: string): Failure {
     if (!this.#options.connected().includes(machine))
-      return fail('peer-unreachable', `${name} is already offline.`, 'Choose a machine that is online.').failure;
+      return fail('peer-unreachable', msg('drill.alreadyOffline', { name }), msg('drill.chooseOnlineMachine')).failure;
     if (failure?.code === 'timed-out') return failure;
-    return fail(
-      'unsupported-version',
-      `${name} runs an earlier version of Skein, which cannot do that.`,
-      'Update it, or pull its network cable by hand.',
-    ).failure;
+    return fail('unsupported-version', msg('drill.peerTooOld', { name }), msg('drill.updateOrPullCable')).failure;
   }
 
   /** Notifies the witnesses, then disconnects this machine. */
@@ -131,7 +128,7 @@ export class Drills {
     const { self, streams, clock, connected, cable } = this.#options;
     if (this.#isStarting || cable.leftMs !== null)
       throw new FailureError(
-        fail('precondition-failed', 'This machine is already unplugged.', 'Plug it in first: skein peer plug').failure,
+        fail('precondition-failed', msg('drill.alreadyUnplugged'), msg('drill.plugInFirst')).failure,
       );
     this.#isStarting = true;
     const id = randomUUID();
@@ -166,7 +163,7 @@ export class Drills {
       ...{ state: 'out', steps: [], result: null },
     };
     this.#own = { outage, by, witnesses, jobs: open.map((job) => job.id) };
-    say(`This machine was unplugged for ${Math.round(forMs / 1_000)} s at the request of ${asker.name}`);
+    say(msg('drill.unplugged', { seconds: Math.round(forMs / 1_000), name: asker.name }));
     cable.pull(forMs);
     this.#isStarting = false;
   }
@@ -174,7 +171,7 @@ export class Drills {
   #cableChanged(): void {
     if (this.#options.cable.leftMs === null && this.#own?.outage.state === 'out') {
       this.#own = { ...this.#own, outage: { ...this.#own.outage, state: 'back' } };
-      this.#options.say('This machine is plugged in again');
+      this.#options.say(msg('drill.pluggedIn'));
       this.#pollTimeline(0);
     }
     this.#options.changed();

@@ -5,6 +5,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
 import { FailureError, fail, type FailureCode } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { succeeds } from '../common/succeeds.ts';
@@ -33,7 +34,7 @@ async function listFolder(input: string): Promise<Folder> {
   const path = absolutePath(input);
   try {
     if (!(await stat(path)).isDirectory())
-      throw refusal('bad-input', `${path} is a file, not a folder.`, 'Give the folder that contains it.');
+      throw refusal('bad-input', msg('files.notAFolder', { path }), msg('files.giveParentFolder'));
     const found = await readdir(path, { withFileTypes: true });
     // Hidden entries are rarely wanted, and home folders are full of them.
     const shown = found
@@ -59,21 +60,21 @@ async function listFolder(input: string): Promise<Folder> {
 function absolutePath(input: string): string {
   const path = input === '~' || input.startsWith('~/') ? join(homedir(), input.slice(1)) : input;
   if (!isAbsolute(path) || path.includes('\0'))
-    throw refusal('bad-input', `“${input}” is not an absolute path.`, `Give the full path, such as ${homedir()}.`);
+    throw refusal('bad-input', msg('files.notAbsolute', { input }), msg('files.giveFullPath', { example: homedir() }));
   return resolve(path);
 }
 
 function folderFailure(path: string, error: unknown): FailureError {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   if (code === 'ENOENT' || code === 'ENOTDIR')
-    return refusal('not-found', `There is no folder ${path} on this machine.`, 'Check the spelling.');
+    return refusal('not-found', msg('files.noSuchFolder', { path }), msg('files.checkSpelling'));
   if (code === 'EACCES' || code === 'EPERM')
-    return refusal(
-      'not-authorised',
-      `You do not have permission to open ${path}.`,
-      'Choose another folder, or change its permissions.',
-    );
-  return refusal('disk-failed', `${path} could not be read (${code || String(error)}).`, 'Choose another folder.');
+    return refusal('not-authorised', msg('files.openDenied', { path }), msg('files.chooseFolderOrPermit'));
+  return refusal(
+    'disk-failed',
+    msg('files.unreadable', { path, code: code || String(error) }),
+    msg('files.chooseOtherFolder'),
+  );
 }
 
 const refusal = (code: FailureCode, message: string, hint: string): FailureError =>

@@ -3,6 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { resultSelectionSchema, type ResultSelection } from '../../../shared/contract/results.ts';
 import { safeMediaType } from '../../../shared/domain/media-types.ts';
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { ResultDownload, SkeinServices } from '../../api/service-interfaces.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -56,7 +57,8 @@ export function createResultsService(holder: PeerHolder<ResultsDependencies>, cl
       if (job.submitter === peer.self) return { job: job.id, tasks: await fetchDeferredResults(peer, job.id, signal) };
       const { name } = nodeRef(peer.membership, job.submitter);
       throw new FailureError(
-        fail('precondition-failed', `The results of job ${job.id} go to ${name}.`, 'Fetch them there.').failure,
+        fail('precondition-failed', msg('results.goToSubmitter', { id: job.id, name }), msg('results.fetchThere'))
+          .failure,
       );
     },
     download: async (wanted) => {
@@ -88,14 +90,14 @@ export const createResultDownload =
 async function locateResults(peer: ResultsDependencies, selector: string): Promise<LocatedResults> {
   const state = peer.replica.state();
   const job = state.tasks.job(parseJobSelector(state, peer.self, selector).job);
-  if (job === null) throw new FailureError(fail('not-found', `There is no job ${selector} any more.`).failure);
+  if (job === null) throw new FailureError(fail('not-found', msg('results.jobForgotten', { selector })).failure);
   requireReadable(job, peer);
   if (job.submitter !== peer.self) return { job, folder: null, reader: peer.sharedResults.readerOf(job) };
   const results = await JobResults.of(peer, job);
   if (results !== null)
     return { job, folder: results.folder, reader: createLocalResultsReader(results, { changed: true }) };
-  const message = `The location of the results of job ${job.id} is no longer recorded.`;
-  throw new FailureError(fail('not-found', message, 'Look in the folder that it was submitted from.').failure);
+  const message = msg('results.locationForgotten', { id: job.id });
+  throw new FailureError(fail('not-found', message, msg('results.lookInJobFolder')).failure);
 }
 
 const sign = (text: string): string => createHmac('sha256', signingKey).update(text).digest('base64url');

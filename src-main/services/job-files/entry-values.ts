@@ -1,5 +1,6 @@
 import { usageError } from '../../../shared/domain/failure.ts';
 import type { FieldKind } from '../../../shared/domain/job-fields.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { parseCommandText } from './parse-command.ts';
 import type { JobFileEntry, JobFileValue } from './yaml-entries.ts';
 
@@ -32,7 +33,7 @@ export function entryAsSwitch(entry: JobFileEntry): true | undefined {
   const text = entryAsString(entry).toLowerCase();
   if (text === 'true') return true;
   if (text === 'false') return undefined;
-  throw usageError(`${entry.key} cannot be “${text}”`, 'Give true or false.');
+  throw usageError(msg('jobFile.invalidValue', { key: entry.key, text }), msg('jobFile.giveBoolean'));
 }
 
 export function entryAsString({ key, value }: JobFileEntry): string {
@@ -40,8 +41,9 @@ export function entryAsString({ key, value }: JobFileEntry): string {
   if (value === null) return '';
   // YAML parses an unquoted {stem} as a mapping.
   const [name = '', ...more] = isMap(value) ? Object.keys(value) : [];
-  if (name !== '' && more.length === 0) throw usageError(`${key} needs quotes`, `Write '{${name}}'.`);
-  throw usageError(`${key} must be a string`, 'Put it in quotes.');
+  if (name !== '' && more.length === 0)
+    throw usageError(msg('jobFile.needsQuotes', { key }), msg('jobFile.writeQuoted', { quoted: `'{${name}}'` }));
+  throw usageError(msg('jobFile.mustBeString', { key }), msg('jobFile.putInQuotes'));
 }
 
 const isMap = (value: JobFileValue): value is { readonly [key: string]: JobFileValue } =>

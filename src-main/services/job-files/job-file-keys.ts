@@ -1,6 +1,7 @@
 import { usageError } from '../../../shared/domain/failure.ts';
 import { flagName, jobFields, type FieldKind, type JobField } from '../../../shared/domain/job-fields.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 type Kind = FieldKind['type'];
 
@@ -73,7 +74,7 @@ export function kindOfKey(key: string): Kind {
   const plain = key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`).replaceAll('_', '-');
   const suggestion = keySynonyms.get(plain) ?? findClosestWord(allKeys, plain);
   throw usageError(
-    `there is no key “${key}”`,
-    suggestion === null ? 'Keys are “command” and the long flags of “skein submit”.' : `Did you mean “${suggestion}”?`,
+    msg('jobFile.unknownKey', { key }),
+    suggestion === null ? msg('jobFile.keysAreFlags') : msg('jobFile.didYouMean', { suggestion }),
   );
 }

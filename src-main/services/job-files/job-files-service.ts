@@ -1,5 +1,6 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import { kvKey, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { kvValueBytesMax } from '../../core/machine/limits.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -29,21 +30,25 @@ export function createJobFilesService(
       const { replica, membership, self } = requirePeer(holder);
       describeJobFile(text);
       if (Buffer.byteLength(text) > kvValueBytesMax)
-        refuse('limit-reached', `A saved job may have ${kvValueBytesMax / 1_024} KiB.`, 'Keep long lists in files.');
+        refuse(
+          'limit-reached',
+          msg('jobFile.savedJobTooLarge', { max: kvValueBytesMax / 1_024 }),
+          msg('jobFile.keepListsInFiles'),
+        );
       const key = savedJobKey(name);
       const known = replica.state().kv.get(kvKey(key));
       if (known !== null && known.by !== self && known.value !== text && !replace)
         refuse(
           'already-exists',
-          `${nodeRef(membership, known.by).name} has saved another job as ${name}.`,
-          'Give yours another name, or replace it: --replace',
+          msg('jobFile.nameTaken', { machine: nodeRef(membership, known.by).name, name }),
+          msg('jobFile.renameOrReplace'),
         );
       await values.compareAndSet({ key, value: text, revision: known?.revision ?? 0, withSession: false }, call);
       return {};
     },
     forget: async ({ name }, call) => {
       const { deleted } = await values.delete({ key: savedJobKey(name) }, call);
-      if (!deleted) refuse('not-found', `There is no saved job called ${name}.`, 'See: skein saved');
+      if (!deleted) refuse('not-found', msg('jobFile.noSuchSavedJob', { name }), msg('jobFile.listSavedJobs'));
       return {};
     },
   };

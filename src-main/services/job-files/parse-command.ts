@@ -1,5 +1,6 @@
 import { usageError } from '../../../shared/domain/failure.ts';
 import { splitCommandLine } from '../../../shared/domain/split-command-line.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { isPosixShell } from '../common/shell-scripts.ts';
 
 const quotedOrComment = /\\.|'[^']*'|"(?:\\.|[^"\\])*"|(?<!\S)#[^\n]*/gs;
@@ -18,7 +19,7 @@ export function parseCommandText(text: string): string[] {
   const isScript = text.trim().includes('\n') && scriptSyntax.test(syntax);
   if (isScript) return [...shellFor(text), '-e', '-c', text];
   const split = splitCommandLine(text);
-  if (!split.ok) throw usageError(split.message, 'You can also give the command as a list of arguments.');
+  if (!split.ok) throw usageError(split.message, msg('jobFile.commandAsList'));
   return [...split.argv];
 }
 
@@ -27,8 +28,5 @@ function shellFor(script: string): readonly string[] {
   const [path = '', ...options] = line.trim().split(/\s+/);
   const name = path.slice(path.lastIndexOf('/') + 1);
   if (isPosixShell(name)) return [name, ...options];
-  throw usageError(
-    `A command of several lines is run by a POSIX shell, not by ${name}.`,
-    'Give the program and its script as a list, such as: command: [python3, -c, …]',
-  );
+  throw usageError(msg('jobFile.multilineNeedsPosixShell', { name }), msg('jobFile.scriptAsList'));
 }

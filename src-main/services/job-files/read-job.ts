@@ -6,6 +6,7 @@ import { submissionSchema, type CheckedSubmission, type Submission } from '../..
 import { usageError } from '../../../shared/domain/failure.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { parseTemplateFields, fillTemplateFields } from './template-fields.ts';
 import { inputExtensionsOf } from './input-extensions.ts';
 import { parseJobFileEntries, lineLocatorFor, readEntry, type LineLocator, type JobFileEntry } from './yaml-entries.ts';
@@ -40,7 +41,7 @@ export interface ParsedJobs {
 
 /** Parses a job or workflow from YAML or JSON. Throws `bad-input`, naming the line and the key. */
 export async function parseJobFile({ text, folder, name, argv, values = {} }: JobFileSource): Promise<ParsedJobs> {
-  if (!isAbsolute(folder)) throw usageError(`The folder ${folder} is not an absolute path.`, 'Give the full path.');
+  if (!isAbsolute(folder)) throw usageError(msg('jobFile.folderNotAbsolute', { folder }), msg('jobFile.giveFullPath'));
   const place = lineLocatorFor(name);
   const all = parseJobFileEntries(text, place);
   const entries = fillTemplateFields(all, parseTemplateFields(all, place), values, place);
@@ -50,7 +51,10 @@ export async function parseJobFile({ text, folder, name, argv, values = {} }: Jo
   if (steps !== undefined) {
     const own = submission.name ?? (name === undefined ? '' : basename(name, extname(name)));
     if (argv !== undefined)
-      throw usageError(`${name ?? 'The text'} has several steps.`, 'Give each step its own command in the file.');
+      throw usageError(
+        msg('jobFile.severalSteps', { name: name ?? msg('jobFile.theText') }),
+        msg('jobFile.commandPerStep'),
+      );
     return { name: own, steps: await readSteps(steps, entries, folder, place) };
   }
   const fields = { cwd: folder, ...submission, ...(argv === undefined ? {} : { argv: [...argv] }) };
@@ -72,7 +76,7 @@ export function describeJobFile(text: string): {
   const entries = parseJobFileEntries(text, place);
   const about = entries.find(({ key }) => key === 'about');
   if (!entries.some(({ key }) => key === 'command' || key === 'steps'))
-    throw usageError('It has neither a command nor steps.', 'Add one, such as: command: echo hello');
+    throw usageError(msg('jobFile.noCommandOrSteps'), msg('jobFile.addCommand'));
   const fields = [...parseTemplateFields(entries, place)];
   return {
     about: about === undefined ? '' : readEntry(about, place, entryAsString),
@@ -92,22 +96,24 @@ async function readSteps(
   const misplaced = common.find(({ key }) => !fieldKeys.has(key) || key === 'after' || key === 'gather');
   if (misplaced !== undefined)
     throw usageError(
-      `${place(misplaced.line)}: ${misplaced.key} belongs in a step.`,
-      'Only settings that apply to all steps go at the top level.',
+      msg('jobFile.keyBelongsInStep', { place: place(misplaced.line), key: misplaced.key }),
+      msg('jobFile.topLevelIsShared'),
     );
-  if (steps.length === 0)
-    throw usageError(`${place(line)}: there are no steps.`, 'Give each a name, and below it its command.');
+  if (steps.length === 0) throw usageError(msg('jobFile.noSteps', { place: place(line) }), msg('jobFile.nameEachStep'));
   const all: ParsedStep[] = [];
   for (const { key: name, line: own, entries } of steps) {
     if (!workflowStepSchema.shape.name.safeParse(name).success || name === '')
-      throw usageError(`${place(own)}: a step cannot be called “${name}”.`, 'The name must start with a letter.');
+      throw usageError(msg('jobFile.invalidStepName', { place: place(own), name }), msg('jobFile.startWithLetter'));
     const inherited = common.filter(({ key }) => key === 'env' || !entries.some((entry) => entry.key === key));
     const general = await readFields(inherited, folder, { place, isStep: true });
     const special = await readFields(entries, folder, { place, isStep: true });
     if (special.later !== null)
       throw usageError(
-        `${place(entries.find(({ key }) => scheduleKeys.has(key))?.line ?? own)}: ${name} cannot have its own schedule.`,
-        'A step starts after other steps.',
+        msg('jobFile.stepWithSchedule', {
+          place: place(entries.find(({ key }) => scheduleKeys.has(key))?.line ?? own),
+          name,
+        }),
+        msg('jobFile.stepsFollowSteps'),
       );
     for (const entry of entries.filter(({ key }) => key === 'after' || key === 'gather'))
       readEntry(entry, place, (dependencies) => checkDependencies(name, entryAsStrings(dependencies), steps));
@@ -128,8 +134,10 @@ function checkDependencies(step: string, dependencies: readonly string[], steps:
   if (unknown === undefined) return;
   const suggestion = findClosestWord(names, unknown);
   throw usageError(
-    `${step} follows “${unknown}”, and there is no such step.`,
-    suggestion === null ? `Steps are: ${names.join(', ')}.` : `Did you mean “${suggestion}”?`,
+    msg('jobFile.unknownStep', { step, unknown }),
+    suggestion === null
+      ? msg('jobFile.stepList', { names: names.join(', ') })
+      : msg('jobFile.didYouMean', { suggestion }),
   );
 }
 
@@ -140,7 +148,7 @@ function validateSubmission(
   { place, line }: { readonly place: LineLocator; readonly line: number },
 ): CheckedSubmission {
   if (fields.argv === undefined)
-    throw usageError(`${place(line)}: there is no command.`, 'Add one, such as: command: echo hello');
+    throw usageError(msg('jobFile.noCommand', { place: place(line) }), msg('jobFile.addCommand'));
   const read = submissionSchema.safeParse(fields);
   if (read.success) return read.data;
   const [issue] = read.error.issues;
@@ -154,6 +162,6 @@ function validateSubmission(
   const itemLine = typeof item === 'number' ? invalidEntry?.itemLines?.[item] : undefined;
   throw usageError(
     `${place(itemLine ?? invalidEntry?.line ?? line)}: ${formatFieldPath(path)}: ${issue?.message ?? ''}`,
-    'See: skein help submit',
+    msg('jobFile.seeSubmitHelp'),
   );
 }

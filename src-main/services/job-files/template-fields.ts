@@ -1,6 +1,7 @@
 import type { TemplateField } from '../../../shared/contract/job-files.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { fillCommand } from '../common/fill-command.ts';
 import { replaceBraces } from '../common/placeholders.ts';
 import { readEntry, type LineLocator, type JobFileEntry, type JobFileValue } from './yaml-entries.ts';
@@ -14,21 +15,24 @@ const fieldsMax = 50;
 export function parseTemplateFields(entries: readonly JobFileEntry[], locate: LineLocator): readonly TemplateField[] {
   const fields = entries.find(({ key }) => key === 'fields')?.entries ?? [];
   if (fields.length > fieldsMax)
-    throw usageError(`${locate(fields[0]?.line ?? 1)}: there are more than ${fieldsMax} fields.`, 'Leave some out.');
+    throw usageError(
+      msg('jobFile.tooManyFields', { place: locate(fields[0]?.line ?? 1), max: fieldsMax }),
+      msg('jobFile.omitFields'),
+    );
   return fields.map((field) => {
     const { key: name, line, entries: parts } = field;
     if (!/^\p{L}[\p{L}\p{N}_-]{0,39}$/u.test(name) || reservedNames.includes(name))
       throw usageError(
-        `${locate(line)}: a field cannot be called “${name}”.`,
+        msg('jobFile.invalidFieldName', { place: locate(line), name }),
         reservedNames.includes(name)
-          ? `{${name}} is a built-in placeholder.`
-          : 'The name must start with a letter and contain no spaces.',
+          ? msg('jobFile.reservedName', { placeholder: `{${name}}` })
+          : msg('jobFile.fieldNameRule'),
       );
     const unknownKey = parts.find(({ key }) => key !== 'default' && key !== 'about');
     if (unknownKey !== undefined)
       throw usageError(
-        `${locate(unknownKey.line)}: a field has no “${unknownKey.key}”.`,
-        'A field can have “default” and “about”.',
+        msg('jobFile.unknownFieldKey', { place: locate(unknownKey.line), key: unknownKey.key }),
+        msg('jobFile.fieldKeys'),
       );
     const partOf = (wanted: string): string | null => {
       const part = parts.find(({ key }) => key === wanted);
@@ -56,20 +60,20 @@ export function fillTemplateFields(
   if (unknown !== undefined) {
     const suggestion = findClosestWord(names, unknown);
     throw usageError(
-      `There is no field “${unknown}” to fill in.`,
+      msg('jobFile.unknownField', { unknown }),
       suggestion !== null
-        ? `Did you mean “${suggestion}”?`
+        ? msg('jobFile.didYouMean', { suggestion })
         : names.length === 0
-          ? 'It has none.'
-          : `Fields are: ${names.join(', ')}.`,
+          ? msg('jobFile.noFields')
+          : msg('jobFile.fieldList', { names: names.join(', ') }),
     );
   }
   const values = new Map(templateFields.map(({ name, value }) => [name, provided[name] ?? value]));
   const missing = templateFields.find(({ name }) => values.get(name) === null);
   if (missing !== undefined)
     throw usageError(
-      `The field “${missing.name}” needs a value${missing.about === '' ? '' : `: ${missing.about}`}.`,
-      `For example: ${missing.name}=…`,
+      msg('jobFile.fieldNeedsValue', { name: missing.name, detail: missing.about === '' ? '' : `: ${missing.about}` }),
+      msg('jobFile.fieldExample', { name: missing.name }),
     );
   const valueOf = (name: string): string | undefined => values.get(name) ?? undefined;
   const fill = (text: string): string => replaceBraces(text, valueOf);

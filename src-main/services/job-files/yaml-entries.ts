@@ -12,6 +12,7 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { FailureError, usageError } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /**
  * A value in a job file; null for a key without a value. Scalars stay strings as written, so `1.10` does not become
@@ -34,7 +35,7 @@ export interface JobFileEntry {
 export type LineLocator = (line: number) => string;
 
 export const lineLocatorFor = (name: string | undefined): LineLocator =>
-  name === undefined ? (line) => `Line ${line}` : (line) => `${name}, line ${line}`;
+  name === undefined ? (line) => msg('jobFile.line', { line }) : (line) => msg('jobFile.fileAndLine', { name, line });
 
 /** Parses YAML or JSON into entries with line numbers. Throws `bad-input`, naming the line. */
 export function parseJobFileEntries(source: string, locate: LineLocator): readonly JobFileEntry[] {
@@ -50,8 +51,8 @@ export function parseJobFileEntries(source: string, locate: LineLocator): readon
   }
   if (!isMap<Node, Node | null>(document.contents))
     throw usageError(
-      `${locate(lineOf(document.contents))}: this is not a job definition.`,
-      'Write one key and value per line, such as: command: echo hello',
+      msg('jobFile.notAJob', { place: locate(lineOf(document.contents)) }),
+      msg('jobFile.oneKeyPerLine'),
     );
   const entriesOfMap = (map: YAMLMap<Node, Node | null>): readonly JobFileEntry[] =>
     map.items.map(({ key, value }) => {
@@ -140,15 +141,13 @@ function valueOf(node: Node | null, document: Document, locate: string): JobFile
     return (node?.toJS(document) ?? '') as JobFileValue;
   } catch {
     // A YAML alias (`*name`) that is undefined or would expand without bound.
-    throw usageError(`${locate}: “${node?.toString() ?? ''}” refers to something that is not defined.`, quoteHint);
+    throw usageError(msg('jobFile.undefinedAlias', { place: locate, alias: node?.toString() ?? '' }), quoteHint);
   }
 }
 
-const quoteHint = "Put quotes around a value that starts with one of * { [ & ! % @ `, such as '*.png'.";
+const quoteHint = msg('jobFile.quoteSpecialValues', { signs: '* { [ & ! % @ `' });
 
 const hintFor = (line: string): string =>
-  /^\s*(-|[\w-]+:)\s+[*{[&!%@`]/.test(line)
-    ? quoteHint
-    : 'Write one key and value per line, such as: command: echo hello';
+  /^\s*(-|[\w-]+:)\s+[*{[&!%@`]/.test(line) ? quoteHint : msg('jobFile.oneKeyPerLine');
 
 const sentence = (message: string): string => (/[.!?]$/.test(message) ? message : `${message}.`);

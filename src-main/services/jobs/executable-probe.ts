@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { executableRequirements } from '../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { missingExecutableLevel } from '../../core/levels/feature-levels.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import { describeExecutableAvailability } from '../../core/tasks/missing-executable.ts';
@@ -167,9 +168,9 @@ export async function probePlacementOutlook(
 export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook): readonly string[] {
   const prospect = findUnmetRequirements(peer, job);
   if (prospect !== null)
-    return [`${prospect.isHopeless ? 'It cannot run on the current machines' : 'It waits'}: ${prospect.words}.`];
+    return [`${prospect.isHopeless ? msg('status.cannotRun') : msg('status.waits')}: ${prospect.words}.`];
   const words = describeExecutableAvailability(job, workersOf(peer));
-  return words === '' ? [] : [`It ${words}.`];
+  return words === '' ? [] : [msg('placement.jobStatus', { state: words })];
 }
 
 /**

@@ -1,5 +1,6 @@
 import { fail, FailureError, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { reasonCharsMax, tasksPerLongJobMax } from '../../core/machine/limits.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
@@ -189,8 +190,7 @@ export class InputReplicator {
       const arrived = (more: number): void => {
         copy.progress = { tasks, bytesLeft: bytesLeft - Math.min(bytes, (received += more)), error: '' };
       };
-      if (!(await takes(bytes)))
-        throw new FailureError(fail('disk-full', 'There is not enough disk space for them.').failure);
+      if (!(await takes(bytes))) throw new FailureError(fail('disk-full', msg('status.noSpaceForInputs')).failure);
       unwrapResult(await this.#downloads.run(() => exchange.fetch([...hashes], { ...fetching, arrived })));
       bytesLeft -= bytes;
     }

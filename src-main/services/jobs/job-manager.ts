@@ -1,6 +1,7 @@
 import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { signedJobsLevel } from '../../core/levels/feature-levels.ts';
 import { firstLocalJob } from '../../core/machine/limits.ts';
 import type { Command, CommandOf, CommandResult } from '../../core/state-machine/command.ts';
@@ -115,11 +116,7 @@ export class JobManager {
     if (answer.ok) return ok(answer.value.type === 'job-accepted' ? answer.value.job : undefined);
     if (!isRequired) return ok(undefined);
     if (answer.failure.code !== 'no-coordinator') return answer;
-    return fail(
-      'no-coordinator',
-      'The job was not submitted: locks, queues and --at-once need a majority of the voters.',
-      'Wait until a majority of the voters is reachable.',
-    );
+    return fail('no-coordinator', msg('status.needsMajorityToSubmit'), msg('log.waitForMajority'));
   }
 
   /** Below feature level 33, only some jobs with an explicit assignment strategy go to the job log. */
@@ -156,7 +153,7 @@ async function submitAttended(
   { signal }: ProposeOptions,
 ): Promise<Result<CommandResult>> {
   const hasLeft = (): boolean => signal?.aborted === true;
-  if (hasLeft()) return fail('cancelled', 'The request was cancelled before it was sent.');
+  if (hasLeft()) return fail('cancelled', msg('log.cancelledBeforeSending'));
   const answer = await store.propose(command, { timeoutMs: noTimeoutMs });
   if (hasLeft() && answer.ok && answer.value.type === 'job-accepted')
     void store.propose(cancelAbandonedCommand(answer.value.job));

@@ -1,5 +1,6 @@
 import type { JobId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import { verifySignature, type Signer } from '../../swarm/signature.ts';
@@ -54,8 +55,8 @@ export class JobSignatures {
 
   #check(job: SignedJobFields, id: JobId, signature: string): string | null {
     const isOwn = verifySignature(job.submitter, signedBytes(this.#swarm, job), Buffer.from(signature, 'hex'));
-    if (!isOwn) return 'its signature does not match the submitter and this job';
+    if (!isOwn) return msg('status.signatureMismatch');
     const first = this.#jobs().find((other) => other.signature === signature && other.id < id);
-    return first === undefined ? null : `its signature was already used for job ${first.id}`;
+    return first === undefined ? null : msg('status.signatureReused', { id: first.id });
   }
 }

@@ -20,6 +20,7 @@ import type { ManifestStore } from '../files/manifests/manifest-store.ts';
 import { JobResults, type JobResultsDependencies } from '../files/results/job-results.ts';
 import { exitCodeOf } from './views/jobs-view.ts';
 import { taskItemAt } from '../files/manifests/long-list.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
 
 /** How often to check for results that are still being delivered to their folder. */
 const pollMs = 250;
@@ -194,7 +195,7 @@ export class ResultQueuePublisher {
     const body = {
       ...{ job: job.id, task: task.index },
       element: item === undefined ? null : labelOf(item).slice(0, elementCharsMax),
-      ...{ state: task.state, reason: task.reason.slice(0, reasonCharsMax) },
+      ...{ state: task.state, reason: currentWording(task.reason).slice(0, reasonCharsMax) },
       exitCode: exitCodeOf(latest?.outcome ?? null),
       machine: latest === undefined ? null : this.#options.nameOf(latest.node),
       ...{ files: takeUpToChars(delivered.places, filesCharsMax), fileCount: delivered.count },

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -59,7 +60,7 @@ export class StdinStreams {
    */
   async *wanted(job: JobId, signal: AbortSignal): AsyncGenerator<number> {
     const input = this.#bufferFor(job);
-    if (input === null) throw new FailureError(fail('not-found', `Job ${job} takes no input here.`).failure);
+    if (input === null) throw new FailureError(fail('not-found', msg('status.takesNoStdin', { job })).failure);
     try {
       yield* input.wanted(signal);
     } finally {
@@ -88,10 +89,7 @@ export class StdinStreams {
         await pause(this.#options.clock, retryMs, signal);
         continue;
       }
-      if (part.gone)
-        throw new FailureError(
-          fail('not-found', 'Its standard input was closed when the submitting command exited.').failure,
-        );
+      if (part.gone) throw new FailureError(fail('not-found', msg('status.stdinClosed')).failure);
       offset += part.bytes.length;
       if (part.bytes.length > 0) yield part.bytes;
       if (part.ended) return;

@@ -2,6 +2,7 @@ import { rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { FailureError, fail, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import type { JobManifest, StagedFile } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { StoredFile } from '../../ports/content-store.ts';
 import type { FileStatReader } from '../../ports/file-stats.ts';
 import type { AttemptFolder } from '../files/task-folders/attempt-folder.ts';
@@ -24,7 +25,7 @@ export async function selectStdinFile(path: string, statCache: FileStatReader): 
   if (!found.ok) return found;
   const [file] = found.value.entries;
   return file?.type !== 'file'
-    ? fail('not-found', `There is no file ${path} to read as standard input.`)
+    ? fail('not-found', msg('status.noStdinFile', { path }))
     : { ok: true, value: { ...file, path: stdinStagingPath } };
 }
 
@@ -41,7 +42,7 @@ export async function resolveProcessStdin(
   try {
     await rename(join(folder.work, stdinStagingPath), path);
   } catch (error) {
-    throw new FailureError(fail('malformed', 'The file for the standard input is missing.').failure, { cause: error });
+    throw new FailureError(fail('malformed', msg('status.stdinFileMissing')).failure, { cause: error });
   }
   return path;
 }

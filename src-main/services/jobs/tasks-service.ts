@@ -6,6 +6,7 @@ import { submissionSchema, type CheckedSubmission, type JobDetail } from '../../
 import type { Command } from '../../core/state-machine/command.ts';
 import { hasStarted, priorityOf, type Job } from '../../core/tasks/job.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { cancelAbandonedCommand } from './assign/job-reconciler.ts';
 import type { StdinStreams } from './stdin-streams.ts';
 import type { JobStore } from './log/job-store.ts';
@@ -258,8 +259,8 @@ async function reopen(peer: TasksDependencies, id: JobId): Promise<void> {
   if (job === null || job.submitter !== peer.self || job.counts.succeeded === job.taskCount) return;
   const { manifest } = job;
   if (await peer.manifests.hasFilesOf(manifest)) return peer.submissions.recordEnded(manifest, false);
-  const message = `Files of job ${id} were deleted to free disk space.`;
-  throw new FailureError(fail('not-found', message, 'Submit it again.').failure);
+  const message = msg('status.filesEvicted', { id });
+  throw new FailureError(fail('not-found', message, msg('submit.submitAgain')).failure);
 }
 
 /** The plan of a submission, without storing a file or claiming a message. */
@@ -289,7 +290,11 @@ async function preview(
       })),
     machines: workersOf(peer).map((worker) => {
       const reason = workerUnavailableReason(job, worker, peer.hints.unavailabilityOf(worker.node));
-      return { node: nodeRef(peer.membership, worker.node), able: reason === null, reason: reason ?? 'may run it' };
+      return {
+        node: nodeRef(peer.membership, worker.node),
+        able: reason === null,
+        reason: reason ?? msg('status.eligible'),
+      };
     }),
     obstacle:
       unschedulable?.words ??
@@ -306,7 +311,7 @@ async function preview(
 function resolveSelector(peer: TasksDependencies, selector: string): { job: Job; index: number | null } {
   const selection = parseJobSelector(peer.replica.state(), peer.self, selector);
   const job = peer.replica.state().tasks.job(selection.job);
-  if (job === null) throw new FailureError(fail('not-found', `There is no job ${selection.job}.`).failure);
+  if (job === null) throw new FailureError(fail('not-found', msg('node.noSuchJob', { job: selection.job })).failure);
   return { job, index: selection.index };
 }
 

@@ -2,6 +2,7 @@ import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, kvKey, lockName, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import type { SessionId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { KvCompare, KvOperation } from '../../core/kv/commands.ts';
 import type { KvEntry } from '../../core/kv/records.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
@@ -200,23 +201,17 @@ function sessionOf(peer: KvDependencies): SessionId {
   const session = peer.keeper.held;
   if (session !== null) return session;
   throw new FailureError(
-    fail(
-      'no-coordinator',
-      'This machine has no valid session now, so it cannot create a key that is tied to one.',
-      'Wait until a coordinator is reachable again.',
-    ).failure,
+    fail('no-coordinator', msg('coordination.keyWithoutSession'), msg('coordination.waitForCoordinator')).failure,
   );
 }
 
 function rangeOf({ prefix, from, to }: RangeInput): KeyRange {
   if (prefix === undefined) return { from: from ?? '', to: to ?? null };
-  if (from !== undefined && to !== undefined)
-    throw badInput('A range has either a prefix or a start and an end, not both.');
+  if (from !== undefined && to !== undefined) throw badInput(msg('coordination.prefixOrRange'));
   const whole = prefixRange(prefix);
   // A later page of a prefix starts at `from`.
   if (from !== undefined && from >= whole.from) return { from, to: whole.to };
-  if (from !== undefined || to !== undefined)
-    throw badInput('A range has either a prefix or a start and an end, not both.');
+  if (from !== undefined || to !== undefined) throw badInput(msg('coordination.prefixOrRange'));
   return whole;
 }
 
@@ -234,8 +229,7 @@ function pageOf(found: readonly KvEntry[], limit: number): { page: readonly KvEn
 type CompareInput = TransactInput['compares'][number];
 
 function expectation(key: string, revision: number | undefined, expected: string | null | undefined): CompareInput {
-  if ((revision === undefined) === (expected === undefined))
-    throw badInput('Give either an expected revision or an expected value.');
+  if ((revision === undefined) === (expected === undefined)) throw badInput(msg('coordination.revisionOrValue'));
   if (revision !== undefined) return { type: 'revision', key, relation: 'equal', revision };
   return expected === undefined || expected === null
     ? { type: 'revision', key, relation: 'equal', revision: 0 }
@@ -248,10 +242,12 @@ const conflictError = (key: string, entry: KvEntry | null): FailureError =>
   new FailureError(
     fail(
       'precondition-failed',
-      entry === null ? `There is no key ${key}.` : `The key ${key} has revision ${entry.revision} now.`,
-      `Read it again: skein kv get ${key}`,
+      entry === null
+        ? msg('coordination.noSuchKey', { key })
+        : msg('coordination.revisionChanged', { key, revision: entry.revision }),
+      msg('coordination.readAgain', { key }),
     ).failure,
   );
 
 const unexpected = (outcome: CommandResult): FailureError =>
-  new FailureError(fail('internal', `a transaction was answered with ${outcome.type}`).failure);
+  new FailureError(fail('internal', msg('coordination.unexpectedAnswer', { type: outcome.type })).failure);

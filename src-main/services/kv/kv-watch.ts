@@ -2,6 +2,7 @@ import type { KvWatchFrame } from '../../../shared/contract/kv.ts';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import { slot } from '../../../shared/domain/ids.ts';
 import type { Slot } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { keyOf, revisionOf } from '../../core/kv/records.ts';
 import { isInKeyRange } from '../../core/kv/sorted-keys.ts';
 import type { KeyRange } from '../../core/kv/sorted-keys.ts';
@@ -40,7 +41,11 @@ export class KvWatches {
   ): AsyncGenerator<KvWatchFrame, void, void> {
     if (this.#open >= watchersMax) {
       throw new FailureError(
-        fail('limit-reached', `${watchersMax} watches are open on this machine.`, 'Close some of them.').failure,
+        fail(
+          'limit-reached',
+          msg('coordination.tooManyWatches', { max: watchersMax }),
+          msg('coordination.closeWatches'),
+        ).failure,
       );
     }
     this.#open += 1;
@@ -124,6 +129,6 @@ const affectsKv = (event: NodeEvent): boolean =>
 const compacted = (wanted: Slot, oldest: Slot) =>
   fail(
     'precondition-failed',
-    `Changes since revision ${wanted} are no longer available: ${oldest} is the oldest revision to watch from.`,
-    `Read the range again, then watch from the revision after that reading (${oldest} or later).`,
+    msg('coordination.revisionCompacted', { wanted, oldest }),
+    msg('coordination.readThenWatch', { oldest }),
   ).failure;

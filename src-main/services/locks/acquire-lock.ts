@@ -1,13 +1,14 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import { fencingToken, type FencingToken, type LockName, type SessionId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { LockCommand, LockMode, LockOwner } from '../../core/locks/commands.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { noTimeoutMs, type Replica } from '../replica/replica.ts';
 
 export const noSession = fail(
   'no-coordinator',
-  'This machine has no valid session now, so it cannot hold a lock.',
-  'Wait until a coordinator is reachable again.',
+  msg('coordination.lockWithoutSession'),
+  msg('coordination.waitForCoordinator'),
 ).failure;
 
 /** How long a caller waits for its release to take effect. */
@@ -113,14 +114,11 @@ async function abandon(replica: Replica, request: LockAcquireRequest): Promise<v
 }
 
 export const lockWaitCancelled = (name: LockName): Failure =>
-  fail('cancelled', `Stopped waiting for the lock ${name}.`).failure;
+  fail('cancelled', msg('coordination.stoppedWaiting', { name })).failure;
 
 const lostQueuePosition = (name: LockName): Failure =>
-  fail(
-    'precondition-failed',
-    `The place in the queue for the lock ${name} was lost: this machine was disconnected for too long.`,
-    'Request the lock again.',
-  ).failure;
+  fail('precondition-failed', msg('coordination.queuePositionLost', { name }), msg('coordination.requestAgain'))
+    .failure;
 
 /**
  * Watches the log for a lock's grant and loss. Subscribes before the request is sent, because the grant may arrive
@@ -181,7 +179,8 @@ class GrantWatch {
     for (const change of event.events) {
       if (change.type === 'session-ended' && change.session === this.#request.session) this.#loseQueuePosition();
       if (change.type === 'lock-granted' && this.#isMine(change)) this.granted(change.token);
-      if (change.type === 'lock-ended' && this.#isMine(change)) this.#lose(`the lock was revoked: ${change.cause}`);
+      if (change.type === 'lock-ended' && this.#isMine(change))
+        this.#lose(msg('coordination.lockRevoked', { cause: change.cause }));
     }
   }
 
@@ -195,8 +194,7 @@ class GrantWatch {
     const tokens = this.#names.map((name) => locks.holderOf(name, this.#request)?.token ?? null);
     const held = tokens.flatMap((token) => token ?? []);
     if (this.#token === null && held.length === tokens.length) this.granted(fencingToken(Math.max(...held)));
-    else if (this.#token !== null && held.length < tokens.length)
-      this.#lose('the lock was revoked while this machine was disconnected');
+    else if (this.#token !== null && held.length < tokens.length) this.#lose(msg('coordination.lockRevokedWhileAway'));
   }
 
   /** A wait ends with its session. The loss of a granted lock is reported by its own event. */

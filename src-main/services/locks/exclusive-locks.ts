@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { LockClaims } from '../../runtime/lock-claims.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { noTimeoutMs, type Replica } from '../replica/replica.ts';
@@ -88,10 +89,10 @@ export class ExclusiveLocks {
   }
 }
 
-const notSent = fail('cancelled', 'The request was cancelled before it was sent.').failure;
+const notSent = fail('cancelled', msg('log.cancelledBeforeSending')).failure;
 
 const notCaughtUp = fail(
   'no-coordinator',
-  'A lock was handed over on this machine, and the swarm has not confirmed that yet.',
-  'Wait until a coordinator is reachable again.',
+  msg('coordination.handoffUnconfirmed'),
+  msg('coordination.waitForCoordinator'),
 ).failure;

@@ -1,11 +1,12 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import { lockName, type LockName } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** Validates a lock name given by a user. Throws `bad-input`. */
 export function parseLockName(text: string): LockName {
   // Control characters are the code units below space, and delete.
   const plain = [...text].every((char) => char.charCodeAt(0) >= 32 && char.charCodeAt(0) !== 127);
   if (text.length < 1 || text.length > 200 || !plain)
-    throw new FailureError(fail('bad-input', 'A lock name has 1 to 200 characters and no control characters.').failure);
+    throw new FailureError(fail('bad-input', msg('coordination.invalidLockName')).failure);
   return lockName(text);
 }

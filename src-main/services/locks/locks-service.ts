@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, type SessionId } from '../../../shared/domain/ids.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { checkLockKind } from '../../core/locks/lock-rules.ts';
 import type { ProcessGuard } from '../../ports/process-runner.ts';
@@ -158,7 +159,7 @@ async function* hold(
     // After a partition or a sleep the grant may arrive late, when another owner may already hold the lock.
     const { session } = held.claim;
     if (held.lost.aborted || peer.keeper.held !== session || peer.keeper.trustLeftMs() === 0) {
-      yield { type: 'lost', reason: 'the lock was granted after the lease may have expired' };
+      yield { type: 'lost', reason: msg('coordination.grantedTooLate') };
       return;
     }
     peer.keeper.trackWork(ended.promise);
@@ -258,8 +259,7 @@ function deadlineAfter(waitMs: number): { readonly signal: AbortSignal; cancel()
 }
 
 const timeoutFailure = (name: string, waitMs: number): Failure =>
-  fail('timed-out', `The lock ${name} was not granted within ${waitMs} ms.`, 'See who holds it with “skein lock list”.')
-    .failure;
+  fail('timed-out', msg('coordination.lockTimedOut', { name, waitMs }), msg('coordination.seeHolder')).failure;
 
 /** Adds the holder's machine and label to the error for a lock that is already held. */
 function withHolder(peer: LocksDependencies, request: LockAcquireRequest, error: unknown): unknown {
@@ -269,20 +269,21 @@ function withHolder(peer: LocksDependencies, request: LockAcquireRequest, error:
   const [holder] = held?.holders ?? [];
   const isOtherKind = locks.some((lock) => checkLockKind(lock, request.terms?.mode ?? { type: 'exclusive' }) !== null);
   if (held === undefined || holder === undefined || isOtherKind) return error;
-  const what = holder.label === '' ? '' : ` for “${holder.label}”`;
-  const message = `The lock ${held.name} is held by ${nodeRef(peer.membership, holder.node).name}${what}.`;
-  return new FailureError({ ...error.failure, message, hint: 'Wait for it, or try again later.' });
+  const what = holder.label === '' ? '' : ` ${msg('coordination.forLabel', { label: holder.label })}`;
+  const message = msg('coordination.lockHeldBy', {
+    name: held.name,
+    machine: nodeRef(peer.membership, holder.node).name,
+    purpose: what,
+  });
+  return new FailureError({ ...error.failure, message, hint: msg('coordination.waitOrRetry') });
 }
 
 const notHeldHere = (name: string, token: number): Failure =>
-  fail(
-    'precondition-failed',
-    `The lock ${name} is not held here with token ${token}.`,
-    'Acquire the lock first; stop the program now.',
-  ).failure;
+  fail('precondition-failed', msg('coordination.notHeldHere', { name, token }), msg('coordination.acquireFirst'))
+    .failure;
 
 const noSuchLock = (name: string): Failure =>
-  fail('not-found', `The lock ${name} has not been used recently.`, 'See all of them with “skein lock list”.').failure;
+  fail('not-found', msg('coordination.unknownLock', { name }), msg('coordination.listLocks')).failure;
 
 /** Resolves with the reason why the lock can no longer be relied on, or with null when the caller is gone. */
 function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSignal): Promise<string | null> {
@@ -296,12 +297,12 @@ function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSigna
     const gone = (): void => settle(null);
     const taken = (): void => settle(String(held.lost.reason));
     const stopWatching = peer.keeper.onState((state) => {
-      if (state !== 'held') settle('the lease could not be renewed in time and may have expired');
+      if (state !== 'held') settle(msg('coordination.leaseNotRenewed'));
     });
     signal.addEventListener('abort', gone, { once: true });
     held.lost.addEventListener('abort', taken, { once: true });
     if (signal.aborted) gone();
     else if (held.lost.aborted) taken();
-    else if (peer.keeper.state !== 'held') settle('the lease could not be renewed in time and may have expired');
+    else if (peer.keeper.state !== 'held') settle(msg('coordination.leaseNotRenewed'));
   });
 }

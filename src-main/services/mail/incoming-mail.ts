@@ -1,6 +1,7 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
@@ -155,6 +156,6 @@ export class IncomingMail {
 }
 
 /** The messages may or may not have reached the disk; that is known only once it can be read again. */
-const notWritten = fail('unknown-outcome', 'The other machine cannot store messages right now.').failure;
-const mayNotSend = fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
-const diskFull = fail('disk-full', 'Its disk is full.', 'Free some space there, then send it again.').failure;
+const notWritten = fail('unknown-outcome', msg('messaging.recipientCannotStore')).failure;
+const mayNotSend = fail('not-authorised', msg('messaging.observersMayNotSend'), msg('node.askForOtherRole')).failure;
+const diskFull = fail('disk-full', msg('messaging.recipientDiskFull'), msg('messaging.freeSpaceAndResend')).failure;

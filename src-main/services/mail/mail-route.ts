@@ -1,5 +1,6 @@
 import { toFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
@@ -86,7 +87,7 @@ export class MailRoute {
     const { self, clock, nameOf, isConnected } = this.#context;
     if (this.#to !== self && !isConnected(this.#to)) {
       this.#abortedTries = 0;
-      this.#callbacks.postpone(pending, `${nameOf(this.#to)} is away.`);
+      this.#callbacks.postpone(pending, msg('messaging.machineAway', { machine: nameOf(this.#to) }));
       return retryMs;
     }
     for (const [box, { failure, until }] of this.#full)
@@ -100,18 +101,18 @@ export class MailRoute {
     if (letters.length === 0) return retryMs;
     const answers = await this.#sendBatch(letters, signal);
     if (answers === 'late') {
-      this.#callbacks.postpone(pending, `${nameOf(this.#to)} does not answer.`);
+      this.#callbacks.postpone(pending, msg('messaging.machineSilent', { machine: nameOf(this.#to) }));
       return retryMs;
     }
     if (answers === 'silent') {
       this.#abortedTries += 1;
       if (this.#abortedTries < abortedTriesMax) return abortedRetryMs;
-      this.#callbacks.postpone(pending, `${nameOf(this.#to)} runs a version of Skein without mailboxes.`);
+      this.#callbacks.postpone(pending, msg('messaging.noMailboxSupport', { machine: nameOf(this.#to) }));
       return oldVersionRetryMs;
     }
     this.#abortedTries = 0;
     if (answers.some((answer) => answer?.code === 'unknown-outcome')) {
-      this.#callbacks.postpone(letters, `${nameOf(this.#to)} cannot store messages right now.`);
+      this.#callbacks.postpone(letters, msg('messaging.machineCannotStore', { machine: nameOf(this.#to) }));
       return retryMs;
     }
     for (const [at, { box }] of letters.entries()) {

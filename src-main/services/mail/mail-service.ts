@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Mailbox, MailMessage, MailView, OutgoingMessage } from '../../../shared/contract/mail.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
@@ -45,8 +46,8 @@ export function createMailService(
     withdraw: async ({ id }) => {
       const { mail } = await readyPeer();
       if (await mail.outgoing.withdraw(id)) return {};
-      const hint = 'It may have arrived. List the pending messages: skein mail outbox';
-      throw new FailureError(fail('not-found', `There is no pending message with the number ${id}.`, hint).failure);
+      const hint = msg('messaging.mayHaveArrived');
+      throw new FailureError(fail('not-found', msg('messaging.noPendingMessage', { id }), hint).failure);
     },
     show: async ({ box, limit, newestFirst }) => {
       const { membership, mail } = await readyPeer();

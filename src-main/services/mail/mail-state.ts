@@ -1,6 +1,7 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** A message in one of this machine's mailboxes. */
 export interface InboxMessage {
@@ -100,20 +101,21 @@ export class MailState {
     const bytes = Buffer.byteLength(body);
     const existing = this.#boxes.get(box);
     if (existing === undefined && this.#boxes.size >= boxesMax)
-      return limitFailure(`it has ${boxesMax} mailboxes already`);
-    if (isOver(existing, bytes, boxMax)) return limitFailure(`the mailbox “${box}” holds ${formatAmount(boxMax)}`);
+      return limitFailure(msg('messaging.tooManyMailboxes', { max: boxesMax }));
+    if (isOver(existing, bytes, boxMax))
+      return limitFailure(msg('messaging.mailboxFull', { box, max: formatAmount(boxMax) }));
     if (isOver(this.#senders.get(from), bytes, senderMax))
-      return limitFailure(`its mailboxes hold ${formatAmount(senderMax)} from one machine`);
+      return limitFailure(msg('messaging.senderQuotaFull', { max: formatAmount(senderMax) }));
     return isOver(this.#inboxTotal, bytes, allBoxesMax)
-      ? limitFailure(`its mailboxes hold ${formatAmount(allBoxesMax)}`)
+      ? limitFailure(msg('messaging.mailboxesFull', { max: formatAmount(allBoxesMax) }))
       : null;
   }
 
   /** Returns why the outbox cannot take another message; null if it can. */
   checkOutboxLimit(body: string): Failure | null {
     if (!isOver(this.#outboxTotal, Buffer.byteLength(body), outgoingMax)) return null;
-    const message = `The outbox is full: it holds at most ${formatAmount(outgoingMax)}.`;
-    return fail('limit-reached', message, 'List them and cancel some: skein mail outbox').failure;
+    const message = msg('messaging.outboxFull', { max: formatAmount(outgoingMax) });
+    return fail('limit-reached', message, msg('messaging.cancelPending')).failure;
   }
 
   apply(record: MailRecord): void {
@@ -195,8 +197,7 @@ const isOver = (amount: Amount | undefined, bytes: number, max: Amount): boolean
   amount !== undefined && (amount.messages >= max.messages || amount.bytes + bytes > max.bytes);
 
 const formatAmount = ({ messages, bytes }: Amount): string =>
-  `${messages.toLocaleString('en')} messages or ${formatIecSize(bytes)}`;
+  msg('messaging.messagesOrBytes', { messages: messages.toLocaleString('en'), bytes: formatIecSize(bytes) });
 
 const limitFailure = (what: string): Failure =>
-  fail('limit-reached', `There is no space for it: ${what}.`, 'Send it again when a program there has read some.')
-    .failure;
+  fail('limit-reached', msg('messaging.noSpace', { what }), msg('messaging.resendAfterReading')).failure;

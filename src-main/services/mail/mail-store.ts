@@ -1,4 +1,5 @@
 import { FailureError, fail, unwrapResult, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Journal, OpenedJournal } from '../../ports/journal.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -114,11 +115,8 @@ export class MailStore {
    */
   #fail(journal: Journal | null, { code, message }: Failure): void {
     if (this.#journal !== journal) return;
-    const hint =
-      code === 'corrupt'
-        ? 'Restore that folder from a backup, or move it away to start with empty mailboxes.'
-        : 'Free some space or repair the disk: the mailboxes recover automatically.';
-    this.#failure = { code, message: `Messages cannot be read or stored here: ${message}`, hint };
+    const hint = code === 'corrupt' ? msg('messaging.restoreMailFolder') : msg('messaging.freeOrRepairDisk');
+    this.#failure = { code, message: msg('messaging.storeFailed', { message }), hint };
     this.#reopenAt = this.#options.clock.now() + reopenMs;
     this.#journal = null;
     this.#options.logger.error('the messages of this machine are out of reach', { code, reason: message });
@@ -149,4 +147,4 @@ export class MailStore {
 
 const encodeRecord = (record: MailRecord): Uint8Array => Buffer.from(JSON.stringify(record));
 
-const closed = fail('not-running', 'This machine is leaving its swarm or shutting down.').failure;
+const closed = fail('not-running', msg('status.leavingOrStopping')).failure;

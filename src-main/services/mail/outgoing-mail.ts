@@ -1,6 +1,7 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { memberRemoved } from '../common/member-removal.ts';
 import type { MailPayload } from './mail-protocol.ts';
 import { MailRoute, type MailRouteContext } from './mail-route.ts';
@@ -217,11 +218,8 @@ export class OutgoingMail {
   }
 }
 
-const mayNotSend = fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
-const withdrawn = fail('cancelled', 'The message was cancelled.').failure;
-const callerLeft = fail('cancelled', 'Stopped waiting for the answer. The message will still be delivered.').failure;
-const expired = fail('timed-out', 'It could not be delivered within a week.', 'Send it again.').failure;
-const stopped = fail(
-  'not-running',
-  'This machine is shutting down. Delivery resumes when it is started again.',
-).failure;
+const mayNotSend = fail('not-authorised', msg('messaging.observersMayNotSend'), msg('node.askForOtherRole')).failure;
+const withdrawn = fail('cancelled', msg('messaging.messageCancelled')).failure;
+const callerLeft = fail('cancelled', msg('messaging.stoppedWaiting')).failure;
+const expired = fail('timed-out', msg('messaging.undeliverable'), msg('messaging.sendAgain')).failure;
+const stopped = fail('not-running', msg('messaging.deliveryResumes')).failure;

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 interface Schedule {
   readonly shown: Pick<Plan, 'when' | 'nextAt' | 'missed' | 'overlap'> & Partial<Pick<Plan, 'state'>>;
@@ -31,9 +32,7 @@ export const similarScheduleWarnings = (added: Plan, all: readonly Plan[]): stri
   all
     .filter(({ id, state, step }) => id !== added.id && state !== 'over' && step === undefined)
     .flatMap(({ id, name, command, folder }) => {
-      if (name !== '' && name === added.name)
-        return `Plan ${id} already has this name and was kept. To remove it: skein plan remove ${id}`;
-      if (command === added.command && folder === added.folder)
-        return `Plan ${id} already runs this command and was kept. To remove it: skein plan remove ${id}`;
+      if (name !== '' && name === added.name) return msg('schedule.duplicateName', { id });
+      if (command === added.command && folder === added.folder) return msg('schedule.duplicateCommand', { id });
       return [];
     });

@@ -2,25 +2,25 @@ import type { ScheduleTime } from '../../../shared/contract/plans.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import { isTimeZone } from '../../../shared/domain/time-zone.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { cron, type TimeExpression, type DueTimes } from './cron-times.ts';
 import { parseRecurrence } from './parse-recurrence.ts';
 import { parseOneOffTime } from './parse-one-off-time.ts';
 
 const examples: Readonly<Record<ScheduleTime['type'], string>> = {
-  every:
-    'Use a schedule such as “day at 02:00”, “monday at 9:00”, “weekday at 18:30”, “hour”, “15 minutes”, or a cron expression: “0 2 * * *”.',
-  at: 'Use a time such as “2026-12-24 18:00”, “tomorrow 7:00”, “friday 18:30” or “in 2 hours”.',
+  every: msg('schedule.recurrenceExamples'),
+  at: msg('schedule.timeExamples'),
 };
 
 /** Parses a schedule, with relative times counted from `since`. Fails with `bad-input` and examples. */
 export function parseSchedule({ type, text, timeZone }: ScheduleTime, since: WallTime): Result<DueTimes> {
   if (!isTimeZone(timeZone))
-    return fail('bad-input', `There is no time zone “${timeZone}”.`, 'Use a name such as Europe/Berlin.');
+    return fail('bad-input', msg('schedule.unknownTimeZone', { timeZone }), msg('schedule.timeZoneExample'));
   const expression = { words: text.trim().toLowerCase().replace(/\s+/g, ' '), timeZone, since };
   const times = type === 'at' ? parseOnce(expression) : (parseRecurrence(expression) ?? parseCron(expression));
   return typeof times === 'object'
     ? ok(times)
-    : fail('bad-input', `“${text}” cannot be read as a time${times}.`, examples[type]);
+    : fail('bad-input', msg('schedule.invalidTime', { text, detail: times }), examples[type]);
 }
 
 /** Like `parseSchedule`, for a new plan: also fails if the time is in the past or never occurs. */
@@ -29,7 +29,7 @@ export function parseFutureSchedule(when: ScheduleTime, now: WallTime): Result<D
   if (!times.ok || times.value.after(now) !== null) return times;
   return fail(
     'bad-input',
-    `“${when.text}” ${when.type === 'at' ? 'is in the past' : 'never occurs'}.`,
+    `“${when.text}” ${when.type === 'at' ? msg('schedule.inThePast') : msg('schedule.neverOccurs')}.`,
     examples[when.type],
   );
 }

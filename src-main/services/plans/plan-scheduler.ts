@@ -11,6 +11,7 @@ import {
 import { wallTime, type ContentHash, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { MissedRunPolicy } from '../../../shared/domain/plan.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { taskRulesOf } from '../../core/state-machine/state.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -45,8 +46,8 @@ const runNowTimeoutMs = 30_000;
 /** How long a finished one-off plan stays listed. */
 const finishedRetentionMs = 7 * 24 * 3_600_000;
 const succeededStepRetentionMs = 3_600_000;
-const noMajorityReason = 'It waits until a majority of the machines can accept it.';
-const missedReason = 'This machine was off or asleep when it was due.';
+const noMajorityReason = msg('schedule.waitsForMajority');
+const missedReason = msg('schedule.missedWhileOff');
 
 interface Submitted {
   readonly job: number;
@@ -132,10 +133,12 @@ export class PlanScheduler {
     const numbered = all.filter(({ shown }) => String(shown.id) === selector);
     const [found, second] = numbered.length > 0 ? numbered : all.filter(({ shown }) => shown.name === selector);
     if (found === undefined)
-      throw new FailureError(fail('not-found', `There is no plan ${selector} here.`, 'See: skein plans').failure);
+      throw new FailureError(
+        fail('not-found', msg('schedule.noSuchPlan', { selector }), msg('schedule.listPlans')).failure,
+      );
     if (second !== undefined)
       throw new FailureError(
-        fail('bad-input', `Several plans are called ${selector}.`, 'Give the number: skein plans').failure,
+        fail('bad-input', msg('schedule.ambiguousPlan', { selector }), msg('schedule.givePlanNumber')).failure,
       );
     return { plan: this.#currentView(found), submission: found.submission };
   }
@@ -199,8 +202,11 @@ export class PlanScheduler {
     const blocker = blockerOf(plan);
     if (blocker !== null || this.#busy.has(plan.id))
       throw new FailureError(
-        fail('precondition-failed', blocker ?? 'It is being submitted right now.', `See: skein plan show ${plan.id}`)
-          .failure,
+        fail(
+          'precondition-failed',
+          blocker ?? msg('schedule.beingSubmitted'),
+          msg('schedule.showPlan', { id: plan.id }),
+        ).failure,
       );
     const due = this.#options.clock.wall();
     await this.#update(plan.id, {
@@ -216,7 +222,7 @@ export class PlanScheduler {
     if (failure !== null) throw new FailureError(failure);
     const run = this.#runOf(plan.id, due);
     if (run === undefined || run.job === null)
-      throw new FailureError(fail('already-exists', run?.reason ?? 'The plan was removed.').failure);
+      throw new FailureError(fail('already-exists', run?.reason ?? msg('schedule.planRemoved')).failure);
     return { job: run.job };
   }
 
@@ -319,7 +325,13 @@ export class PlanScheduler {
       reason: isMissed ? readiness.reason : '',
     };
     const saved = this.#update(id, { state: isMissed ? 'active' : 'over', runs: [run] });
-    if (isMissed) this.#options.report(`${name === '' ? `Plan ${id}` : name} skipped a run: ${readiness.reason}`);
+    if (isMissed)
+      this.#options.report(
+        msg('schedule.runSkipped', {
+          plan: name === '' ? msg('schedule.plan', { id }) : name,
+          reason: readiness.reason,
+        }),
+      );
     await saved;
     if (!isMissed) await this.#submitWithRetry(id, now, submitBackoff.triesMax);
   }
@@ -348,7 +360,8 @@ export class PlanScheduler {
     });
     if (blocker === null) void this.#submitWithRetry(id, due, submitBackoff.triesMax);
     // Report only the first of several consecutive skipped runs.
-    else if (plan.shown.runs[0]?.state !== 'left-out') report(`${nameOf(plan.shown)} skipped a run: ${blocker}`);
+    else if (plan.shown.runs[0]?.state !== 'left-out')
+      report(msg('schedule.runSkipped', { plan: nameOf(plan.shown), reason: blocker }));
     this.#poll();
   }
 
@@ -365,14 +378,14 @@ export class PlanScheduler {
       if (tried.last === null) return true;
       if (hasNoMachineLeft(tried.last)) return false;
       if (store.get(id)?.shown.step !== undefined && permanentFailures.has(tried.last.code)) return false;
-      await this.#updateRun(id, due, { reason: `${tried.last.message} It will be retried.` });
+      await this.#updateRun(id, due, { reason: msg('schedule.willRetry', { message: tried.last.message }) });
       return null;
     });
     const { last } = tried;
     if (isDone === true || last === null || this.#stopping.signal.aborted) return null;
     await this.#updateRun(id, due, { state: 'refused', reason: [last.message, last.hint].join(' ').trim() });
     const plan = store.get(id);
-    if (plan !== null) report(`${nameOf(plan.shown)} could not be submitted: ${last.message}`);
+    if (plan !== null) report(msg('schedule.submitFailed', { plan: nameOf(plan.shown), message: last.message }));
     logger.warn('a planned job could not be submitted', { plan: id, reason: last.message });
     return last;
   }
@@ -385,8 +398,7 @@ export class PlanScheduler {
     try {
       const known = await this.#findSubmittedJob(plan);
       const { job, warnings = [] }: Submitted = known === null ? await this.#newJob(plan) : { job: known };
-      const waited =
-        clock.wall() - startedAt > lateMs ? 'It ran late: no coordinator was available when it was due.' : '';
+      const waited = clock.wall() - startedAt > lateMs ? msg('schedule.ranLate') : '';
       const reason = startedAt - due > lateMs ? missedReason : waited;
       await this.#updateRun(id, due, { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) });
       return null;
@@ -411,7 +423,7 @@ export class PlanScheduler {
     while (sources.some(isDelivering) && !signal.aborted) await pause(clock, debounceMs, signal);
     // Fetching may take a long time, so check that the step is still wanted.
     if (signal.aborted || store.get(plan.shown.id) === null)
-      throw new FailureError(fail('cancelled', 'The step was stopped while it waited for results.').failure);
+      throw new FailureError(fail('cancelled', msg('schedule.stepStopped')).failure);
     const recorded = (manifest: ContentHash): Promise<void> => store.change(plan.shown.id, { manifest });
     const submission = plan.shown.step === undefined ? plan.submission : this.#steps.submission(plan);
     return submit({ ...submission, skipOwnResults: true }, { signal, timeoutMs: noTimeoutMs, recorded });
@@ -438,11 +450,7 @@ export class PlanScheduler {
     const { clock, replica } = this.#options;
     const hasCoordinator = (): boolean => replica.status().coordinator !== null;
     while ((await pause(clock, runNowTimeoutMs, answered)) && hasCoordinator());
-    return fail(
-      'no-coordinator',
-      'No coordinator is available to accept the job.',
-      'It starts as soon as a majority is back.',
-    ).failure;
+    return fail('no-coordinator', msg('schedule.noCoordinator'), msg('schedule.startsWithMajority')).failure;
   }
 
   #blockerOf(id: number): string | null {
@@ -492,7 +500,7 @@ const never: DueTimes = { after: () => null };
 const timesOf = ({ shown, since }: StoredPlan): DueTimes =>
   shown.when.type === 'after' ? never : unwrapResult(parseSchedule(shown.when, since));
 
-const nameOf = ({ id, name }: Plan): string => (name === '' ? `Plan ${id}` : `“${name}”`);
+const nameOf = ({ id, name }: Plan): string => (name === '' ? msg('schedule.plan', { id }) : `“${name}”`);
 
 /** Prepends a run and trims the history. Unfinished runs are always retained, because others wait for them. */
 const withRun = (runs: readonly PlanRun[], run: PlanRun): PlanRun[] => [
@@ -502,12 +510,12 @@ const withRun = (runs: readonly PlanRun[], run: PlanRun): PlanRun[] => [
 
 /** Why a plan cannot start another run now, or null if it can. */
 function blockerOf({ runs, overlap }: Plan): string | null {
-  if (runs.some(({ state }) => state === 'submitting')) return 'The previous run has not been submitted yet.';
+  if (runs.some(({ state }) => state === 'submitting')) return msg('schedule.previousRunPending');
   const going = overlap ? undefined : runs.find(({ state }) => state === 'going');
-  return going === undefined ? null : `Job ${going.job ?? ''} of the previous run is still running.`;
+  return going === undefined ? null : msg('schedule.previousRunActive', { job: going.job ?? '' });
 }
 
 const isOver = ({ id }: Plan): FailureError =>
   new FailureError(
-    fail('precondition-failed', `Plan ${id} has finished: it has no future runs.`, 'Submit it as a new plan.').failure,
+    fail('precondition-failed', msg('schedule.planFinished', { id }), msg('schedule.submitNewPlan')).failure,
   );

@@ -5,6 +5,7 @@ import { submissionSchema, type CheckedSubmission } from '../../../shared/contra
 import { reusedTasksSchema, type ReusedTasks } from '../../../shared/contract/workflow.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { contentHash, wallTime, type ContentHash, type WallTime } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
 import { listStateFolder } from '../common/folder-entries.ts';
@@ -76,7 +77,7 @@ export class PlanStore {
    */
   async add(plan: UnnumberedPlan): Promise<StoredPlan> {
     const [added] = await this.addAll(() => [plan]);
-    if (added === undefined) throw new FailureError(fail('internal', 'The plan was not created.').failure);
+    if (added === undefined) throw new FailureError(fail('internal', msg('schedule.planNotCreated')).failure);
     return added;
   }
 
@@ -85,7 +86,9 @@ export class PlanStore {
     const first = this.#lastId + 1;
     const added = make(first).map((plan, index) => ({ ...plan, shown: { ...plan.shown, id: first + index } }));
     if (this.#plans.size + added.length > plansMax)
-      throw new FailureError(fail('limit-reached', `This machine has ${plansMax} plans.`, 'Remove some.').failure);
+      throw new FailureError(
+        fail('limit-reached', msg('schedule.tooManyPlans', { max: plansMax }), msg('schedule.removePlans')).failure,
+      );
     this.#lastId += added.length;
     for (const plan of added) this.#plans.set(plan.shown.id, plan);
     try {
@@ -126,7 +129,8 @@ export class PlanStore {
 
   /** Writes are serialised so that an older state never overwrites a newer one. */
   #write(file: number): Promise<void> {
-    if (this.#isClosed) return Promise.reject(new FailureError(fail('cancelled', 'Skein is shutting down.').failure));
+    if (this.#isClosed)
+      return Promise.reject(new FailureError(fail('cancelled', msg('schedule.shuttingDown')).failure));
     const written = this.#writing.then(async () => {
       const own = this.list().filter((plan) => fileIdOf(plan) === file);
       const [plan] = own;

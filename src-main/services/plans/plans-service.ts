@@ -2,6 +2,7 @@ import type { PlansView } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { WallTime, NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -46,8 +47,7 @@ export function createPlansService(
       const { ticket: _ticket, isFollowed: _isFollowed, ...request } = submission;
       const warnings = await previewWarnings(preview, { ...request, skipOwnResults: true }, call);
       const { plan, existing } = await plans().add({ submission: request, when, missed, overlap });
-      if (existing)
-        return { plan, existing, warnings: [`This is already plan ${plan.id}; nothing was added.`, ...warnings] };
+      if (existing) return { plan, existing, warnings: [msg('schedule.alreadyPlanned', { id: plan.id }), ...warnings] };
       return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
     },
     follow: async (request, call) => {
@@ -100,20 +100,14 @@ async function previewWarnings(
   isNow = false,
 ): Promise<string[]> {
   if (submission.stdin?.type === 'fed')
-    throw new FailureError(
-      fail(
-        'bad-input',
-        'A job that runs later cannot read from a terminal or pipe.',
-        'Give its standard input as a file.',
-      ).failure,
-    );
+    throw new FailureError(fail('bad-input', msg('schedule.cannotReadPipe'), msg('schedule.giveStdinFile')).failure);
   try {
     const { obstacle, warnings = [] } = await preview(submission, call);
-    return [...(obstacle === undefined ? [] : [`If it started now, it would wait: ${obstacle}.`]), ...warnings];
+    return [...(obstacle === undefined ? [] : [msg('schedule.wouldWait', { reason: obstacle })]), ...warnings];
   } catch (error) {
     const failure = toFailure(error);
     if (isNow && failure.code === 'already-exists') return [];
     if (isNow || failure.code === 'bad-input' || failure.code === 'not-authorised') throw error;
-    return [`If it started now, it could not run: ${failure.message}`];
+    return [msg('schedule.couldNotRun', { message: failure.message })];
   }
 }

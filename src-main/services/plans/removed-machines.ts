@@ -1,10 +1,11 @@
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { memberRemoved } from '../common/member-removal.ts';
 
-const hint = 'The plan may run on no other machine: remove it, and submit it again for another one.';
+const hint = msg('schedule.noOtherMachine');
 
 /** Whether a submission failed because all its target machines were removed, so that retrying would not help. */
 export const hasNoMachineLeft = (failure: Failure): boolean => failure.hint === hint;

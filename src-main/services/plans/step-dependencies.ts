@@ -4,6 +4,7 @@ import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import { usageError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import type { StepDependency } from '../../../shared/domain/plan.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
 import { rangeLength } from '../jobs/submit/submission-plan.ts';
 
@@ -42,11 +43,11 @@ export function resolveStepDependencies(
 ): readonly (readonly StepDependency[])[] {
   const indexByName = new Map(steps.map(({ name }, index) => [name, index]));
   if (indexByName.size < steps.length)
-    throw usageError('Two steps have the same name.', 'Give each step a unique name.');
+    throw usageError(msg('schedule.duplicateStepName'), msg('schedule.useUniqueNames'));
   const gathered = steps.flatMap(({ submission }) => submission.gather ?? []);
   const ended = gathered.find((text) => text.includes(':'));
   if (ended !== undefined)
-    throw usageError(`“${ended}” has no results to gather.`, 'Name the step or the job alone: it must succeed.');
+    throw usageError(msg('schedule.nothingToGather', { dependency: ended }), msg('schedule.gatherNeedsSuccess'));
   const hasNoResults = (text: string): boolean => {
     const step = steps[indexByName.get(text) ?? -1]?.submission;
     if (step === undefined) return isJob(text) && !jobOf(text).hasResults;
@@ -55,8 +56,10 @@ export function resolveStepDependencies(
   const withoutResults = gathered.find(hasNoResults);
   if (withoutResults !== undefined)
     throw usageError(
-      `${isJob(withoutResults) ? `Job ${withoutResults}` : withoutResults} has no outputs to gather.`,
-      'List its result files with output.',
+      msg('schedule.noOutputs', {
+        step: isJob(withoutResults) ? msg('schedule.job', { job: withoutResults }) : withoutResults,
+      }),
+      msg('schedule.listOutputs'),
     );
   const tasksOf = (text: string): number => {
     const step = steps[indexByName.get(text) ?? -1]?.submission;
@@ -65,8 +68,12 @@ export function resolveStepDependencies(
   const tooLarge = gathered.find((text) => tasksOf(text) > tasksPerJobMax);
   if (tooLarge !== undefined)
     throw usageError(
-      `${isJob(tooLarge) ? `Job ${tooLarge}` : tooLarge} has ${tasksOf(tooLarge)} tasks: the results of up to ${tasksPerJobMax} can be gathered.`,
-      'Split it, and gather each part in a step of its own.',
+      msg('schedule.tooManyToGather', {
+        step: isJob(tooLarge) ? msg('schedule.job', { job: tooLarge }) : tooLarge,
+        tasks: tasksOf(tooLarge),
+        max: tasksPerJobMax,
+      }),
+      msg('schedule.gatherInParts'),
     );
   const links = steps.map((step) =>
     dependenciesOf(step).map((text): StepDependency => {
@@ -76,8 +83,10 @@ export function resolveStepDependencies(
       if (isJob(selector)) return { job: jobOf(selector).id, end };
       const suggestion = findClosestWord([...indexByName.keys()], selector);
       throw usageError(
-        `${step.name} follows “${selector}”, and there is no such step.`,
-        suggestion === null ? `Steps are: ${[...indexByName.keys()].join(', ')}.` : `Did you mean “${suggestion}”?`,
+        msg('jobFile.unknownStep', { step: step.name, unknown: selector }),
+        suggestion === null
+          ? msg('jobFile.stepList', { names: [...indexByName.keys()].join(', ') })
+          : msg('jobFile.didYouMean', { suggestion }),
       );
     }),
   );
@@ -89,6 +98,6 @@ export function resolveStepDependencies(
   }
   const stuck = steps.filter((_, index) => !runnable.has(index)).map(({ name }) => name);
   if (stuck.length > 0)
-    throw usageError(`${stuck.join(' and ')} would wait for each other forever.`, 'Remove one of the dependencies.');
+    throw usageError(msg('schedule.cycle', { steps: stuck.join(' and ') }), msg('schedule.breakCycle'));
   return links;
 }

@@ -1,4 +1,5 @@
 import type { StepDependency } from '../../../shared/domain/plan.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 /** The status of one dependency of a workflow step. */
 export interface DependencyStatus {
@@ -25,16 +26,16 @@ export function stepReadinessOf(
   const missed = all.find(({ state, end }) => state !== 'open' && end !== 'ended' && end !== state);
   if (missed !== undefined) {
     const isRetryable = missed.state === 'failed' && missed.job !== null;
-    const hint = isRetryable ? `It starts when “skein retry ${missed.job}” succeeds.` : '';
-    return { type: 'missed', reason: `It follows ${missed.name}, which has ${missed.state}.`, hint };
+    const hint = isRetryable ? msg('schedule.startsAfterRetry', { job: missed.job ?? '' }) : '';
+    return { type: 'missed', reason: msg('schedule.upstreamEnded', { name: missed.name, state: missed.state }), hint };
   }
   const open = all.filter(({ state }) => state === 'open');
   if (open.length === 0) return { type: 'come' };
   const conditions = open.map(({ name, end, isDelivering }) =>
-    isDelivering === true ? `the results of ${name} have arrived` : `${name} has ${end}`,
+    isDelivering === true ? msg('schedule.resultsArrived', { name }) : msg('schedule.stepHasEnded', { name, end }),
   );
   return {
-    ...{ type: 'waits', reason: `It waits until ${conditions.join(' and ')}.` },
+    ...{ type: 'waits', reason: msg('schedule.waitsUntil', { conditions: conditions.join(' and ') }) },
     isDelivering: open.some((each) => each.isDelivering),
   };
 }

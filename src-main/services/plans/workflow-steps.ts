@@ -5,6 +5,7 @@ import { jobId, type JobId, type NodeId, type WallTime } from '../../../shared/d
 import type { StepDependency } from '../../../shared/domain/plan.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { afterLevel } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { resilientJobsLevel } from '../../core/levels/feature-levels.ts';
 import { firstLocalJob } from '../../core/machine/limits.ts';
 import { parseJobSelector } from '../common/name-resolution.ts';
@@ -193,13 +194,19 @@ export class WorkflowSteps {
   }
 
   #dependencyStatus({ plan: id, job, end }: StepDependency): DependencyStatus {
-    if (id === undefined) return this.#jobStatus(job ?? 0, `job ${job ?? ''}`, end);
+    if (id === undefined) return this.#jobStatus(job ?? 0, msg('node.job', { job: job ?? '' }), end);
     const shown = this.#options.store.get(id)?.shown;
     const run = shown?.runs[0];
-    const name = shown?.name ?? `Plan ${id}`;
+    const name = shown?.name ?? msg('schedule.plan', { id });
     if (shown === undefined) return { state: 'failed', name, job: null };
     if (run === undefined || run.state === 'submitting') return { state: 'open', name, job: null };
-    if (run.job !== null) return this.#jobStatus(run.job, `${name} (job ${run.job})`, end, run.state === 'succeeded');
+    if (run.job !== null)
+      return this.#jobStatus(
+        run.job,
+        msg('schedule.stepAndJob', { name, job: run.job }),
+        end,
+        run.state === 'succeeded',
+      );
     return { state: run.state === 'succeeded' ? 'succeeded' : 'failed', name, job: null };
   }
 

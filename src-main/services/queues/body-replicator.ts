@@ -1,6 +1,7 @@
 import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { largeMessageBytesMax, largeMessageCopiesMax } from '../../core/machine/limits.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
@@ -112,8 +113,8 @@ export class MessageBodyReplicator {
     throw new FailureError(
       fail(
         'peer-unreachable',
-        `Only ${at.length} of the ${required} machines that should store this message can accept it now.`,
-        'Nothing was added to the queue. Try again when more machines are online and have free disk space.',
+        msg('messaging.tooFewReplicas', { count: at.length, required }),
+        msg('messaging.nothingEnqueued'),
       ).failure,
     );
   }
@@ -149,10 +150,7 @@ export class MessageBodyReplicator {
   async #fetchCopy(content: Omit<LargeBody, 'at'>, from: NodeId, signal: AbortSignal): Promise<void> {
     const { exchange, takes } = this.#options;
     const { hash, bytes } = content;
-    if (!(await takes(bytes)))
-      throw new FailureError(
-        fail('disk-full', 'There is not enough disk space for messages from other machines.').failure,
-      );
+    if (!(await takes(bytes))) throw new FailureError(fail('disk-full', msg('messaging.noSpaceForReplicas')).failure);
     await this.#promise(content);
     const lengths = new Map([[hash, bytes]]);
     unwrapResult(await exchange.fetch([hash], { sources: () => [from], signal, lengths, isPublic: true }));

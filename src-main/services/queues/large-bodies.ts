@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { open, readFile, stat } from 'node:fs/promises';
 import { FailureError, fail, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { largeMessageBytesMax, pieceBytes, queueMessageBytesMax } from '../../core/machine/limits.ts';
 import type { NewMessage } from '../../core/queues/commands.ts';
 import type { LargeBody, QueueMessage } from '../../core/queues/records.ts';
@@ -149,7 +150,7 @@ export class LargeMessageBodies {
       );
     const path = await store.pathOf(hash);
     if (path === null)
-      throw new FailureError(fail('not-found', `Stored file ${hash} is missing from ${self}.`).failure);
+      throw new FailureError(fail('not-found', msg('messaging.blobMissing', { hash, machine: self })).failure);
     return path;
   }
 
@@ -160,7 +161,7 @@ export class LargeMessageBodies {
     const absolute = (await realPath(file)) ?? file;
     const found = (await store.looks.stat([absolute]))[0] ?? null;
     const stored = found === null ? [] : unwrapResult(await store.stage([{ ...found, absolute }], { hold }));
-    if (stored[0] === undefined) throw new FailureError(fail('not-found', `${file} is gone.`).failure);
+    if (stored[0] === undefined) throw new FailureError(fail('not-found', msg('messaging.fileGone', { file })).failure);
     return stored[0].hash;
   }
 
@@ -188,13 +189,15 @@ function previewLine(body: string): string {
 async function checkedFileSize(file: string): Promise<number> {
   const found = await withReadFailure(file, () => stat(file));
   if (!found.isFile())
-    throw new FailureError(fail('bad-input', `${file} is not a file.`, 'Name one file for each message.').failure);
+    throw new FailureError(
+      fail('bad-input', msg('messaging.notAFile', { file }), msg('messaging.oneFilePerMessage')).failure,
+    );
   if (found.size > largeMessageBytesMax)
     throw new FailureError(
       fail(
         'limit-reached',
-        `${file} has ${found.size} bytes; a message may have ${largeMessageBytesMax}.`,
-        'Split it, or send it: skein send',
+        msg('messaging.fileTooLarge', { file, count: found.size, max: largeMessageBytesMax }),
+        msg('messaging.splitOrSend'),
       ).failure,
     );
   return found.size;

@@ -1,6 +1,7 @@
 import type { Queue as QueueView, QueueMessage as MessageView } from '../../../shared/contract/queues.ts';
 import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, ownerOf, queueName, type QueueName, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MessageOutcome, NewMessage, QueueCommand } from '../../core/queues/commands.ts';
 import type { Queue } from '../../core/queues/queue.ts';
@@ -25,6 +26,7 @@ import type { SessionManager } from '../replica/session-manager.ts';
 import type { MessageDeliveries } from './message-deliveries.ts';
 import type { FullMessageBody, LargeMessageBodies } from './large-bodies.ts';
 import { takeMessages } from './take-messages.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
 
 const proposeTimeoutMs = 30_000;
 
@@ -209,7 +211,7 @@ function firstInEachState(queue: Queue, limit: number): readonly QueueMessage[] 
 function messageView({ membership }: QueuesDependencies, message: QueueMessage, text?: string): MessageView {
   const { id, body, large, place, priority, key, tries, retries, reason, by, at } = message;
   return {
-    ...{ id, body: text ?? body, priority, key, tries, reason, at },
+    ...{ id, body: text ?? body, priority, key, tries, reason: currentWording(reason), at },
     ...(large === undefined || text !== undefined ? {} : { bytes: large.bytes }),
     state: place.type,
     taker: place.type === 'taken' ? nodeRef(membership, ownerOf(place.session)) : null,
@@ -219,22 +221,16 @@ function messageView({ membership }: QueuesDependencies, message: QueueMessage, 
 }
 
 const noSuchQueueError = (name: QueueName | string): FailureError =>
-  new FailureError(fail('not-found', `There is no queue “${name}”.`, 'See what there is: skein queue list').failure);
+  new FailureError(fail('not-found', msg('messaging.noSuchQueue', { name }), msg('messaging.listQueues')).failure);
 
 const requeuedError = (name: string, id: number): FailureError =>
   new FailureError(
-    fail(
-      'precondition-failed',
-      `Message ${id} of ${name} went back into the queue, because this machine lost contact with the swarm or is stopping.`,
-      'What this program did with it may be done a second time.',
-    ).failure,
+    fail('precondition-failed', msg('messaging.messageRequeued', { id, name }), msg('messaging.mayBeProcessedTwice'))
+      .failure,
   );
 
 const takenElsewhereError = (name: string, id: number): FailureError =>
   new FailureError(
-    fail(
-      'precondition-failed',
-      `Message ${id} of ${name} was delivered to another machine or removed.`,
-      'What this program did with it may be done a second time.',
-    ).failure,
+    fail('precondition-failed', msg('messaging.messageRedelivered', { id, name }), msg('messaging.mayBeProcessedTwice'))
+      .failure,
   );

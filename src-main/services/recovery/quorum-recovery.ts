@@ -1,5 +1,6 @@
 import { FailureError, fail, ok, type Result, unwrapResult } from '../../../shared/domain/failure.ts';
 import { wallTime, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { NodeEvent, NodeInput } from '../../core/node/messages.ts';
 import type { SetAsideEntries } from '../../core/paxos/epochs.ts';
 import type { ReplicaPosition } from '../../core/paxos/journal-replay.ts';
@@ -29,9 +30,9 @@ const gossipMs = 60_000;
 
 /** The requests about an order, each with the text that follows a machine's name when it refuses. */
 const refusals = {
-  consider: 'does not agree to the new epoch',
-  promise: 'does not promise the new epoch',
-  open: 'does not open the new epoch',
+  consider: msg('recovery.doesNotAgree'),
+  promise: msg('recovery.doesNotPromise'),
+  open: msg('recovery.doesNotOpen'),
 } as const;
 type RequestType = keyof typeof refusals;
 
@@ -207,11 +208,11 @@ export class QuorumRecovery {
       order.admin !== this.#self ||
       !confirmingAdmins(taken.value, this.admins).has(admin)
     )
-      return fail('not-authorised', 'Only an admin who has confirmed an order can ask for it to be carried out.');
+      return fail('not-authorised', msg('recovery.orderNotConfirmed'));
     const plan = await this.plan();
     if (plan.obstacle !== null) return { ok: false, failure: plan.obstacle };
     if (!isSame(plan.abandon, order.abandoned))
-      return fail('precondition-failed', 'Other voters than the order names cannot be reached from there.');
+      return fail('precondition-failed', msg('recovery.otherVotersUnreachable'));
     const waitMs = await this.#consult(plan.survivors, taken.value);
     if (!waitMs.ok) return waitMs;
     return waitMs.value === 0 ? this.#open(plan.survivors, taken.value) : awaitingConfirmation(waitMs.value);
@@ -226,8 +227,11 @@ export class QuorumRecovery {
       await new Promise<void>((resolve) => clock.setTimer(pollMs, resolve));
     }
     throw new FailureError(
-      fail('timed-out', `Epoch ${epoch} is not open after ${openTimeoutMs / 1_000} s.`, 'Run “skein recover” again.')
-        .failure,
+      fail(
+        'timed-out',
+        msg('recovery.epochTimedOut', { epoch, seconds: openTimeoutMs / 1_000 }),
+        msg('recovery.runAgain'),
+      ).failure,
     );
   }
 
@@ -239,7 +243,7 @@ export class QuorumRecovery {
     const { signer, membership, orders } = this.#options;
     if (membership.member(this.#self)?.role !== 'admin')
       throw new FailureError(
-        fail('not-authorised', 'Only an admin can object to a new quorum.', 'Run this on an admin machine.').failure,
+        fail('not-authorised', msg('recovery.onlyAdminObjects'), msg('recovery.runOnAdmin')).failure,
       );
     const given = orders.list().filter(({ record }) => !record.objections.some(({ by }) => by === this.#self));
     for (const { record } of given) unwrapResult(this.#acceptor.receive(objectToRecovery(signer, record)));

@@ -1,5 +1,6 @@
 import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { NodeInput } from '../../core/node/messages.ts';
 import type { ReplicaPosition } from '../../core/paxos/journal-replay.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -35,11 +36,7 @@ export class RecoveryAcceptor {
     const { orders, replica } = this.#options;
     return replica.status().coordinator === null
       ? orders.add(value)
-      : fail(
-          'precondition-failed',
-          'This machine is in contact with a coordinator: the swarm is working.',
-          'If that is wrong, try again in a minute.',
-        );
+      : fail('precondition-failed', msg('recovery.swarmIsWorking'), msg('recovery.retryInAMinute'));
   }
 
   /**
@@ -72,11 +69,10 @@ export class RecoveryAcceptor {
     // Saved first, so that the order's waiting time counts from now even if this machine stops.
     await orders.save();
     const { order } = known;
-    if (order.abandoned.includes(self))
-      return fail('precondition-failed', 'This machine is online: there is no need to abandon it.');
+    if (order.abandoned.includes(self)) return fail('precondition-failed', msg('recovery.machineIsOnline'));
     const { config, epochPromised, epochPromisedTo } = advance();
     if (!mayPromise({ epoch: config?.epoch ?? 0, epochPromised, epochPromisedTo }, order))
-      return fail('precondition-failed', `Epoch ${order.epoch} has ended or was promised to another machine.`);
+      return fail('precondition-failed', msg('recovery.epochSuperseded', { epoch: order.epoch }));
     return ok(orders.waitOf(known));
   }
 }
@@ -86,10 +82,6 @@ export class RecoveryAcceptor {
  * signatures.
  */
 export function awaitingConfirmation(waitMs: number | null): { ok: false; failure: Failure } {
-  const otherwise = waitMs === null ? '' : `, or ${Math.ceil(waitMs / 3_600_000)} h must pass`;
-  return fail(
-    'precondition-failed',
-    `A second admin must confirm it${otherwise}.`,
-    'Run “skein recover” on a machine of another admin.',
-  );
+  const otherwise = waitMs === null ? '' : `, ${msg('recovery.orWait', { hours: Math.ceil(waitMs / 3_600_000) })}`;
+  return fail('precondition-failed', msg('recovery.needsSecondAdmin', { otherwise }), msg('recovery.runOnOtherAdmin'));
 }

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { compareText, nodeId, wallTime, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { CoalescingFileWriter, readSmallFile, writeFileAtomically } from '../../swarm/atomic-file.ts';
@@ -103,15 +104,14 @@ export class RecoveryOrderStore {
     const parsed = parseRecovery(membership.swarm, value);
     if (!parsed.ok) return parsed;
     const { order, record } = parsed.value;
-    if (!this.#isAdmin(order.admin))
-      return fail('not-authorised', 'The recovery order is signed by a machine that is not an admin.');
+    if (!this.#isAdmin(order.admin)) return fail('not-authorised', msg('recovery.signerIsNoAdmin'));
     this.#accrueTime();
     const last = this.#orders.get(order.admin);
     const held = last?.record.text === record.text ? last : null;
     if (last !== undefined && held === null && last.order.issuedAt >= order.issuedAt)
-      return fail('precondition-failed', 'The same admin has given a later order since.', 'Run “skein recover” again.');
+      return fail('precondition-failed', msg('recovery.orderSuperseded'), msg('recovery.runAgain'));
     if (last === undefined && this.#orders.size >= ordersMax)
-      return fail('limit-reached', `${ordersMax} admins have asked for a new quorum already.`, 'Confirm one of them.');
+      return fail('limit-reached', msg('recovery.tooManyOrders', { max: ordersMax }), msg('recovery.confirmAnOrder'));
     const merged = mergeRecovery(held?.record ?? record, record, (id) => this.#isAdmin(id));
     if (held !== null && JSON.stringify(merged) === JSON.stringify(held.record)) return ok(held);
     const known = { order, record: merged, knownMs: held?.knownMs ?? 0, othersWaitMs: 0 };

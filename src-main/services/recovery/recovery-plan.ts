@@ -1,5 +1,6 @@
 import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
@@ -42,20 +43,12 @@ export function planRecovery(found: readonly Survivor[], context: PlanContext): 
 /** `able` is the number of voters that are reachable and still have their promises on disk. */
 function whyNotRecoverable(able: number, voters: readonly NodeId[], context: PlanContext): Failure | null {
   const { config } = context.replica.status();
-  if (config === null)
-    return fail(
-      'precondition-failed',
-      'This machine has not synchronized with the swarm yet: it has no state to recover from.',
-    ).failure;
+  if (config === null) return fail('precondition-failed', msg('recovery.noState')).failure;
   if (context.membership.member(context.self)?.role !== 'admin')
-    return fail('not-authorised', 'Only an admin can force a new quorum.', 'Run this on an admin machine.').failure;
+    return fail('not-authorised', msg('recovery.onlyAdminForces'), msg('recovery.runOnAdmin')).failure;
   const quorum = quorumOf({ ...config, voters: voters.map((node) => ({ node, incarnation: '', rank: 0 })) });
   if (able < quorum || voters.length === 0) return null;
-  return fail(
-    'precondition-failed',
-    'Enough voters can be reached: there is nothing to recover.',
-    'If no coordinator is elected within a minute, look at “skein status” on each machine.',
-  ).failure;
+  return fail('precondition-failed', msg('recovery.nothingToRecover'), msg('recovery.checkStatus')).failure;
 }
 
 /**
@@ -77,16 +70,16 @@ export function checkAbandonedNames(
     throw new FailureError(
       fail(
         'precondition-failed',
-        `${formatNames(present)} can be reached or has no vote.`,
-        'Name only what “skein recover” lists.',
+        msg('recovery.cannotAbandon', { machines: formatNames(present) }),
+        msg('recovery.nameListedVoters'),
       ).failure,
     );
   if (missing.length > 0)
     throw new FailureError(
       fail(
         'precondition-failed',
-        `To continue, ${formatNames(missing)} must be abandoned too.`,
-        `Add: --abandon ${formatNames(missing)}`,
+        msg('recovery.mustAbandon', { machines: formatNames(missing) }),
+        msg('recovery.addAbandonFlag', { machines: formatNames(missing) }),
       ).failure,
     );
   return named;

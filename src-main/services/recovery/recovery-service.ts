@@ -1,5 +1,6 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import { ownerOf, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { singleAdminDelayMs } from '../../swarm/recovery-approval.ts';
@@ -11,8 +12,7 @@ import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { QuorumRecovery } from './quorum-recovery.ts';
 
 /** The warning shown wherever a user can force a quorum. */
-const warning =
-  'If those machines are still running somewhere, the same job may run twice, and what they agree on is set aside.';
+const warning = msg('recovery.splitBrainWarning');
 
 type RecoveryMethods = Pick<SkeinServices['swarm'], 'recoverPlan' | 'recover' | 'recoverObject' | 'recoverReview'>;
 
@@ -53,8 +53,8 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
       const shown = recoveryView(peer, order);
       if (config === null) return { opened: null, order: shown };
       const names = shown.abandon.map(({ name }) => name).join(', ');
-      const without = names === '' ? '' : ` without ${names}`;
-      peer.activity.record('config', `A new quorum was forced${without}: epoch ${config.epoch} has started.`);
+      const without = names === '' ? '' : ` ${msg('recovery.without', { names })}`;
+      peer.activity.record('config', msg('recovery.forced', { without, epoch: config.epoch }));
       const voters = config.voters.map(({ node }) => nodeRef(peer.membership, node));
       return { opened: { epoch: config.epoch, from: config.firstSlot, voters }, order: shown };
     },

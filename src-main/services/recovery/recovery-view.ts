@@ -1,5 +1,6 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { SignedOrder } from '../../swarm/recovery-order.ts';
 import { confirmingAdmins, potentialConfirmers } from '../../swarm/recovery-approval.ts';
@@ -53,12 +54,14 @@ export function describeOrderChange(
 ): string {
   const name = (node: NodeId): string => nodeRef(membership, node).name;
   const without = order.abandoned.map(name).join(' and ');
-  const what = without === '' ? 'form a new quorum from the remaining disks' : `continue without ${without}`;
-  if (before === null) return `${name(order.admin)} asks to ${what}.`;
+  const what = without === '' ? msg('recovery.formNewQuorum') : msg('recovery.continueWithout', { machines: without });
+  if (before === null) return msg('recovery.requested', { machine: name(order.admin), what });
   const isNew = (list: 'confirmations' | 'objections') => (one: { readonly by: NodeId }) =>
     !before.record[list].some(({ by }) => by === one.by);
   const objector = record.objections.find(isNew('objections'));
-  if (objector !== undefined) return `${name(objector.by)} does not want to ${what}.`;
+  if (objector !== undefined) return msg('recovery.objected', { machine: name(objector.by), what });
   const confirmer = record.confirmations.find(isNew('confirmations'));
-  return confirmer === undefined ? `Fewer admins want to ${what}.` : `${name(confirmer.by)} wants to ${what}, too.`;
+  return confirmer === undefined
+    ? msg('recovery.withdrawn', { what })
+    : msg('recovery.confirmed', { machine: name(confirmer.by), what });
 }

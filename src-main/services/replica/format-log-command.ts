@@ -1,4 +1,5 @@
 import { ownerOf, type SessionId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Command, CommandOf } from '../../core/state-machine/command.ts';
 import { nodeRef } from '../common/name-resolution.ts';
@@ -13,52 +14,59 @@ type Formatters = {
 
 /** Descriptions for the log view and the review after a recovery. Other commands use `formatFields`. */
 const formatters: Formatters = {
-  'session-opened': ({ name, ttlMs }) => `${name}, for ${Math.round(ttlMs / 1_000)} s at a time`,
-  'session-renewed': ({ renewal, session }, machineOf) => `renewal ${renewal} of ${machineOf(session)}`,
+  'session-opened': ({ name, ttlMs }) => msg('log.sessionOpened', { name, seconds: Math.round(ttlMs / 1_000) }),
+  'session-renewed': ({ renewal, session }, machineOf) =>
+    msg('log.sessionRenewal', { renewal, machine: machineOf(session) }),
   'sessions-renewed': ({ renewals }) => pluralize(renewals.filter((renewal) => renewal > 0).length, 'machine'),
-  'session-expired': ({ renewal, session }, machineOf) => `renewal ${renewal} of ${machineOf(session)}`,
+  'session-expired': ({ renewal, session }, machineOf) =>
+    msg('log.sessionRenewal', { renewal, machine: machineOf(session) }),
   'session-closed': ({ session }, machineOf) => machineOf(session),
   'capacity-changed': ({ session, capacity }, machineOf) =>
     `${machineOf(session)}: ${pluralize(capacity.slots, 'slot')}`,
   'machine-described': ({ session, facts }, machineOf) =>
     `${machineOf(session)}: ${pluralize(facts.cores, 'core')}${facts.tags.length === 0 ? '' : `, ${formatNames(facts.tags)}`}`,
-  'level-raised': ({ level }) => `to ${level}`,
+  'level-raised': ({ level }) => msg('log.toLevel', { level }),
   'ranks-changed': ({ moves }) => pluralize(moves.length, 'machine'),
-  'rank-pinned': ({ node, pin, by }) => `${node}: ${pin ?? 'by its measure'}, by ${by}`,
+  'rank-pinned': ({ node, pin, by }) => msg('log.pinned', { node, pin: pin ?? msg('log.automaticRank'), by }),
   'lock-requested': ({ name, label }) => labelled(name, label),
   'locks-requested': ({ wishes, label }) => labelled(formatNames(wishes.map(({ name }) => name)), label),
   'lock-abandoned': ({ name }) => name,
-  'lock-released': ({ name, token }) => `${name}, token ${token}`,
-  'locks-released': ({ names, token }) => `${formatNames(names)}, token ${token}`,
-  'lock-downgraded': ({ name }) => `${name}, for reading only`,
+  'lock-released': ({ name, token }) => msg('log.lockAndToken', { name, token }),
+  'locks-released': ({ names, token }) => msg('log.lockAndToken', { name: formatNames(names), token }),
+  'lock-downgraded': ({ name }) => msg('log.lockDowngraded', { name }),
   'lock-force-released': ({ name, expectedToken, by, reason }) =>
-    `${name}, expecting token ${expectedToken}, by ${by}: ${reason}`,
+    msg('log.lockForced', { name, expectedToken, by, reason }),
   'lock-delay-ended': ({ name }) => name,
   'kv-transacted': ({ thenOperations, elseOperations }) => {
     const changes = [...thenOperations, ...elseOperations].filter(({ type }) => type !== 'get');
     return formatNames([...new Set(changes.map(({ key }) => key))]);
   },
-  'messages-put': ({ queue, messages }) => `${pluralize(messages.length, 'message')} into ${queue}`,
-  'message-wanted': ({ queue }) => `the next of ${queue}`,
-  'messages-claimed': ({ queue, most }) => `up to ${most} of ${queue}, for a job`,
+  'messages-put': ({ queue, messages }) =>
+    msg('log.messagesPut', { messages: pluralize(messages.length, 'message'), queue }),
+  'message-wanted': ({ queue }) => msg('log.nextMessage', { queue }),
+  'messages-claimed': ({ queue, most }) => msg('log.messagesClaimed', { most, queue }),
   'message-unwanted': ({ queue }) => queue,
   'message-settled': ({ queue, message, outcome }) =>
-    labelled(`${queue}, message ${message}`, outcome.type === 'failed' ? outcome.reason : outcome.type),
-  'queue-purged': ({ queue, failedOnly, by }) => `${queue}${failedOnly ? ', what failed' : ''}, by ${by}`,
+    labelled(msg('log.queueMessage', { queue, message }), outcome.type === 'failed' ? outcome.reason : outcome.type),
+  'queue-purged': ({ queue, failedOnly, by }) =>
+    msg('log.queuePurged', { queue, detail: failedOnly ? `, ${msg('log.failedOnly')}` : '', by }),
   'messages-retried': ({ queue, messages }) =>
-    `${queue}, ${messages === null ? 'all that failed' : pluralize(messages.length, 'message')}`,
-  'rest-ended': ({ queue, since }) => `${queue}, since slot ${since}`,
+    `${queue}, ${messages === null ? msg('log.allFailed') : pluralize(messages.length, 'message')}`,
+  'rest-ended': ({ queue, since }) => msg('log.sinceSlot', { queue, since }),
   'job-submitted': ({ spec, taskCount }) => `“${spec.name}”, ${pluralize(taskCount, 'task')}: ${spec.argv.join(' ')}`,
-  'tasks-assigned': ({ assignments }) => `${assignments.length} assigned`,
-  'tasks-taken': ({ tasks }) => `${tasks.length} taken`,
-  'attempts-progressed': ({ changes }) => `${changes.length} noted`,
-  'attempts-finished': ({ results }) => `${results.length} reported`,
-  'tasks-cancelled': ({ job, by, reason }) => labelled(`job ${job}, by ${by}`, reason),
+  'tasks-assigned': ({ assignments }) => msg('log.assignedCount', { count: assignments.length }),
+  'tasks-taken': ({ tasks }) => msg('log.takenCount', { count: tasks.length }),
+  'attempts-progressed': ({ changes }) => msg('log.notedCount', { count: changes.length }),
+  'attempts-finished': ({ results }) => msg('log.reportedCount', { count: results.length }),
+  'tasks-cancelled': ({ job, by, reason }) => labelled(msg('log.jobChangedBy', { job, by }), reason),
   'job-numbered': () => '',
-  'inputs-copied': ({ job }) => `job ${job}`,
-  'tasks-retried': ({ job, by }) => `job ${job}, by ${by}`,
+  'inputs-copied': ({ job }) => msg('node.job', { job }),
+  'tasks-retried': ({ job, by }) => msg('log.jobChangedBy', { job, by }),
   'job-arranged': ({ job, by, held, priority }) =>
-    labelled(`job ${job}, by ${by}`, `${held ? 'held' : 'may run'}, ${priority ?? 'normal'} priority`),
+    labelled(
+      msg('log.jobChangedBy', { job, by }),
+      msg('log.jobArranged', { status: held ? 'held' : msg('log.mayRun'), priority: priority ?? 'normal' }),
+    ),
 };
 
 const pluralize = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
@@ -66,7 +74,7 @@ const labelled = (text: string, label: string): string => (label === '' ? text :
 
 function formatNames(names: readonly string[]): string {
   const more = names.length - namesShown;
-  return `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` ${msg('node.andMore', { count: more })}` : ''}`;
 }
 
 /** Lists the command's strings, numbers and booleans by name, such as `job 81`. */

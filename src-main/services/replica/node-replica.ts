@@ -10,6 +10,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { ReadIndex } from '../../runtime/read-index.ts';
 import type { RequestTracker } from '../../runtime/request-tracker.ts';
 import type { ProposeOptions, Replica, ReplicaStatus } from './replica.ts';
+import { refusal } from '../../runtime/request-tracker.ts';
 
 export interface NodeReplicaOptions {
   readonly self: NodeId;
@@ -75,9 +76,7 @@ export class NodeReplica implements Replica {
     const failure =
       (role === null ? null : checkPermission(role, permissionFor(command))) ??
       (isEssential(command) ? null : this.#options.refusal());
-    return failure === null
-      ? this.#options.requests.propose(command, options)
-      : Promise.resolve({ ok: false, failure });
+    return failure === null ? this.#options.requests.propose(command, options) : Promise.resolve(refusal(failure));
   }
 
   readIndex(signal?: AbortSignal): ReturnType<Replica['readIndex']> {

@@ -1,6 +1,7 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
 import type { BlobPin, ContentStore, StoredBlob } from '../../ports/content-store.ts';
 import { parseJson } from '../common/node-record.ts';
@@ -20,9 +21,7 @@ export async function storeSentFileList(
 ): Promise<StoredBlob> {
   const document = Buffer.from(JSON.stringify(serializeEntries(entries)));
   if (document.length > sentFileListBytesMax)
-    throw new FailureError(
-      fail('limit-reached', 'There are too many files.', 'Pack them into an archive first.').failure,
-    );
+    throw new FailureError(fail('limit-reached', msg('transfer.tooManyFiles'), msg('transfer.packFiles')).failure);
   const stored = await store.putBytes(document, hold);
   if (!stored.ok) throw new FailureError(stored.failure);
   return stored.value;
@@ -34,7 +33,7 @@ export async function readSentFileList(store: ContentStore, list: ContentHash): 
   if (!bytes.ok) throw new FailureError(bytes.failure);
   const entries = parseStagedEntries(parseJson(Buffer.from(bytes.value).toString('utf8')), sentFilesMax);
   if (entries === null || entries.length === 0)
-    throw new FailureError(fail('malformed', 'This version of Skein cannot read the file list.').failure);
+    throw new FailureError(fail('malformed', msg('transfer.unknownFileList')).failure);
   return entries;
 }
 

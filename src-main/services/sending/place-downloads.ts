@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
 import { FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { StagedEntry, StagedFile } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
 import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
 import { renameWithRetry } from '../../os/rename-with-retry.ts';
@@ -61,7 +62,7 @@ export async function placeDownloads(
   } catch (error) {
     if (error instanceof FailureError) throw error;
     throw new FailureError(
-      { code: 'disk-failed', message: formatPlacementError(error), hint: 'Fix that, then accept it again.' },
+      { code: 'disk-failed', message: formatPlacementError(error), hint: msg('transfer.fixAndAccept') },
       { cause: error },
     );
   } finally {

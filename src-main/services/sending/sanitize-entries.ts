@@ -1,5 +1,6 @@
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { foldPath, sanitizePath } from '../files/manifests/portable-paths.ts';
 import { withNameSuffix } from '../files/results/name-suffix.ts';
 import { linkStaysInside } from '../files/results/result-folder.ts';
@@ -18,14 +19,14 @@ export function sanitizeEntries(
   const sanitized = entries.flatMap((entry): StagedEntry[] => {
     if (entry.type === 'folder') return [{ ...entry, path: sanitizePath(entry.path, platform) }];
     if (entry.type === 'link' && !linkStaysInside(entry, platform)) {
-      remarks.push(`${readableName(entry.path)} is a link that points outside its folder and was skipped.`);
+      remarks.push(msg('results.linkSkipped', { path: readableName(entry.path) }));
       return [];
     }
     const wanted = sanitizePath(entry.path, platform);
     let path = wanted;
     for (let count = 2; taken.has(foldPath(path, platform)); count++) path = withNameSuffix(wanted, ` (${count})`);
     taken.add(foldPath(path, platform));
-    if (path !== entry.path) remarks.push(`${readableName(entry.path)} is called ${path} here.`);
+    if (path !== entry.path) remarks.push(msg('results.localName', { path: readableName(entry.path), name: path }));
     return [
       entry.type === 'link' ? { ...entry, path, target: sanitizePath(entry.target, platform) } : { ...entry, path },
     ];

@@ -4,6 +4,7 @@ import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -74,7 +75,7 @@ export function createSendingService(
       const { parcels } = requirePeer(holder).sending;
       if (!isTransferFinished(requireTransfer(parcels.get(id), id).shown.state))
         throw new FailureError(
-          fail('precondition-failed', 'The transfer has not finished yet.', 'Cancel or decline it.').failure,
+          fail('precondition-failed', msg('transfer.unfinished'), msg('transfer.cancelOrDecline')).failure,
         );
       // The rest of the record is retained for a while, because the sender may not know yet that the transfer arrived.
       await parcels.change(id, { forgotten: true, seen: true, text: null });
@@ -105,7 +106,7 @@ function viewOf({ membership, sending: { parcels } }: SendingDependencies): Send
 
 function requireTransfer(parcel: StoredTransfer | null, id: number): StoredTransfer {
   if (parcel !== null && !parcel.forgotten) return parcel;
-  throw new FailureError(fail('not-found', `There is no transfer with the number ${id}.`, 'See: skein inbox').failure);
+  throw new FailureError(fail('not-found', msg('transfer.noSuchTransfer', { id }), msg('transfer.seeInbox')).failure);
 }
 
 /** Selects the files to send. Throws a FailureError that names what is missing. */
@@ -119,11 +120,11 @@ async function resolvePayload({ store, uploads }: SendingDependencies, content: 
   }
   const { paths, name } = content;
   if (!isAbsolute(content.cwd))
-    throw new FailureError(fail('bad-input', `${content.cwd} is not an absolute path.`).failure);
+    throw new FailureError(fail('bad-input', msg('transfer.notAbsolute', { cwd: content.cwd })).failure);
   const selection = unwrapResult(await selectFiles(paths, { ...options, cwd: resolve(content.cwd) }));
   if (name === undefined) return { type: 'files', selection };
   const [only, second] = selection.entries;
   if (only?.type !== 'file' || second !== undefined)
-    throw new FailureError(fail('bad-input', 'A name can be given to one file only.').failure);
+    throw new FailureError(fail('bad-input', msg('transfer.nameNeedsOneFile')).failure);
   return { type: 'files', selection: { ...selection, entries: [{ ...only, path: name }] } };
 }

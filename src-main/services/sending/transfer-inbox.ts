@@ -16,6 +16,7 @@ import { KeyedMutex } from '../common/concurrency.ts';
 import { expireSoon } from '../common/retention-periods.ts';
 import { memberRemoved } from '../common/member-removal.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { StreamReader, writeMessage } from '../common/stream-messages.ts';
 import type { BlobExchange } from '../files/transfer/blob-exchange.ts';
 import { DiskReservations } from '../files/transfer/disk-reservations.ts';
@@ -101,7 +102,7 @@ export class TransferInbox {
     const waiting = this.#options.parcels.list().filter(({ shown }) => needsUserAttention(shown));
     return waiting.map(({ shown }) => {
       const size = shown.text === null ? `, ${formatIecSize(shown.bytes)}` : '';
-      return `${shown.machine.name} sends ${describeTransferContent(shown)}${size}`;
+      return msg('transfer.incoming', { name: shown.machine.name, files: describeTransferContent(shown), size });
     });
   }
 
@@ -126,7 +127,7 @@ export class TransferInbox {
     const transfer = this.#options.parcels.get(id);
     if (transfer?.shown.incoming === true && !isTransferFinished(transfer.shown.state)) return transfer;
     throw new FailureError(
-      fail('not-found', `There is no pending transfer with the number ${id}.`, 'See: skein inbox').failure,
+      fail('not-found', msg('transfer.noPendingTransfer', { id }), msg('transfer.seeInbox')).failure,
     );
   }
 
@@ -156,7 +157,7 @@ export class TransferInbox {
     const { parcels } = this.#options;
     const transfer = parcels.from(from, offer.key);
     if (offer.type === 'withdrawn') {
-      if (transfer === null) throw new FailureError(fail('not-found', 'This transfer is unknown here.').failure);
+      if (transfer === null) throw new FailureError(fail('not-found', msg('transfer.unknown')).failure);
       if (!isTransferFinished(transfer.shown.state)) await this.#finish(transfer.shown.id, 'cancelled');
       return transfer;
     }
@@ -170,13 +171,13 @@ export class TransferInbox {
     const { parcels, roleOf } = this.#options;
     const role = roleOf(from);
     if (role === null || role === 'observer')
-      return fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
+      return fail('not-authorised', msg('messaging.observersMayNotSend'), msg('node.askForOtherRole')).failure;
     const waiting = parcels.list().filter(({ shown }) => needsUserAttention(shown) || this.#downloads.has(shown.id));
     if (waiting.length >= pendingMax)
-      return fail('limit-reached', 'Too many transfers are already waiting there.', 'Send it later.').failure;
+      return fail('limit-reached', msg('transfer.inboxFull'), msg('transfer.sendLater')).failure;
     if (waiting.filter(({ shown }) => shown.machine.id === from).length < pendingPerSenderMax) return null;
-    const message = `${pendingPerSenderMax} transfers from this machine are already waiting there.`;
-    return fail('limit-reached', message, 'Send it after those have been accepted or declined.').failure;
+    const message = msg('transfer.senderQuotaFull', { max: pendingPerSenderMax });
+    return fail('limit-reached', message, msg('transfer.sendAfterAnswers')).failure;
   }
 
   async #admit(from: NodeId, offer: Exclude<TransferRequest, { type: 'withdrawn' }>): Promise<StoredTransfer> {
@@ -296,8 +297,5 @@ export class TransferInbox {
 }
 
 const diskFullFailure = (bytes: number): Failure =>
-  fail(
-    'disk-full',
-    `There is not enough disk space for ${formatIecSize(bytes)}.`,
-    'Free some space, then accept it again.',
-  ).failure;
+  fail('disk-full', msg('transfer.noSpace', { bytes: formatIecSize(bytes) }), msg('transfer.freeSpaceAndAccept'))
+    .failure;

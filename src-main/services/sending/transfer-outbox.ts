@@ -3,6 +3,7 @@ import { FailureError, fail, toFailure, type Failure } from '../../../shared/dom
 import { nodeId, type ContentHash, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { stillBeingWrittenWarning } from '../../os/wait-for-writers.ts';
 import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
@@ -141,19 +142,22 @@ export class TransferOutbox {
 
   #refusal(to: NodeId, mayWait: boolean): Failure | null {
     const { self, parcels, roleOf, nameOf, isConnected } = this.#options;
-    if (to === self) return fail('bad-input', 'That is this machine.', 'Name another one.').failure;
+    if (to === self) return fail('bad-input', msg('transfer.ownMachine'), msg('transfer.chooseOtherMachine')).failure;
     const role = roleOf(self);
     if (role === null || role === 'observer')
-      return fail('not-authorised', 'Observers may not send.', 'Ask an admin for another role.').failure;
+      return fail('not-authorised', msg('messaging.observersMayNotSend'), msg('node.askForOtherRole')).failure;
     if (
       parcels.list().filter(({ shown }) => !shown.incoming && !isTransferFinished(shown.state)).length >=
       activeTransfersMax
     )
-      return fail('limit-reached', `${activeTransfersMax} transfers are already in progress.`, 'Wait, or cancel some.')
-        .failure;
+      return fail(
+        'limit-reached',
+        msg('transfer.tooManyTransfers', { max: activeTransfersMax }),
+        msg('transfer.waitOrCancel'),
+      ).failure;
     if (mayWait || isConnected(to)) return null;
-    const hint = 'Wait for it to come back: --wait, or “Send when it is back”.';
-    return fail('peer-unreachable', `${nameOf(to)} is away.`, hint).failure;
+    const hint = msg('transfer.waitForRecipient');
+    return fail('peer-unreachable', msg('messaging.machineAway', { machine: nameOf(to) }), hint).failure;
   }
 
   /** Adds the files to the store, then offers them to the recipient. */
@@ -315,5 +319,5 @@ function toRequest({ key, shown, list }: StoredTransfer): TransferRequest {
   return { key, type: 'files', list };
 }
 
-const interrupted = fail('cancelled', 'Skein stopped while it read the files.', 'Send them again.').failure;
-const expired = fail('timed-out', 'It was not accepted within a week.').failure;
+const interrupted = fail('cancelled', msg('transfer.stoppedWhileReading'), msg('transfer.sendAgain')).failure;
+const expired = fail('timed-out', msg('transfer.expired')).failure;

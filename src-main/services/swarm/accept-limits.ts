@@ -15,6 +15,7 @@ import {
 } from '../../../shared/domain/allowed-commands.ts';
 import { FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { checkFeatureLevel } from '../../core/node/level-gate.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { levelViewOf } from '../common/feature-level-view.ts';
@@ -49,10 +50,10 @@ export function applyAcceptLimitsChange(
     const tooEarly = peer === null ? null : checkFeatureLevel(what, level, levelViewOf(peer));
     if (tooEarly !== null) throw new FailureError(tooEarly);
   };
-  if (asks === true && !before.asks) checkLevel('Asking the owner first', acceptLimitsLevel);
-  if (saved !== undefined && saved.length > 0) checkLevel('Choosing saved jobs', allowedCommandsLevel);
+  if (asks === true && !before.asks) checkLevel(msg('feature.askingOwner'), acceptLimitsLevel);
+  if (saved !== undefined && saved.length > 0) checkLevel(msg('feature.allowedSavedJobs'), allowedCommandsLevel);
   if (saved?.some(({ argv }) => argv.includes(resultsPlaceholder)) === true)
-    checkLevel('Choosing saved jobs that work on results', allowedResultsLevel);
+    checkLevel(msg('feature.allowedSavedJobsOnResults'), allowedResultsLevel);
   const commands = saved ?? before.saved ?? [];
   const isRetained = ({ about, value }: OwnerConsent): boolean =>
     about === 'job' || answers === undefined || answers.some((kept) => kept.about === about && kept.value === value);

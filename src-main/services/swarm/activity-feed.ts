@@ -1,11 +1,13 @@
 import { assertNever } from '../../../shared/assert.ts';
 import { ownerOf, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { RankPin } from '../../core/ranks/rank-table.ts';
 import type { StateEvent } from '../../core/state-machine/events.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { divergenceText } from '../consensus/divergence-format.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
 
 const entriesMax = 200;
 
@@ -17,20 +19,21 @@ export interface ActivityEntry {
 }
 
 interface NewEntry extends Pick<ActivityEntry, 'kind' | 'text'> {
-  /** Earlier entries that start with this text are replaced by this one. */
-  readonly insteadOf?: string;
+  /** An entry replaces the earlier one with the same key. */
+  readonly key?: string;
 }
 
 /** What each rank pin asks of a machine as coordinator. */
 const pinDescriptions: Readonly<Record<RankPin, string>> = {
-  'home-base': 'prefer it as coordinator',
-  never: 'use it as coordinator only as a last resort',
-  none: 'rank it automatically',
+  'home-base': msg('swarm.pinPreferred'),
+  never: msg('swarm.pinLastResort'),
+  none: msg('swarm.pinAutomatic'),
 };
 
 /** Recent events as sentences, newest first. Held in memory only; the log is the durable record. */
 export class ActivityFeed {
   readonly #clock: Clock;
+  readonly #keys = new WeakMap<ActivityEntry, string>();
   readonly #name: (node: NodeId) => string;
   #job: (id: JobId) => Job | null;
   #entries: ActivityEntry[] = [];
@@ -54,10 +57,10 @@ export class ActivityFeed {
     this.#add({ kind, text });
   }
 
-  #add({ kind, text, insteadOf }: NewEntry): void {
-    const others =
-      insteadOf === undefined ? this.#entries : this.#entries.filter((entry) => !entry.text.startsWith(insteadOf));
+  #add({ kind, text, key }: NewEntry): void {
+    const others = key === undefined ? this.#entries : this.#entries.filter((entry) => this.#keys.get(entry) !== key);
     const entry = { id: this.#nextId++, at: this.#clock.wall(), kind, text };
+    if (key !== undefined) this.#keys.set(entry, key);
     this.#entries = [entry, ...others.slice(0, entriesMax - 1)];
   }
 
@@ -70,12 +73,17 @@ export class ActivityFeed {
         }
         return;
       case 'coordinator-changed':
-        if (event.coordinator === null) this.record('coordinator', `No coordinator: ${event.reason}`);
-        else this.record('coordinator', `${this.#name(event.coordinator)} is the coordinator: ${event.reason}`);
+        if (event.coordinator === null)
+          this.record('coordinator', msg('swarm.noCoordinator', { reason: event.reason }));
+        else
+          this.record(
+            'coordinator',
+            msg('swarm.coordinatorIs', { machine: this.#name(event.coordinator), reason: event.reason }),
+          );
         return;
       case 'config-changed': {
         const names = event.config.voters.map((voter) => this.#name(voter.node)).join(', ');
-        this.record('config', `Voters are now ${names}`);
+        this.record('config', msg('swarm.votersChanged', { names }));
         return;
       }
       case 'diverged':
@@ -102,54 +110,81 @@ export class ActivityFeed {
   #describeChange(change: StateEvent): NewEntry | null {
     switch (change.type) {
       case 'session-opened':
-        return { kind: 'member', text: `${this.#name(change.node)} is online` };
+        return { kind: 'member', text: msg('swarm.machineOnline', { machine: this.#name(change.node) }) };
       case 'session-ended':
         return {
           kind: 'member',
           text: change.expired
-            ? `${this.#name(change.node)} is offline: its session expired`
-            : `${this.#name(change.node)} has closed its session`,
+            ? msg('swarm.sessionExpired', { machine: this.#name(change.node) })
+            : msg('swarm.sessionClosed', { machine: this.#name(change.node) }),
         };
       case 'lock-granted': {
         // Keep only a lock's latest grant: some locks change hands a thousand times a minute, and would push out all
         // other entries.
-        const insteadOf = `Lock ${change.name} granted to `;
-        const text = `Lock ${change.name} granted to ${this.#nodeOf(change.session)} with token ${change.token}`;
-        return { kind: 'lock', text, insteadOf };
+        const text = msg('swarm.lockGranted', {
+          name: change.name,
+          node: this.#nodeOf(change.session),
+          token: change.token,
+        });
+        return { kind: 'lock', text, key: change.name };
       }
       case 'lock-ended':
         return change.cause === 'released' || change.cause === 'attempt-ended'
           ? null
-          : { kind: 'lock', text: `Lock ${change.name} (token ${change.token}) ended: ${change.cause}` };
+          : {
+              kind: 'lock',
+              text: msg('swarm.lockEnded', { name: change.name, token: change.token, cause: change.cause }),
+            };
       case 'lock-downgraded':
         return {
           kind: 'lock',
-          text: `Lock ${change.name} is now shared: ${this.#nodeOf(change.session)} keeps it for reading (token ${change.token})`,
+          text: msg('swarm.lockDowngraded', {
+            name: change.name,
+            node: this.#nodeOf(change.session),
+            token: change.token,
+          }),
         };
       case 'lock-delay-ended':
-        return { kind: 'lock', text: `Lock ${change.name} is available again: its delay has ended` };
+        return { kind: 'lock', text: msg('swarm.lockDelayEnded', { name: change.name }) };
       case 'job-submitted':
-        return { kind: 'task', text: `${this.#name(change.submitter)} submitted ${this.#jobName(change.job)}` };
+        return {
+          kind: 'task',
+          text: msg('swarm.jobSubmitted', {
+            machine: this.#name(change.submitter),
+            jobName: this.#jobName(change.job),
+          }),
+        };
       case 'attempt-ended':
         return this.#describeAttemptEnd(change);
       case 'result-refused':
         return {
           kind: 'refused',
-          text: `A late result of ${change.key.job}.${change.key.index} (attempt ${change.key.attempt}) was refused: ${change.reason}`,
+          text: msg('swarm.lateResultRefused', {
+            job: change.key.job,
+            index: change.key.index,
+            attempt: change.key.attempt,
+            reason: currentWording(change.reason),
+          }),
         };
       case 'rank-pinned':
         return {
           kind: 'config',
-          text: `${change.by} changed the preference for ${this.#name(change.node)}: ${pinDescriptions[change.pin]}`,
+          text: msg('swarm.pinChanged', {
+            by: change.by,
+            machine: this.#name(change.node),
+            pin: pinDescriptions[change.pin],
+          }),
         };
       case 'ranks-changed': {
-        const moved = change.moves.map(({ node, band }) => `${this.#name(node)} in band ${band}`).join(', ');
-        return { kind: 'config', text: `Coordinator preference, from 0 to 4: ${moved}` };
+        const moved = change.moves
+          .map(({ node, band }) => msg('swarm.machineInBand', { machine: this.#name(node), band }))
+          .join(', ');
+        return { kind: 'config', text: msg('swarm.ranksChanged', { moved }) };
       }
       case 'level-raised':
         return {
           kind: 'config',
-          text: `All machines now support feature level ${change.level}: its new features are available`,
+          text: msg('swarm.levelRaised'),
         };
       case 'attempt-assigned':
       case 'job-removed':
@@ -171,19 +206,26 @@ export class ActivityFeed {
     const job = this.#job(key.job);
     if (job !== null && job.endedAt !== null) {
       const { taskCount, counts } = job;
-      const done = taskCount === 1 ? '' : `, ${counts.succeeded} of ${taskCount} tasks done`;
+      const done = taskCount === 1 ? '' : `, ${msg('swarm.tasksDone', { succeeded: counts.succeeded, taskCount })}`;
       return {
         kind: 'task',
-        text: `${name} has ${job.state === 'succeeded' ? 'succeeded' : `ended: ${job.state}`}${done}`,
+        text: msg('swarm.jobEnded', {
+          name,
+          outcome: job.state === 'succeeded' ? 'succeeded' : msg('swarm.endedAs', { state: job.state }),
+          done,
+        }),
       };
     }
     if (state === 'succeeded') return null;
-    return { kind: 'task', text: `Task ${key.job}.${key.index} of ${name} on ${this.#name(node)}: ${state}` };
+    return {
+      kind: 'task',
+      text: msg('swarm.taskEnded', { job: key.job, index: key.index, name, machine: this.#name(node), state }),
+    };
   }
 
   #jobName(id: JobId): string {
     const name = this.#job(id)?.spec.name;
-    return name === undefined ? `job ${id}` : `“${name}”`;
+    return name === undefined ? msg('node.job', { job: id }) : `“${name}”`;
   }
 
   #nodeOf(session: string): string {

@@ -5,6 +5,7 @@ import { allowedCharsMax, allowedCommandsMax, type AllowedCommand } from '../../
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { listSavedJobs } from '../job-files/saved-jobs.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -36,11 +37,7 @@ export async function resolveAllowedCommands(
   const chosen = before.only.flatMap((choice) => parseSavedJobEntry(choice) ?? []);
   const unchosen = anew.find(({ name }) => !names.includes(name));
   if (unchosen !== undefined)
-    refuse(
-      'bad-input',
-      `“${unchosen.name}” is not among the allowed saved jobs.`,
-      'Allow it as well: --only saved:NAME',
-    );
+    refuse('bad-input', msg('swarm.savedJobNotAllowed', { name: unchosen.name }), msg('swarm.allowSavedJob'));
   const texts = new Map((await listSavedJobs(peer)).map(({ name, text }) => [name, text]));
   const commands: AllowedCommand[] = [];
   for (const name of names) {
@@ -50,18 +47,14 @@ export async function resolveAllowedCommands(
       continue;
     }
     const text = texts.get(name);
-    if (text === undefined) refuse('not-found', `There is no saved job called ${name}.`, 'See: skein saved');
+    if (text === undefined) refuse('not-found', msg('jobFile.noSuchSavedJob', { name }), msg('jobFile.listSavedJobs'));
     const now = await deriveSavedJobCommands(name, text);
     if (reapproval?.mark !== undefined && reapproval.mark !== hashCommands(now))
-      refuse('precondition-failed', `The saved job ${name} has just been replaced.`, 'Review its command again.');
+      refuse('precondition-failed', msg('swarm.savedJobReplaced', { name }), msg('swarm.reviewCommand'));
     commands.push(...now);
   }
   if (commands.length <= allowedCommandsMax && JSON.stringify(commands).length <= allowedCharsMax) return commands;
-  refuse(
-    'limit-reached',
-    'The saved jobs have too many commands, or too long ones.',
-    'Choose fewer, or their programs.',
-  );
+  refuse('limit-reached', msg('swarm.savedJobsTooLarge'), msg('swarm.chooseFewerSavedJobs'));
 }
 
 /** Lists the saved jobs that the owner has allowed, and whether each has changed since. */

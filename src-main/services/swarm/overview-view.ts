@@ -2,6 +2,7 @@ import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { DiskUsage } from '../../../shared/contract/disk.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { formatBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import { liveCount } from '../../core/tasks/job.ts';
@@ -88,7 +89,7 @@ function withoutSwarm(holder: PeerHolder<OverviewDependencies>, local: LocalNode
     },
     swarm: null,
     state: 'none',
-    message: 'This machine is not in a swarm yet.',
+    message: msg('node.notInSwarm'),
     ...(holder.removal ? { removed: true, message: holder.removal.message } : {}),
     members: { total: 0, reachable: 0 },
     versions: null,
@@ -182,40 +183,48 @@ function swarmHealth(
   memberCount: number,
 ): { state: Overview['state']; message: string } {
   const { coordinator, config, outdated } = peer.replica.status();
-  if (outdated !== null) return { state: 'degraded', message: outdatedNotice(outdated) };
+  if (outdated !== null) return { state: 'degraded', message: outdatedNotice };
   const seconds = Math.round(peer.hints.coordinatorSilentMs() / 1_000);
   if (coordinator === null && config === null) {
-    return { state: 'electing', message: 'This machine has joined and is waiting for a coordinator.' };
+    return { state: 'electing', message: msg('swarm.waitingForCoordinator') };
   }
   if (coordinator === null && quorum.reachable < quorum.needed) {
     const gone = quorum.voters.filter((voter) => !voter.reachable).map((voter) => voter.node.name);
+    const { reachable, needed, voters } = quorum;
+    const lost = msg('swarm.noMajority', { seconds, reachable, count: voters.length, needed });
+    const missing = msg(gone.length === 1 ? 'swarm.oneMissing' : 'swarm.severalMissing', { names: gone.join(' and ') });
     return {
       state: 'no-quorum',
-      message: `No majority for ${seconds} s: ${quorum.reachable} of ${quorum.voters.length} voters can be reached, ${quorum.needed} needed. ${gone.join(' and ')} ${gone.length === 1 ? 'is' : 'are'} missing. ${noMajorityMessage(peer.replica.state())}${pendingRecoveryText(peer)}`,
+      message: `${lost} ${missing} ${noMajorityMessage(peer.replica.state())}${pendingRecoveryText(peer)}`,
     };
   }
   if (coordinator === null && seconds * 1_000 >= longElectionMs)
     return {
       state: 'no-quorum',
-      message: `No coordinator for ${seconds} s, although enough voters can be reached: their disks may have been lost or restored from a backup. An admin can form a new quorum, on the Consensus screen or with “skein recover”.${pendingRecoveryText(peer)}`,
+      message: msg('swarm.votersLostState', { seconds, pendingRecovery: pendingRecoveryText(peer) }),
     };
-  if (coordinator === null)
-    return { state: 'electing', message: `No coordinator for ${seconds} s: the voters are electing one.` };
+  if (coordinator === null) return { state: 'electing', message: msg('swarm.electing', { seconds }) };
   if (memberCount === 1) return { state: 'alone', message: '' };
   const disputed = disputeText(peer);
   if (disputed !== null) return { state: 'degraded', message: disputed };
   const single = peer.replica.status().singleCopies;
   if (single !== null) {
-    const entries = single.count === 1 ? 'The newest entry of the log is' : `${single.count} entries of the log are`;
-    return { state: 'degraded', message: `${entries} on one disk only: no other machine has confirmed a copy yet.` };
+    const { count } = single;
+    return {
+      state: 'degraded',
+      message: count === 1 ? msg('swarm.entryNotCopied') : msg('swarm.entriesNotCopied', { count }),
+    };
   }
   const missing = quorum.voters.filter((voter) => !voter.reachable);
   if (missing.length > 0) {
     const spare =
-      quorum.mayFail === 0 ? 'one more failure stops locks, queues and values' : `${quorum.mayFail} more may fail`;
+      quorum.mayFail === 0 ? msg('swarm.noSpareVoter') : msg('swarm.spareVoters', { count: quorum.mayFail });
     return {
       state: 'degraded',
-      message: `${missing.map((voter) => voter.node.name).join(' and ')} cannot be reached: ${spare}.`,
+      message: msg('swarm.votersUnreachable', {
+        missing: missing.map((voter) => voter.node.name).join(' and '),
+        spare,
+      }),
     };
   }
   return { state: 'healthy', message: '' };
@@ -226,7 +235,7 @@ function pendingRecoveryText(peer: OverviewDependencies): string {
   const asked = recoveriesView(peer).find(({ waitMs }) => waitMs !== null);
   if (asked === undefined) return '';
   const names = asked.abandon.map(({ name }) => name).join(' and ');
-  return ` ${asked.by.name} asks ${names === '' ? 'for that' : `to continue without ${names}`}: see the Consensus screen, or “skein recover”.`;
+  return ` ${msg('swarm.recoveryRequested', { name: asked.by.name, request: names === '' ? msg('swarm.forThat') : msg('swarm.toContinueWithout', { names }) })}`;
 }
 
 /** Describes an unresolved divergence: two replicas differ, and a person must decide which is right. Normally null. */
@@ -297,11 +306,12 @@ function explainIdleSlots(peer: OverviewDependencies): string {
   for (const job of tasks.jobs()) {
     const why = job.counts.waiting > 0 ? whyWaiting(peer, job) : '';
     if (why === '') continue;
-    const who =
-      idle.length === 1
-        ? `${nodeRef(peer.membership, idle[0]?.node ?? peer.self).name} has`
-        : `${idle.length} machines have`;
-    return `${who} free slots while work of job ${job.id} waits: ${why}.`;
+    if (idle.length > 1) return msg('swarm.machinesIdle', { count: idle.length, job: job.id, why });
+    return msg('swarm.machineIdle', {
+      name: nodeRef(peer.membership, idle[0]?.node ?? peer.self).name,
+      job: job.id,
+      why,
+    });
   }
   return '';
 }
@@ -314,7 +324,7 @@ export const majorityFindings = ({ state, message }: Pick<Overview, 'state' | 'm
           about: 'swarm',
           state: 'bad',
           text: message,
-          next: 'Turn on the missing machines. If they are gone for good: skein recover',
+          next: msg('swarm.turnOnOrRecover'),
         },
       ]
     : [];

@@ -11,6 +11,7 @@ import {
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { jobId, type WallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { describeUnmetDependencies } from '../../core/tasks/job-dependencies.ts';
 import { narrowJobToTask, executableNameOf, whyHeldBack, type Job } from '../../core/tasks/job.ts';
 import { whyIneligible } from '../../core/tasks/placement.ts';
@@ -95,8 +96,7 @@ export function applyOwnerDecision(
   const isKnown = question !== undefined || (job !== null && findConsent(owner.limits, job) !== null);
   if (job === null || job.endedAt !== null || !owner.limits.asks || !isKnown)
     throw new FailureError(
-      fail('not-found', `Job ${decision.job} is not waiting for your approval.`, 'List the jobs that are: skein accept')
-        .failure,
+      fail('not-found', msg('swarm.noApprovalPending', { job: decision.job }), msg('swarm.listApprovals')).failure,
     );
   const newAnswers = toAnswers(decision, job, question?.jobs.flatMap((id) => tasks.job(jobId(id)) ?? []) ?? [job]);
   const open = new Set<string>(tasks.jobs().flatMap(({ endedAt, manifest }) => (endedAt === null ? [manifest] : [])));
@@ -106,11 +106,7 @@ export function applyOwnerDecision(
   const answers = [...owner.limits.answers.filter((old) => isOpen(old) && isOther(old)), ...newAnswers];
   if (answers.length <= consentsMax) return { ...owner.limits, answers };
   throw new FailureError(
-    fail(
-      'limit-reached',
-      `Up to ${consentsMax} answers are kept.`,
-      'Answer permanently with --always, or clear old answers: skein accept commands --ask-again',
-    ).failure,
+    fail('limit-reached', msg('swarm.tooManyAnswers', { max: consentsMax }), msg('swarm.answerPermanently')).failure,
   );
 }
 

@@ -1,6 +1,7 @@
 import type { PairingRequest } from '../../../shared/contract/swarm.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { WordComparison } from '../../swarm/pairing-protocol.ts';
 
 /** A machine that waits for a user to approve the pairing. */
@@ -48,12 +49,7 @@ export class PairingRequests {
    */
   async decide(id: string, admit: boolean): Promise<Result<null>> {
     const open = this.#open.get(id);
-    if (open === undefined)
-      return fail(
-        'not-found',
-        'That machine is no longer waiting.',
-        'It may have disconnected, or the request was already answered.',
-      );
+    if (open === undefined) return fail('not-found', msg('swarm.requestGone'), msg('swarm.maybeAnswered'));
     open.answer(admit);
     return admit ? (open.machine.outcome ?? ok(null)) : ok(null);
   }

@@ -3,6 +3,7 @@ import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure
 import { nodeId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { parseTag, tagsMax } from '../../../shared/domain/machine-attributes.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
@@ -157,8 +158,8 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     holder.current?.hints.announceUnavailability(rest);
     announce(
       rest === null
-        ? 'This machine is taking tasks from others again'
-        : `This machine is not taking tasks from others now: it ${formatUnavailability(rest, clock.wall())}`,
+        ? msg('swarm.availableAgain')
+        : msg('swarm.unavailable', { reason: formatUnavailability(rest, clock.wall()) }),
     );
   });
   // A machine may sleep through the end of its pause, so the wall clock is polled.
@@ -172,7 +173,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     cancelPoll = clock.setTimer(Math.max(0, Math.min(leftMs, pausePollMs)), () => {
       if (clock.wall() < until) return awaitPauseEnd();
       // The pause ends by the clock even if the policy file cannot be written.
-      applyChange({ paused: null }, 'This machine is no longer paused').catch(() => changes.changed());
+      applyChange({ paused: null }, msg('swarm.pauseEnded')).catch(() => changes.changed());
     });
   };
   awaitPauseEnd();
@@ -195,7 +196,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     get: async () => policyView(),
     set: async ({ accepts, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags, anew, ...limited }) => {
       if (slots !== undefined && !Number.isInteger(slots))
-        throw new FailureError(fail('bad-input', 'The number of slots must be a whole number.').failure);
+        throw new FailureError(fail('bad-input', msg('swarm.slotsNotInteger')).failure);
       if (when !== undefined) await lending.check(when);
       const accepted = accepts === undefined ? undefined : resolveAcceptPolicy(holder, accepts);
       const saved =
@@ -214,25 +215,22 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
           ...(tags === undefined ? {} : { tags: parseTags(tags) }),
         },
         [accepts, slots, when, wakes, staysAwake, limits ?? undefined].some((value) => value !== undefined)
-          ? 'The owner of this machine changed what it runs'
+          ? msg('swarm.policyChanged')
           : keepBytes !== undefined
-            ? 'The owner of this machine changed its storage limit'
+            ? msg('swarm.storageLimitChanged')
             : filesPerSecond !== undefined
-              ? 'The owner of this machine changed its transfer speed limit'
-              : 'The owner of this machine changed its tags',
+              ? msg('swarm.speedLimitChanged')
+              : msg('swarm.tagsChanged'),
       );
     },
     pause: async ({ forMs }) =>
-      paused(
-        { until: forMs === null ? null : wallTime(clock.wall() + forMs) },
-        'This machine is paused: it takes no new tasks',
-      ),
-    resume: async () => paused(null, 'This machine takes tasks again'),
+      paused({ until: forMs === null ? null : wallTime(clock.wall() + forMs) }, msg('swarm.paused')),
+    resume: async () => paused(null, msg('swarm.resumed')),
     offers: async () => listAllowableSavedJobs(requirePeer(holder)),
     questions: async () => pendingApprovals(requirePeer(holder), policy.current, clock.wall()),
     answer: async (word) => {
       const limits = applyOwnerDecision(requirePeer(holder), policy.current, word, clock.wall());
-      return applyChange({ limits }, `The owner of this machine said ${word.yes ? 'yes' : 'no'} to job ${word.job}`);
+      return applyChange({ limits }, msg('swarm.ownerAnswered', { answer: word.yes ? 'yes' : 'no', job: word.job }));
     },
   };
 }
@@ -240,7 +238,9 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
 function parseTags(input: readonly string[]): readonly string[] {
   const tags = [...new Set(input.map((tag) => unwrapResult(parseTag(tag))))].sort();
   if (tags.length <= tagsMax) return tags;
-  throw new FailureError(fail('limit-reached', `A machine has up to ${tagsMax} tags.`, 'Leave some out.').failure);
+  throw new FailureError(
+    fail('limit-reached', msg('swarm.tooManyTags', { max: tagsMax }), msg('jobFile.omitFields')).failure,
+  );
 }
 
 /** Members may be given by name, but their ids are stored, so that nobody gains access by taking over a name. */

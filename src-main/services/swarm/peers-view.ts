@@ -3,6 +3,7 @@ import type { Peer, PeersView } from '../../../shared/contract/peers.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Capacity } from '../../core/state-machine/command.ts';
 import { findVoter } from '../../core/paxos/voters.ts';
 import type { Member, MembershipSet } from '../../swarm/membership-set.ts';
@@ -61,7 +62,7 @@ function peerView(peer: PeersViewDependencies, member: Member): Peer {
     loadAgeMs: peer.hints.loadAgeMs(id),
     version: program?.version ?? '',
     supports: program?.supports ?? null,
-    accepts: session === null ? 'not here' : formatAcceptPolicy(peer, id, session.capacity),
+    accepts: session === null ? msg('swarm.notHere') : formatAcceptPolicy(peer, id, session.capacity),
     rttMs: self ? 0 : peer.hints.roundTripMs(id),
     addresses: self ? [...peer.network.addresses()] : [...(link?.addresses ?? [])],
     ...(link?.via ? { via: nodeRef(peer.membership, link.via) } : {}),
@@ -87,17 +88,17 @@ function wakeableOf(peer: PeersViewDependencies, node: NodeId): Pick<Peer, 'wake
 
 function formatAcceptPolicy(peer: PeersViewDependencies, node: NodeId, capacity: Capacity): string {
   const { accepts, limits, slots } = capacity;
-  if (slots === 0) return 'runs no tasks';
+  if (slots === 0) return msg('placement.runsNoTasks');
   const unavailability = peer.hints.unavailabilityOf(node);
   if (unavailability !== null) return formatUnavailability(unavailability, Date.now());
-  if (accepts.from === 'nobody') return 'only its own work';
+  if (accepts.from === 'nobody') return msg('swarm.ownWorkOnly');
   const names = accepts.from === 'everyone' ? [] : accepts.members.map((id) => nodeRef(peer.membership, id).name);
   const only = limits === undefined || limits.only.length === 0 ? 'work' : formatAllowlist(limits.only);
   const { cores, memoryBytes, asks } = limits ?? noLimits;
   return [
-    `${only} of ${names.join(', ') || 'every member'}`,
-    ...(cores === undefined ? [] : [cores === 1 ? 'at most 1 core' : `at most ${cores} cores`]),
-    ...(memoryBytes === undefined ? [] : [`at most ${formatIecSize(memoryBytes)} of memory`]),
-    ...(asks ? ['after its owner approves'] : []),
+    msg('files.bytesOfTotal', { bytes: only, total: names.join(', ') || msg('swarm.everyMember') }),
+    ...(cores === undefined ? [] : [cores === 1 ? msg('swarm.atMostOneCore') : msg('swarm.atMostCores', { cores })]),
+    ...(memoryBytes === undefined ? [] : [msg('swarm.atMostMemory', { memory: formatIecSize(memoryBytes) })]),
+    ...(asks ? [msg('swarm.afterApproval')] : []),
   ].join(', ');
 }

@@ -3,6 +3,7 @@ import { parseLocalExecutable } from '../../../shared/domain/accept-limits.ts';
 import { allowedCharsMax, resultsPlaceholder, type AllowedCommand } from '../../../shared/domain/allowed-commands.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { parseTemplateFields, fillTemplateFields } from '../job-files/template-fields.ts';
 import { parseJobFileEntries, lineLocatorFor, type JobFileEntry } from '../job-files/yaml-entries.ts';
 import { entryAsArgv } from '../job-files/entry-values.ts';
@@ -37,11 +38,7 @@ export async function deriveSavedJobCommands(name: string, text: string): Promis
   for (const { name: blank, value } of blanks) {
     if (substitutions.has(blank) || value !== null) continue;
     if (raw.some((argv) => argv.some((word) => word.includes(`{${blank}}`))))
-      refuse(
-        name,
-        `whoever fills in “${blank}” could have it run anything`,
-        `Give “${blank}” a default, which it then keeps here.`,
-      );
+      refuse(name, msg('swarm.fieldRunsAnything', { field: blank }), msg('swarm.giveFieldDefault', { field: blank }));
     substitutions.set(blank, '');
   }
   const steps = resolveSteps(fillTemplateFields(entries, blanks, Object.fromEntries(substitutions), location));
@@ -52,11 +49,7 @@ export async function deriveSavedJobCommands(name: string, text: string): Promis
     return { name, argv, numbers: numbers.filter(isOpen), words: words.filter(isOpen), input };
   });
   if (JSON.stringify(commands).length > allowedCharsMax)
-    refuse(
-      name,
-      'its command is too long to share with all machines',
-      'Move part of it into a script on this machine.',
-    );
+    refuse(name, msg('swarm.commandTooLong'), msg('swarm.moveIntoScript'));
   return commands;
 }
 
@@ -99,37 +92,28 @@ function checkedArgv(name: string, step: readonly JobFileEntry[]): readonly stri
   const each = step.flatMap(({ key }) => eachByKey[key] ?? [])[0] ?? { type: 'once' };
   const isTable = step.some(({ key }) => key === 'each-row');
   if (step.some(({ key }) => key === 'env'))
-    refuse(
-      name,
-      'it sets environment variables, which can make any program load other code',
-      'Allow its program instead.',
-    );
+    refuse(name, msg('swarm.setsEnvironment'), msg('swarm.allowProgramInstead'));
   // Reject invisible and reordering characters: an owner reviewing a command must see all of it, in its real order.
   if (commandArgs.some((word) => /[^\P{C}\n\t]/u.test(word)))
-    refuse(name, 'its command contains invisible characters', 'Allow its program instead.');
+    refuse(name, msg('swarm.invisibleCharacters'), msg('swarm.allowProgramInstead'));
   const results = commandArgs.filter((word) => word.includes(resultsPlaceholder));
   if (results.some((word) => word !== resultsPlaceholder))
     refuse(
       name,
-      'result file names are inserted into a string in its command, where the program could interpret them as code',
-      `Pass them as separate arguments: sh -c 'cat "$@" > all.txt' sh {results}`,
+      msg('swarm.resultsInString'),
+      msg('swarm.passAsArguments', { example: `sh -c 'cat "$@" > all.txt' sh {results}` }),
     );
-  if (results.length > 1)
-    refuse(name, 'it uses the results twice, so the end of the list is ambiguous', 'Use them only once.');
+  if (results.length > 1) refuse(name, msg('swarm.resultsUsedTwice'), msg('swarm.useResultsOnce'));
   const argv = isTable
     ? commandArgs
     : buildCommandTemplate({ argv: commandArgs, outputs: [], env: {}, each }, null).argv;
   const [program] = argv;
-  if (program === undefined) throw usageError(`“${name}” has no command.`, 'Show its definition: skein saved NAME');
+  if (program === undefined) throw usageError(msg('swarm.savedJobHasNoCommand', { name }), msg('swarm.showSavedJob'));
   if (!parseLocalExecutable(program).ok)
-    refuse(
-      name,
-      `${program} comes with the files of the job, and whoever submits it chooses what is in them`,
-      'Install the program on this machine, and have the job call it by its name.',
-    );
+    refuse(name, msg('swarm.programIsInput', { program }), msg('swarm.installProgram'));
   return argv;
 }
 
 function refuse(name: string, why: string, hint: string): never {
-  throw usageError(`“${name}” cannot be allowed: ${why}.`, hint);
+  throw usageError(msg('swarm.cannotAllow', { name, why }), hint);
 }

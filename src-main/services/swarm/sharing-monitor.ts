@@ -4,6 +4,7 @@ import {
   type Unavailability,
 } from '../../../shared/domain/sharing-conditions.ts';
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { OwnerActivityProbe } from '../../ports/owner-activity.ts';
 import type { PolicyFile } from './owner-policy.ts';
@@ -26,11 +27,7 @@ export interface SharingMonitorOptions {
 
 const undetectableError = (what: string): FailureError =>
   new FailureError(
-    fail(
-      'precondition-failed',
-      `This machine cannot detect ${what}.`,
-      'This works only while the Skein desktop app is running.',
-    ).failure,
+    fail('precondition-failed', msg('swarm.cannotDetect', { what }), msg('swarm.needsDesktopApp')).failure,
   );
 
 /**
@@ -69,8 +66,8 @@ export class SharingMonitor {
   async check({ hours, onMains, nobodyHere }: SharingConditions): Promise<void> {
     const { signs } = this.#options;
     unwrapResult(WeeklyHours.parse(hours));
-    if (onMains && (await signs.isOnBattery()) === null) throw undetectableError('whether it runs on battery');
-    if (nobodyHere && (await signs.isUserActive()) === null) throw undetectableError('whether someone is using it');
+    if (onMains && (await signs.isOnBattery()) === null) throw undetectableError(msg('swarm.whetherOnBattery'));
+    if (nobodyHere && (await signs.isUserActive()) === null) throw undetectableError(msg('swarm.whetherInUse'));
   }
 
   /** Re-evaluates the machine's availability now. */

@@ -2,6 +2,7 @@ import { FailureError, fail, type Result, unwrapResult } from '../../../shared/d
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Invitation, JoinEvent, NearbyMachine } from '../../../shared/contract/swarm.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
@@ -113,8 +114,7 @@ export function createSwarmService({
     if (current === null) return;
     const { name } = current.membership.genesis;
     throw new FailureError(
-      fail('already-exists', `This machine is already in the swarm ${name}.`, 'Leave it first with “skein leave”.')
-        .failure,
+      fail('already-exists', msg('swarm.alreadyMember', { name }), msg('swarm.leaveFirst')).failure,
     );
   };
   return {
@@ -140,9 +140,7 @@ export function createSwarmService({
     invitations: async () => invitations.list(),
     uninvite: async ({ id }) => {
       if (!invitations.withdraw(id))
-        throw new FailureError(
-          fail('not-found', 'There is no such invitation.', 'It may have expired. See “skein invitations”.').failure,
-        );
+        throw new FailureError(fail('not-found', msg('swarm.noSuchInvitation'), msg('swarm.listInvitations')).failure);
       return { withdrawn: true };
     },
     join: ({ link }, call) => {
@@ -170,7 +168,7 @@ export function createSwarmService({
       const peer = requirePeer(holder);
       const id = unwrapResult(resolveMember(peer.membership, member));
       if (id === peer.self)
-        throw new FailureError(fail('bad-input', 'This is the machine itself.', 'Use “skein leave” on it.').failure);
+        throw new FailureError(fail('bad-input', msg('swarm.cannotRemoveSelf'), msg('swarm.useLeave')).failure);
       unwrapResult(door.revoke(nodeId(id), reason));
       return { revoked: true };
     },
@@ -197,11 +195,5 @@ function refuseIfLastAdmin(peer: SwarmDependencies): void {
   const others = peer.membership.members().filter((member) => member.id !== peer.self);
   const isAdmin = peer.membership.member(peer.self)?.role === 'admin';
   if (!isAdmin || others.length === 0 || others.some((member) => member.role === 'admin')) return;
-  throw new FailureError(
-    fail(
-      'precondition-failed',
-      'This machine is the only admin: without it, no machine could be invited or removed.',
-      'Invite another machine with the admin role first.',
-    ).failure,
-  );
+  throw new FailureError(fail('precondition-failed', msg('swarm.onlyAdmin'), msg('swarm.inviteAdminFirst')).failure);
 }

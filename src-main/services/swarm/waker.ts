@@ -3,6 +3,7 @@ import { nodeId, sessionId, type NodeId, type WallTime } from '../../../shared/d
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import type { Absence, Role } from '../../../shared/domain/member.ts';
 import type { WakeOnLanInfo } from '../../../shared/domain/wake-on-lan.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import { checkPermission, workersMay } from '../../core/state-machine/permissions.ts';
 import type { Worker } from '../../core/tasks/placement.ts';
@@ -15,7 +16,7 @@ import { queryPeerOrNull } from '../common/peer-query.ts';
 import { isRecord, StreamReader, writeMessage } from '../common/stream-messages.ts';
 import { WeeklyHours } from './weekly-hours.ts';
 
-const wakePermission = workersMay('wake other machines');
+const wakePermission = workersMay(msg('swarm.wakeOthers'));
 const wakeService = 'wake';
 const wokenTopic = 'skein/woken/1';
 const messageBytesMax = 256;
@@ -116,9 +117,9 @@ export class Waker {
     const name = members().find(({ id }) => id === node)?.name ?? node;
     const forbidden = checkPermission(this.#roleOf(self), wakePermission);
     if (forbidden !== null) throw new FailureError(forbidden);
-    if (!this.#isAway(node)) refuse('precondition-failed', `${name} is awake.`);
+    if (!this.#isAway(node)) refuse('precondition-failed', msg('swarm.alreadyAwake', { name }));
     if (this.wakeableOf(node) === null)
-      refuse('not-authorised', `${name} does not let others wake it.`, 'On that machine: skein accept commands --wake');
+      refuse('not-authorised', msg('swarm.wakingNotAllowed', { name }), msg('swarm.allowWaking'));
     const asked = connected().slice(0, relaysMax);
     const answers = await Promise.all([
       this.#sendSignal(node).then((isCalled) => (isCalled ? self : null)),
@@ -129,11 +130,7 @@ export class Waker {
     ]);
     const callers = answers.filter((caller) => caller !== null);
     if (callers.length === 0)
-      refuse(
-        'peer-unreachable',
-        `No online machine can wake ${name}.`,
-        'Only a machine in the same network can wake it.',
-      );
+      refuse('peer-unreachable', msg('swarm.noWaker', { name }), msg('swarm.wakerNeedsSameNetwork'));
     this.#recordWake(node);
     broadcast.publish(wokenTopic, Buffer.from(JSON.stringify({ node })));
     return callers;

@@ -1,5 +1,6 @@
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { localClock, timeOfLocalClock } from '../../os/local-time-zone.ts';
 import { parseTimeOfDay, parseCronWeekday } from '../plans/parse-day-time.ts';
 
@@ -35,16 +36,11 @@ export class WeeklyHours {
       .map((part) => part.trim().replace(/\s+/g, ' '))
       .filter((part) => part !== '');
     if (parts.length > partsMax)
-      return fail('limit-reached', `The hours can have up to ${partsMax} ranges.`, 'Leave some out.');
+      return fail('limit-reached', msg('swarm.tooManyHourRanges', { max: partsMax }), msg('jobFile.omitFields'));
     const intervals: Interval[] = [];
     for (const part of parts) {
       const found = parseIntervals(part);
-      if (found === null)
-        return fail(
-          'bad-input',
-          `“${part}” is not a valid range of hours.`,
-          'For example: 22:00-07:00, or mon-fri 18:00-08:00, weekends',
-        );
+      if (found === null) return fail('bad-input', msg('swarm.invalidHours', { part }), msg('swarm.hoursExample'));
       intervals.push(...found);
     }
     return ok(new WeeklyHours(intervals));

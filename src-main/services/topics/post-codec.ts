@@ -1,5 +1,6 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import { ownerOf, wallTime, type SwarmId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { TopicPost, PostSource } from '../../core/topics/topic-order-buffer.ts';
 import { verifySignature, type Signer } from '../../swarm/signature.ts';
 import { parseJson } from '../common/node-record.ts';
@@ -40,8 +41,8 @@ export const encodePost = ({ topic, post }: AddressedPost): Uint8Array =>
 export function checkBodySize(body: string): void {
   const bytes = Buffer.byteLength(JSON.stringify(body));
   if (bytes <= bodyBytesMax) return;
-  const message = `The post has ${bytes} bytes as a JSON string; the limit is ${bodyBytesMax}.`;
-  const hint = 'Most control characters take six bytes. Encode binary data first, such as with base64.';
+  const message = msg('messaging.postTooLarge', { bytes, max: bodyBytesMax });
+  const hint = msg('messaging.encodeBinaryData');
   throw new FailureError(fail('limit-reached', message, hint).failure);
 }
 

@@ -2,6 +2,7 @@ import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure
 import { kvKey, slot, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { revisionOf, type KvChange } from '../../core/kv/records.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
@@ -128,7 +129,7 @@ export class Topics {
     const { signer, swarm, source, broadcast, replica, clock, roleOf } = this.#options;
     const { id: self } = signer;
     if (roleOf(self) === 'observer')
-      throw new FailureError(fail('not-authorised', 'Observers can read topics but cannot publish.').failure);
+      throw new FailureError(fail('not-authorised', msg('messaging.observersMayNotPublish')).failure);
     if (order === 'total') {
       const put = { type: 'put', key: kvKey(`${keyPrefix}${name}`), value: body, session: null } as const;
       const command = {

@@ -1,13 +1,16 @@
 import { afterEach, expect, test } from 'vitest';
 import { german } from '../../../shared/language/german/german.ts';
 import { readersLanguage } from '../../../shared/language/languages.ts';
-import { SentenceTranslator } from '../../../shared/language/sentence-translator.ts';
-import { setLanguage, t, toEnglishTime } from '../../../shared/language/i18n.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
+import { setLanguage, t, toEnglishTime, translated } from '../../../shared/language/i18n.ts';
 import { parseSchedule } from '../../../src-main/services/plans/parse-schedule.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
 
-const sentences = new SentenceTranslator(german.sentences, ',');
+function inGerman(text: string): string {
+  setLanguage('de', german);
+  return translated(text);
+}
 
 afterEach(() => setLanguage('en', null));
 
@@ -17,25 +20,24 @@ test.each([
     '228 von 480 fertig, 36 in Arbeit, noch etwa 25 min, Dateien unterwegs: 1,2 GiB von 3,0 GiB, 46,0 MiB/s, noch 40 s',
   ],
   [
-    'no machine may run it (attic: runs no tasks; farm: its owner said no; and others)',
+    'no machine may run it (attic: runs no tasks; farm: its owner declined; and others)',
     'kein Rechner darf es ausführen (attic: führt keine Aufgaben aus; farm: sein Besitzer hat nein gesagt; und andere)',
   ],
   ['running on attic, 18 %: frame 432', 'läuft auf attic, 18 %: frame 432'],
   ['“Thumbnails” has succeeded, 26 of 26 tasks done', '„Thumbnails“ ist gelungen, 26 von 26 Aufgaben fertig'],
   ['runs only ffmpeg, lame for others', 'führt für andere nur ffmpeg, lame aus'],
   [
-    'running on attic: soonest done of 3 machines, in about 4 min (4 of 12 slots used, other load 5 %)',
+    'running on attic: earliest finish of 3 machines, in about 4 min (4 of 12 slots used, other load 5 %)',
     'läuft auf attic: am ehesten fertig von 3 Rechnern, in etwa 4 min (4 von 12 Plätzen belegt, andere Last 5 %)',
   ],
   ['exit code 137: killed, probably out of memory', 'Rückgabewert 137: abgewürgt, wahrscheinlich fehlte Speicher'],
   ['There is no job 81. List the jobs with “skein ps”.', 'Es gibt keinen Auftrag 81. Alle Aufträge zeigt „skein ps“.'],
 ])('translates a message composed by the node process into German: %s', (english, text) => {
-  expect(sentences.translate(english)).toBe(text);
+  expect(inGerman(english)).toBe(text);
 });
 
 test('leaves a sentence in English if it cannot be fully translated, and leaves names unchanged', () => {
-  for (const text of ['A new kind of trouble with 3 tasks of this job.', 'attic'])
-    expect(sentences.translate(text)).toBe(text);
+  for (const text of ['A new kind of trouble with 3 tasks of this job.', 'attic']) expect(inGerman(text)).toBe(text);
 });
 
 test('uses the first supported language of the user, unless one was chosen', () => {
@@ -83,7 +85,16 @@ test.each([
 
 test('translates task output quickly, however many ways there are to split it', () => {
   const written = 'a, b and c: d or e; '.repeat(15);
-  expect(sentences.translate(`running on attic, 18 %: ${written}odd thing here`)).toMatch(
-    /^läuft auf attic, 18 %: a, b and c/,
+  expect(inGerman(`running on attic, 18 %: ${written}odd thing here`)).toMatch(/^läuft auf attic, 18 %: a, b and c/);
+});
+
+test('shows a text of the replicated state in its current wording, in both languages', () => {
+  const stored = 'lock deploy has others in line';
+  expect(currentWording(stored)).toBe('lock deploy has other requests waiting');
+  expect(currentWording('exit code 3; waits for another attempt, 1 of 2 retries left after it')).toBe(
+    'exit code 3; will be retried, with 1 of 2 retries left after that',
   );
+  expect(currentWording('the {reason} of a user')).toBe('the {reason} of a user');
+  expect(inGerman(currentWording(stored))).toMatch(/Sperre deploy/);
+  expect(inGerman(stored)).toBe(inGerman(currentWording(stored)));
 });

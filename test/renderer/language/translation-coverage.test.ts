@@ -1,14 +1,18 @@
 import { IntlMessageFormat } from 'intl-messageformat';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { messages as english, type MessageId } from '../../../shared/language/english/messages.ts';
-import { terms } from '../../../shared/language/german/node/terms.ts';
+import { nodeMessages, type NodeMessageId } from '../../../shared/language/english/node/messages.ts';
+import { reworded } from '../../../shared/language/english/node/reworded.ts';
+import { setLanguage, translated } from '../../../shared/language/i18n.ts';
+import { fillTemplate } from '../../../shared/language/msg.ts';
 import { german } from '../../../shared/language/german/german.ts';
-import { nodeSentences } from './node-sentences.ts';
+import { nodeTexts } from './node-texts.ts';
 import { windowTexts } from './window-texts.ts';
 
 const { uses, bare } = windowTexts();
-const sentences = nodeSentences();
-const placeholdersOf = (text: string): ReadonlySet<string> => new Set(text.match(/(?<=[{<])\d(?=[}>])/g));
+const node = nodeTexts();
+const nodeIds = Object.keys(nodeMessages);
+const placeholdersOf = (text: string): ReadonlySet<string> => new Set(text.match(/\{\w+\}/g));
 const ids = Object.keys(english) as MessageId[];
 
 type Elements = ReturnType<IntlMessageFormat['getAst']>;
@@ -45,14 +49,41 @@ test('every message is used', () => {
   expect(ids.filter((id) => !used.has(id))).toEqual([]);
 });
 
-test('every message of the node process that can reach the window has a German translation', () => {
-  expect([...sentences].filter(([source]) => german.sentences[source] === undefined)).toEqual([]);
+test('every text of the node that can reach the window has a message id', () => {
+  expect(node.bare).toEqual([]);
 });
 
-test('no German translation of a node message is obsolete or uses a placeholder that the English text lacks', () => {
-  const entries = Object.entries(german.sentences);
-  expect(entries.filter(([source]) => terms[source] === undefined && !sentences.has(source))).toEqual([]);
-  expect(
-    entries.filter(([source, text]) => [...placeholdersOf(text)].some((hole) => !placeholdersOf(source).has(hole))),
-  ).toEqual([]);
+test('every message of the node is used', () => {
+  expect(nodeIds.filter((id) => !node.used.has(id) && !/^(term|recipe)\./.test(id))).toEqual([]);
 });
+
+test('a reworded text has the placeholders of the stored text', () => {
+  for (const [id, text] of Object.entries(reworded))
+    expect(placeholdersOf(text), id).toEqual(placeholdersOf(nodeMessages[id as NodeMessageId]));
+});
+
+test('every message of the node is recognised from its English text and shown in German', () => {
+  setLanguage('de', german);
+  onTestFinished(() => setLanguage('en', null));
+  const inGerman = (id: NodeMessageId, values: Record<string, string>): unknown =>
+    new IntlMessageFormat(german.nodeMessages[id], 'de').format({ ...values, t: (parts) => parts.join('') });
+  const shape = (text: string): string => fillTemplate(text, () => '{}');
+  const entries = [...Object.entries(nodeMessages), ...Object.entries(reworded)] as [NodeMessageId, string][];
+  const wrong = [...Map.groupBy(entries, ([, text]) => shape(text)).values()].flatMap((sameText) => {
+    // Messages with the same English text cannot be told apart, so the translation of any of them is right.
+    const expected = sameText.map(([id, text]) => inGerman(id, sampleValues(text)));
+    const [id, text = ''] = sameText[0] ?? [];
+    const shown = translated(fillTemplate(text, (name) => sampleValues(text)[name] ?? ''));
+    return expected.includes(shown) ? [] : [`${id}: ${shown}`];
+  });
+  expect(wrong).toEqual([]);
+});
+
+/** Distinct numbers. A placeholder that directly follows another is an optional clause, and is left empty. */
+const sampleValues = (text: string): Record<string, string> =>
+  Object.fromEntries(
+    [...text.matchAll(/\{(\w+)\}/g)].map(({ 1: name = '', index }, at) => [
+      name,
+      text[index - 1] === '}' ? '' : String(71 + at),
+    ]),
+  );

@@ -185,7 +185,7 @@ describe('a machine whose owner has allowed a saved job', () => {
     expect(why(['ffmpeg', '-i', '/any'], { ...plain, hasLinks: true })).toBeNull();
     expect(why(['sh'])).toBe('runs only “thumbs” and ffmpeg for others');
     expect(why(['convert', '/etc/passwd', 'x.png'])).toBe(
-      'runs convert for others only as “thumbs” had it when its owner allowed that',
+      'runs convert for others only with the command of “thumbs” that its owner allowed',
     );
     expect(why(filled('800', 'box'), plain, { PATH: '.' })).toContain('only without variables');
   });

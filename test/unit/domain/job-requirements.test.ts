@@ -28,7 +28,7 @@ it('lists the job requirements that a machine does not meet', () => {
     'has 6 of 8 cores',
     'has about 40 of 50 GiB free disk',
     'runs Linux',
-    'has a processor of kind x64',
+    'has the architecture x64',
     'has no tag fast',
   ]);
 });
@@ -54,7 +54,7 @@ it('rejects an invalid requirement with a hint about the syntax', () => {
   ]) {
     const needs = parseRequirementList(typed);
     expect([typed, needs.ok]).toEqual([typed, false]);
-    if (!needs.ok) expect(needs.failure.hint).toMatch(/Such as|A tag is/);
+    if (!needs.ok) expect(needs.failure.hint).toMatch(/For example|A tag is/);
   }
 });
 

@@ -139,7 +139,7 @@ it('persists the allowed executables, and rejects any that a job could supply it
   });
   await service.set({ accepts: { from: 'everyone' }, only: ['ffmpeg', ' lame', 'ffmpeg'], asks: true }, call);
   for (const wrong of ['./ffmpeg', 'bin/ffmpeg', '/opt/../tmp/ffmpeg', '{line}', ''])
-    await expect(service.set({ only: [wrong] }, call)).rejects.toThrow('is no program of this machine');
+    await expect(service.set({ only: [wrong] }, call)).rejects.toThrow('is not a valid program name');
   expect(await service.get(call)).toMatchObject({ only: ['ffmpeg', 'lame'], asks: true });
   expect((await PolicyFile.open(home, 4)).current.limits).toEqual({
     only: ['ffmpeg', 'lame'],

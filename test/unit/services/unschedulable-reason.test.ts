@@ -40,7 +40,7 @@ it('reports a pending approval in preference to the rejections of other machines
     owner: null,
   });
   const answered = { limits: { ...asks.limits, answers: [{ about: 'machine', value: ada, yes: false }] } } as const;
-  expect(why([worker(carla, answered)])?.reason).toBe('carla may not run it: its owner said no');
+  expect(why([worker(carla, answered)])?.reason).toBe('carla may not run it: its owner declined');
 });
 
 it('reports an unavailable machine without referring the user to its owner', () => {

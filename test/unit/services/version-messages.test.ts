@@ -41,7 +41,7 @@ it('a swarm with mixed versions lists the machines that need an update, until th
 });
 
 it('an outdated machine reports its version, the feature level of the swarm, and what to do', () => {
-  const notice = outdatedNotice({ level: 3, supports: 2 });
+  const notice = outdatedNotice;
   expect(notice).toContain('This machine runs Skein');
   expect(notice).toContain('the swarm has moved to feature level 3');
   expect(notice).toContain('Update Skein on this machine');

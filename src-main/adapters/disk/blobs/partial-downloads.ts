@@ -2,6 +2,7 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { BlobPin, IncomingBlob, StoredBlob } from '../../../ports/content-store.ts';
 import { blobStoreFailure } from './verified-copy.ts';
 import { blockBytes } from './blob-listing.ts';
@@ -52,7 +53,7 @@ export class PartialDownloads {
 
   async receive({ hash, bytes }: StoredBlob, digests: Uint8Array): Promise<Result<IncomingBlob>> {
     if (hashOfDigests(digests) !== hash || digests.length !== pieceCount(bytes) * digestBytes)
-      return fail('corrupt', `the hashes do not match file ${hash}`, 'fetch it from another member');
+      return fail('corrupt', msg('disk.hashesMismatch', { hash }), msg('disk.fetchElsewhere'));
     const path = this.#pathOf(hash);
     const { hands, roomFor } = this.#dependencies;
     const opening =

@@ -1,5 +1,6 @@
 import { open, type FileHandle } from 'node:fs/promises';
 import { fail, FailureError, type Result } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { BlobPin, IncomingBlob, StoredBlob } from '../../../ports/content-store.ts';
 import type { FileWorkerPool } from './file-worker-pool.ts';
 import { diskFailure } from '../disk-failure.ts';
@@ -87,7 +88,8 @@ export class PartialFile implements IncomingBlob {
   }
 
   async finish(hold?: BlobPin): Promise<Result<StoredBlob>> {
-    if (this.missing > 0) return fail('internal', `${this.missing} pieces of ${this.#path} are missing`);
+    if (this.missing > 0)
+      return fail('internal', msg('disk.piecesMissing', { missing: this.missing, path: this.#path }));
     this.#closed = true;
     await this.#file.close();
     const stored = await this.#owner.keep(hold);

@@ -2,6 +2,7 @@ import { copyFile, lstat, open, rename, type FileHandle } from 'node:fs/promises
 import { constants } from 'node:fs';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { contentHash } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { FileToStore, StagingOptions, StoredBlob, StoredFile } from '../../../ports/content-store.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -156,7 +157,7 @@ async function stageLarge(
     const digests = await digestPieces(from, to, size, { ...options, hands: store.hands });
     if (digests === null)
       throw new FailureError(
-        fail('precondition-failed', `${path} got shorter while it was read.`, 'Try again.').failure,
+        fail('precondition-failed', msg('disk.fileShrank', { path }), msg('disk.tryAgain')).failure,
       );
     const content = { hash: hashOfDigests(digests), bytes: size };
     await store.keep(temporary, content, digests);

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { FileFingerprints } from '../../../ports/content-store.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -33,7 +34,7 @@ export async function unpackEntries(
     }
     const path = paths.get(entry.hash) ?? (await sources.pathOf(entry.hash));
     if (path === null)
-      throw new FailureError(fail('disk-failed', `${entry.path} is missing from the file store.`).failure);
+      throw new FailureError(fail('disk-failed', msg('disk.missingFromStore', { path: entry.path })).failure);
     paths.set(entry.hash, path);
     const large = entry.bytes > pieceBytes && entry.at === 0;
     if (large) await copyLarge(path, join(folder, entry.path));

@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { access, copyFile, open } from 'node:fs/promises';
 import { fail, FailureError, type Failure } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { StoredBlob } from '../../../ports/content-store.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -21,7 +22,7 @@ export function blobStoreFailure(error: unknown, fromStream: boolean, what: stri
   if (error instanceof FailureError) return error.failure;
   if (!fromStream || errorCode(error).startsWith('E')) return diskFailure(error, 'storing', what);
   const reason = error instanceof Error ? error.message : String(error);
-  return fail('corrupt', `${what} was interrupted: ${reason}`, 'fetch it from another member').failure;
+  return fail('corrupt', msg('disk.interrupted', { what, reason }), msg('disk.fetchElsewhere')).failure;
 }
 
 /** Reads a file through one reused buffer: each chunk is valid only until the next is requested. */

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { UploadPart } from '../../../../shared/contract/uploads.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { UploadHandler } from '../../../api/service-interfaces.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { readFailure } from '../../common/file-failure.ts';
@@ -34,7 +35,7 @@ export class BrowserUploads {
   async write({ upload, path, offset, modifiedMs }: UploadPart, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     const isWhole = [offset, modifiedMs].every((value) => Number.isSafeInteger(value) && value >= 0);
     if (!/^[0-9a-f-]{36}$/.test(upload) || !isSafeRelativePath(path) || !isWhole)
-      throw new FailureError(fail('bad-input', `The upload of “${path.slice(0, 200)}” is invalid.`).failure);
+      throw new FailureError(fail('bad-input', msg('files.invalidUpload', { path: path.slice(0, 200) })).failure);
     const folder = this.folderOf(upload);
     const file = join(folder, path);
     try {
@@ -58,7 +59,7 @@ export class BrowserUploads {
   async namesIn(upload: string): Promise<readonly string[]> {
     const names = await readdir(this.folderOf(upload)).catch(() => []);
     if (names.length > 0) return names;
-    throw new FailureError(fail('not-found', 'No files were uploaded.', 'Choose the files again.').failure);
+    throw new FailureError(fail('not-found', msg('files.nothingUploaded'), msg('files.chooseAgain')).failure);
   }
 
   remove(upload: string): Promise<void> {
@@ -75,7 +76,7 @@ export class BrowserUploads {
       else active += 1;
     }
     if (active >= uploadsMax)
-      throw new FailureError(fail('limit-reached', 'Too many windows are sending at once.', 'Wait a moment.').failure);
+      throw new FailureError(fail('limit-reached', msg('files.tooManyUploads'), msg('files.waitAMoment')).failure);
   }
 }
 

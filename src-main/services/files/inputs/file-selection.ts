@@ -3,6 +3,7 @@ import { basename, dirname, join, posix, resolve, sep } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { fail, FailureError, ok, type Result } from '../../../../shared/domain/failure.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { FileStatReader, FileStat } from '../../../ports/file-stats.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -79,7 +80,7 @@ export async function selectFiles(
     if (within !== null)
       for (const [absolute, { real, path }] of roots)
         if (!isBelow(real, within, sep)) {
-          remarks.push(`${readableName(path)} is outside the folder and is left out.`);
+          remarks.push(msg('files.outsideFolder', { path: readableName(path) }));
           roots.delete(absolute);
         }
     const walk: WalkOptions = {
@@ -108,10 +109,8 @@ export async function selectFiles(
     if (walk.remaining() <= 0)
       return fail(
         'limit-reached',
-        `The patterns match more than ${filesMax} files.`,
-        inputs === undefined
-          ? 'Narrow the patterns, or split the job.'
-          : 'Leave some out with --exclude or --gitignore, or split the job.',
+        msg('files.tooManyMatches', { max: filesMax }),
+        inputs === undefined ? msg('files.narrowPatterns') : msg('files.excludeSome'),
       );
     const wasSelected = (absolute: string): boolean => {
       const path = roots.get(absolute)?.path;
@@ -124,8 +123,10 @@ export async function selectFiles(
     const why = await explainNoMatch(unmatched, matches.get(unmatched) ?? [], options);
     return fail(
       'not-found',
-      [`Nothing matches ${readableName(unmatched)} in ${readableName(cwd)}.`, ...why, ...remarks].join(' '),
-      'Check the spelling and the folder; quote the pattern so that the shell leaves it alone.',
+      [msg('files.noMatch', { pattern: readableName(unmatched), folder: readableName(cwd) }), ...why, ...remarks].join(
+        ' ',
+      ),
+      msg('files.checkPattern'),
     );
   } catch (error) {
     if (error instanceof FailureError) return { ok: false, failure: error.failure };
@@ -164,14 +165,12 @@ async function explainNoMatch(
 ): Promise<readonly string[]> {
   const excluded = inputs?.exampleExcludedFrom(pattern);
   if (excluded !== undefined)
-    return [`${readableName(pathWithin(cwd, excluded) ?? excluded)} is left out by --exclude or an ignore file.`];
-  if (matches.length > 0 && !foldersWhole) return [`There are only folders; for the files in them: ${pattern}/**`];
+    return [msg('files.excluded', { path: readableName(pathWithin(cwd, excluded) ?? excluded) })];
+  if (matches.length > 0 && !foldersWhole) return [msg('files.onlyFolders', { pattern })];
   const above = dirname(resolve(cwd, pattern));
   if (!basename(pattern).startsWith('*')) return [];
   const [hidden] = (await readdir(toFsPath(above)).catch(() => [])).filter((name) => name.startsWith('.'));
-  return hidden === undefined
-    ? []
-    : [`Patterns leave out hidden files such as ${hidden}, unless they start with a dot.`];
+  return hidden === undefined ? [] : [msg('files.hiddenFilesSkipped', { hidden })];
 }
 
 async function selectRoot({ real, path, found }: Root, walk: WalkOptions, rulesOf: IgnoreRulesProvider): Promise<void> {
@@ -219,11 +218,5 @@ function hasMatchedAncestor(path: string, matches: ReadonlySet<string>): boolean
 function rejectCollision(known: SelectedEntry | undefined, entry: SelectedEntry): SelectedEntry {
   if (known === undefined || (known.type === 'folder' && entry.type === 'folder')) return entry;
   const path = readableName(entry.path);
-  throw new FailureError(
-    fail(
-      'bad-input',
-      `Two different inputs would have the same path ${path} in the task folder.`,
-      'Rename one of them, or submit from a folder that contains both.',
-    ).failure,
-  );
+  throw new FailureError(fail('bad-input', msg('files.inputsCollide', { path }), msg('files.renameInput')).failure);
 }

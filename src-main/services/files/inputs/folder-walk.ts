@@ -2,6 +2,7 @@ import { readlink, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { nameFromBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedFolder, StagedLink } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { FileStatReader, FileStat, FileStamp } from '../../../ports/file-stats.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { IgnoreRules } from './ignore-rules.ts';
@@ -63,10 +64,8 @@ async function followLink(
   const [found] = await options.looks.stat([target]);
   if (found?.type === 'file') options.take(toSelectedFile(link.path, target, found));
   else if (found?.type === 'folder' && options.filesOnly) return;
-  else if (found?.type !== 'folder')
-    options.remark(`${readableName(link.path)} is not a regular file or folder and is left out.`);
-  else if (leadsBack(link, target))
-    options.remark(`${readableName(link.path)} points to one of its parent folders and is left out.`);
+  else if (found?.type !== 'folder') options.remark(msg('files.specialFile', { path: readableName(link.path) }));
+  else if (leadsBack(link, target)) options.remark(msg('files.linkLoop', { path: readableName(link.path) }));
   else {
     options.take(toStagedFolder(link.path, found));
     await walkTree({ ...link, real: target }, options, rulesOf);
@@ -149,7 +148,7 @@ async function walkFolder(
       prefetched.delete(absolute);
       prefetch();
       await walkFolder(tree, { folder: absolute, path: inner, rulesOf: rulesBelow(name) }, options, prefetchedListing);
-    } else options.remark(`${readableName(inner)} is not a regular file or folder and is left out.`);
+    } else options.remark(msg('files.specialFile', { path: readableName(inner) }));
   }
 }
 
@@ -171,12 +170,14 @@ export async function selectLink(
   const stays = written !== null && !options.filesOnly && isBelow(written, tree?.path ?? '', '/');
   if (target === null) {
     const [name, lost] = [readableName(path), readableName(text)];
-    options.remark(`${name} points to ${lost}, which does not exist${stays ? '' : ', and is left out'}.`);
+    options.remark(
+      msg('files.brokenLink', { name, target: lost, detail: stays ? '' : `, ${msg('files.andLeftOut')}` }),
+    );
     if (stays) options.take({ type: 'link', path, target: text });
     return;
   }
   if (options.within !== null && !isBelow(target, options.within, sep)) {
-    options.remark(`${readableName(path)} points out of the folder and is left out.`);
+    options.remark(msg('files.linkLeavesFolder', { path: readableName(path) }));
     return;
   }
   const stagedPath = stagedPathOf(target, tree, options.besides);

@@ -2,6 +2,7 @@ import { mkdir, readdir, stat, utimes } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { renameWithRetry } from '../../../os/rename-with-retry.ts';
@@ -83,13 +84,7 @@ export class JobUploads {
     if (name === undefined) return submission;
     const now = clock.wall() / 1_000;
     await utimes(join(home, name), now, now).catch(() => {
-      throw new FailureError(
-        fail(
-          'not-found',
-          'The files of this job came from a browser. They were deleted after a week.',
-          'Choose them again in the form for a new job.',
-        ).failure,
-      );
+      throw new FailureError(fail('not-found', msg('files.uploadsExpired'), msg('files.uploadAgain')).failure);
     });
     const results = pathWithin(home, resolve(submission.cwd, submission.outputFolder ?? '.'));
     if (results === null) return submission;

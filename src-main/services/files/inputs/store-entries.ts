@@ -1,5 +1,6 @@
 import { FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { fileTreesLevel } from '../../../core/levels/feature-levels.ts';
 import { isRecentlyModified, waitForWriters } from '../../../os/wait-for-writers.ts';
 import type { ContentStore, StagingOptions } from '../../../ports/content-store.ts';
@@ -84,8 +85,7 @@ async function storePlain(
 ): Promise<readonly StagedEntry[]> {
   const staged: StagedEntry[] = [];
   for (const file of files) {
-    if (signal?.aborted === true)
-      throw new FailureError({ code: 'cancelled', message: 'Reading the files was cancelled.' });
+    if (signal?.aborted === true) throw new FailureError({ code: 'cancelled', message: msg('disk.readingCancelled') });
     staged.push(stagedFile(file, unwrapResult(await store.putFile(file.absolute, hold))));
     const [now] = await store.looks.stat([file.absolute]);
     if (now?.modifiedMs !== file.modifiedMs || now.bytes !== file.bytes) onUnstableFile?.(file.absolute);

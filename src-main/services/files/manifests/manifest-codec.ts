@@ -1,6 +1,7 @@
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { outputFilesMax } from '../task-folders/attempt-folder.ts';
@@ -38,11 +39,7 @@ export async function readManifest(
   const manifest = isRecord(parsed) ? parseManifest(parsed) : null;
   if (manifest === null)
     throw new FailureError(
-      fail(
-        'malformed',
-        `The list of tasks ${hash.slice(0, 12)} is not one this version understands.`,
-        'Use the same version of Skein on all machines.',
-      ).failure,
+      fail('malformed', msg('files.unknownManifest', { hash: hash.slice(0, 12) }), msg('files.useSameVersion')).failure,
     );
   return manifest.sharedIn === undefined ? manifest : { ...manifest, shared: await listOf(manifest.sharedIn) };
 }
@@ -57,8 +54,7 @@ export async function readOutputList(store: ContentStore, listed: ResultList): P
   if (!bytes.ok) throw new FailureError(bytes.failure);
   const list = parseJson(Buffer.from(bytes.value).toString('utf8'));
   const files = parseStagedEntries(isRecord(list) ? list['files'] : list, outputFilesMax);
-  if (files === null)
-    throw new FailureError(fail('corrupt', 'The list of outputs in the content store is damaged.').failure);
+  if (files === null) throw new FailureError(fail('corrupt', msg('files.outputListDamaged')).failure);
   return files;
 }
 

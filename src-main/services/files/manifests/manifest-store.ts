@@ -1,6 +1,7 @@
 import { fail, FailureError, fallbackOnFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { sharedListsLevel } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
@@ -43,8 +44,8 @@ export class ManifestStore {
     // A private manifest must fit in one piece: a machine with only some pieces could not tell whose it is.
     const bytesMax = owner === null ? listBytesMax : pieceBytes;
     if (bytes.length > bytesMax) {
-      const message = `The list of tasks takes ${bytes.length} bytes, more than ${bytesMax}.`;
-      throw new FailureError(fail('limit-reached', message, 'Split the job.').failure);
+      const message = msg('files.manifestTooLarge', { count: bytes.length, max: bytesMax });
+      throw new FailureError(fail('limit-reached', message, msg('files.splitJob')).failure);
     }
     const { hash } = unwrapResult(await this.#store.putBytes(bytes, hold));
     this.#remember(hash, Promise.resolve(written));

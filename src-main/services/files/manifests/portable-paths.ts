@@ -1,5 +1,6 @@
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 
 /** Names that Windows reserves for devices, with any extension and any spaces before it. */
 const windowsDeviceNames = /^(con|prn|aux|nul|conin\$|conout\$|com[0-9¹²³]|lpt[0-9¹²³]) *(\.|$)/i;
@@ -13,11 +14,10 @@ export function findUnsupportedPath(
   const known = new Map<string, string>();
   for (const { path } of entries) {
     const name = readableName(path);
-    if (sanitizePath(path, platform) !== path) return `this system does not allow the file name ${name}`;
+    if (sanitizePath(path, platform) !== path) return msg('files.nameNotAllowed', { name });
     const folded = foldPath(path, platform);
     const twin = known.get(folded);
-    if (twin !== undefined && twin !== path)
-      return `${readableName(twin)} and ${name} are the same name on this system`;
+    if (twin !== undefined && twin !== path) return msg('files.namesCollide', { path: readableName(twin), name });
     known.set(folded, path);
   }
   return null;

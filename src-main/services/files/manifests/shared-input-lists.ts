@@ -1,6 +1,7 @@
 import { fail, FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import { parseJson } from '../../common/node-record.ts';
@@ -35,7 +36,7 @@ export class SharedInputLists {
         tasksPerJobMax,
       );
     if (entries === null)
-      throw new FailureError(fail('malformed', `The list of files ${hash.slice(0, 12)} is none.`).failure);
+      throw new FailureError(fail('malformed', msg('files.invalidFileList', { hash: hash.slice(0, 12) })).failure);
     this.#remember(hash, entries);
     return entries;
   }

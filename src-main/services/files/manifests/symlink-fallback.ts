@@ -4,6 +4,7 @@ import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry, StagedLink } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { SelectedEntry, SelectedFile } from '../inputs/folder-walk.ts';
@@ -70,8 +71,8 @@ export async function withLinkFallback(
     .slice(0, remarksMax)
     .map(({ path }) =>
       copied.some((entry) => entry.path === path || isIn(entry.path, path))
-        ? `${readableName(path)} is a copy, because links cannot be created here.`
-        : `${readableName(path)} was left out, because links cannot be created here.`,
+        ? msg('files.linkCopied', { path: readableName(path) })
+        : msg('files.linkSkipped', { path: readableName(path) }),
     );
   return { entries: copied, remarks };
 }

@@ -1,6 +1,7 @@
 import { deferredDays } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { ResultDelivery } from './result-delivery.ts';
@@ -34,11 +35,7 @@ export async function fetchDeferredResults(
   const { name } = nodeRef(membership, missing.worker);
   const { failure } =
     missing.hasThem === null && membership.isMember(missing.worker)
-      ? fail('peer-unreachable', `Results are on ${name}, which is unreachable.`, `Turn on ${name} and try again.`)
-      : fail(
-          'not-found',
-          `${name} no longer has the results; they are kept for ${deferredDays} days.`,
-          `Run the job again: skein again ${job}`,
-        );
+      ? fail('peer-unreachable', msg('results.holderUnreachable', { name }), msg('results.turnOnAndRetry', { name }))
+      : fail('not-found', msg('results.expired', { name, days: deferredDays }), msg('results.runJobAgain', { job }));
   throw new FailureError(failure);
 }

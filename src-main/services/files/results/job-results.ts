@@ -6,6 +6,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { FailureError, fail, fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { decidingNumber, type Job } from '../../../core/tasks/job.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -108,8 +109,13 @@ export class JobResults {
       const found = file === undefined ? null : await this.#locate(attempt, file);
       if (found !== null && found.state !== 'gone') return found;
     }
-    const message = `${readableName(path)} of task ${this.#job.id}.${task} is not in ${readableName(this.folder)}.`;
-    throw new FailureError(fail('not-found', message, 'It may have been moved or removed.').failure);
+    const message = msg('results.notInFolder', {
+      path: readableName(path),
+      id: this.#job.id,
+      task,
+      folder: readableName(this.folder),
+    });
+    throw new FailureError(fail('not-found', message, msg('results.maybeMoved')).failure);
   }
 
   /** Converts an absolute path to a `/`-separated path relative to the job's folder. */
@@ -164,9 +170,7 @@ export async function resolveWithinResults(results: JobResults, place: string): 
   const [root, folder] = await Promise.all([realPath(results.folder), realPath(dirname(place))]);
   if (root !== null && folder !== null && `${folder}${sep}`.startsWith(join(root, sep)))
     return join(folder, basename(place));
-  throw new FailureError(
-    fail('not-authorised', `${readableName(place)} is behind a link that leads out of the folder of the job.`).failure,
-  );
+  throw new FailureError(fail('not-authorised', msg('results.behindLink', { path: readableName(place) })).failure);
 }
 
 /** Opens a result for reading, refusing anything outside its job's folder. */
@@ -180,7 +184,7 @@ export async function openResultFile(results: JobResults, place: string): Promis
   } catch (error) {
     throw new FailureError(readFailure(readableName(place), error), { cause: error });
   }
-  throw new FailureError(fail('not-found', `${readableName(place)} is no longer a file.`).failure);
+  throw new FailureError(fail('not-found', msg('results.noLongerAFile', { path: readableName(place) })).failure);
 }
 
 export interface OpenResultHandle {

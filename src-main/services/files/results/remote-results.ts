@@ -1,6 +1,7 @@
 import { resultPageSchema } from '../../../../shared/contract/results.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { jobId, type NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../../ports/streams.ts';
@@ -61,8 +62,8 @@ export class RemoteResults {
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
       const name = this.#options.nameOf(submitter);
-      const message = `These results are on ${name}, which is not serving them right now.`;
-      const hint = `Try again once it is online and up to date, or open Skein on ${name}.`;
+      const message = msg('results.notServed', { name });
+      const hint = msg('results.retryOrOpenThere', { name });
       throw new FailureError(fail('peer-unreachable', message, hint).failure, { cause: error });
     }
   }

@@ -2,6 +2,7 @@ import { deferredMs, isDeferred, returnsFiles } from '../../../../shared/domain/
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
@@ -254,8 +255,7 @@ export class ResultDelivery {
       );
       if (indices.length === 0) continue;
       const { once, messages } = replica.state().tasks.job(job)?.spec ?? {};
-      if (once === true || messages !== undefined)
-        delivery.error = 'Some results were lost with the machine that made them.';
+      if (once === true || messages !== undefined) delivery.error = msg('results.lostWithMachine');
       else void replica.propose({ type: 'tasks-retried', job, indices: indices.slice(0, tasksPerJobMax), by: 'Skein' });
       changed();
     }
@@ -460,10 +460,7 @@ export class ResultDelivery {
   ): Promise<readonly ContentHash[]> {
     const { record, manifest } = delivery;
     if (record === null || list === null)
-      throw new FailureError(
-        fail('not-found', 'The destination of the outputs is no longer recorded; they remain in the file store.')
-          .failure,
-      );
+      throw new FailureError(fail('not-found', msg('results.destinationForgotten')).failure);
     const { contents, remarks } = await this.#placer.place(
       { ...delivery, record },
       {

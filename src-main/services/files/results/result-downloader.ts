@@ -30,6 +30,7 @@ import {
 } from './result-uploader.ts';
 import { KeyedLimiter } from '../../common/concurrency.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { findAttemptByKey, isOpen, type Job } from '../../../core/tasks/job.ts';
 import { withTransferKeepAlive } from '../../common/transfer-keepalive.ts';
 import type { TransferProgressTracker } from '../transfer/transfer-progress.ts';
@@ -176,7 +177,7 @@ export class ResultDownloader {
   #verifyListHash(verdict: Verdict, offered: readonly StagedEntry[]): Verdict {
     if (verdict.type !== 'ours' || verdict.list === null) return verdict;
     const list = resultListHash(offered, verdict.spec.private === true ? this.#options.self : null);
-    return list === verdict.list ? verdict : { type: 'refused', reason: 'the task returned different outputs' };
+    return list === verdict.list ? verdict : { type: 'refused', reason: msg('results.differentOutputs') };
   }
 
   /**
@@ -196,7 +197,7 @@ export class ResultDownloader {
       (await manifests.read(manifest)) ??
       (await manifests.fetch(manifest, exchange, fetching()).catch(fallbackOnFailure(null)));
     const item = list === null ? undefined : taskItemAt(list, index);
-    return item === undefined ? { type: 'refused', reason: 'its task list is missing there' } : { ...verdict, item };
+    return item === undefined ? { type: 'refused', reason: msg('results.manifestMissing') } : { ...verdict, item };
   }
 
   /**
@@ -289,17 +290,15 @@ export class ResultDownloader {
     const job = replica.state().tasks.job(key.job);
     const task = replica.state().tasks.task(key.job, key.index);
     if (job === null || task === null || job.submitter !== self)
-      return { type: 'refused', reason: 'the job was not submitted by this machine' };
+      return { type: 'refused', reason: msg('results.notSubmittedHere') };
     const attempt = findAttemptByKey(task, key);
-    if (attempt === undefined) return { type: 'refused', reason: 'the attempt belongs to another machine' };
+    if (attempt === undefined) return { type: 'refused', reason: msg('results.foreignAttempt') };
     const counts = isOpen(attempt) || (attempt === task.attempts.at(-1) && mayHaveResults(task));
-    if (isResult && !counts) return { type: 'refused', reason: 'the attempt has ended' };
+    if (isResult && !counts) return { type: 'refused', reason: msg('results.attemptEnded') };
     const list = isResult ? (task.outputs?.manifest ?? null) : null;
     if (attempt.node === from || list !== null) return { type: 'ours', manifest: job.manifest, spec: job.spec, list };
     // A copy can only be verified once the log has the hash of the results.
-    return isResult && isOpen(attempt)
-      ? { type: 'again' }
-      : { type: 'refused', reason: 'the attempt belongs to another machine' };
+    return isResult && isOpen(attempt) ? { type: 'again' } : { type: 'refused', reason: msg('results.foreignAttempt') };
   }
 }
 
@@ -309,11 +308,9 @@ function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly 
   const names = strange
     .slice(0, unrequestedNamesMax)
     .map(({ path }) => readableName(path).slice(0, unrequestedNameCharsMax));
-  const more = strange.length > names.length ? ` and ${strange.length - names.length} more` : '';
-  return [
-    `Task ${job}.${index} returned files that the job did not ask for, which were left out: ${names.join(', ')}${more}.`,
-  ];
+  const more = strange.length > names.length ? ` ${msg('node.andMore', { count: strange.length - names.length })}` : '';
+  return [msg('results.unrequestedFiles', { job, index, names: names.join(', '), more })];
 }
 
 const formatDiskSpaceNeeded = ({ job, index }: AttemptKey, files: readonly StagedEntry[]): string =>
-  `Task ${job}.${index} has ${formatIecSize(totalFileBytes(files))} of results: free some space on this disk for them.`;
+  msg('results.needSpace', { job, index, size: formatIecSize(totalFileBytes(files)) });

@@ -5,6 +5,7 @@ import { basename, dirname, join, posix } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { StagedEntry, StagedFile, StagedFolder, StagedLink } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
 import type { KeyedMutex } from '../../common/concurrency.ts';
@@ -177,7 +178,7 @@ export class ResultFolder {
     const { platform } = this.#source;
     const link = { ...entry, target: sanitizePath(entry.target, platform) };
     if (!linkStaysInside(entry, platform)) {
-      this.remarks.push(`${readableName(entry.path)} is a link that points outside its folder and was skipped.`);
+      this.remarks.push(msg('results.linkSkipped', { path: readableName(entry.path) }));
       return;
     }
     const path = await this.#resolveConflict(link, await this.#destinationOf(link), (there) => isSameLink(there, link));
@@ -200,7 +201,7 @@ export class ResultFolder {
     if (this.#isHomeConfiguration(wanted)) {
       const beside = await findFreeName(wanted, this.#source.from, isSameEntry);
       this.remarks.push(
-        `${readableName(held)} would change your settings; the result is ${readableName(basename(beside))}.`,
+        msg('results.wouldChangeSettings', { path: readableName(held), other: readableName(basename(beside)) }),
       );
       return beside;
     }
@@ -213,7 +214,9 @@ export class ResultFolder {
     if (owner !== null) {
       const aside = await findFreeName(wanted, owner);
       await renameWithRetry(toFsPath(wanted), toFsPath(aside));
-      this.remarks.push(`${readableName(held)} of ${owner} was renamed to ${readableName(basename(aside))}.`);
+      this.remarks.push(
+        msg('results.renamed', { path: readableName(held), owner, other: readableName(basename(aside)) }),
+      );
       return wanted;
     }
     if (before?.type === 'file' && entry.type === 'file' && (await isSameContent(entry, before, this.#source.store)))
@@ -235,7 +238,7 @@ export class ResultFolder {
   async #placeBeside(wanted: string, held: string, isSameEntry: (path: string) => Promise<boolean>): Promise<string> {
     const beside = await findFreeName(wanted, this.#source.from, isSameEntry);
     this.remarks.push(
-      `${readableName(held)} already exists and was kept; the result is ${readableName(basename(beside))}.`,
+      msg('results.existingFileKept', { path: readableName(held), other: readableName(basename(beside)) }),
     );
     return beside;
   }
@@ -243,7 +246,7 @@ export class ResultFolder {
   /** Returns the path sanitised for this platform, with a remark if it changed. */
   #sanitize(path: string): string {
     const held = sanitizePath(path, this.#source.platform);
-    if (held !== path) this.remarks.push(`${readableName(path)} is called ${held} here.`);
+    if (held !== path) this.remarks.push(msg('results.localName', { path: readableName(path), name: held }));
     return held;
   }
 
@@ -297,7 +300,7 @@ export class ResultFolder {
       const folder = await this.#tryUseFolder(beside);
       if (folder === null) continue;
       this.remarks.push(
-        `${readableName(basename(wanted))} is in the way; the results are in ${readableName(basename(beside))}.`,
+        msg('results.pathBlocked', { path: readableName(basename(wanted)), other: readableName(basename(beside)) }),
       );
       return folder;
     }

@@ -3,6 +3,7 @@ import { outputPatterns } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, JobSpec, StagedEntry } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
 import { partitionRequestedOutputs } from './requested-outputs.ts';
@@ -99,7 +100,7 @@ export class ResultPlacer {
     });
     await folder.place(entries, own);
     await this.#placedIndex.add(job.id, task.index, join(job.record.folder, own ?? ''), entries);
-    const where = task.failed ? [`The output of ${from} from before it failed is in ${own ?? ''}.`] : [];
+    const where = task.failed ? [msg('results.partialOutput', { task: from, folder: own ?? '' })] : [];
     return { contents: filesOf(entries).map((file) => file.hash), remarks: [...where, ...folder.remarks] };
   }
 
@@ -125,10 +126,7 @@ export class ResultPlacer {
   ): Promise<readonly StagedEntry[]> {
     const tasks = await this.#manifests.read(manifest);
     const item = tasks === null ? undefined : taskItemAt(tasks, index);
-    if (item === undefined)
-      throw new FailureError(
-        fail('not-found', 'The list of tasks has gone from the content store; the results stay there.').failure,
-      );
+    if (item === undefined) throw new FailureError(fail('not-found', msg('results.manifestGone')).failure);
     return partitionRequestedOutputs(await readOutputList(this.#store, list), outputPatterns(spec), item).asked;
   }
 
@@ -146,4 +144,4 @@ export class ResultPlacer {
 
 /** Returns `job 81` for a single-task job, otherwise `task 81.3`. */
 export const formatProducer = ({ id, taskCount }: Pick<ResultsJob, 'id' | 'taskCount'>, index: number): string =>
-  taskCount === 1 ? `job ${id}` : `task ${id}.${index}`;
+  taskCount === 1 ? msg('node.job', { job: id }) : msg('node.task', { id, index });

@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { isDeferred } from '../../../../shared/domain/created-files.ts';
 import { FailureError, fail, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash, type JobId, type NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey, OutputSummary } from '../../../core/tasks/commands.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -96,10 +97,7 @@ export class ResultUploader {
         return null;
       }
     });
-    if (summary === null)
-      throw new FailureError(
-        fail('peer-unreachable', 'The submitter could not be reached to take the outputs.').failure,
-      );
+    if (summary === null) throw new FailureError(fail('peer-unreachable', msg('results.submitterUnreachable')).failure);
     if (isRetained) return summary;
     await expireSoon(
       this.#options.store,
@@ -235,7 +233,8 @@ function parseWantedHashes(message: unknown): readonly ContentHash[] | null {
   if (message['again'] === true) return null;
   if (typeof message['refused'] === 'string')
     throw new FailureError(
-      fail('precondition-failed', `The submitter refused the outputs: ${message['refused'].slice(0, 300)}`).failure,
+      fail('precondition-failed', msg('results.submitterRefused', { reason: message['refused'].slice(0, 300) }))
+        .failure,
     );
   const wanted = message['wanted'];
   if (!Array.isArray(wanted) || !wanted.every((hash) => typeof hash === 'string'))

@@ -2,6 +2,7 @@ import { readlink } from 'node:fs/promises';
 import { makeZip } from 'client-zip';
 import { nameToBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { openResultFile, resolveWithinResults, type JobResults } from './job-results.ts';
 
@@ -35,8 +36,8 @@ async function* zipEntries(results: JobResults, changed: boolean): AsyncGenerato
     if (names.has(name)) continue;
     names.add(name);
     const bytes = nameToBytes(name);
-    if (state === 'gone') omitted.add(name, 'moved or removed since it arrived');
-    else if (state === 'changed' && !changed) omitted.add(name, 'changed since it arrived');
+    if (state === 'gone') omitted.add(name, msg('results.movedSinceArrival'));
+    else if (state === 'changed' && !changed) omitted.add(name, msg('results.changedSinceArrival'));
     else if (entry.type === 'folder') yield { name: nameToBytes(`${name}/`), mode: entry.mode };
     else
       try {

@@ -3,9 +3,10 @@ import { access, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { fail, type Failure } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 
-const otherFolderHint = 'Name another folder for the results.';
+const otherFolderHint = msg('results.chooseOtherFolder');
 
 /** Returns why results cannot be written to `folder`, which need not exist yet; null if they can. */
 export async function checkResultsFolder(folder: string): Promise<Failure | null> {
@@ -14,16 +15,11 @@ export async function checkResultsFolder(folder: string): Promise<Failure | null
     if (found === null && above !== dirname(above)) continue;
     const name = readableName(above);
     if (found?.isDirectory() !== true)
-      return fail(
-        'bad-input',
-        `Results cannot be saved to ${readableName(folder)}: ${name} is not a folder.`,
-        otherFolderHint,
-      ).failure;
+      return fail('bad-input', msg('results.notAFolder', { path: readableName(folder), name }), otherFolderHint)
+        .failure;
     return access(toFsPath(above), constants.W_OK).then(
       () => null,
-      () =>
-        fail('not-authorised', `Results cannot be saved to ${name}: you do not have write permission.`, otherFolderHint)
-          .failure,
+      () => fail('not-authorised', msg('results.writeDenied', { name }), otherFolderHint).failure,
     );
   }
 }
@@ -31,9 +27,9 @@ export async function checkResultsFolder(folder: string): Promise<Failure | null
 /** Turns a file system error from writing a result into a sentence for the user. */
 export function formatPlacementError(error: unknown): string {
   const { code = '', path, message } = error as NodeJS.ErrnoException;
-  const what = path === undefined ? 'The folder for results' : readableName(path);
-  if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS') return `${what} is not writable.`;
-  if (code === 'ENOTDIR' || code === 'EEXIST') return `${what} cannot be created: a file with that name is in the way.`;
-  if (code === 'ENOSPC' || code === 'EDQUOT') return `The disk is full: ${what} could not be written.`;
+  const what = path === undefined ? msg('results.folder') : readableName(path);
+  if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS') return msg('results.notWritable', { what });
+  if (code === 'ENOTDIR' || code === 'EEXIST') return msg('results.blockedByFile', { what });
+  if (code === 'ENOSPC' || code === 'EDQUOT') return msg('files.diskFull', { path: what });
   return message;
 }

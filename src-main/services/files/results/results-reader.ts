@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import type { ResultPage, ResultRef } from '../../../../shared/contract/results.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { createResultsArchive } from './results-archive.ts';
 import { openResultFile, type JobResults } from './job-results.ts';
 
@@ -47,7 +48,7 @@ export const createLocalResultsReader = (
     const { place, state } = await results.find(wanted);
     const name = readableName(basename(place));
     if (state === 'changed' && !changed)
-      throw new FailureError(fail('not-found', `${name} has changed since it arrived.`).failure);
+      throw new FailureError(fail('not-found', msg('results.fileChanged', { name })).failure);
     const { file, found } = await openResultFile(results, place);
     return { name, bytes: found.size, chunks: readChunks(file, offset, Math.min(found.size, offset + bytesMax)) };
   },

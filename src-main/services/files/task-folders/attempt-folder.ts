@@ -4,6 +4,7 @@ import { join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { manyResultsLevel } from '../../../core/levels/feature-levels.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
@@ -95,7 +96,9 @@ export async function storeOutputs(
     return code === 'not-found'
       ? fail(
           'not-found',
-          `The program succeeded but an output is missing. ${message.replace(` in ${folder.work}`, '')}`,
+          msg('files.outputMissing', {
+            message: message.replace(` ${msg('files.inFolder', { folder: folder.work })}`, ''),
+          }),
         )
       : selected;
   }
@@ -105,13 +108,13 @@ export async function storeOutputs(
   if (changed.length > limit)
     return fail(
       'limit-reached',
-      `The program produced ${changed.length} result files; the limit is ${limit} per task.`,
-      'Pack them into an archive, for example with tar.',
+      msg('files.tooManyResults', { count: changed.length, limit }),
+      msg('files.packResults'),
     );
   const { readable, remarks } = await filterReadable(changed);
   const entries = await storeEntries(readable, store, { hold, level, filesMax: limit, mayMove: true });
-  const unreadableFolders = closed.map(
-    (path) => `The folder ${readableName(relative(folder.work, path))} could not be read.`,
+  const unreadableFolders = closed.map((path) =>
+    msg('files.folderUnreadable', { path: readableName(relative(folder.work, path)) }),
   );
   return ok({ entries, remarks: [...selected.value.remarks, ...unreadableFolders, ...remarks] });
 }
@@ -130,8 +133,8 @@ export async function storeCreatedFiles(
   if (outputs.ok || isDiskFailure(outputs.failure)) return outputs;
   const remark =
     outputs.failure.code === 'limit-reached'
-      ? `A task created more than ${outputFilesMax} files, and none came back. Name those you need with --output.`
-      : `The files of a task did not come back: ${outputs.failure.message}`;
+      ? msg('files.tooManyCreatedFiles', { max: outputFilesMax })
+      : msg('files.notReturned', { message: outputs.failure.message });
   return ok({ entries: [], remarks: [remark] });
 }
 
@@ -169,7 +172,7 @@ async function filterReadable(
     const mayRead =
       filePath === null || (await succeeds(access(filePath, constants.R_OK).catch(() => chmod(filePath, 0o600))));
     if (mayRead) readable.push(entry);
-    else remarks.push(`${readableName(entry.path)} belongs to another user and could not be read.`);
+    else remarks.push(msg('files.ownedByOtherUser', { path: readableName(entry.path) }));
   }
   return { readable, remarks };
 }

@@ -1,5 +1,6 @@
 import { fail, FailureError, ok, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { BulkConnection, BulkConnections } from '../../../ports/bulk-connections.ts';
@@ -109,7 +110,7 @@ export class BlobExchange {
       asked.arrived?.(more);
     };
     const options = { ...asked, arrived };
-    let last: Failure = fail('not-found', 'No reachable member has the files of the task.').failure;
+    let last: Failure = fail('not-found', msg('files.noProvider')).failure;
     const done = await withBackoff(clock, retry, signal, async () => {
       const missing = [...(await store.missing(hashes))];
       if (missing.length === 0) return true;
@@ -127,7 +128,7 @@ export class BlobExchange {
       return givesUp?.(last, clock.now() - progressAt) === true ? false : null;
     });
     if (done === true) return ok(null);
-    return signal.aborted ? fail('cancelled', 'Fetching files was cancelled.') : { ok: false, failure: last };
+    return signal.aborted ? fail('cancelled', msg('files.fetchCancelled')) : { ok: false, failure: last };
   }
 
   async *#sourcesOf(missing: readonly ContentHash[], { sources, isPublic }: BlobFetchOptions): AsyncGenerator<NodeId> {
@@ -181,7 +182,7 @@ export class BlobExchange {
       if (error instanceof Error && 'path' in error) return asLocalDiskFailure(readFailure('', error));
       return error instanceof FailureError
         ? error.failure
-        : fail('peer-unreachable', `Fetching files failed: ${String(error)}`).failure;
+        : fail('peer-unreachable', msg('files.fetchFailed', { error: String(error) })).failure;
     }
   }
 

@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { fail, FailureError, type Failure } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash, type NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../../ports/streams.ts';
 import { isWithheld, type BlobAccessContext } from '../manifests/private-lists.ts';
@@ -59,9 +60,7 @@ export class LegacyBlobExchange {
       for (const hash of hashes) {
         const bytes = parseResponseLength(await reader.message(requestBytesMax));
         if (bytes === null)
-          throw new FailureError(
-            fail('not-found', `The other machine does not have file ${hash.slice(0, 12)}.`).failure,
-          );
+          throw new FailureError(fail('not-found', msg('files.peerLacksFile', { hash: hash.slice(0, 12) })).failure);
         const stored = await this.#options.store.putStream({ hash, bytes }, reader.bytes(bytes));
         if (!stored.ok) throw new FailureError(stored.failure);
       }
@@ -70,7 +69,7 @@ export class LegacyBlobExchange {
       stream?.abort('the exchange failed');
       return error instanceof FailureError
         ? error.failure
-        : fail('peer-unreachable', `Fetching files failed: ${String(error)}`).failure;
+        : fail('peer-unreachable', msg('files.fetchFailed', { error: String(error) })).failure;
     } finally {
       release?.();
     }

@@ -1,5 +1,6 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { Broadcast } from '../../../ports/broadcast.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
@@ -29,11 +30,11 @@ export interface TaskTransferProgress {
  * Formats progress as “1.2 GiB of 3.0 GiB, 30.1 MiB/s, 60 s left”. A transfer that has just started has no rate yet.
  */
 export function transferText({ bytes, total, bytesPerSecond }: TaskTransferProgress): string {
-  const far = `${formatIecSize(bytes)} of ${formatIecSize(total)}`;
+  const far = msg('files.bytesOfTotal', { bytes: formatIecSize(bytes), total: formatIecSize(total) });
   if (bytesPerSecond === 0) return far;
   const seconds = Math.ceil((total - bytes) / bytesPerSecond);
   const left = seconds < 120 ? `${String(seconds)} s` : `${String(Math.ceil(seconds / 60))} min`;
-  return `${far}, ${formatIecSize(Math.round(bytesPerSecond))}/s, ${left} left`;
+  return msg('files.transferProgress', { progress: far, rate: formatIecSize(Math.round(bytesPerSecond)), left });
 }
 
 /** A byte counter whose rate is recomputed periodically by `updateTransferRate`. */

@@ -1,4 +1,5 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { Command } from '../../../core/state-machine/command.ts';
 import {
   describeUnmetDependencies,
@@ -73,7 +74,7 @@ export class JobReconciler {
     const { isRemoved, nameOf } = this.#options;
     const { spec, submitter } = job;
     const cancelFor = (node: NodeId, indices: readonly number[] | null): Command =>
-      cancelCommand(job, indices, `${nameOf(node)} was removed from the swarm`);
+      cancelCommand(job, indices, msg('placement.submitterRemoved', { machine: nameOf(node) }));
     if (isRemoved(submitter)) return cancelFor(submitter, null);
     const allowed = spec.on === null ? (spec.among ?? []) : [spec.on];
     if (allowed[0] !== undefined && allowed.every(isRemoved)) return cancelFor(allowed[0], null);
@@ -106,7 +107,7 @@ export class JobReconciler {
 
 /** The command that cancels the job of a `skein run` that has exited. */
 export const cancelAbandonedCommand = (id: JobId): Command =>
-  cancelCommand({ id }, null, 'the command that was waiting for it has exited');
+  cancelCommand({ id }, null, msg('placement.attachedCommandExited'));
 
 const cancelCommand = ({ id }: Pick<Job, 'id'>, indices: readonly number[] | null, reason: string): Command => ({
   type: 'tasks-cancelled',

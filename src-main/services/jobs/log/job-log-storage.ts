@@ -1,5 +1,6 @@
 import { fail, FailureError, unwrapResult, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import { slot, type NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { LogCopy, type LogSnapshot, type LogUpdate } from '../../../core/job-log/log-copy.ts';
 import type { Journal, OpenedJournal } from '../../../ports/journal.ts';
 import { encodeLogEntry, decodeLogEntry } from '../../../runtime/entry-codec.ts';
@@ -45,7 +46,7 @@ export class JobLogStorage {
         const logged = unwrapResult(decodeLogEntry(body));
         updatedAt = logged.at;
         if (!copy?.apply({ slot: slot(copy.slot + 1), logged }))
-          throw new FailureError(fail('corrupt', 'A job log is damaged.').failure);
+          throw new FailureError(fail('corrupt', msg('status.jobLogDamaged')).failure);
       } else parts.push(body);
       if (kind !== recordKinds.lastPart) continue;
       const text = Buffer.concat(parts.splice(0));

@@ -1,5 +1,6 @@
 import { fail, toFailure, unwrapResult, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { outranks, takeoverDelayMs } from '../../../core/job-log/deputies.ts';
 import { LogCopy, type LogUpdate } from '../../../core/job-log/log-copy.ts';
 import type { Instant } from '../../../core/machine/time.ts';
@@ -131,7 +132,7 @@ export class JobLog implements JobStore {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#requests.end(fail('not-running', 'This machine is leaving its swarm or shutting down.').failure);
+    this.#requests.end(fail('not-running', msg('status.leavingOrStopping')).failure);
     this.#upstream?.close();
     await this.#writer?.followers.drain();
     await this.#stepDown();

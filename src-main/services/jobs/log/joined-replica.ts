@@ -1,6 +1,7 @@
 import { fail, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
 import type { Command, CommandResult } from '../../../core/state-machine/command.ts';
 import { isEssential } from '../../../core/state-machine/command-table.ts';
@@ -59,9 +60,7 @@ export class JoinedReplica implements Replica {
     if (failure !== null) return Promise.resolve({ ok: false, failure });
     // From feature level 33 on a deputy takes over within seconds, so it is worth waiting.
     if (store.writer !== null || taskRulesOf(store.state).isResilient) return store.propose(command, options);
-    return Promise.resolve(
-      fail('peer-unreachable', 'The machine that submitted this job is unreachable.', 'Try again when it is back.'),
-    );
+    return Promise.resolve(fail('peer-unreachable', msg('status.submitterUnreachable'), msg('status.retryWhenBack')));
   }
 
   readIndex(signal?: AbortSignal): ReturnType<Replica['readIndex']> {

@@ -1,6 +1,7 @@
 import type { BulkOutput } from '../../../api/service-interfaces.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { requireReadable } from '../../common/job-read-access.ts';
@@ -64,7 +65,7 @@ export function findAttempt(
       key: { job, index: index ?? 0, attempt: attempt.assignedAs ?? attempt.number, token: attempt.token },
     };
   if (number === undefined) return null;
-  throw new FailureError(fail('not-found', `Task ${job}.${index ?? 0} has no attempt ${number}.`).failure);
+  throw new FailureError(fail('not-found', msg('status.noSuchAttempt', { job, index: index ?? 0, number })).failure);
 }
 
 export interface AttemptLocation {

@@ -1,6 +1,7 @@
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { findAttemptByKey, mayReadJob } from '../../../core/tasks/job.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -222,8 +223,7 @@ const emptyPieceAt = (offset: number, ended: boolean): OutputRange => ({
 
 /** Decodes a reply. The raw bytes follow the message; earlier versions embed them in it as base64. */
 async function decodePiece(message: unknown, reader: StreamReader): Promise<OutputRange> {
-  if (!isRecord(message))
-    throw new FailureError(fail('peer-unreachable', 'The machine that holds the output did not answer.').failure);
+  if (!isRecord(message)) throw new FailureError(fail('peer-unreachable', msg('status.outputHolderSilent')).failure);
   const { offset, totalBytes, ended, base64, bytes, dropped, codePage } = message;
   if (typeof offset !== 'number' || typeof totalBytes !== 'number') throw malformed('output in a form that is none');
   return {

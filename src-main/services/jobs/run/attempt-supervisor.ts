@@ -1,5 +1,6 @@
 import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
 import type { Attempt, AttemptOutcome } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { taskRulesOf } from '../../../core/state-machine/state.ts';
 import { stageOf } from '../../../core/tasks/attempts.ts';
 import type { AttemptKey, AttemptProgress } from '../../../core/tasks/commands.ts';
@@ -43,8 +44,8 @@ interface RunningAttempt {
   state: AttemptProgress['state'];
 }
 
-const callerAway = 'the command that waits for it was unreachable';
-const leaseLost = 'this machine was disconnected from the swarm for too long';
+const callerAway = msg('run.attachedCommandUnreachable');
+const leaseLost = msg('run.disconnectedTooLong');
 
 /**
  * Reconciles this machine with the logs: starts attempts assigned here, stops those that have ended in a log, and
@@ -135,7 +136,7 @@ export class AttemptSupervisor {
     if (!this.#sessions.has(attempt.session)) return isResilient ? decline({ type: 'lost' }) : undefined;
     const { submitter, spec, taskCount, manifest, signature } = job;
     const work = { key, session: attempt.session, submitter, spec, taskCount, manifest, signature };
-    if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: 'another job has the same number' });
+    if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: msg('run.jobNumberReused') });
     // An attempt that was unreachable no longer counts towards `atOnce`, so another may have taken its place.
     if (lacksLease(store, work) || (isExclusive(spec) && attempt.state === 'unknown'))
       return decline(returnedOutcome(leaseLost, isResilient));
@@ -145,7 +146,7 @@ export class AttemptSupervisor {
       isOpen(other) &&
       (other.node === self || (attempt.state === 'unknown' && other.state !== 'unknown'));
     if (attempt.startedAt !== null || task.attempts.some(isRival))
-      return decline(returnedOutcome('another attempt has replaced it', isResilient));
+      return decline(returnedOutcome(msg('run.attemptReplaced'), isResilient));
     if (attempt.state === 'unknown') this.#reporterFor(store).progressed(key, 'fetching');
     const done = this.#run({ work, store, stop: new AbortController(), state: 'fetching' }, isResilient);
     this.#unfinished.add(done);

@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
 
 /**
@@ -15,8 +16,8 @@ export function namesInstalledExecutable(argv: readonly string[], values: Placeh
 /** A hint at what the user probably meant when an executable does not exist. */
 export function missingExecutableHint(argv: readonly string[]): string {
   const [program = ''] = argv;
-  if (isShellLine(argv)) return `; to run a shell command, use: sh -c ${quoteShellArgument(program)}`;
-  return program.includes('/') ? `; to send your own file, add --input ${quoteShellArgument(program)}` : '';
+  if (isShellLine(argv)) return `; ${msg('run.useShell', { program: quoteShellArgument(program) })}`;
+  return program.includes('/') ? `; ${msg('run.useInputFlag', { program: quoteShellArgument(program) })}` : '';
 }
 
 const isShellLine = ([program = '', ...others]: readonly string[]): boolean =>

@@ -1,4 +1,5 @@
 import { fail } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { ProcessRunner } from '../../../ports/process-runner.ts';
 import type { ExecutableResolver } from '../../../ports/executable-lookup.ts';
 
@@ -18,7 +19,7 @@ export const installedOnlyRunner = (
     const onWindows = process.platform === 'win32' ? { NoDefaultCurrentDirectoryInExePath: '1' } : {};
     const env = { ...request.env, ...onWindows, PATH: folders };
     if (/[\\/]/.test(program)) return runner.start({ ...request, env });
-    if (file === null) return fail('not-found', `there is no program ${program} on this machine`);
+    if (file === null) return fail('not-found', msg('run.programMissing', { program }));
     return runner.start({ ...request, argv: [file, ...args], env });
   },
 });

@@ -1,4 +1,5 @@
 import { formatIecSize, toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 
 /** The task was killed while its memory still grew, so the suggested limit is higher than the peak seen. */
 const headroomFactor = 1.25;
@@ -14,8 +15,8 @@ export function memoryLimitMessage(tookBytes: number, askedBytes: number | undef
   const next = toSizeOption(Math.ceil(wanted / step) * step);
   const took = formatIecSize(tookBytes);
   return askedBytes === undefined
-    ? `it used ${took} of memory, more than its machine shares with others; submit it again with --memory ${next}`
-    : `it used ${took} of memory, more than the ${toSizeOption(askedBytes)} that it requested; submit it again with --memory ${next}`;
+    ? msg('run.overSharedMemory', { used: took, next })
+    : msg('run.overRequestedMemory', { used: took, requested: toSizeOption(askedBytes), next });
 }
 
 /**
@@ -23,4 +24,4 @@ export function memoryLimitMessage(tookBytes: number, askedBytes: number | undef
  * the owner shares.
  */
 export const sharedMemoryLimitMessage = (tookBytes: number): string =>
-  `it used ${formatIecSize(tookBytes)} of memory, which together with other tasks exceeds the limit set by the owner of that machine`;
+  msg('run.overOwnerMemoryLimit', { used: formatIecSize(tookBytes) });

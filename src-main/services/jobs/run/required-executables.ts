@@ -5,6 +5,7 @@ import {
   type ExecutableRequirement,
 } from '../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { ExecutableCheck } from '../../../ports/executable-lookup.ts';
 import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
 
@@ -30,10 +31,15 @@ export async function findMissingExecutable(
   { hasProgram, versionOf }: ExecutableLookup,
 ): Promise<string | null> {
   for (const { program, wanted } of executableRequirements(needs)) {
-    if (!(await hasProgram(program, process.env['PATH']))) return `there is no program ${program} on this machine`;
+    if (!(await hasProgram(program, process.env['PATH']))) return msg('run.programMissing', { program });
     const version = wanted === null ? null : await versionOf(program);
     if (wanted !== null && (version === null || !satisfiesVersion(version, wanted)))
-      return `${program} ${version ?? 'of an unknown version'} is installed, but the job needs ${wanted.sign}${wanted.version}`;
+      return msg('run.wrongVersion', {
+        program,
+        version: version ?? msg('run.unknownVersion'),
+        sign: wanted.sign,
+        needed: wanted.version,
+      });
   }
   return null;
 }

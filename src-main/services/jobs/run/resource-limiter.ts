@@ -1,4 +1,5 @@
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import {
   fitsCapacity,
   subtractResources,
@@ -70,12 +71,12 @@ export class ResourceLimiter {
   #acquire(takes: TaskResources, isGuest: boolean, signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) {
-        reject(new FailureError(fail('cancelled', 'The task was cancelled before it started.').failure));
+        reject(new FailureError(fail('cancelled', msg('run.cancelledBeforeStart')).failure));
         return;
       }
       const leave = (): void => {
         this.#waiting.delete(entry);
-        reject(new FailureError(fail('cancelled', 'The task was cancelled before it started.').failure));
+        reject(new FailureError(fail('cancelled', msg('run.cancelledBeforeStart')).failure));
       };
       const entry: Waiter = {
         takes,

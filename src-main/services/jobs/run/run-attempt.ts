@@ -9,6 +9,7 @@ import {
   type StagedEntry,
   type TaskItem,
 } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { missingExecutableLevel } from '../../../core/levels/feature-levels.ts';
 import type { AttemptProgress, OutputSummary } from '../../../core/tasks/commands.ts';
 import { executableNameOf } from '../../../core/tasks/job.ts';
@@ -127,10 +128,10 @@ export async function runAttempt(work: AttemptWork, context: AttemptContext, sig
   try {
     const manifest = await context.fetchManifest(work, signal);
     const item = taskItemAt(manifest, work.key.index);
-    if (item === undefined) return broken(`The list of tasks has no element ${work.key.index}.`, false);
+    if (item === undefined) return broken(msg('run.noSuchElement', { index: work.key.index }), false);
     const sent = [...manifest.shared, ...item.inputs];
     const invalidReason = findUnsupportedPath(sent);
-    if (invalidReason !== null) return broken(`Its files cannot be created here: ${invalidReason}.`, true);
+    if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);
     const missing = await findMissingExecutable(work.spec, context);
     if (missing !== null) return missingRequirement(missing);
     if (
@@ -165,7 +166,7 @@ export async function runAttempt(work: AttemptWork, context: AttemptContext, sig
     const end = await returnOutputs(work, { item, inputs, exit, hold, startedAt }, context, signal);
     return { ...end, isQuiet: exit.isSilent === true && !hasLeft };
   } catch (error) {
-    if (signal.aborted) return broken(`The attempt was stopped: ${String(signal.reason)}`, true);
+    if (signal.aborted) return broken(msg('run.attemptStopped', { reason: String(signal.reason) }), true);
     if (error instanceof FailureError)
       return { ...broken(error.failure.message, mayWorkElsewhere(error.failure)), failure: error.failure };
     throw error;
@@ -218,7 +219,7 @@ async function runProcess(
   input.stop();
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
   stop.removeEventListener('abort', kill);
-  if (lock?.lost.aborted === true) return broken(`The lock ${spec.lock ?? ''} was revoked.`, true);
+  if (lock?.lost.aborted === true) return broken(msg('run.lockRevoked', { lock: spec.lock ?? '' }), true);
   if (exit.type === 'killed' && !signal.aborted && input.failure !== null) return broken(input.failure.message, false);
   return exit;
 }
@@ -318,7 +319,7 @@ function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal, level:
     case 'killed':
       return {
         type: 'broken',
-        reason: `The attempt was stopped: ${exit.reason ?? String(signal.reason)}`,
+        reason: msg('run.attemptStopped', { reason: exit.reason ?? String(signal.reason) }),
         retryable: true,
       };
   }
@@ -373,7 +374,7 @@ async function isExecutableMissing(work: AttemptWork, item: TaskItem, context: A
 }
 
 const executableNotFound = ({ spec }: AttemptWork): Failure =>
-  fail('not-found', `there is no program ${executableNameOf(spec)} on this machine`).failure;
+  fail('not-found', msg('run.programMissing', { program: executableNameOf(spec) })).failure;
 
 /** An unreadable manifest fails on every machine; an absent submitter or a full disk does not. */
 function mayWorkElsewhere(failure: Failure): boolean {

@@ -2,6 +2,7 @@ import { appendFile, mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { SandboxConfig, SandboxState } from '../../../../shared/contract/sandbox.ts';
 import { fail, FailureError, ok } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import type { ProcessExit, ProcessRunner } from '../../../ports/process-runner.ts';
 import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
@@ -50,9 +51,7 @@ export class SandboxPolicy {
 
   /** Why other members' tasks cannot run here now; null if they can. */
   refusal(): string | null {
-    return this.#choice.on && this.#problem !== null
-      ? `the sandbox that its owner requires does not work: ${this.#problem}`
-      : null;
+    return this.#choice.on && this.#problem !== null ? msg('run.sandboxBroken', { problem: this.#problem }) : null;
   }
 
   async state(): Promise<SandboxState> {

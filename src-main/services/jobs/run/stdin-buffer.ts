@@ -1,6 +1,7 @@
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { readFailure } from '../../common/file-failure.ts';
 
 /** How much unread input is buffered before the feeding client has to wait. */
@@ -39,9 +40,7 @@ export class StdinBuffer {
   /** Appends a chunk. Throws `bad-input` if it does not start where the last one ended, or a FailureError from the disk. */
   async add(offset: number, part: Uint8Array): Promise<void> {
     if (this.#ended || offset !== this.#bytes)
-      throw new FailureError(
-        fail('bad-input', `The input continues at byte ${this.#bytes}, not at ${offset}.`).failure,
-      );
+      throw new FailureError(fail('bad-input', msg('run.stdinOffsetMismatch', { bytes: this.#bytes, offset })).failure);
     try {
       if (offset === 0) {
         await mkdir(dirname(this.path), { recursive: true });

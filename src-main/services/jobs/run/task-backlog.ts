@@ -2,6 +2,7 @@ import type { Instant } from '../../../core/machine/time.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 
 /**
  * How long a task may be queued before it is returned. Tasks are assigned ahead only if they are expected to start
@@ -17,7 +18,7 @@ const fastPollMs = 25;
  */
 const attemptsMax = 3;
 
-export const queuedTooLong = 'it was queued behind long tasks while another machine was free';
+export const queuedTooLong = msg('run.queuedBehindLongTasks');
 
 export interface TaskBacklogOptions {
   readonly clock: Clock;

@@ -11,6 +11,7 @@ import type { JobId, NodeId, SwarmId } from '../../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
 import type { AttemptOutcome, JobSpec, StagedFile } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { attemptOwner } from '../../../core/tasks/job.ts';
 import { sharedCapacity, machineCapacity, resourcesPerTask } from '../../../core/tasks/task-resources.ts';
@@ -195,13 +196,13 @@ export class TaskExecutor {
         this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
       if (failure !== undefined && isDiskFailure(failure)) fault(failure.message);
       else if (failure !== undefined && isResilient && work.spec.once !== true && this.#isSubmitterAway(work))
-        return endWith({ type: 'returned', reason: 'its files were unreachable' });
+        return endWith({ type: 'returned', reason: msg('run.filesUnreachable') });
       return end;
     } catch (error) {
       fault(String(error));
       return endWith({
         type: 'broken',
-        reason: 'An unexpected error occurred on the machine; its log has the details.',
+        reason: msg('run.unexpectedError'),
         retryable: true,
       });
     }
@@ -392,10 +393,10 @@ export function policyRejectionReason(
   submitter: { readonly id: NodeId; readonly role: Role | null },
   self: NodeId,
 ): string | null {
-  if (policy.slots === 0) return 'its owner has set it to run nothing';
-  if (submitter.role === null) return 'the submitter is no longer a member';
-  if (submitter.role === 'observer') return 'the submitter is only an observer';
+  if (policy.slots === 0) return msg('run.ownerRunsNothing');
+  if (submitter.role === null) return msg('run.submitterNoMember');
+  if (submitter.role === 'observer') return msg('run.submitterIsObserver');
   if (submitter.id === self || policy.accepts.from === 'everyone') return null;
   if (policy.accepts.from === 'listed' && policy.accepts.members.includes(submitter.id)) return null;
-  return 'its owner does not accept work from this submitter';
+  return msg('run.submitterNotAccepted');
 }

@@ -6,6 +6,7 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { fail, type Failure } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { isPosixShell, shellOperand, shellScriptsIn } from '../../common/shell-scripts.ts';
 
 interface Script {
@@ -64,10 +65,8 @@ function scriptOf(argv: readonly string[]): Script | null {
 const isOwn = ({ path }: Script): boolean => path !== '' && !isAbsolute(path) && !path.split('/').includes('..');
 
 function problemOf({ path, isForShell }: Script, head: string): string | null {
-  if (/^(?:\xff\xfe|\xfe\xff|#\0!\0)/.test(head))
-    return `${path} is saved as UTF-16; save it as UTF-8 with LF line endings`;
-  if (head.startsWith('\xef\xbb\xbf'))
-    return `${path} starts with a byte order mark (BOM); save it as UTF-8 without one, with LF line endings`;
+  if (/^(?:\xff\xfe|\xfe\xff|#\0!\0)/.test(head)) return msg('run.utf16Script', { path });
+  if (head.startsWith('\xef\xbb\xbf')) return msg('run.scriptWithBom', { path });
   if (head.includes('\0') || !/^[^\n]*\r\n/.test(head)) return null;
   // Other interpreters cope with CRLF, as long as it does not end up in their name.
   const words =
@@ -77,7 +76,7 @@ function problemOf({ path, isForShell }: Script, head: string): string | null {
       .split(/[ \t]+/) ?? [];
   const [interpreter = 'sh', option] = words[0]?.endsWith('/env') === true ? words.slice(1) : words;
   const isBroken = isForShell || isPosixShell(interpreter) || (option === undefined && interpreter !== '-S');
-  return isBroken ? `${path} has Windows line endings; save it with LF` : null;
+  return isBroken ? msg('run.windowsLineEndings', { program: path }) : null;
 }
 
 /** The start of a file, one character per byte; empty if the file cannot be read. */

@@ -3,6 +3,7 @@ import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { queueName, type QueueName } from '../../../../shared/domain/ids.ts';
 import type { JobMessages, StagedFile } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { claimOwnerName, type QueueMessage } from '../../../core/queues/records.ts';
 import type { BlobPin, StoredFile, ContentStore } from '../../../ports/content-store.ts';
@@ -66,14 +67,10 @@ export async function withClaimedMessages<Value>(
   submit: (messages: ClaimedMessages | null) => Promise<Value>,
 ): Promise<Value> {
   if (each.type !== 'messages') return submit(null);
-  if (stdin !== undefined)
-    throw new FailureError(
-      fail('bad-input', 'Each task gets its message as standard input, so no other input can be given.').failure,
-    );
+  if (stdin !== undefined) throw new FailureError(fail('bad-input', msg('submit.messageIsStdin')).failure);
   const { replica, keeper, store } = peer;
   const session = keeper.held;
-  if (session === null)
-    throw new FailureError(fail('no-coordinator', 'This machine is not connected to the swarm yet.').failure);
+  if (session === null) throw new FailureError(fail('no-coordinator', msg('submit.notConnectedYet')).failure);
   const claimed = { queue: queueName(each.queue), session, claim: `job:${randomUUID()}` };
   const hold = store.hold();
   let count = 0;
@@ -169,16 +166,11 @@ const firstLine = ({ body }: Pick<QueueMessage, 'body'>): string => body.split(/
 
 const emptyQueueError = (queue: string): FailureError =>
   new FailureError(
-    fail('not-found', `The queue “${queue}” has no waiting messages.`, `Inspect the queue: skein queue show ${queue}`)
-      .failure,
+    fail('not-found', msg('submit.queueEmpty', { queue }), msg('submit.inspectQueue', { queue })).failure,
   );
 
 function throwClaimLost(queue: QueueName): never {
   throw new FailureError(
-    fail(
-      'precondition-failed',
-      `Messages of “${queue}” returned to the queue before the job was created.`,
-      'Submit it again.',
-    ).failure,
+    fail('precondition-failed', msg('submit.messagesRequeued', { queue }), msg('submit.submitAgain')).failure,
   );
 }

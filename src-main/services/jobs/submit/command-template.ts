@@ -1,5 +1,6 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import {
   missingPlaceholders,
   pathPlaceholders,
@@ -101,13 +102,16 @@ function withLastArgument(argv: readonly string[], element: string): Pick<Comman
   if (/\$\{?[1@*]/.test(text)) return { argv: [...argv, 'sh', element], remarks: [] };
   return {
     ...appended,
-    remarks: [`The script uses neither ${element} nor "$1", so every task runs the same command.`],
+    remarks: [msg('submit.elementUnused', { element })],
   };
 }
 
 function templateForRows({ argv, outputs, env }: TemplateInput, table: ParsedTable): CommandTemplate {
   const known = table.columns.filter((column) => column !== '').map((column) => `{${column}}`);
-  const columns = `Columns are: ${known.slice(0, columnsShown).join(', ')}${known.length > columnsShown ? ' and more' : ''}.`;
+  const columns = msg('submit.columnList', {
+    columns: known.slice(0, columnsShown).join(', '),
+    more: known.length > columnsShown ? ` ${msg('submit.andMore')}` : '',
+  });
   const columnIndicesOf = (texts: readonly string[]): ReadonlyMap<string, number> =>
     new Map(
       namesInBraces(texts).flatMap((word) => {
@@ -116,7 +120,7 @@ function templateForRows({ argv, outputs, env }: TemplateInput, table: ParsedTab
       }),
     );
   const used = placeholdersIn([...argv, ...Object.values(env)]).filter((word) => findColumn(table, word) !== null);
-  if (used.length === 0) refuse('The command uses no column of the table.', columns);
+  if (used.length === 0) refuse(msg('submit.noColumnUsed'), columns);
   const all = [...argv, ...outputs, ...Object.values(env)];
   const columnIndices = columnIndicesOf(all);
   const unknown = [...new Set(placeholdersIn(all))].filter(
@@ -132,7 +136,7 @@ function templateForRows({ argv, outputs, env }: TemplateInput, table: ParsedTab
       ...table.remarks,
       ...unknown
         .filter((word) => word !== 'index')
-        .map((word) => `{${word}} is not a column and is left unchanged. ${columns}`),
+        .map((word) => msg('submit.notAColumn', { placeholder: `{${word}}`, columns })),
     ],
   };
 }
@@ -141,7 +145,7 @@ function templateForRows({ argv, outputs, env }: TemplateInput, table: ParsedTab
 function headerRemarks({ columns, hasHeader }: ParsedTable, used: readonly string[]): readonly string[] {
   if (!hasHeader || !used.every((word) => /^\d+$/.test(word) && Number(word) <= columns.length)) return [];
   const row = columns.join(', ').slice(0, 100);
-  return [`The first row (${row}) was taken as the header and has no task. If it is data, add --no-header.`];
+  return [msg('submit.firstRowIsHeader', { row })];
 }
 
 const elementsOf = ({ type }: TemplateInput['each']): { readonly file: boolean; readonly line: boolean } => ({
@@ -157,8 +161,8 @@ function checkMissing({ each, argv, outputs, env }: TemplateInput): void {
   if (missing === undefined) return;
   const option = missing === 'line' ? '--each-line' : '--each-file';
   refuse(
-    `{${missing}} has no value here: the job has no ${missing === 'line' ? 'lines' : 'files'}.`,
-    `Use ${option}, or write {{${missing}}} for the literal text.`,
+    msg(missing === 'line' ? 'submit.jobHasNoLines' : 'submit.jobHasNoFiles', { placeholder: `{${missing}}` }),
+    msg('submit.useOptionOrEscape', { option, escaped: `{{${missing}}}` }),
   );
 }
 

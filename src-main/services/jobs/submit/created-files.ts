@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, usageError } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { safeDefaultsLevel } from '../../../core/levels/feature-levels.ts';
 import { downloadsFolder } from '../../files/results/downloads-folder.ts';
 import { checkResultsFolder } from '../../files/results/results-folder-errors.ts';
@@ -12,11 +13,10 @@ export async function withCreatedFiles(
   { createdFiles, noOutput, outputs, outputFolder }: CheckedSubmission,
   level: number,
 ): Promise<SubmissionPlan> {
-  if (noOutput === true && outputs.length > 0)
-    throw usageError('--output and --no-output cannot be used together.', 'Leave out one of them.');
+  if (noOutput === true && outputs.length > 0) throw usageError(msg('submit.outputConflict'), msg('submit.omitOne'));
   if (createdFiles !== true || noOutput === true || outputs.length > 0) return plan;
   if (level < safeDefaultsLevel) {
-    const remark = 'Until Skein is updated on every machine, only files named with --output come back.';
+    const remark = msg('submit.createdFilesNeedUpdate');
     return { ...plan, remarks: [...plan.remarks, remark] };
   }
   const unwritable = await checkResultsFolder(plan.folder);

@@ -1,6 +1,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { pathPlaceholders } from '../../common/placeholders.ts';
 import { toSelectedFile, realPath, type SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { pathWithin } from '../../files/inputs/path-matching.ts';
@@ -88,10 +89,9 @@ export async function withCurrentInputs(
   const names = formatNameList([...skipped]);
   if (items.length === 0 && plan.items.length > 0)
     throw new FailureError(
-      fail('not-found', `Only results of earlier runs match: ${names}.`, 'To work on one of them, give its full name.')
-        .failure,
+      fail('not-found', msg('submit.onlyEarlierResults', { names }), msg('submit.giveFullName')).failure,
     );
-  const remarks = skipped.size === 0 ? [] : [`Not used as input, because it is left from an earlier run: ${names}.`];
+  const remarks = skipped.size === 0 ? [] : [msg('submit.earlierResultsSkipped', { names })];
   const isComplete = items.length === plan.items.length;
   return withFiles(
     { ...plan, remarks: [...plan.remarks, ...remarks, ...withheldRemark(withheld)] },

@@ -2,6 +2,7 @@ import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { awaitingConsentReason } from '../../../../shared/domain/accept-limits.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { unmetJobRequirements } from '../../../core/tasks/job-requirements.ts';
 import { whyIneligible } from '../../../core/tasks/placement.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
@@ -31,13 +32,7 @@ export function expandOnAll({ membership }: EachMachineDependencies, submission:
   const [name, second] = [on ?? []].flat();
   if (name?.toLowerCase() !== 'all' || second !== undefined || resolveMember(membership, name).ok) return submission;
   if (rest.isFollowed === true)
-    throw new FailureError(
-      fail(
-        'bad-input',
-        'Output can be followed on only one machine.',
-        'Use “skein submit --on all --wait”, then “skein logs last”.',
-      ).failure,
-    );
+    throw new FailureError(fail('bad-input', msg('submit.followOneMachine'), msg('submit.useWaitAndLogs')).failure);
   return rest.each.type === 'once' ? { ...rest, each: { type: 'machines' } } : rest;
 }
 
@@ -76,15 +71,16 @@ export function forEachMachine(
           ? unmetNeedsOffline(id)
           : whyIneligible(job, rest === null ? worker : { ...worker, accepts: { from: 'everyone' } });
       const needsApproval = reason === awaitingConsentReason;
-      if (needsApproval) remarks.push(`${name}: its owner is asked first. Its task waits.`);
-      else if (reason !== null) remarks.push(`${name} is left out: ${reason}.`);
-      else if (rest !== null) remarks.push(`${name}: ${unavailableMessage(rest, Date.now())}. Its task waits.`);
-      else if (worker === undefined) remarks.push(`${name} is offline: its task waits until it is back.`);
+      if (needsApproval) remarks.push(msg('submit.ownerAskedFirst', { name }));
+      else if (reason !== null) remarks.push(msg('submit.machineLeftOut', { name, reason }));
+      else if (rest !== null)
+        remarks.push(msg('submit.machineUnavailable', { name, reason: unavailableMessage(rest, Date.now()) }));
+      else if (worker === undefined) remarks.push(msg('submit.machineOffline', { name }));
       return reason === null || needsApproval;
     });
   if (machines.length === 0)
     throw new FailureError(
-      fail('precondition-failed', ['No machine may run it.', ...remarks].join(' '), 'See them with “skein peer list”.')
+      fail('precondition-failed', [msg('submit.noEligibleMachine'), ...remarks].join(' '), msg('submit.listPeers'))
         .failure,
     );
   return {

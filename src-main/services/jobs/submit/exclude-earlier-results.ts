@@ -5,6 +5,7 @@ import { withFiles } from './planned-files.ts';
 import type { ResultsPeer } from './recorded-results.ts';
 import { isSameCommand, ResultIndex } from './result-index.ts';
 import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 
 /** Bounds the cost for a script that runs the same command in a loop. */
 const runsRead = 20;
@@ -42,11 +43,7 @@ export async function withoutEarlierResults(peer: ResultsPeer, plan: SubmissionP
 export const withheldRemark = (names: readonly string[]): readonly string[] =>
   names.length === 0
     ? []
-    : [
-        `Not sent, because an earlier run made it: ${formatNameList(names)}. If the command reads it: ${flagsFor('--input', names)}`,
-      ];
+    : [msg('submit.notSentEarlierResult', { names: formatNameList(names), flags: flagsFor('--input', names) })];
 
 const repeatedRemark = (names: readonly string[]): readonly string[] =>
-  names.length === 0
-    ? []
-    : [`Results of an earlier run get tasks too: ${formatNameList(names)}. To leave them out: --new-only`];
+  names.length === 0 ? [] : [msg('submit.earlierResultsGetTasks', { names: formatNameList(names) })];

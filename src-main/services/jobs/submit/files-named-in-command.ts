@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { compileGlobMatcher } from '../../files/results/glob-matcher.ts';
@@ -32,16 +33,14 @@ interface Job {
 type Reason = WithheldReason | 'output' | 'glob';
 
 const hints: Readonly<Record<Reason, (names: string, flags: string) => string>> = {
-  secret: (names, flags) => `Not sent, because it looks like a secret: ${names}. To send it: ${flags}`,
-  folder: (names, flags) => `Not sent, because it is a folder: ${names}. To send it: ${flags}`,
-  output: (names, flags) => `Not sent, because --output names it: ${names}. If the command reads it: ${flags}`,
-  excluded: (names, flags) => `Not sent, because it is excluded: ${names}. To send it: ${flags}`,
-  glob: (names, flags) => `Not sent, because it is a pattern: ${names}. To send what it matches: ${flags}`,
-  link: (names, flags) => `Not sent, because a link leads out of this folder: ${names}. To send it: ${flags}`,
-  outside: (names, flags) =>
-    `Not sent, because it is outside this folder: ${names}. To send it, add ${flags} and use its bare name in the command.`,
-  absolute: (names) =>
-    `Not sent, because its path is absolute: ${names}. To send it, use a path relative to this folder.`,
+  secret: (names, flags) => msg('submit.notSentSecret', { names, flags }),
+  folder: (names, flags) => msg('submit.notSentFolder', { names, flags }),
+  output: (names, flags) => msg('submit.notSentOutput', { names, flags }),
+  excluded: (names, flags) => msg('submit.notSentExcluded', { names, flags }),
+  glob: (names, flags) => msg('submit.notSentPattern', { names, flags }),
+  link: (names, flags) => msg('submit.notSentLink', { names, flags }),
+  outside: (names, flags) => msg('submit.notSentOutside', { names, flags }),
+  absolute: (names) => msg('submit.notSentAbsolute', { names }),
 };
 
 /** How many tasks have their files looked up concurrently. */
@@ -114,7 +113,7 @@ function isDeclaredOutput(path: string, outputs: readonly string[], task: Placeh
 export function sentRemark(files: readonly SelectedFile[]): readonly string[] {
   const sizes = new Map(files.map(({ path, bytes }) => [path, bytes]));
   const total = formatIecSize([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0));
-  return sizes.size === 0 ? [] : [`Sending ${total} that the command names: ${formatNameList([...sizes.keys()])}.`];
+  return sizes.size === 0 ? [] : [msg('submit.sendingNamedFiles', { total, sizes: formatNameList([...sizes.keys()]) })];
 }
 
 const hintsFor = (withheld: ReadonlyMap<string, Reason>): readonly string[] =>

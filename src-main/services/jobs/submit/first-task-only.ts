@@ -1,5 +1,6 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
 import type { JobManager } from '../job-manager.ts';
 import { workersOf } from '../views/jobs-view.ts';
@@ -9,13 +10,7 @@ import type { SubmissionPlan } from './submission-plan.ts';
 /** Throws `bad-input` for a trial run of a queue job, which would consume a message for good. */
 export function checkFirstOnly({ firstOnly, each }: Pick<CheckedSubmission, 'firstOnly' | 'each'>): void {
   if (firstOnly !== true || each.type !== 'messages') return;
-  throw new FailureError(
-    fail(
-      'bad-input',
-      'A job over queue messages cannot be tried out: a message that succeeds is removed permanently.',
-      'Put a test message into a separate queue.',
-    ).failure,
-  );
+  throw new FailureError(fail('bad-input', msg('submit.cannotTryMessages'), msg('submit.useTestQueue')).failure);
 }
 
 /** Reduces a plan to its first task. For an each-machine job, that is the task of the first online machine. */

@@ -2,6 +2,7 @@ import { basename, posix } from 'node:path';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { sortedNaturally } from '../../files/inputs/natural-order.ts';
@@ -20,7 +21,7 @@ export async function gatheredFiles(
   for (const step of upstream) if (step.isGathered) steps.push(await filesOf(peer, step));
   const files = [...new Map(steps.flat().map((file) => [file.absolute, file])).values()];
   if (files.length > tasksPerJobMax)
-    refuse(`There are more than ${tasksPerJobMax} results to gather.`, 'Gather each part in a step of its own.');
+    refuse(msg('submit.tooManyToGather', { max: tasksPerJobMax }), msg('submit.gatherInParts'));
   // Results with the same name are distinguished by the names that they have in their folder.
   const byName = Map.groupBy(files, ({ path }) => path);
   return files.map((file) =>
@@ -35,9 +36,9 @@ async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly 
   const { files, jobs, pending, forgotten } = await step.results();
   const id = step.job ?? jobs[0]?.job.id ?? '';
   if (forgotten[0] !== undefined)
-    refuse(`The results of job ${forgotten[0]} are no longer on record.`, 'Submit the steps again.');
+    refuse(msg('submit.resultsForgotten', { job: forgotten[0] }), msg('submit.submitStepsAgain'));
   if (pending[0] !== undefined) refusePending(peer, pending[0].job.id);
-  if (files.length === 0) refuse(`Job ${id} returned no files.`, 'Name its result files with --output.');
+  if (files.length === 0) refuse(msg('submit.noFilesReturned', { id }), msg('submit.nameOutputs'));
   const byName = Map.groupBy(
     files.map(({ result, file }) => file ?? refuseGone(result)),
     ({ path }) => path,
@@ -48,19 +49,19 @@ async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly 
 function requireSucceeded(peer: ResultsPeer, id: number): void {
   const job = peer.replica.state().tasks.job(jobId(id));
   if (job === null || job.submitter !== peer.self)
-    refuse(`The results of job ${id} are not on this machine.`, 'Gather them on the machine that submitted the job.');
+    refuse(msg('submit.resultsElsewhere', { id }), msg('submit.gatherOnSubmitter'));
   if (job.endedAt === null || (peer.delivery.stateOf(job.id)?.pending ?? 0) > 0) refusePending(peer, id);
   if (job.state !== 'succeeded')
-    refuse(`Job ${id} has not succeeded: ${job.state}.`, `Run what failed again: skein retry ${id}`);
+    refuse(msg('submit.jobNotSucceeded', { id, state: job.state }), msg('submit.retryFailed', { id }));
 }
 
 function refusePending(peer: ResultsPeer, id: number): never {
   requireFetched(peer, id);
-  refuse(`The results of job ${id} have not arrived yet.`, `Wait for them: skein wait ${id}`);
+  refuse(msg('submit.resultsPending', { id }), msg('submit.waitForResults', { id }));
 }
 
 export function refuseGone({ name, job }: RecordedResult): never {
-  refuse(`${readableName(name)} of job ${job.id} is gone.`, `Run it again: skein again ${job.id}`);
+  refuse(msg('submit.resultGone', { path: readableName(name), id: job.id }), msg('submit.runAgain', { id: job.id }));
 }
 
 function refuse(message: string, hint: string): never {

@@ -1,5 +1,6 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { selectFiles, type FileSelection } from '../../files/inputs/file-selection.ts';
@@ -30,7 +31,7 @@ export async function selectInputs(
     entries,
     remarks: [
       ...inputWarnings(entries, { cwd, patterns, literal: inputs.literal }),
-      ...(excluded.length === 0 ? [] : [`Left out by --exclude or an ignore file: ${formatNameList(excluded)}.`]),
+      ...(excluded.length === 0 ? [] : [msg('submit.excludedFiles', { names: formatNameList(excluded) })]),
       ...remarks,
     ],
   };

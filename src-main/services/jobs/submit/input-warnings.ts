@@ -1,5 +1,6 @@
 import { join, matchesGlob, posix, resolve } from 'node:path';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { Exclusions } from '../../files/inputs/exclusions.ts';
 import type { SelectedEntry, SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { isSecretName, looksSecret } from '../../files/inputs/secret-files.ts';
@@ -50,13 +51,14 @@ export function inputWarnings(entries: readonly SelectedEntry[], request: Reques
   return [
     ...(secrets.length === 0
       ? []
-      : [
-          `Sending files that look like secrets: ${formatNameList(secrets)}. To leave them out: ${remedy(secrets, false)}`,
-        ]),
+      : [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: remedy(secrets, false) })]),
     ...(sized.length === 0
       ? []
       : [
-          `Sending folders that are usually ignored: ${formatNameList(sized)}. To leave them out: ${remedy([...folders.keys()], true)}`,
+          msg('submit.sendingIgnoredFolders', {
+            folders: formatNameList(sized),
+            remedy: remedy([...folders.keys()], true),
+          }),
         ]),
   ];
 }

@@ -9,6 +9,7 @@ import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { jobId, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { firstLocalJob } from '../../../core/machine/limits.ts';
 import { taskRulesOf } from '../../../core/state-machine/state.ts';
 import { findFailedDependency } from '../../../core/tasks/job-dependencies.ts';
@@ -38,11 +39,7 @@ export function withJobDependencies(
     const job = selectWholeJob({ replica, self }, selector);
     if (job >= firstLocalJob && !taskRulesOf(state).isResilient)
       throw new FailureError(
-        fail(
-          'bad-input',
-          `Job ${job} is not assigned by the coordinator, so no other job can follow it.`,
-          'Wait for it first: skein wait',
-        ).failure,
+        fail('bad-input', msg('submit.cannotFollowBalancedJob', { job }), msg('submit.waitForJobFirst')).failure,
       );
     return encodeJobDependency({ job, end });
   });
@@ -52,8 +49,8 @@ export function withJobDependencies(
     throw new FailureError(
       fail(
         'precondition-failed',
-        `Job ${missed.id} has already finished: ${missed.state}.`,
-        `Run it again with “skein retry ${missed.id}”, or follow it however it ended: --after ${missed.id}:ended`,
+        msg('submit.alreadyFinished', { id: missed.id, state: missed.state }),
+        msg('submit.retryOrFollowEnded', { id: missed.id }),
       ).failure,
     );
   return { ...plan, spec, remarks: [...plan.remarks, ...dependencyRemarks({ replica, self }, spec, plan)] };
@@ -71,9 +68,7 @@ function dependencyRemarks(peer: FollowingDependencies, spec: JobSpec, plan: Sub
     (job) => job.endedAt === null && isSameCommand(job.spec, spec) && isDeepStrictEqual(job.spec.after, spec.after),
   );
   return [
-    ...(mayReadResults ? ['Files are sent as they are now. To work on results of a job: --gather JOB'] : []),
-    ...(twin === undefined
-      ? []
-      : [`Job ${twin.id} already waits to run the same command. To run it only once: skein cancel ${twin.id}`]),
+    ...(mayReadResults ? [msg('submit.useGather')] : []),
+    ...(twin === undefined ? [] : [msg('submit.duplicateFollower', { id: twin.id })]),
   ];
 }

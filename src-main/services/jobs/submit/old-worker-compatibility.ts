@@ -1,4 +1,5 @@
 import { FailureError } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { safeDefaultsLevel } from '../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel, type LevelView } from '../../../core/node/level-gate.ts';
 import { expandUnquoted, labelOf, type PlaceholderValues } from '../../common/placeholders.ts';
@@ -24,14 +25,14 @@ export function checkOlderWorkers(plan: Plan, view: LevelView): void {
 function misreadPart(plan: Plan): string | null {
   const { argv, outputs, env } = plan.spec;
   const list = plan.long?.type === 'some' ? plan.long.of : plan.long;
-  if (list?.type === 'range' && list.digits !== undefined) return 'A range of this length with leading zeros';
+  if (list?.type === 'range' && list.digits !== undefined) return msg('feature.longPaddedRange');
   const literals = [...argv, ...outputs, ...Object.values(env)].join(' ').match(/(?<!\$)\{\{[^{}]*\}\}/g) ?? [];
   for (const values of tasksOf(plan)) {
     const literal = literals.find((text) => expandUnquoted(text, values) !== text);
-    if (literal !== undefined) return `The literal text ${literal}`;
+    if (literal !== undefined) return msg('feature.literalPlaceholder', { literal });
     const pasted = argv.map((word) => expandUnquoted(word, values));
     if (quotedCommand(argv, values, 'if-needed').some((word, at) => word !== pasted[at]))
-      return `Quoting “${labelOf(values).slice(0, 100)}” in this command`;
+      return msg('feature.quoting', { label: labelOf(values).slice(0, 100) });
   }
   return null;
 }

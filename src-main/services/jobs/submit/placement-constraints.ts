@@ -3,6 +3,7 @@ import { fail, FailureError, unwrapResult, type Result } from '../../../../share
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { parseRequirement, parseRequirementList } from '../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 
@@ -36,8 +37,7 @@ function parsePreference(preference: string, memberNamed: MemberNamed): string {
   const read = need === undefined || second !== undefined ? null : parseRequirement(need);
   if (need !== undefined && read?.ok === true && read.value.type !== 'program') return need;
   const { message } = member.failure;
-  const hint =
-    `To select machines by attribute, use for example tag:studio, gpu or ram>=32G. ${member.failure.hint ?? ''}`.trim();
+  const hint = msg('submit.selectByAttribute', { hint: member.failure.hint ?? '' }).trim();
   throw new FailureError(fail('bad-input', message, hint).failure);
 }
 

@@ -3,6 +3,7 @@ import { resultsPlaceholder } from '../../../../shared/domain/allowed-commands.t
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
 import { argvLengthMax } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { cmdCommandIndex } from '../../../windows/cmd-quoting.ts';
 import { fillCommand } from '../../common/fill-command.ts';
 import { placeholderNames, replaceBraces } from '../../common/placeholders.ts';
@@ -39,8 +40,8 @@ export function expandResultsPlaceholder(
     throw new FailureError(
       fail(
         'precondition-failed',
-        `The command would have ${words.length} arguments, more than ${argvLengthMax}.`,
-        "Have a shell list the files, such as: -- sh -c 'cat *.txt'",
+        msg('submit.tooManyArguments', { count: words.length, max: argvLengthMax }),
+        msg('submit.listFilesInShell'),
       ).failure,
     );
   return [...words];

@@ -1,3 +1,5 @@
+import { msg } from '../../../../shared/language/msg.ts';
+
 /** A row of a table, with its line number in the file. */
 export interface TableFileRow {
   readonly line: number;
@@ -18,19 +20,17 @@ export function rowWarnings(rows: readonly TableFileRow[], width: number): reado
   const spaced = rows.find(({ cells }) => cells.some(hasSpacesAround));
   const remarks: string[] = [];
   if (first !== undefined && looksLikeUnitsRow(first, rows.slice(1)))
-    remarks.push(`Line ${first.line} has text where all others have numbers: it still gets a task.`);
-  if (short !== undefined)
-    remarks.push(`Line ${short.line} has too few cells: it still gets a task, with empty values.`);
+    remarks.push(msg('submit.textAmongNumbers', { line: first.line }));
+  if (short !== undefined) remarks.push(msg('submit.tooFewCells', { line: short.line }));
   if (last !== undefined && last !== first && isSum(last))
-    remarks.push(`Line ${last.line} looks like the sum of the others: it still gets a task.`);
+    remarks.push(msg('submit.looksLikeTotal', { line: last.line }));
   if (spaced !== undefined) remarks.push(spacesRemark(spaced.line));
   return remarks;
 }
 
 export const hasSpacesAround = (text: string): boolean => text !== text.trim() && text.trim() !== '';
 
-export const spacesRemark = (line: number): string =>
-  `Line ${line} has spaces before or after a value: its task gets them, too.`;
+export const spacesRemark = (line: number): string => msg('submit.paddedCell', { line });
 
 const isSum = ({ cells }: TableFileRow): boolean =>
   sumWord.test(cells.find((cell) => cell.trim() !== '')?.trim() ?? '');

@@ -4,6 +4,7 @@ import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { Task } from '../../../core/tasks/job.ts';
 import { isRecord } from '../../common/stream-messages.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../files/inputs/folder-walk.ts';
@@ -34,8 +35,8 @@ export class AllUpToDateError extends FailureError {
     super(
       fail(
         'already-exists',
-        `Nothing is new: ${count === 1 ? 'its one task has' : `all ${count} tasks have`} succeeded before.`,
-        'To run them anyway, leave out --new-only.',
+        count === 1 ? msg('submit.onlyTaskUpToDate') : msg('submit.allUpToDate', { count }),
+        msg('submit.omitNewOnly'),
       ).failure,
     );
     this.reused = reused;
@@ -69,7 +70,7 @@ export async function skipUpToDateTasks(peer: ResultsPeer, plan: SubmissionPlan)
 }
 
 const skippedRemark = (done: number): string =>
-  `${done === 1 ? 'One task has' : `${done} tasks have`} succeeded before, and ${done === 1 ? 'is' : 'are'} left out.`;
+  done === 1 ? msg('submit.oneSkipped') : msg('submit.severalSkipped', { count: done });
 
 /** Compares the tasks of a plan with those of earlier jobs, which must come newest first. */
 class UpToDateCheck {

@@ -15,6 +15,7 @@ import type {
   StagedFile,
   TaskItem,
 } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../core/machine/limits.ts';
 import { mayBeLongJob } from '../../../core/tasks/long-jobs.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
@@ -80,20 +81,14 @@ export interface SubmissionPlan {
 export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmission): void {
   const what =
     each.type === 'messages'
-      ? 'take messages of a queue'
+      ? msg('submit.takeMessages')
       : lock !== undefined
-        ? 'take a lock'
+        ? msg('submit.takeLock')
         : after.length > 0
-          ? 'wait for other jobs'
+          ? msg('submit.waitForJobs')
           : null;
   if (assign !== 'balanced' || what === null) return;
-  refuse(
-    fail(
-      'bad-input',
-      `A job that this machine assigns itself cannot ${what}: that needs the coordinator.`,
-      'Let the coordinator assign the tasks: leave out --assign balanced.',
-    ),
-  );
+  refuse(fail('bad-input', msg('submit.balancedCannot', { what }), msg('submit.omitBalanced')));
 }
 
 /** Checks a submission and expands its globs. Throws a FailureError that names what is wrong. */
@@ -104,19 +99,14 @@ export async function planSubmission(
   claimedMessages: ClaimedMessages | null = null,
   gathered: readonly SelectedEntry[] = [],
 ): Promise<SubmissionPlan> {
-  if (!isAbsolute(submission.cwd)) refuse(fail('bad-input', `The folder ${submission.cwd} is not an absolute path.`));
+  if (!isAbsolute(submission.cwd))
+    refuse(fail('bad-input', msg('jobFile.folderNotAbsolute', { folder: submission.cwd })));
   const cwd = resolve(submission.cwd);
   const table = submission.each.type === 'rows' ? readTable(submission.each.text, submission.each.header) : null;
   const template = buildCommandTemplate(submission, table);
   checkOutputs(submission.outputs);
   if (submission.private === true && submission.resultsTo !== undefined)
-    refuse(
-      fail(
-        'bad-input',
-        'A private job cannot use a queue, because every member can read queues.',
-        'Leave out one of them.',
-      ),
-    );
+    refuse(fail('bad-input', msg('submit.privateJobWithQueue'), msg('submit.omitOne')));
   const folder = resolve(cwd, submission.outputFolder ?? '.');
   const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
   if (folderFailure !== null) throw new FailureError(folderFailure);
@@ -197,7 +187,9 @@ export async function storePlan(
   const ofTasks = new Map((await storeAll([...own.values()])).map((entry) => [entry.path, entry]));
   for (const path of unfinished) options.onUnstableFile?.(path);
   const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
-    filesOfItem(item).map(({ path }) => ofTasks.get(path) ?? refuse(fail('internal', `${path} was not stored.`)));
+    filesOfItem(item).map(
+      ({ path }) => ofTasks.get(path) ?? refuse(fail('internal', msg('submit.fileNotStored', { path }))),
+    );
   const manifest: JobManifest = {
     version: 1,
     submission: randomUUID(),
@@ -248,8 +240,12 @@ function checkPathConflicts(files: readonly SelectedFile[]): void {
       refuse(
         fail(
           'bad-input',
-          `${readableName(other)} and ${readableName(absolute)} would have the same path ${readableName(path)} in the task folder.`,
-          'Submit from a folder that contains both.',
+          msg('submit.pathsCollide', {
+            first: readableName(other),
+            second: readableName(absolute),
+            path: readableName(path),
+          }),
+          msg('submit.useCommonFolder'),
         ),
       );
     known.set(path, absolute);
@@ -271,13 +267,7 @@ function longListOf(each: CheckedSubmission['each']): CompactElementList | undef
   if (each.type !== 'lines' || each.lines.length <= tasksPerJobMax) return undefined;
   return (
     packLines(each.lines) ??
-    refuse(
-      fail(
-        'bad-input',
-        'An element contains the control character DEL.',
-        `Remove it, or give at most ${tasksPerJobMax} elements.`,
-      ),
-    )
+    refuse(fail('bad-input', msg('submit.delInElement'), msg('submit.removeDel', { max: tasksPerJobMax })))
   );
 }
 
@@ -285,9 +275,9 @@ function longListOf(each: CheckedSubmission['each']): CompactElementList | undef
 function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: CompactElementList): void {
   const isPlain = resultsTo === undefined && mayBeLongJob(spec);
   if (isPlain && count <= tasksPerLongJobMax) return;
-  const why = isPlain ? '' : ' Larger jobs must be assigned by the coordinator and must not report to a queue.';
-  const message = `The job has ${count} tasks: the limit is ${isPlain ? tasksPerLongJobMax : tasksPerJobMax}.`;
-  refuse(fail('limit-reached', `${message}${why}`, 'Split it, and submit a job for each part.'));
+  const why = isPlain ? '' : ` ${msg('submit.largeJobConditions')}`;
+  const message = msg('submit.tooManyTasks', { count, max: isPlain ? tasksPerLongJobMax : tasksPerJobMax });
+  refuse(fail('limit-reached', `${message}${why}`, msg('submit.splitJob')));
 }
 
 export const rangeLength = ({
@@ -306,7 +296,7 @@ async function planItems(
   template: CommandTemplate,
   table: ParsedTable | null,
 ): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
-  if (each.type === 'messages') refuse(fail('internal', 'The messages of the job were not taken.'));
+  if (each.type === 'messages') refuse(fail('internal', msg('submit.messagesNotTaken')));
   // `forEachMachine` fills in the items later, since the machines are not known here.
   if (each.type === 'machines') return { items: [], remarks: [] };
   if (each.type !== 'files') return { items: itemsOf(each, template, table), remarks: lineWarnings(each) };
@@ -321,7 +311,7 @@ function lineWarnings(each: CheckedSubmission['each']): readonly string[] {
   const empty = each.lines.findIndex((line) => line.trim() === '');
   const spaced = each.lines.findIndex(hasSpacesAround);
   return [
-    ...(empty < 0 ? [] : [`Line ${empty + 1} is empty but still gets a task.`]),
+    ...(empty < 0 ? [] : [msg('submit.emptyLine', { line: empty + 1 })]),
     ...(spaced < 0 ? [] : [spacesRemark(spaced + 1)]),
   ];
 }
@@ -353,13 +343,7 @@ function itemsOf(
     case 'range': {
       const count = rangeLength(each);
       if (count < 1)
-        refuse(
-          fail(
-            'bad-input',
-            `The range ${each.from} to ${each.to} is empty.`,
-            'The second number must not be below the first.',
-          ),
-        );
+        refuse(fail('bad-input', msg('submit.emptyRange', { from: each.from, to: each.to }), msg('submit.rangeOrder')));
       return Array.from({ length: count }, (_, position) => ({
         file: null,
         line: null,
@@ -398,11 +382,7 @@ function specOf(
   const bytes = Buffer.byteLength(JSON.stringify(spec));
   if (bytes > jobSpecBytesMax)
     refuse(
-      fail(
-        'limit-reached',
-        `Command and environment take ${bytes} bytes, more than ${jobSpecBytesMax}.`,
-        'Put long data into an input file.',
-      ),
+      fail('limit-reached', msg('submit.commandTooLarge', { bytes, max: jobSpecBytesMax }), msg('submit.useInputFile')),
     );
   return spec;
 }
@@ -426,13 +406,7 @@ function checkOutputs(outputs: readonly string[]): void {
   for (const output of outputs) {
     const outside = isAbsolute(output) || /^[A-Za-z]:/.test(output) || output.split(/[\\/]/).includes('..');
     if (outside || pathWithin(resolve('/'), resolve('/', output)) === null) {
-      refuse(
-        fail(
-          'bad-input',
-          `The output ${output} is not inside the task's own folder.`,
-          'Name outputs relative to the folder the program runs in.',
-        ),
-      );
+      refuse(fail('bad-input', msg('submit.outputOutsideFolder', { output }), msg('submit.useRelativeOutputs')));
     }
   }
 }

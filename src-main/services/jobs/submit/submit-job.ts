@@ -4,6 +4,7 @@ import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { FailureError, fail, type FailureCode, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { alternativesLevel, hasAlternatives } from '../../../../shared/domain/job-requirements.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import {
   taskStdinLevel,
   longJobsLevel,
@@ -142,8 +143,7 @@ async function submit(
   // Release the job's files: on a full disk they would block whatever frees space.
   if (!proposed.ok && !indeterminateFailures.has(proposed.failure.code)) await peer.submissions.forget(manifest);
   const answer = unwrapResult(proposed);
-  if (answer.type !== 'job-accepted')
-    throw new FailureError(fail('internal', 'The log gave the job no number.').failure);
+  if (answer.type !== 'job-accepted') throw new FailureError(fail('internal', msg('submit.noJobNumber')).failure);
   const { taskCount, inputBytes } = plan;
   if (plan.spec.private !== true && inputBytes > pieceBytes) void advertiseInputs(peer, manifest);
   return {
@@ -196,15 +196,17 @@ export async function planFor(
       : all;
   const few = submission.firstOnly === true ? planFirstTaskOnly(peer, wanted) : wanted;
   const plan = withJobDependencies(peer, submission, few);
-  if (plan.long !== undefined) requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks`, longJobsLevel);
+  if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), longJobsLevel);
   if (plan.long !== undefined && returnsFiles(plan.spec))
-    requireLevel(peer, `A job of more than ${tasksPerJobMax} tasks with results`, longResultsLevel);
-  if (plan.long?.type === 'some') requireLevel(peer, 'Skipping elements in a job this large', longResultsLevel);
-  if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, 'A requirement with alternatives', alternativesLevel);
+    requireLevel(peer, msg('feature.longJobWithResults', { max: tasksPerJobMax }), longResultsLevel);
+  if (plan.long?.type === 'some') requireLevel(peer, msg('feature.skippingInLongJob'), longResultsLevel);
+  if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, msg('feature.alternatives'), alternativesLevel);
   if (plan.items.some((item) => item.named !== undefined))
     requireLevel(
       peer,
-      submission.each.type === 'rows' ? 'A job over rows' : 'A job with {dir}, {noext} or the like',
+      submission.each.type === 'rows'
+        ? msg('feature.rows')
+        : msg('feature.namedPlaceholders', { examples: '{dir}, {noext}' }),
       namedPlaceholdersLevel,
     );
   checkOlderWorkers(plan, levelViewOf(peer));
@@ -257,7 +259,10 @@ async function storeSubmission(
 export function planWarnings(plan: SubmissionPlan): string[] {
   const { remarks } = plan;
   const more = remarks.length - warningsShown;
-  const warnings = [...remarks.slice(0, warningsShown), ...(more > 0 ? [`And ${more} more like these.`] : [])];
+  const warnings = [
+    ...remarks.slice(0, warningsShown),
+    ...(more > 0 ? [msg('submit.moreWarnings', { count: more })] : []),
+  ];
   if (!needsFolderPerTask(plan)) return warnings;
   const names =
     plan.long === undefined
@@ -267,8 +272,8 @@ export function planWarnings(plan: SubmissionPlan): string[] {
   const forAll = perTaskOutputPatterns(plan.spec.outputs, taskPlaceholderValues(plan))?.join(' ');
   return [
     ...warnings,
-    `Tasks may return files with the same names, so each gets a folder in ${plan.folder}, such as ${folders}.`,
-    ...(forAll === undefined ? [] : [`If their names differ, ask for “${forAll}” to get them all in one folder.`]),
+    msg('submit.folderPerTask', { folder: plan.folder, example: folders }),
+    ...(forAll === undefined ? [] : [msg('submit.useOneFolder', { pattern: forAll })]),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { isRecord } from '../../common/stream-messages.ts';
 import { rowWarnings, type TableFileRow } from './row-warnings.ts';
@@ -27,17 +28,13 @@ const lineCharsMax = 65_536;
 export function readTable(marked: string, hasHeader = true): ParsedTable {
   const text = stripCodeFence(marked.replace(/^\uFEFF/, ''));
   const table = /^\s*(\{\s*["}]|\[\s*\{)/.test(text) ? jsonTable(text) : csvTable(text, hasHeader);
-  if (table.rows.length === 0)
-    refuse(
-      'The table has no rows below its header.',
-      'Give at least one row, or add --no-header if the first row is data.',
-    );
+  if (table.rows.length === 0) refuse(msg('submit.noRows'), msg('submit.addRowOrNoHeader'));
   if (table.rows.length > tasksPerJobMax) {
-    const message = `The table has ${table.rows.length} rows: a job can have at most ${tasksPerJobMax} tasks.`;
-    throw new FailureError(fail('limit-reached', message, 'Split it, and submit a job for each part.').failure);
+    const message = msg('submit.tooManyRows', { count: table.rows.length, max: tasksPerJobMax });
+    throw new FailureError(fail('limit-reached', message, msg('submit.splitJob')).failure);
   }
   if (table.rows.some((row) => row.some((cell) => cell.includes('\0'))))
-    refuse('A cell contains a NUL character, which cannot be passed to a program.', 'Remove it.');
+    refuse(msg('submit.nulInCell'), msg('submit.removeIt'));
   return table;
 }
 
@@ -51,7 +48,7 @@ export function findColumn({ columns }: ParsedTable, name: string): number | nul
   const [found, second] = same.length > 0 ? same : alike;
   if (name.trim() === '') return null;
   if (found !== undefined && second !== undefined)
-    refuse(`Several columns are called ${name}.`, `Refer to the column by its number, such as {${found + 1}}.`);
+    refuse(msg('submit.duplicateColumn', { name }), msg('submit.useColumnNumber', { example: `{${found + 1}}` }));
   if (found !== undefined) return found;
   return /^[1-9]\d{0,4}$/.test(name) && Number(name) <= columns.length ? Number(name) - 1 : null;
 }
@@ -79,13 +76,17 @@ function csvTable(text: string, hasHeader: boolean): ParsedTable {
   const long = others.find(({ cells }) => filledWidth(cells) > columns.length);
   if (long !== undefined)
     refuse(
-      `Line ${long.line} has ${filledWidth(long.cells)} cells, but line ${header?.line ?? 1} names ${columns.length} columns.`,
-      'Put quotes around cells that contain the separator, and put the column names in the first line.',
+      msg('submit.tooManyCells', {
+        line: long.line,
+        cells: filledWidth(long.cells),
+        headerLine: header?.line ?? 1,
+        columns: columns.length,
+      }),
+      msg('submit.quoteSeparators'),
     );
   const above = rows.slice(0, Math.max(0, title)).map(({ cells }) => `“${cells[0] ?? ''}”`);
   const remarks: string[] = [];
-  if (above.length > 0)
-    remarks.push(`Taken as a title above the table, not as a row: ${above.slice(0, 3).join(', ')}.`);
+  if (above.length > 0) remarks.push(msg('submit.titleSkipped', { title: above.slice(0, 3).join(', ') }));
   remarks.push(...rowWarnings(others, filledWidth(columns)));
   return { columns, rows: others.map(({ cells }) => columns.map((_, at) => cells[at] ?? '')), hasHeader, remarks };
 }
@@ -119,10 +120,8 @@ function csvRows(text: string, delimiter: string, linesAbove: number, to = -1): 
     if (!(error instanceof CsvError)) throw error;
     const line = typeof error['lines'] === 'number' ? error['lines'] + linesAbove : 1;
     return refuse(
-      error.code === 'CSV_QUOTE_NOT_CLOSED'
-        ? 'A quote is opened and never closed.'
-        : `Line ${line}: a quote is misplaced.`,
-      'Put quotes around the whole cell, right beside the separators, and double those inside: "5"" disk".',
+      error.code === 'CSV_QUOTE_NOT_CLOSED' ? msg('submit.unclosedQuote') : msg('submit.misplacedQuote', { line }),
+      msg('submit.quoteWholeCell'),
     );
   }
 }
@@ -151,8 +150,8 @@ function detectSeparator(text: string): string {
   const [best, other] = readable.filter(({ alike }) => alike > 0 && alike === most);
   if (best !== undefined && other !== undefined)
     refuse(
-      `The cells may be separated by “${best.separator}” or by “${other.separator}”.`,
-      `Add a first line that names the separator: sep=${best.separator}`,
+      msg('submit.ambiguousSeparator', { first: best.separator, second: other.separator }),
+      msg('submit.nameSeparator', { separator: best.separator }),
     );
   return best?.separator ?? noSeparator;
 }
@@ -190,12 +189,14 @@ function jsonTable(text: string): ParsedTable {
 function jsonLines(text: string): readonly Readonly<Record<string, unknown>>[] {
   return text
     .split(/\r\n|\n|\r/)
-    .flatMap((line, at) => (line.trim() === '' ? [] : [jsonObject(line, `Line ${at + 1}`)]));
+    .flatMap((line, at) => (line.trim() === '' ? [] : [jsonObject(line, msg('jobFile.line', { line: at + 1 }))]));
 }
 
 function jsonArray(text: string): readonly Readonly<Record<string, unknown>>[] {
-  const list = jsonValue(text, 'The list');
-  return (Array.isArray(list) ? list : []).map((entry: unknown, at) => objectOf(entry, `Entry ${at + 1}`));
+  const list = jsonValue(text, msg('submit.theList'));
+  return (Array.isArray(list) ? list : []).map((entry: unknown, at) =>
+    objectOf(entry, msg('submit.entry', { number: at + 1 })),
+  );
 }
 
 const jsonObject = (text: string, where: string): Readonly<Record<string, unknown>> =>
@@ -204,14 +205,14 @@ const jsonObject = (text: string, where: string): Readonly<Record<string, unknow
 function objectOf(value: unknown, where: string): Readonly<Record<string, unknown>> {
   return isRecord(value) && !rawJson.isRawJSON(value)
     ? value
-    : refuse(`${where} is not a JSON object.`, 'Write one object per line, such as {"name": "Anna"}.');
+    : refuse(msg('submit.notJsonObject', { where }), msg('submit.oneObjectPerLine', { example: '{"name":"Anna"}' }));
 }
 
 function jsonValue(text: string, where: string): unknown {
   try {
     return JSON.parse(text, preserveNumbers) as unknown;
   } catch {
-    return refuse(`${where} is not valid JSON.`, 'Write one object per line, such as {"name": "Anna"}.');
+    return refuse(msg('submit.invalidJson', { where }), msg('submit.oneObjectPerLine', { example: '{"name":"Anna"}' }));
   }
 }
 

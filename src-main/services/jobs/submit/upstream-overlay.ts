@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { compileGlobMatcher } from '../../files/results/glob-matcher.ts';
 import { isSameFile } from '../../files/manifests/compare-files.ts';
@@ -74,8 +75,8 @@ export class UpstreamOverlay {
     throw new FailureError(
       fail(
         'precondition-failed',
-        `Job ${job} did not make ${readableName(file.path)}; the file of that name is older.`,
-        `See what it did: skein show ${job}`,
+        msg('submit.staleUpstreamFile', { job, path: readableName(file.path) }),
+        msg('submit.showJob', { job }),
       ).failure,
     );
   }
@@ -132,8 +133,8 @@ function refuseEarly({ path }: SelectedFile, job: number): never {
   throw new FailureError(
     fail(
       'precondition-failed',
-      `Job ${job} may still replace ${readableName(path)}, and this job would get the file as it is now.`,
-      `To read the files once its results are there, use --gather ${job} instead of --after.`,
+      msg('submit.upstreamMayReplace', { job, path: readableName(path) }),
+      msg('submit.gatherInsteadOfAfter', { job }),
     ).failure,
   );
 }

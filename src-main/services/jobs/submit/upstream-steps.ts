@@ -3,6 +3,7 @@ import type { ReusedTasks, Workflow } from '../../../../shared/contract/workflow
 import { decodeJobDependency, parseAfterOption } from '../../../../shared/domain/job-dependencies.ts';
 import { FailureError, fail, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { jobId, type JobId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { parseJobSelector } from '../../common/name-resolution.ts';
 import type { SelectedFile } from '../../files/inputs/folder-walk.ts';
@@ -81,15 +82,17 @@ export async function findUpstreamSteps(
 /** Throws `precondition-failed` while large results of a job are kept on their workers. */
 export function requireFetched({ delivery }: ResultsPeer, id: number): void {
   if (delivery.stateOf(jobId(id))?.deferred === undefined) return;
-  const message = `The results of job ${id} are still on their workers.`;
-  throw new FailureError(fail('precondition-failed', message, `Fetch them first: skein fetch ${id}`).failure);
+  const message = msg('submit.resultsOnWorkers', { id });
+  throw new FailureError(fail('precondition-failed', message, msg('submit.fetchFirst', { id })).failure);
 }
 
 /** Throws `bad-input` for a selector that names a task. */
 export function selectWholeJob({ replica, self }: Pick<ResultsPeer, 'replica' | 'self'>, selector: string): JobId {
   const { job, index } = parseJobSelector(replica.state(), self, selector);
   if (index === null) return job;
-  throw new FailureError(fail('bad-input', `${selector} is a task.`, 'A job can only follow whole jobs.').failure);
+  throw new FailureError(
+    fail('bad-input', msg('submit.selectorIsTask', { selector }), msg('submit.followWholeJobs')).failure,
+  );
 }
 
 async function lineageOf(peer: ResultsPeer, job: Job): Promise<{ links: readonly Link[]; reused: ReusedTasks }> {

@@ -2,6 +2,7 @@ import type { TaskTable } from '../../../core/tasks/task-table.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 
 /** The most tasks sampled, evenly across the job. */
 const samplesMax = 64;
@@ -91,10 +92,13 @@ const [secondMs, minuteMs, hourMs] = [1_000, 60_000, 3_600_000];
 
 /** Formats a remaining time, rounded to match the precision of an estimate: “about 4 min left”. */
 export function formatJobTimeLeft(leftMs: number): string {
-  if (leftMs < 10 * secondMs) return 'a few seconds left';
-  if (leftMs < minuteMs) return `about ${10 * Math.ceil(leftMs / (10 * secondMs))} s left`;
+  if (leftMs < 10 * secondMs) return msg('status.fewSecondsLeft');
+  if (leftMs < minuteMs) return msg('status.secondsLeft', { seconds: 10 * Math.ceil(leftMs / (10 * secondMs)) });
   const minutes = Math.ceil(leftMs / minuteMs);
-  if (leftMs < hourMs) return `about ${minutes < 10 ? minutes : 5 * Math.ceil(minutes / 5)} min left`;
+  if (leftMs < hourMs)
+    return msg('status.minutesLeft', { minutes: minutes < 10 ? minutes : 5 * Math.ceil(minutes / 5) });
   const halves = Math.ceil(leftMs / (hourMs / 2));
-  return halves < 20 ? `about ${halves / 2} h left` : `about ${Math.ceil(halves / 2)} h left`;
+  return halves < 20
+    ? msg('status.hoursLeft', { hours: halves / 2 })
+    : msg('status.hoursLeft', { hours: Math.ceil(halves / 2) });
 }

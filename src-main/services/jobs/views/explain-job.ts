@@ -1,6 +1,7 @@
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { explainJob, explainTask } from '../../../core/tasks/explain-placement.ts';
 import { narrowJobToTask, type Job, type Task } from '../../../core/tasks/job.ts';
 import { whyIneligible, type Worker } from '../../../core/tasks/placement.ts';
@@ -42,7 +43,7 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
   const unreachable = unreachableReason(peer, job, single ? task : null);
   const why =
     unreachable !== null
-      ? `It waits: ${unreachable.reason}. ${unreachable.hint}`.trimEnd()
+      ? msg('status.waitsBecause', { reason: unreachable.reason, hint: unreachable.hint }).trimEnd()
       : `${formatDeputyNote(peer, job)}${unschedulable === null ? '' : `${toSentence(unschedulable.words)} `}${sentence}`;
   const unavailableReason = (node: NodeId): string | null => {
     const worker = view.workers.find((each) => each.node === node);
@@ -50,7 +51,7 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
   };
   const suspension = single ? formatTaskSuspension(peer, job, task) : '';
   return {
-    sentence: `${why}${suspension === '' ? '' : ` It ${suspension}.`}`,
+    sentence: `${why}${suspension === '' ? '' : ` ${msg('placement.jobStatus', { state: suspension })}`}`,
     machines: [
       ...machines.map((machine) => ({
         node: nodeRef(peer.membership, machine.node),
@@ -71,7 +72,7 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
 const formatDeputyNote = (peer: ExplainDependencies, job: Job): string =>
   job.endedAt !== null || peer.jobs.view.isSubmitterPresent(job)
     ? ''
-    : `${nodeRef(peer.membership, job.submitter).name} is offline, and the others continue without it. `;
+    : `${msg('status.continuesWithout', { name: nodeRef(peer.membership, job.submitter).name })} `;
 
 /** The sleeping machines that could run the job, and whether they were woken. */
 function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['machines'] {
@@ -86,9 +87,9 @@ function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['mac
 
 function formatWakeStatus(peer: ExplainDependencies, node: NodeId): string {
   const last = peer.waker.lastOf(node);
-  if (last === null) return 'is asleep: it is woken when no other machine has capacity';
-  const again = last.times === 1 ? '' : `, ${last.times} times so far`;
-  return `woken up ${formatApproximateDuration(last.agoMs)} ago${again}: not online yet`;
+  if (last === null) return msg('status.asleep');
+  const again = last.times === 1 ? '' : `, ${msg('status.timesSoFar', { times: last.times })}`;
+  return msg('status.wokenNotOnline', { duration: formatApproximateDuration(last.agoMs), again });
 }
 
 /** The machines too old to follow the job's log. They only take tasks from the coordinator until they are updated. */
@@ -99,7 +100,7 @@ function olderMachines(peer: ExplainDependencies, { id }: Job): Explanation['mac
     .filter((member) => log?.isOutdated(member.id))
     .map(({ id: node }) => ({
       node: nodeRef(peer.membership, node),
-      verdict: 'needs an update: its version of Skein takes tasks from the coordinator only',
+      verdict: msg('status.needsUpdateToTake'),
       eligible: false,
     }));
 }
@@ -122,7 +123,7 @@ function formatUnsignedNote(peer: ExplainDependencies, job: Job, node: NodeId): 
       worker.node === node && worker.accepts.from === 'listed' && worker.accepts.members.includes(job.submitter),
   );
   if (job.signature !== undefined || !isNamed || job.submitter === node) return '';
-  return `; the job has no signature of ${nodeRef(peer.membership, job.submitter).name}, as it was submitted before every machine understood them`;
+  return `; ${msg('status.unsignedJob', { name: nodeRef(peer.membership, job.submitter).name })}`;
 }
 
 function taskHistory(peer: ExplainDependencies, task: Task): string[] {
@@ -132,7 +133,16 @@ function taskHistory(peer: ExplainDependencies, task: Task): string[] {
       attempt.endedAt === null
         ? attempt.state
         : `${attempt.state}${attempt.outcome === null ? '' : ` (${formatAttemptOutcome(attempt.outcome)})`}`;
-    const what = `${task.job}.${task.index} attempt ${attempt.number} on ${where}, token ${attempt.token}: ${end}.`;
-    return [what, ...(attempt.reason === '' ? [] : [`Chosen because: ${attempt.reason}.`])].join(' ');
+    const what = msg('status.attemptHistory', {
+      job: task.job,
+      index: task.index,
+      number: attempt.number,
+      where,
+      token: attempt.token,
+      end,
+    });
+    return [what, ...(attempt.reason === '' ? [] : [msg('status.chosenBecause', { reason: attempt.reason })])].join(
+      ' ',
+    );
   });
 }

@@ -2,17 +2,19 @@ import { transferText, type TaskTransferProgress } from '../../files/transfer/tr
 import { assertNever } from '../../../../shared/assert.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import { metStopCondition } from '../../../core/tasks/stop-condition.ts';
 import type { ProgressReport } from '../output/task-progress.ts';
+import { currentWording } from '../../../../shared/language/stored-text.ts';
 
 const exitCodeMeanings: Readonly<Record<number, string>> = {
-  126: 'the program may not be executed',
-  127: 'the shell found no such program',
+  126: msg('status.exitNotExecutable'),
+  127: msg('status.exitNotFound'),
   130: 'interrupted',
-  137: 'killed, probably out of memory',
-  139: 'crashed with a memory fault',
-  143: 'asked to terminate',
+  137: msg('status.exitKilled'),
+  139: msg('status.exitSegfault'),
+  143: msg('status.exitTerminated'),
 };
 
 /** Describes how an attempt ended. */
@@ -22,19 +24,19 @@ export function formatAttemptOutcome(outcome: AttemptOutcome | null): string {
     case 'exited': {
       const meaning = exitCodeMeanings[outcome.exitCode];
       return outcome.exitCode === 0
-        ? 'exit code 0'
-        : `exit code ${outcome.exitCode}${meaning === undefined ? '' : `: ${meaning}`}`;
+        ? msg('status.exitZero')
+        : msg('status.exitCode', { exitCode: outcome.exitCode, detail: meaning === undefined ? '' : `: ${meaning}` });
     }
     case 'signalled':
-      return `ended by ${outcome.signal}`;
+      return msg('status.signalled', { signal: outcome.signal });
     case 'timed-out':
-      return 'ran longer than its time limit';
+      return msg('status.overTimeLimit');
     case 'cancelled':
       return 'cancelled';
     case 'rejected':
-      return `refused: ${outcome.reason}`;
+      return msg('log.refused', { message: outcome.reason });
     case 'lost':
-      return 'its machine was lost';
+      return msg('status.machineLost');
     case 'returned':
     case 'broken':
       return outcome.reason;
@@ -52,23 +54,29 @@ export function formatTaskStatus(
 ): string {
   const latest = task.attempts.at(-1);
   if (progress !== null && latest !== undefined && task.state === 'running') {
-    const far = `running on ${name(latest.node)}, ${progress.percent} %`;
+    const far = msg('status.runningWithProgress', { machine: name(latest.node), percent: progress.percent });
     return progress.text === '' ? far : `${far}: ${progress.text}`;
   }
   if (transfer !== null && latest !== undefined && (task.state === 'fetching' || task.state === 'uploading'))
-    return `${task.state} on ${name(latest.node)}: ${transferText(transfer)}`;
+    return msg('status.stateOnMachine', {
+      state: task.state,
+      machine: name(latest.node),
+      detail: transferText(transfer),
+    });
   switch (task.state) {
     case 'assigned':
     case 'fetching':
     case 'running':
     case 'uploading':
-      return latest === undefined ? task.reason : `${task.state} on ${name(latest.node)}: ${latest.reason}`;
+      return latest === undefined
+        ? currentWording(task.reason)
+        : msg('status.stateOnMachine', { state: task.state, machine: name(latest.node), detail: latest.reason });
     case 'succeeded':
-      return latest === undefined ? '' : `succeeded on ${name(latest.node)}`;
+      return latest === undefined ? '' : msg('status.succeededOn', { machine: name(latest.node) });
     default:
       return (
-        task.reason ||
-        (task.state === 'waiting' ? 'waiting for a machine' : formatAttemptOutcome(latest?.outcome ?? null))
+        currentWording(task.reason) ||
+        (task.state === 'waiting' ? msg('status.waitingForMachine') : formatAttemptOutcome(latest?.outcome ?? null))
       );
   }
 }
@@ -86,10 +94,11 @@ export function formatJobStatus(
   const { counts, taskCount } = job;
   const done = counts.succeeded + counts.failed + counts.cancelled + counts['timed-out'];
   if (job.endedAt !== null) {
-    if (counts.succeeded === taskCount) return taskCount === 1 ? 'succeeded' : `all ${taskCount} tasks succeeded`;
+    if (counts.succeeded === taskCount)
+      return taskCount === 1 ? 'succeeded' : msg('status.allSucceeded', { taskCount });
     const parts = [
       [counts.failed, 'failed'],
-      [counts['timed-out'], 'timed out'],
+      [counts['timed-out'], msg('status.timedOut')],
       [counts.cancelled, 'cancelled'],
       [counts.succeeded, 'succeeded'],
     ] as const;
@@ -98,12 +107,15 @@ export function formatJobStatus(
       .filter(([count]) => count > 0)
       .map(([count, word]) => (taskCount === 1 ? word : `${count} ${word}`))
       .join(', ');
-    return isStopped ? `stopped after ${job.spec.stopAfter ?? ''}: ${ended}` : ended;
+    return isStopped ? msg('status.stoppedAfter', { condition: job.spec.stopAfter ?? '', counts: ended }) : ended;
   }
   const live = counts.assigned + counts.fetching + counts.running + counts.uploading;
-  if (live === 0 && counts.waiting > 0) return waiting || 'waiting for a machine';
-  const moving = transfer === null ? '' : `, files being transferred: ${transferText(transfer)}`;
+  if (live === 0 && counts.waiting > 0) return waiting || msg('status.waitingForMachine');
+  const moving = transfer === null ? '' : `, ${msg('status.transferring', { transfer: transferText(transfer) })}`;
   const soon = left === '' ? '' : `, ${left}`;
-  const progress = taskCount === 1 ? job.state : `${done} of ${taskCount} done, ${live} running${soon}${moving}`;
-  return waiting === '' || counts.waiting === 0 ? progress : `${progress}; the others wait: ${waiting}`;
+  const progress =
+    taskCount === 1
+      ? job.state
+      : msg('status.jobProgress', { done, taskCount, live, timeLeft: soon, transfer: moving });
+  return waiting === '' || counts.waiting === 0 ? progress : msg('status.othersWait', { progress, waiting });
 }

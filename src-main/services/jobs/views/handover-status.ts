@@ -1,6 +1,7 @@
 import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { quorumOf, findVoter } from '../../../core/paxos/voters.ts';
 import { jobDependenciesOf } from '../../../core/tasks/job-dependencies.ts';
 import { isExclusive, type Job } from '../../../core/tasks/job.ts';
@@ -28,12 +29,14 @@ export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new 
     return undefined;
   const { view, stores } = peer.jobs;
   const state = peer.replica.state();
-  const needed = (why: string): JobView['handover'] => ({ state: 'needed', words: `Keep this machine on: ${why}.` });
-  const done = { state: 'done', words: 'You can close this machine now. The results arrive when it is back.' } as const;
-  if (!view.isResilient(job)) return needed('not all machines have been updated');
+  const needed = (why: string): JobView['handover'] => ({
+    state: 'needed',
+    words: msg('status.keepMachineOn', { why }),
+  });
+  const done = { state: 'done', words: msg('status.mayCloseMachine') } as const;
+  if (!view.isResilient(job)) return needed(msg('status.notAllUpdated'));
   const isAgreed = stores.of(job.id)?.owner === null;
-  if (isAgreed && !hasMajorityWithout(peer, peer.self))
-    return needed('this job needs a majority, and the others have none without it');
+  if (isAgreed && !hasMajorityWithout(peer, peer.self)) return needed(msg('status.neededForMajority'));
   for (const { job: id } of jobDependenciesOf(job.spec)) {
     const before = state.tasks.job(id);
     const handover = before === null || seen.has(id) ? undefined : handoverStatus(peer, before, seen.add(id));
@@ -42,25 +45,23 @@ export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new 
   const runsHere = state.tasks.openOn(peer.self).some(({ key }) => key.job === job.id);
   const hasAllStarted = job.counts.waiting + job.counts.assigned + job.counts.fetching === 0;
   if (hasAllStarted && !runsHere && (isAgreed || !isExclusive(job.spec))) return done;
-  if (view.needsSubmitter(job)) return needed('only it may start the tasks of this job');
+  if (view.needsSubmitter(job)) return needed(msg('status.onlySubmitterAssigns'));
   if (runsHere && (job.spec.once === true || job.spec.eachMachine === true))
-    return needed('it runs a task that no other machine can take over');
+    return needed(msg('status.runsUnmovableTask'));
   const [candidate] = inputReplicaCandidates(job, view, state);
-  if (candidate === undefined) return needed('no other machine can take over this job now');
+  if (candidate === undefined) return needed(msg('status.noDeputy'));
   const [copy] = view.copiesOf(job);
   if (copy?.tasks === job.taskCount) return done;
   const { name } = nodeRef(peer.membership, copy?.node ?? candidate);
   const { files } = job.spec;
   const bytesLeft = copy?.bytesLeft ?? (files && files.sharedBytes + files.ownBytes * job.taskCount);
-  if (bytesLeft === undefined)
-    return { state: 'copying', words: `Keep this machine on: the inputs still have to be copied to ${name}.` };
-  if (copy?.error)
-    return { state: 'needed', words: `Keep this machine on: the inputs could not be copied to ${name}. ${copy.error}` };
+  if (bytesLeft === undefined) return { state: 'copying', words: msg('status.inputsNotCopied', { name }) };
+  if (copy?.error) return { state: 'needed', words: msg('status.inputCopyFailed', { name, error: copy.error }) };
 
   return {
     state: 'copying',
     bytesLeft,
-    words: `Keep this machine on: ${formatIecSize(bytesLeft)} still to copy to ${name}.`,
+    words: msg('status.inputsLeftToCopy', { size: formatIecSize(bytesLeft), name }),
   };
 }
 

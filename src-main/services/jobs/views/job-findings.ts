@@ -1,5 +1,6 @@
 import type { Finding } from '../../../../shared/contract/diagnosis.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import type { RetainedResults } from '../../files/results/retained-results.ts';
 import type { JobManager } from '../job-manager.ts';
 import type { LocalFaultBreaker } from '../run/fault-breaker.ts';
@@ -12,9 +13,9 @@ export function faultNotice({
   readonly jobs: JobManager;
   readonly faults: LocalFaultBreaker;
 }): string {
-  if (faults.message !== null) return `A fault on this machine prevents tasks from running here: ${faults.message}`;
+  if (faults.message !== null) return msg('status.localFault', { message: faults.message });
   const failure = jobs.logs.all.find((log) => log.failure !== null)?.failure;
-  return failure ? `This machine cannot store its list of jobs: ${failure.message}` : '';
+  return failure ? msg('status.cannotStoreJobs', { message: failure.message }) : '';
 }
 
 export interface JobFindingsDependencies {
@@ -31,14 +32,14 @@ export function* jobFindings(peer: JobFindingsDependencies): Generator<Finding> 
       about: 'swarm',
       state: 'bad',
       text: fault,
-      next: 'Check the free space and the permissions of its home folder. Skein tries again by itself.',
+      next: msg('status.checkHomeFolder'),
     };
   const { tasks, bytes, lastError } = peer.keptResults.waiting;
   if (tasks > 0)
     yield {
       about: 'swarm',
       state: 'notice',
-      text: `Results wait here for the machines that asked for them: ${formatIecSize(bytes)}.`,
-      next: lastError === '' ? '' : `The last delivery failed: ${lastError}`,
+      text: msg('status.resultsWaitHere', { bytes: formatIecSize(bytes) }),
+      next: lastError === '' ? '' : msg('status.lastDeliveryFailed', { lastError }),
     };
 }

@@ -1,6 +1,7 @@
 import type { AttemptView, Job as JobView, JobDetail, Task as TaskView } from '../../../../shared/contract/tasks.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
 import type { Attempt, AttemptOutcome, JobManifest, TaskState } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { findAwaitedFasterWorker } from '../../../core/tasks/explain-placement.ts';
 import { describeUnmetDependencies } from '../../../core/tasks/job-dependencies.ts';
 import { narrowJobToTask, liveCount, priorityOf, whyHeldBack, type Job, type Task } from '../../../core/tasks/job.ts';
@@ -168,12 +169,12 @@ function hintFor(peer: JobViewDependencies, job: Job): string {
   const [first] = peer.replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks;
   const { outcome, node: last } = first?.attempts.at(-1) ?? {};
   if (outcome?.type === 'broken' && last !== undefined)
-    return `Last error, on ${nodeRef(peer.membership, last).name}: ${outcome.reason}`;
+    return msg('status.lastError', { name: nodeRef(peer.membership, last).name, reason: outcome.reason });
   const owner = blockingOwner(peer, job);
-  if (owner !== undefined) return `The owner of ${owner.name} can allow it with “skein accept”.`;
+  if (owner !== undefined) return msg('status.ownerCanAllow', { name: owner.name });
   const asked = boundTo(asFirstWaiting(peer, job).spec) ?? [];
   if (asked[0] === undefined || workersFor(peer, job).some(({ node }) => asked.includes(node))) return '';
-  return `Turn on ${nodeRef(peer.membership, asked[0]).name}.`;
+  return msg('status.turnOn', { name: nodeRef(peer.membership, asked[0]).name });
 }
 
 /** The scheduler's placement view for this job. */
@@ -207,18 +208,18 @@ export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
   const unreachable = unreachableReason(peer, whole);
   if (unreachable !== null) return unreachable.reason;
   const awaited = describeUnmetDependencies(state.tasks, job.spec);
-  if (awaited !== null) return `it waits ${awaited}`;
+  if (awaited !== null) return msg('status.waitsUntil', { awaited });
   const held = whyHeldBack(job);
-  if (held !== null) return `it ${held}`;
+  if (held !== null) return msg('status.jobIsHeld', { held });
   const { lock } = job.spec;
   const holder = lock === null ? null : (state.locks.get(lock)?.holders[0] ?? null);
   if (lock !== null && holder !== null && !holder.owner.startsWith(`attempt:${job.id}.`)) {
-    return `the lock ${lock} is held by ${nodeRef(peer.membership, holder.node).name} (${holder.label})`;
+    return msg('status.lockHeldBy', { lock, name: nodeRef(peer.membership, holder.node).name, label: holder.label });
   }
   if (lock !== null && holder === null && (state.locks.get(lock)?.delays.length ?? 0) > 0) {
-    return `the lock ${lock} was lost by its holder and is blocked until its delay ends`;
+    return msg('status.lockInDelay', { lock });
   }
-  if (lock !== null && state.tasks.attemptsUnder(lock) > 0) return `the lock ${lock} lets one task run at a time`;
+  if (lock !== null && state.tasks.attemptsUnder(lock) > 0) return msg('status.lockSerializesTasks', { lock });
   const workers = workersFor(peer, job);
   const unschedulable = findUnmetRequirements(peer, job);
   if (unschedulable !== null) return unschedulable.words;
@@ -234,15 +235,17 @@ export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
   if (obstacle !== null) return obstacle.reason;
   const taken = (worker: Worker): TaskResources => state.tasks.takenOn(worker.node);
   if (able.some((worker) => hasCapacityFor(job, worker, taken(worker)))) return formatFasterMachine(peer, job);
-  const machines = `the ${able.length === 1 ? 'machine' : `${able.length} machines`} that may run it`;
+  const machines = msg('status.eligibleMachines', {
+    machines: able.length === 1 ? 'machine' : msg('status.machineCount', { count: able.length }),
+  });
   return able.every((worker) => taken(worker).slots + job.spec.slots > worker.slots)
-    ? `all slots of ${machines} are taken`
-    : `other tasks are using the memory or the cores of ${machines}`;
+    ? msg('status.slotsTaken', { machines })
+    : msg('status.resourcesTaken', { machines });
 }
 
 function formatFasterMachine(peer: WaitReasonDependencies, job: Job): string {
   const sooner = findAwaitedFasterWorker(placementOf(peer, job), job);
-  return sooner === null ? '' : `${sooner} is expected to finish it sooner than the free machines`;
+  return sooner === null ? '' : msg('status.fasterMachineExpected', { machine: sooner });
 }
 
 function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: JobManifest | null): TaskView {
@@ -257,7 +260,7 @@ function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: Job
     reason:
       (task.state === 'waiting' ? unreachableReason(peer, job, task)?.reason : undefined) ??
       (task.state === 'waiting' && task.reason === ''
-        ? whyWaiting(peer, narrowJobToTask(job, task.index)) || 'about to be assigned'
+        ? whyWaiting(peer, narrowJobToTask(job, task.index)) || msg('status.aboutToBeAssigned')
         : formatTaskSuspension(peer, job, task) ||
           formatTaskStatus(task, name, peer.transfers.progressOf(job.id, task.index), progress)),
     progress: task.state === 'running' ? (progress ?? undefined) : undefined,

@@ -1,5 +1,6 @@
 import { awaitingConsentReason } from '../../../../shared/domain/accept-limits.ts';
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { whyIneligible, type Worker } from '../../../core/tasks/placement.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
@@ -33,5 +34,8 @@ export function formatTaskSuspension(
   const node = task.state === 'running' ? task.attempts.at(-1)?.node : undefined;
   const unavailability = node === undefined || node === submitter ? null : peer.hints.unavailabilityOf(node);
   if (node === undefined || unavailability === null) return '';
-  return `suspended on ${nodeRef(peer.membership, node).name}: ${formatUnavailability(unavailability, Date.now())}`;
+  return msg('status.suspendedOn', {
+    name: nodeRef(peer.membership, node).name,
+    unavailability: formatUnavailability(unavailability, Date.now()),
+  });
 }

@@ -4,6 +4,7 @@ import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { JobManager } from '../job-manager.ts';
 import type { Replica } from '../../replica/replica.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 
 export interface UnmetRequirements {
   /** The reason as text, such as “no machine has what it needs; …”. */
@@ -54,19 +55,19 @@ export function unmetRequirementsAmong(candidates: readonly Candidate[]): UnmetR
   const isFit = ({ lacks }: Candidate): boolean => lacks?.length === 0;
   if (candidates.some((each) => each.isHere && isFit(each))) return null;
   const fit = candidates.find(isFit);
-  if (fit !== undefined) return { words: `${fit.name} meets its requirements but is offline`, isHopeless: false };
+  if (fit !== undefined) return { words: msg('status.suitableMachineOffline', { name: fit.name }), isHopeless: false };
   const unknown = candidates.find(({ lacks }) => lacks === null);
   if (unknown !== undefined)
     return {
-      words: `no machine is known to meet its requirements; ${unknown.name} has not reported yet`,
+      words: msg('status.requirementsUnknown', { name: unknown.name }),
       isHopeless: false,
     };
   const [closest] = candidates.toSorted((left, right) => (left.lacks?.length ?? 0) - (right.lacks?.length ?? 0));
   return {
     words:
       closest === undefined
-        ? 'every machine that could run it is excluded'
-        : `no machine meets its requirements; ${closest.name} comes closest, but ${(closest.lacks ?? []).join(' and ')}`,
+        ? msg('status.allExcluded')
+        : msg('status.requirementsUnmet', { name: closest.name, lacks: (closest.lacks ?? []).join(' and ') }),
     isHopeless: true,
   };
 }

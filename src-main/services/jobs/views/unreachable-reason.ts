@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { waitingTasks } from '../../../core/tasks/job-record.ts';
 import { narrowJobToTask, isOpen, type Job, type Task } from '../../../core/tasks/job.ts';
 import { whyIneligible } from '../../../core/tasks/placement.ts';
@@ -7,6 +8,7 @@ import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { ResultDelivery } from '../../files/results/result-delivery.ts';
 import type { JobManager } from '../job-manager.ts';
+import { currentWording } from '../../../../shared/language/stored-text.ts';
 
 /** Why a job or task waits, and a hint at what would end the wait. */
 interface WaitReason {
@@ -34,13 +36,13 @@ function missingWriter(peer: AbsenceDependencies, job: Job): WaitReason | null {
   if (store === null || store.writer !== null) return null;
   if (store.owner === null)
     return {
-      reason: 'this job needs a majority of the voters, and no coordinator is reachable',
-      hint: 'Turn on the voters that “skein status” names.',
+      reason: msg('status.needsMajority'),
+      hint: msg('status.turnOnVoters'),
     };
   const failure = job.submitter === peer.self ? peer.jobs.logs.own.failure : null;
-  if (failure !== null) return { reason: failure.message, hint: 'See “skein doctor”.' };
+  if (failure !== null) return { reason: failure.message, hint: msg('status.seeDoctor') };
   return {
-    reason: `${nameOf(peer, job.submitter)} is unreachable, and no other machine has taken over its jobs yet`,
+    reason: msg('status.noDeputyYet', { machine: nameOf(peer, job.submitter) }),
     hint: '',
   };
 }
@@ -54,10 +56,7 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
     task.index < startable && !task.attempts.some(isOpen) && view.delayMs(job, task) === 0;
   let first: Task | null = null;
   for (const task of selectedTask === null ? waitingTasks(record) : [selectedTask]) {
-    if (isReady(task))
-      return catchUp.holds(job)
-        ? { reason: 'this machine was disconnected and is catching up with the others', hint: '' }
-        : null;
+    if (isReady(task)) return catchUp.holds(job) ? { reason: msg('status.catchingUp'), hint: '' } : null;
     first ??= task;
     if (task.attempts.length === 0) break;
   }
@@ -66,39 +65,42 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
   if (silent !== undefined) return silentWorker(peer, job, first, silent.node);
   if (first.index < startable)
     return {
-      reason: `it will be retried in ${formatApproximateDuration(view.delayMs(job, first))}; last time: ${first.reason}`,
+      reason: msg('status.retryIn', {
+        delay: formatApproximateDuration(view.delayMs(job, first)),
+        reason: currentWording(first.reason),
+      }),
       hint: '',
     };
   const name = nameOf(peer, job.submitter);
   return {
     reason: view.needsSubmitter(job)
-      ? `only ${name} may start its tasks, and it is unreachable`
-      : `its remaining inputs are on ${name}, which is unreachable`,
-    hint: `Turn on ${name}.`,
+      ? msg('status.assignerUnreachable', { name })
+      : msg('status.inputsUnreachable', { name }),
+    hint: msg('status.turnOn', { name }),
   };
 }
 
 function silentWorker(peer: AbsenceDependencies, job: Job, task: Task, node: NodeId): WaitReason {
   const { view, catchUp } = peer.jobs;
   const name = nameOf(peer, node);
-  const silence = `${name} is unreachable and may still be running it`;
+  const silence = msg('status.workerUnreachable', { name });
   const id = `${job.id}.${task.index}`;
   const mayMove =
     task.index < view.startableTasks(job) &&
     view.workers(job).some((worker) => whyIneligible(narrowJobToTask(job, task.index), worker) === null);
-  if (!mayMove || catchUp.holds(job)) return { reason: silence, hint: `Turn on ${name}.` };
+  if (!mayMove || catchUp.holds(job)) return { reason: silence, hint: msg('status.turnOn', { name }) };
   if (job.spec.once === true)
     return {
       reason: silence,
-      hint: `Turn on ${name}, or start the task again with “skein cancel ${id}” and “skein retry ${id}”.`,
+      hint: msg('status.turnOnOrRestart', { name, id }),
     };
   const delayMs = view.delayMs(job, task);
-  if (delayMs === Infinity) return { reason: `${name} is back, and about to report`, hint: '' };
+  if (delayMs === Infinity) return { reason: msg('status.workerBack', { name }), hint: '' };
   const next =
     delayMs === 0
-      ? 'a second attempt starts when a slot is idle'
-      : `a second attempt may start in ${formatApproximateDuration(delayMs)}`;
-  return { reason: `${silence}; ${next}`, hint: `Turn on ${name}, or wait.` };
+      ? msg('status.secondAttemptWhenIdle')
+      : msg('status.secondAttemptIn', { delay: formatApproximateDuration(delayMs) });
+  return { reason: `${silence}; ${next}`, hint: msg('status.turnOnOrWait', { name }) };
 }
 
 function missingResults(peer: AbsenceDependencies, job: Job): WaitReason | null {
@@ -108,13 +110,13 @@ function missingResults(peer: AbsenceDependencies, job: Job): WaitReason | null 
   const name = nameOf(peer, node);
   if (!peer.membership.isMember(node))
     return {
-      reason: `results were lost with ${name}, which was removed`,
-      hint: `Run the task again with “skein retry ${job.id}.${task.index}”.`,
+      reason: msg('status.resultsLost', { name }),
+      hint: msg('status.retryTask', { id: job.id, index: task.index }),
     };
   if (peer.jobs.view.workers().some((worker) => worker.node === node))
-    return { reason: `results are on their way from ${name}`, hint: '' };
+    return { reason: msg('status.resultsInTransit', { name }), hint: '' };
   return {
-    reason: `results are still on ${name}, which is unreachable`,
-    hint: `Turn on ${name}, or run the task again with “skein retry ${job.id}.${task.index}”.`,
+    reason: msg('status.resultsUnreachable', { name }),
+    hint: msg('status.turnOnOrRetry', { name, id: job.id, index: task.index }),
   };
 }

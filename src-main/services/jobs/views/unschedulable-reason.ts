@@ -2,6 +2,7 @@ import { awaitingConsentReason } from '../../../../shared/domain/accept-limits.t
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { isJobAllowedOn } from '../../../core/tasks/job.ts';
 import { whyIneligible, withoutOwnerPolicy, type Worker } from '../../../core/tasks/placement.ts';
 import { workerUnavailableReason } from './unavailable-reason.ts';
@@ -32,7 +33,10 @@ export function unschedulableReason(
   if (candidates.length === 0) {
     const missing = boundTo(job.spec)?.map(name).join(' or ');
     return {
-      reason: missing === undefined ? 'no machine is online to run it' : `it requires ${missing}, currently offline`,
+      reason:
+        missing === undefined
+          ? msg('status.noMachineOnline')
+          : msg('status.requiredMachineOffline', { machines: missing }),
       owner: null,
     };
   }
@@ -41,7 +45,7 @@ export function unschedulableReason(
   );
   if (awaitingApproval.length > 0) {
     const names = awaitingApproval.slice(0, machinesNamed).map((worker) => worker.name);
-    return { reason: `it waits for approval from the owner of ${names.join(' or ')}`, owner: null };
+    return { reason: msg('status.awaitingApproval', { names: names.join(' or ') }), owner: null };
   }
   const { true: refusing = [], false: others = [] } = Object.groupBy(candidates, (worker) =>
     unavailabilityOf(worker.node) === null && isUpToOwner(job, worker) ? 'true' : 'false',
@@ -50,10 +54,11 @@ export function unschedulableReason(
   const owner = refusing[0]?.node ?? null;
   const why = (worker: Worker | undefined): string =>
     worker === undefined ? '' : (workerUnavailableReason(job, worker, unavailabilityOf(worker.node)) ?? '');
-  if (rest.length === 0) return { reason: `${first?.name ?? ''} may not run it: ${why(first)}`, owner };
+  if (rest.length === 0)
+    return { reason: msg('status.machineIneligible', { name: first?.name ?? '', why: why(first) }), owner };
   const reasons = [first, ...rest].slice(0, machinesNamed).map((worker) => `${worker?.name ?? ''}: ${why(worker)}`);
-  const more = candidates.length > machinesNamed ? '; and others' : '';
-  return { reason: `no machine may run it (${reasons.join('; ')}${more})`, owner };
+  const more = candidates.length > machinesNamed ? `; ${msg('status.andOthers')}` : '';
+  return { reason: msg('status.noEligibleMachine', { reasons: reasons.join('; '), more }), owner };
 }
 
 /** Whether the worker could run the job if its owner accepted everything. */

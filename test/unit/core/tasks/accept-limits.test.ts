@@ -65,7 +65,7 @@ it('an answer about a job overrides standing answers, among which any refusal wi
   ] as const;
   set(log, { ...asks, answers: general });
   expect(placed(log)).toEqual([]);
-  expect(explainJob(placementViewOf(log.state), log.job(1)).machines[1]?.verdict).toBe('its owner said no');
+  expect(explainJob(placementViewOf(log.state), log.job(1)).machines[1]?.verdict).toBe('its owner declined');
   set(log, { ...asks, answers: [...general, { about: 'job', value: contentHash('ff'), yes: true }] });
   expect(placed(log)).toEqual([]);
   set(log, { ...asks, answers: [...general, { about: 'job', value: manifest, yes: true }] });
@@ -78,7 +78,7 @@ it('an approval after a refusal takes effect, and the limits survive a snapshot'
   const [key] = log.assignAll();
   if (key === undefined) throw new Error('nothing was assigned');
   set(log, asks);
-  log.finish('ben', key, { type: 'rejected', reason: 'waits until its owner says yes' });
+  log.finish('ben', key, { type: 'rejected', reason: 'waits for approval from its owner' });
   set(log, { ...asks, answers: [{ about: 'machine', value: machine('ada'), yes: true }] });
   const restored = restoreSnapshot(takeSnapshot(log.state));
   if (!restored.ok) throw new Error(restored.failure.message);
@@ -111,10 +111,10 @@ it('other members get no more of a machine than its owner shares, while the owne
   log.submit(3, {}, 'ben');
   expect(placed(log)).toEqual([1, 4, 4, 4]);
   const verdict = (job: number) => explainJob(placementViewOf(log.state), log.job(job)).machines[1]?.verdict;
-  expect(verdict(2)).toBe('lends others only 2 of its cores, a task of this job takes 3');
+  expect(verdict(2)).toBe('shares only 2 of its cores, a task of this job takes 3');
   const { submitter, spec } = log.job(3);
   expect(whyLimited({ ...noLimits, memoryBytes: 8 * 1_024 ** 3 }, { submitter, spec })).toBe(
-    'lends others only 8.0 GiB of memory, a task of this job takes 9.0 GiB',
+    'shares only 8.0 GiB of memory, a task of this job takes 9.0 GiB',
   );
 });
 

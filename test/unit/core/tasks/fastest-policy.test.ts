@@ -74,7 +74,7 @@ describe('the policy fastest', () => {
   it('leaves a slow machine idle while a fast one would finish sooner, counting its current task', () => {
     const log = logWithHistory({ fast: 10, slow: 40 });
     log.submit(2, render);
-    expect(log.place().assignments[0]?.reason).toBe('soonest done of 2 machines, in about 10 s (0 of 2 slots used)');
+    expect(log.place().assignments[0]?.reason).toBe('earliest finish of 2 machines, in about 10 s (0 of 2 slots used)');
     log.assignAll();
     log.submit(2, render);
     expect(chosen(log)).toEqual([]);
@@ -97,7 +97,7 @@ describe('the policy fastest', () => {
     ]);
     const running = explainTask(viewOf(log), log.job(2), log.task(2, 0));
     expect(running.machines.map(({ doneInMs, verdict }) => [doneInMs, verdict])).toEqual([
-      [6_000, 'has it: 2 of 2 slots used'],
+      [6_000, 'runs it: 2 of 2 slots used'],
       [40_000, 'free: 0 of 2 slots used'],
     ]);
   });

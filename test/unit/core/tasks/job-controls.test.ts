@@ -22,7 +22,7 @@ it('a held job starts nothing until it is released, even if a coordinator has no
   const late = { job: jobId(1), index: 0, attempt: 1, node: log.job(1).submitter, session: run('a'), reason: '' };
   expect(log.do({ type: 'tasks-assigned', assignments: [late] })).toMatchObject({ count: 0 });
   const view = placementViewOf(log.state);
-  expect(explainJob(view, log.job(1)).sentence).toContain('It is held until somebody lets it go on: skein release 1.');
+  expect(explainJob(view, log.job(1)).sentence).toContain('It is on hold; to resume it: skein release 1.');
   arrange(1, {});
   expect(placed()).toEqual([1]);
 });

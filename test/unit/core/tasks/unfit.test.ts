@@ -38,7 +38,7 @@ it.each<Partial<JobSpec>>([{}, { retries: 1 }, { policy: 'round-robin' }])(
     submit(60, change);
     work((on) => on === 'c');
     expect(log.job(1)).toMatchObject({ state: 'succeeded', counts: { succeeded: 60 } });
-    expect(reasonAt('c')).toContain('tasks of this job failed there, and others can do them');
+    expect(reasonAt('c')).toContain('tasks of this job failed there, while other machines succeed');
   },
 );
 

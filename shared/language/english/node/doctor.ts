@@ -1,0 +1,47 @@
+export const doctor = {
+  'doctor.noNetwork': 'This machine is not connected to a network.',
+  'doctor.connectToNetwork': 'Connect it to the network of your other machines.',
+  'doctor.connected': 'This machine is connected to a network: {addresses}.',
+  'doctor.listening': 'Skein listens for members on TCP port {port}.',
+  'doctor.vpnOn': 'A VPN is on ({name}). Some VPNs block access to the local network.',
+  'doctor.allowLanInVpn':
+    'If a machine is missing, allow the local network in the settings of the VPN, or turn it off for a moment.',
+  'doctor.discoveryOff': 'Skein was started with --no-mdns: it does not look for other machines.',
+  'doctor.enableDiscovery': 'Start it without that option, or join with a link.',
+  'doctor.duplicateKey':
+    'Another machine has the same key as this one, at {address}: one is a copy of the other. Only one of them can be in the swarm.',
+  'doctor.createNewKey':
+    'On the copy, create a new key: skein doctor --new-key. It can then join as a separate machine.',
+  'doctor.multicastBlocked': 'Local discovery (mDNS) does not work: this machine does not receive its own query.',
+  'doctor.allowMdns':
+    'Let Skein use UDP port 5353 in the firewall of this machine, and local networks in its privacy settings.',
+  'doctor.nobodyAnswers':
+    'No other device in the network answers. Guest networks and some routers isolate devices from each other.',
+  'doctor.useMainNetwork': 'Use the main network on both machines. Or join with an address: skein join 192.168.1.20',
+  'doctor.discoveryWorks': 'Local discovery works on this network: {others} answered.',
+  'doctor.reachableFrom': '{name} reaches this machine.',
+  'doctor.openPorts': 'If this machine has a firewall, allow TCP ports {ports} and UDP port 5353:',
+  'doctor.routerMayIsolate':
+    'Other machines can connect, so a router may be isolating these two. If it is the firewall, allow TCP ports {ports}:',
+  'doctor.unreachableFrom': '{machines} cannot connect to this machine directly.',
+  'doctor.reachabilityUnconfirmed': 'No other member has confirmed that this machine accepts connections.',
+  'doctor.relayed':
+    'Traffic with {peers} is relayed through {via}. That is slower, and needs a relaying member to stay on.',
+  'doctor.oneSideIsEnough':
+    'For a direct connection it is enough that one of the two machines accepts connections from the other.',
+  'doctor.synchronizeClocks': 'Turn on automatic time synchronization on both machines.',
+  'doctor.noSwarmYet': 'no swarm yet',
+  'doctor.seenNearby': 'Skein is seen nearby on {machines}.',
+  'doctor.notJoined': 'This machine has not joined a swarm yet.',
+  'doctor.startOtherMachine': 'Start Skein on the other machine, then: skein nearby',
+  'doctor.joinNearby': 'Join one of them: skein join NAME',
+  'doctor.allOnline': 'All {members} machines of “{name}” are online.',
+  'doctor.checkOfflineMachines':
+    'Check that they are on, on the same network and running Skein; then run skein doctor on them. If an address has changed: skein peer connect HOST',
+  'doctor.clockAhead':
+    'The clock of {name} is {minutes} min ahead of this one. Times in lists and on files are off by the same amount.',
+  'doctor.clockBehind':
+    'The clock of {name} is {minutes} min behind this one. Times in lists and on files are off by the same amount.',
+  'doctor.oneOffline': '{names} is offline, of the {members} machines of “{name}”.',
+  'doctor.severalOffline': '{names} are offline, of the {members} machines of “{name}”.',
+} as const;

@@ -1,0 +1,22 @@
+/** The descriptions in the saved jobs that ship with Skein. */
+export const recipe = {
+  'recipe.runsAScriptOnEvery': 'Runs a script on every machine, also on those that are away, when they are back',
+  'recipe.itsFile': 'Its file',
+  'recipe.makesSmallerCopiesOfPictures': 'Makes smaller copies of pictures',
+  'recipe.whichPicturesByAPattern': 'Which pictures, by a pattern',
+  'recipe.pixelsOfTheLongerSide': 'Pixels of the longer side',
+  'recipe.webpJpgPngOrAvif': 'webp, jpg, png or avif',
+  'recipe.sortsLargeListsPieceBy': 'Sorts large lists piece by piece on all machines, and merges them into one',
+  'recipe.whichListsByAPattern': 'Which lists, by a pattern',
+  'recipe.theFileWithAllOf': 'The file with all of them',
+  'recipe.runsATestSuiteIn': 'Runs a test suite in parts, each on whichever machine is free',
+  'recipe.howManyParts': 'How many parts',
+  'recipe.orJestOrPlaywrightTest': 'Or jest, or playwright test',
+  'recipe.readsTheTextInScans': 'Reads the text in scans, and puts all of it into one file',
+  'recipe.whichScansByAPattern': 'Which scans, by a pattern',
+  'recipe.asTesseractCallsItEng': 'As Tesseract calls it: eng, deu, fra, eng+deu',
+  'recipe.makesVideosThatEveryPlayer': 'Makes videos that every player and browser shows',
+  'recipe.whichVideosByAPattern': 'Which videos, by a pattern',
+  'recipe.linesOfThePicture': 'Lines of the picture',
+  'recipe.fromLargeFilesToSmall': 'From 18 (large files) to 28 (small ones)',
+} as const;

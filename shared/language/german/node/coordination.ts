@@ -1,0 +1,42 @@
+import type { coordination as english } from '../../english/node/coordination.ts';
+
+export const coordination: Record<keyof typeof english, string> = {
+  'coordination.lockRevoked': 'die Sperre wurde beendet: <t>{cause}</t>',
+  'coordination.lockRevokedWhileAway': 'die Sperre wurde beendet, während dieser Rechner keinen Kontakt hatte',
+  'coordination.keyWithoutSession':
+    'Dieser Rechner hat gerade keine gültige Sitzung, also kann kein Schlüssel mit ihr enden.',
+  'coordination.waitForCoordinator': 'Warte, bis wieder ein Koordinator zu hören ist.',
+  'coordination.prefixOrRange':
+    'Ein Bereich hat einen Anfang der Namen oder einen ersten und letzten Schlüssel, nicht beides.',
+  'coordination.revisionOrValue': 'Sag, was erwartet wird: eine Revision oder ein Wert.',
+  'coordination.noSuchKey': 'Es gibt keinen Schlüssel {key}.',
+  'coordination.revisionChanged': 'Der Schlüssel {key} hat jetzt Revision {revision}.',
+  'coordination.readAgain': 'Sieh ihn dir noch einmal an: skein kv get {key}',
+  'coordination.unexpectedAnswer': 'ein Fehler in Skein selbst: Ein Vorgang wurde mit {type} beantwortet',
+  'coordination.tooManyWatches': '{max} Beobachtungen sind auf diesem Rechner offen.',
+  'coordination.closeWatches': 'Schließ einige davon.',
+  'coordination.revisionCompacted':
+    'Änderungen ab Revision {wanted} sind nicht mehr alle da: {oldest} ist die älteste Revision, ab der man zusehen kann.',
+  'coordination.readThenWatch':
+    'Lies den Bereich noch einmal und sieh dann ab der Revision danach zu ({oldest} oder später).',
+  'coordination.lockWithoutSession':
+    'Dieser Rechner hat gerade keine gültige Sitzung, also kann er keine Sperre halten.',
+  'coordination.stoppedWaiting': 'Das Warten auf die Sperre {name} wurde abgebrochen.',
+  'coordination.queuePositionLost':
+    'Der Platz in der Reihe für die Sperre {name} ging verloren: Dieser Rechner hatte zu lange keinen Kontakt.',
+  'coordination.requestAgain': 'Frag noch einmal nach der Sperre.',
+  'coordination.handoffUnconfirmed':
+    'Eine Sperre hat auf diesem Rechner den Inhaber gewechselt, und der Schwarm weiß es noch nicht.',
+  'coordination.invalidLockName': 'Der Name einer Sperre hat 1 bis 200 Zeichen und keine Steuerzeichen.',
+  'coordination.grantedTooLate': 'die Zusage kam, als auf die Frist kein Verlass mehr war',
+  'coordination.lockTimedOut': 'Die Sperre {name} wurde nicht innerhalb von {waitMs} ms erteilt.',
+  'coordination.seeHolder': 'Wer sie hält, zeigt „skein lock list“.',
+  'coordination.forLabel': 'für „{label}“',
+  'coordination.lockHeldBy': 'Die Sperre {name} hält gerade {machine}<t>{purpose}</t>.',
+  'coordination.waitOrRetry': 'Warte darauf, oder versuch es später noch einmal.',
+  'coordination.notHeldHere': 'Die Sperre {name} wird hier nicht mit Token {token} gehalten.',
+  'coordination.acquireFirst': 'Nimm zuerst die Sperre; beende das Programm jetzt.',
+  'coordination.unknownLock': 'Die Sperre {name} hat in letzter Zeit niemand benutzt.',
+  'coordination.listLocks': 'Alle zeigt „skein lock list“.',
+  'coordination.leaseNotRenewed': 'die Frist konnte nicht rechtzeitig verlängert werden: Sie kann vorbei sein',
+};

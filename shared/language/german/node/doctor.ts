@@ -1,0 +1,51 @@
+import type { doctor as english } from '../../english/node/doctor.ts';
+
+export const doctor: Record<keyof typeof english, string> = {
+  'doctor.noNetwork': 'Dieser Rechner ist in keinem Netz.',
+  'doctor.connectToNetwork': 'Verbinde ihn mit dem Netz deiner anderen Rechner.',
+  'doctor.connected': 'Dieser Rechner ist in einem Netz: {addresses}.',
+  'doctor.listening': 'Skein wartet auf TCP-Port {port} auf Verbindungen von Mitgliedern.',
+  'doctor.vpnOn': 'Ein VPN ist an ({name}). Manche trennen einen Rechner von denen im eigenen Netz.',
+  'doctor.allowLanInVpn':
+    'Wenn ein Rechner fehlt, erlaube in den Einstellungen des VPN das lokale Netz, oder schalte es kurz aus.',
+  'doctor.discoveryOff': 'Skein wurde mit --no-mdns gestartet: Es sucht nicht nach anderen Rechnern.',
+  'doctor.enableDiscovery': 'Starte es ohne, oder tritt mit einem Link bei.',
+  'doctor.duplicateKey':
+    'Ein anderer Rechner hat denselben Schlüssel wie dieser, unter {address}: Einer ist eine Kopie des anderen. Nur einer davon kann im Schwarm sein.',
+  'doctor.createNewKey':
+    'Lass Skein auf der Kopie einen neuen Schlüssel machen: skein doctor --new-key. Dann kann sie als eigener Rechner beitreten.',
+  'doctor.multicastBlocked':
+    'Dieser Rechner kann sein Netz nicht fragen, wer da ist: Seine eigene Frage kommt nicht zurück.',
+  'doctor.allowMdns':
+    'Erlaube Skein in der Firewall dieses Rechners den UDP-Port 5353 und in seinen Datenschutzeinstellungen lokale Netze.',
+  'doctor.nobodyAnswers':
+    'Kein anderes Gerät im Netz antwortet. Gastnetze und manche Router trennen Geräte voneinander.',
+  'doctor.useMainNetwork':
+    'Nimm auf beiden Rechnern das Hauptnetz. Oder tritt mit einer Adresse bei: skein join 192.168.1.20',
+  'doctor.discoveryWorks': 'Geräte in diesem Netz hören einander: {others} haben geantwortet.',
+  'doctor.reachableFrom': '{name} erreicht diesen Rechner.',
+  'doctor.openPorts': 'Hat dieser Rechner eine Firewall, gib die TCP-Ports {ports} und den UDP-Port 5353 frei:',
+  'doctor.routerMayIsolate':
+    'Andere kommen durch, vielleicht trennt also ein Router diese Rechner. Liegt es an der Firewall, gib die TCP-Ports {ports} frei:',
+  'doctor.unreachableFrom': 'Von {machines} aus ist dieser Rechner nicht direkt erreichbar.',
+  'doctor.reachabilityUnconfirmed': 'Kein anderes Mitglied hat bestätigt, dass dieser Rechner Verbindungen annimmt.',
+  'doctor.relayed':
+    'Der Datenverkehr mit {peers} wird über {via} weitergeleitet. Das ist langsamer, und ein weiterleitendes Mitglied muss eingeschaltet bleiben.',
+  'doctor.oneSideIsEnough':
+    'Für eine direkte Verbindung genügt es, dass einer der beiden Rechner Verbindungen des anderen annimmt.',
+  'doctor.synchronizeClocks': 'Lass beide Rechner ihre Zeit aus dem Netz holen.',
+  'doctor.noSwarmYet': 'noch kein Schwarm',
+  'doctor.seenNearby': 'Skein ist in der Nähe zu sehen auf <t>{machines}</t>.',
+  'doctor.notJoined': 'Dieser Rechner ist noch in keinem Schwarm.',
+  'doctor.startOtherMachine': 'Starte Skein auf dem anderen Rechner, dann: skein nearby',
+  'doctor.joinNearby': 'Tritt einem davon bei: skein join NAME',
+  'doctor.allOnline': 'Alle {members} Rechner von „{name}“ sind da.',
+  'doctor.checkOfflineMachines':
+    'Sieh nach, ob sie an sind, im selben Netz, und ob Skein dort läuft; starte dann dort skein doctor. Falls sich eine Adresse geändert hat: skein peer connect HOST',
+  'doctor.clockAhead':
+    'Die Uhr von {name} geht gegenüber dieser {minutes} min vor. Zeiten in Listen und an Dateien weichen ebenso weit ab.',
+  'doctor.clockBehind':
+    'Die Uhr von {name} geht gegenüber dieser {minutes} min nach. Zeiten in Listen und an Dateien weichen ebenso weit ab.',
+  'doctor.oneOffline': 'Von den {members} Rechnern in „{name}“ ist {names} offline.',
+  'doctor.severalOffline': 'Von den {members} Rechnern in „{name}“ sind {names} offline.',
+};

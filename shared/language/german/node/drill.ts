@@ -1,0 +1,41 @@
+import type { drill as english } from '../../english/node/drill.ts';
+
+export const drill: Record<keyof typeof english, string> = {
+  'drill.coordinatorFailsOver': '{name} koordiniert: Ein anderer Rechner übernimmt innerhalb von Sekunden.',
+  'drill.runningTasks': 'Aufgaben, die gerade dort laufen: {tasks}.',
+  'drill.tasksContinue': 'Sie laufen weiter, und andere beginnen sie frühestens nach {seconds} s ebenfalls.',
+  'drill.heldLocks': 'Sperren, die er hält: {locks}.',
+  'drill.locksExpire': 'Andere können sie nach etwa {seconds} s haben.',
+  'drill.losesMajority':
+    'Bis er zurück ist, kann nichts Neues entschieden werden: {remaining} von {count} Wählern wären noch da, und {needed} müssen zustimmen. <t>{effect}</t>',
+  'drill.newCoordinator': '{name} koordiniert jetzt',
+  'drill.noCoordinator': 'Niemand koordiniert: Sperren, Warteschlangen und Werte warten',
+  'drill.lateResultRefused': 'Ein verspätetes Ergebnis der Aufgabe {task} wurde abgelehnt: Ein neuerer Versuch zählt',
+  'drill.lockFree': 'Die Sperre „{name}“ ist frei für andere',
+  'drill.machineLost': '{name} wird aufgegeben: Andere bekommen seine Sperren',
+  'drill.machineBack': '{name} ist zurück',
+  'drill.machineNotBack': '{name} ist nicht zurückgekommen: Sieh nach, ob er läuft und im Netzwerk ist.',
+  'drill.silenceNoticed': '{name} bemerkt, dass {other} schweigt',
+  'drill.taskMoves': 'Aufgabe {task} geht an {name}',
+  'drill.tasksMove': 'Die Aufgaben {tasks} gehen an {name}',
+  'drill.manyTasksMove': 'Die Aufgaben {tasks} und {count} weitere gehen an {name}',
+  'drill.doneSoFar': 'Bisher sind {done} von {all} Aufgaben fertig.',
+  'drill.noJobRan':
+    'Inzwischen lief kein Auftrag, also konnte keiner verloren gehen. Starte einen, und zieh den Stecker noch einmal.',
+  'drill.noneMissing': '{done} von {all} Aufgaben sind fertig, jede einmal. Keine fehlt.',
+  'drill.taskDone': 'Die Aufgabe ist fertig, einmal: Nichts ging verloren.',
+  'drill.allTasksDone': 'Alle {all} Aufgaben sind fertig, jede einmal: Nichts ging verloren.',
+  'drill.tasksMissing': 'Auftrag {id} hat {listed} seiner {taskCount} Aufgaben.',
+  'drill.doneTwice': 'Aufgabe {task} zählt mehr als einmal als fertig.',
+  'drill.tasksFailed':
+    '{count} von {taskCount} Aufgaben des Auftrags {id} sind gescheitert, etwa {task}: <t>{reason}</t>.',
+  'drill.unplugOthers': 'den Stecker eines anderen ziehen',
+  'drill.alreadyOffline': '{name} ist schon weg.',
+  'drill.chooseOnlineMachine': 'Zieh den Stecker eines Rechners, der da ist.',
+  'drill.peerTooOld': '{name} hat eine ältere Version von Skein, die das nicht kann.',
+  'drill.updateOrPullCable': 'Aktualisiere ihn, oder zieh sein Netzwerkkabel von Hand.',
+  'drill.alreadyUnplugged': 'Der Stecker dieses Rechners ist schon gezogen.',
+  'drill.plugInFirst': 'Steck ihn erst wieder ein: skein peer plug',
+  'drill.unplugged': 'Der Stecker dieses Rechners wurde für {seconds} s gezogen, auf Wunsch von {name}',
+  'drill.pluggedIn': 'Dieser Rechner ist wieder eingesteckt',
+};

@@ -1,0 +1,55 @@
+import type { NodeMessages } from '../../english/node/messages.ts';
+import { coordination } from './coordination.ts';
+import { disk } from './disk.ts';
+import { doctor } from './doctor.ts';
+import { drill } from './drill.ts';
+import { feature } from './feature.ts';
+import { files } from './files.ts';
+import { input } from './input.ts';
+import { jobFile } from './job-file.ts';
+import { join } from './join.ts';
+import { log } from './log.ts';
+import { messaging } from './messaging.ts';
+import { network } from './network.ts';
+import { node } from './node.ts';
+import { placement } from './placement.ts';
+import { recipe } from './recipe.ts';
+import { recovery } from './recovery.ts';
+import { results } from './results.ts';
+import { run } from './run.ts';
+import { schedule } from './schedule.ts';
+import { status } from './status.ts';
+import { stored } from './stored.ts';
+import { submit } from './submit.ts';
+import { swarm } from './swarm.ts';
+import { term } from './term.ts';
+import { transfer } from './transfer.ts';
+
+/** In ICU MessageFormat. `<t>{reason}</t>` marks a value that is itself a message and is translated too. */
+export const nodeMessages: NodeMessages = {
+  ...coordination,
+  ...disk,
+  ...doctor,
+  ...drill,
+  ...feature,
+  ...files,
+  ...input,
+  ...jobFile,
+  ...join,
+  ...log,
+  ...messaging,
+  ...network,
+  ...node,
+  ...placement,
+  ...recipe,
+  ...recovery,
+  ...results,
+  ...run,
+  ...schedule,
+  ...status,
+  ...stored,
+  ...submit,
+  ...swarm,
+  ...term,
+  ...transfer,
+};

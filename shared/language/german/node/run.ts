@@ -1,0 +1,53 @@
+import type { run as english } from '../../english/node/run.ts';
+
+export const run: Record<keyof typeof english, string> = {
+  'run.systemSilent': 'Das System hat nicht geantwortet.',
+  'run.tryServiceOn': 'Versuch: skein service on',
+  'run.nodeStopping': 'Skein wird hier gerade beendet und startet keine Programme',
+  'run.tooManyProcesses': 'es laufen schon {max} Programme',
+  'run.helperExited': 'der Helfer, der Programme startet, wurde beendet: <t>{reason}</t>',
+  'run.helperSignalled': 'er endete mit {signal}.',
+  'run.helperSilent': 'er hat nicht geantwortet.',
+  'run.leaseNotRenewed': 'die Frist dieses Rechners konnte nicht rechtzeitig verlängert werden',
+  'run.workingFolderMissing': 'den Arbeitsordner {cwd} gibt es nicht',
+  'run.windowsLineEndings': '{program} hat Windows-Zeilenenden; speichere die Datei mit LF',
+  'run.programMissing': 'auf diesem Rechner gibt es kein Programm {program}',
+  'run.programNotExecutable': '{program} darf hier nicht ausgeführt werden ({reason})',
+  'run.cannotStart': '{program} lässt sich nicht starten: {reason}',
+  'run.attachedCommandUnreachable': 'der Befehl, der darauf wartet, war nicht erreichbar',
+  'run.disconnectedTooLong': 'dieser Rechner hatte zu lange keinen Kontakt zum Schwarm',
+  'run.jobNumberReused': 'ein anderer Auftrag hat dieselbe Nummer',
+  'run.attemptReplaced': 'ein anderer Versuch hat ihn ersetzt',
+  'run.useShell': 'eine Zeile für eine Shell gibt man so an: sh -c {program}',
+  'run.useInputFlag': 'eine eigene Datei reist mit --input {program} mit',
+  'run.overSharedMemory':
+    'es brauchte {used} Speicher, mehr, als sein Rechner anderen leiht; noch einmal abschicken mit --memory {next}',
+  'run.overRequestedMemory':
+    'sie brauchte {used} Speicher, mehr als die verlangten {requested}; schick den Auftrag noch einmal mit --memory {next} ab',
+  'run.overOwnerMemoryLimit':
+    'es brauchte {used} Speicher, mit der Arbeit anderer mehr, als der Besitzer dieses Rechners leiht',
+  'run.wrongVersion': 'hier ist {program} <t>{version}</t>, und der Auftrag braucht {sign}{needed}',
+  'run.unknownVersion': 'in unbekannter Version',
+  'run.cancelledBeforeStart': 'Die Arbeit wurde abgebrochen, bevor sie begann.',
+  'run.noSuchElement': 'Die Liste der Aufgaben hat kein Element {index}.',
+  'run.cannotCreateFiles': 'Ihre Dateien können hier nicht liegen: <t>{reason}</t>.',
+  'run.attemptStopped': 'Der Versuch wurde angehalten: <t>{reason}</t>',
+  'run.lockRevoked': 'Die Sperre {lock} wurde weggenommen.',
+  'run.sandboxBroken': 'die Abschottung, die sein Besitzer will, funktioniert nicht: <t>{problem}</t>',
+  'run.stdinOffsetMismatch': 'Die Eingabe geht bei Byte {bytes} weiter, nicht bei {offset}.',
+  'run.queuedBehindLongTasks': 'er wartete hinter Aufgaben, die lange dauern, während ein anderer Rechner frei war',
+  'run.filesUnreachable': 'ihre Dateien waren nicht erreichbar',
+  'run.unexpectedError': 'Ein unerwarteter Fehler auf dem Rechner; Einzelheiten stehen in seinem Protokoll.',
+  'run.ownerRunsNothing': 'sein Besitzer lässt ihn nichts ausführen',
+  'run.submitterNoMember': 'der Auftraggeber ist kein Mitglied mehr',
+  'run.submitterIsObserver': 'der Auftraggeber darf nur zusehen',
+  'run.submitterNotAccepted': 'sein Besitzer lässt keine Arbeit dieses Auftraggebers laufen',
+  'run.utf16Script': '{path} ist als UTF-16 gespeichert; speichere es als UTF-8 mit LF-Zeilenenden',
+  'run.scriptWithBom':
+    '{path} beginnt mit einer Byte-Order-Mark (BOM); speichere es als UTF-8 ohne sie, mit LF-Zeilenenden',
+  'run.cmdLineBreak': 'cmd.exe und Batchdateien nehmen kein Argument mit Zeilenumbruch an',
+  'run.cmdExpandsVariables': 'cmd.exe würde in „{text}“ Variablen ersetzen; übergib den Wert stattdessen mit --env',
+  'run.notExecutableOnWindows':
+    'Windows führt nur .exe-, .cmd-, .bat- und .ps1-Dateien sowie Skripte aus, die ihren Interpreter nennen',
+  'run.interpreterMissing': 'es ist ein Skript für {name}, das nicht im PATH dieses Rechners liegt',
+};

@@ -97,11 +97,11 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       onSleep: (isAsleep) => life.reportSleep(isAsleep),
     });
     const signs = createOwnerActivityProbe(host.desktopSigns);
-    const lending = new SharingMonitor({
+    const sharing = new SharingMonitor({
       policy,
       signs,
       clock: systemClock,
-      isLent: () => life.current?.executor.isRunningForOthers ?? false,
+      isShared: () => life.current?.executor.isRunningForOthers ?? false,
       slotsHeld: () => life.current?.executor.suspendedSlots ?? 0,
     });
     const recentFolders = await RecentFolders.open(home.root, logger);
@@ -161,7 +161,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       logger,
       identity,
       policy,
-      lending,
+      sharing,
       changes,
       name,
       runner: new ChildProcessRunner({ stateDir: home.root, logger }),
@@ -227,7 +227,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
     const deliveries = new MessageDeliveries(machine.runner.guard, systemClock);
     const services = createServices({
       holder: life,
-      door: life,
+      membershipControl: life,
       invitations: {
         list: () => inviter?.list().map(toInvitationView) ?? [],
         withdraw: (id) => inviter?.withdraw(id) ?? false,
@@ -245,7 +245,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       login: options.commandLine === undefined ? null : createAutostartSwitch(options.home, options.commandLine),
       host: host.service,
       policy,
-      lending,
+      sharing,
       clock: systemClock,
       changes,
       recentFolders,
@@ -260,7 +260,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
         const diskNotice = (votes: boolean): string => disk.notice(votes);
         const diskHalted = (): boolean => disk.halts;
         const { isDecided: decided } = policy;
-        const own = { version, home: home.root, name, startedAt, slots, paused, decided, rest: lending.rest };
+        const own = { version, home: home.root, name, startedAt, slots, paused, decided, rest: sharing.rest };
         return { ...own, diskNotice, diskHalted, kept: kept.summary };
       },
     });
@@ -272,7 +272,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       takeUpload: createTakeUpload(life),
       resultDownload: createResultDownload(life, systemClock),
       start: async () => {
-        await lending.refresh();
+        await sharing.refresh();
         await life.resume();
         disk.start();
         retention.start();
@@ -293,7 +293,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       stop: async () => {
         endSleepWatch?.();
         machine.stayAwake.stop();
-        lending.stop();
+        sharing.stop();
         changes.stop();
         disk.stop();
         retention.stop();

@@ -85,7 +85,7 @@ export interface MachineContext {
   readonly logger: Logger;
   readonly identity: Identity;
   readonly policy: PolicyFile;
-  readonly lending: SharingMonitor;
+  readonly sharing: SharingMonitor;
   readonly changes: ChangeNotifier;
   readonly name: string;
   readonly runner: ChildProcessRunner;

@@ -33,7 +33,7 @@ export interface FileParts {
   readonly transfers: TransferProgressTracker;
   readonly progress: TaskProgress;
   readonly timesLeft: EtaEstimator;
-  readonly courier: ResultUploader;
+  readonly uploader: ResultUploader;
   readonly tailSender: TailSender;
   readonly keptResults: RetainedResults;
   readonly inputCopies: InputReplicator;
@@ -101,7 +101,7 @@ export function createFileParts(
     waits: (job, reason) => delivery.waits(job, reason),
     received: (key) => delivery.received(key),
   });
-  const courier: ResultUploader = new ResultUploader({
+  const uploader: ResultUploader = new ResultUploader({
     ...common,
     limit: limits.out,
     meanwhile: { isAway: (job) => jobs.keepsResults(job), keep: (...results) => keptResults.keep(...results) },
@@ -124,7 +124,7 @@ export function createFileParts(
     deferredBytesMax: keptLimitBytes,
     changed: () => jobs.logs.announce(),
     isHome: (job) => jobs.stores.of(job) !== null && !isAway(job),
-    offer: (...offer) => courier.offer(...offer),
+    offer: (...offer) => uploader.offer(...offer),
   });
   const inputCopies = new InputReplicator({
     ...offline,
@@ -138,7 +138,7 @@ export function createFileParts(
     transfers,
     progress,
     timesLeft: new EtaEstimator({ tasks: () => replica.state().tasks, progress, clock: systemClock }),
-    courier,
+    uploader,
     tailSender: new TailSender({ ...common, isAway }),
     submissions,
     copies,

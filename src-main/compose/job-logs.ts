@@ -26,16 +26,16 @@ export interface StackWithJobs extends Omit<ConsensusStack, 'replica'> {
 
 interface JobsParts extends Pick<JobManagerOptions, 'capacity' | 'loadOf' | 'sessionTtlMs'> {
   readonly home: SwarmHome;
-  readonly keeper: SessionManager;
+  readonly sessionManager: SessionManager;
 }
 
 export function createJobs(
   { disk, logger, name, cable, options }: MachineContext,
   { self, record, network, replica: log, membership, driver }: ConsensusStack,
-  { home, keeper, ...parts }: JobsParts,
+  { home, sessionManager, ...parts }: JobsParts,
 ): { readonly jobs: JobManager; readonly replica: Replica } {
   const folderAt = (path: string): JobLogFolder => ({
-    open: () => openJournal(path, { makeRoom: () => disk.freeSpace() }),
+    open: () => openJournal(path, { freeSpace: () => disk.freeSpace() }),
     setAside: async () => {
       await rm(`${path}.damaged`, { recursive: true, force: true });
       await rename(path, `${path}.damaged`);
@@ -48,7 +48,7 @@ export function createJobs(
   const isOnLoopback = /^(127\.|::1$|localhost$)/.test(options.listenHost ?? '');
   const jobs = new JobManager({
     ...{ self, stores, logger, connected, refusal, ...parts },
-    consensus: addConsensusStore({ stores, log, keeper, assign, clock: systemClock }),
+    consensus: addConsensusStore({ stores, log, sessionManager, assign, clock: systemClock }),
     run: sessionId(`${self}#${record.incarnation}.${record.boot}`),
     name: () => membership.member(self)?.name ?? name,
     folders: {

@@ -24,7 +24,7 @@ export async function createMailParts(
   home: SwarmHome,
 ): Promise<Mail> {
   const store = new MailStore({
-    open: () => openJournal(home.mail, { makeRoom: () => disk.freeSpace() }),
+    open: () => openJournal(home.mail, { freeSpace: () => disk.freeSpace() }),
     clock: systemClock,
     logger,
     changed: () => changes.changed(),
@@ -74,13 +74,13 @@ export function createTopics(
 export function createCallParts(
   { changes }: MachineContext,
   { self, replica, membership, network }: StackWithJobs,
-  keeper: SessionManager,
+  sessionManager: SessionManager,
   hints: HintExchange,
-): { readonly offers: ServiceRegistrar; readonly lines: ServiceConnector; readonly switchboard: ServiceRouter } {
+): { readonly offers: ServiceRegistrar; readonly lines: ServiceConnector; readonly serviceRouter: ServiceRouter } {
   const common = {
     self,
     replica,
-    keeper,
+    sessionManager,
     clock: systemClock,
     sockets: localSockets,
     streams: network.streams,
@@ -92,11 +92,11 @@ export function createCallParts(
     roleOf: (id) => membership.member(id)?.role ?? null,
     nameOf: (id) => nodeRef(membership, id).name,
   });
-  const switchboard = new ServiceRouter({
+  const serviceRouter = new ServiceRouter({
     ...common,
     lines,
     roundTripMs: (node) => (node === self ? 0 : hints.roundTripMs(node)),
     changed: () => changes.changed(),
   });
-  return { offers, lines, switchboard };
+  return { offers, lines, serviceRouter };
 }

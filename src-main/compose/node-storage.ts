@@ -98,7 +98,7 @@ async function readNodeStorage(disk: DiskMonitor, home: SwarmHome): Promise<Resu
 }
 
 const open = (disk: DiskMonitor, home: SwarmHome): Promise<Result<OpenedJournal>> =>
-  openJournal(home.journal, { makeRoom: () => disk.freeSpace() });
+  openJournal(home.journal, { freeSpace: () => disk.freeSpace() });
 
 /** If the disk is full, frees the reserve and runs `work` once more from scratch. */
 async function retryIfDiskFull(

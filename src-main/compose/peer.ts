@@ -67,7 +67,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   const opened = await openConsensusStack(machine, opening);
   const { self, membership, network, replica: log, activity, coordination, diskTiming, journalBytes } = opened;
   const announceCapacity = (): void => {
-    void keeper.announceCapacity();
+    void sessionManager.announceCapacity();
     jobs.logs.announce();
   };
   const faults = new LocalFaultBreaker(systemClock, announceCapacity);
@@ -76,11 +76,11 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     const isFull = isSubmitterAway && files.keptResults.waiting.bytes > machine.keptLimitBytes();
     return faults.isPaused || isFull ? { ...offered, slots: 0 } : offered;
   };
-  const keeper = createKeeper(machine, opened, opening.home, capacity);
-  keeper.onRenewed(() => machine.runner.rely(() => keeper.guardLeftMs(), keeper.graceMs));
+  const sessionManager = createKeeper(machine, opened, opening.home, capacity);
+  sessionManager.onRenewed(() => machine.runner.rely(() => sessionManager.guardLeftMs(), sessionManager.graceMs));
   const { jobs, replica } = createJobs(machine, opened, {
     home: opening.home,
-    keeper,
+    sessionManager,
     capacity,
     sessionTtlMs: machine.options.sessionTtlMs ?? sessionTtlMs,
     loadOf: (node) => hints.load(node)?.load ?? null,
@@ -94,19 +94,24 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   };
   const description = new AttributePublisher({
     replica,
-    keeper,
+    sessionManager,
     survey: createAttributeProbe(opening.home.root, graphicsCards),
     tags: () => machine.policy.current.tags,
     wakeable: () => advertisedWakeInfo(machine, standingOf(opened), wakeSignal.cards()),
     logger: machine.logger,
   });
-  const ownLocks = new ExclusiveLocks({ replica, keeper, clock: systemClock });
-  const lostLocks = new LockDelayReleaser({ self, replica, keeper, earlierTasksEnded: machine.runner.earlierRunEnded });
+  const ownLocks = new ExclusiveLocks({ replica, sessionManager, clock: systemClock });
+  const lostLocks = new LockDelayReleaser({
+    self,
+    replica,
+    sessionManager,
+    earlierTasksEnded: machine.runner.earlierRunEnded,
+  });
   const files = createFileParts(machine, base, opening.home, jobs);
   await removeStaleWorkFolders(opening.home.attempts, machine.logger);
   const executor = createExecutor(machine, base, {
     ...files,
-    keeper,
+    sessionManager,
     lostLocks,
     faults,
     stores: jobs.stores,
@@ -121,7 +126,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     clock: systemClock,
   });
   const hints: HintExchange = createHints(machine, base, executor);
-  hints.announceUnavailability(machine.lending.rest);
+  hints.announceUnavailability(machine.sharing.rest);
   const loads = new LoadQueries({
     ...{ self, clock: systemClock, history: machine.load, streams: network.streams },
     connected: () => network.transport.connected(),
@@ -134,14 +139,14 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     nameOf: (id) => nodeRef(membership, id),
     roleOf: (id) => membership.member(id)?.role ?? null,
     changed: () => machine.changes.changed(),
-    say: (text) => activity.record('member', text),
+    recordActivity: (text) => activity.record('member', text),
   });
-  const calls = createCallParts(machine, base, keeper, hints);
+  const calls = createCallParts(machine, base, sessionManager, hints);
   const waker = new Waker({
     ...{ self, clock: systemClock, signal: wakeSignal, streams: network.streams, broadcast: network.broadcast },
     connected: () => network.transport.connected(),
     members: () => membership.members(),
-    factsOf: (node) => replica.state().inventory.attributesOf(node),
+    attributesOf: (node) => replica.state().inventory.attributesOf(node),
     absenceOf: (node) => hints.absenceOf(node),
     lastSeen: (node) => hints.lastSeen(node),
     changed: () => machine.changes.changed(),
@@ -221,7 +226,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     await plans.stop();
     jobs.stop();
     await executor.stop();
-    await Promise.all([keeper.stop(), jobs.logs.leave()]);
+    await Promise.all([sessionManager.stop(), jobs.logs.leave()]);
     for (const end of unsubscribes) end();
     ownLocks.stop();
     lostLocks.stop();
@@ -270,7 +275,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     jobs,
     faults,
     keptResults: files.keptResults,
-    keeper,
+    sessionManager,
     description,
     ownLocks,
     lostLocks,
@@ -294,7 +299,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     outages,
     waker,
     offers: calls.offers,
-    switchboard: calls.switchboard,
+    serviceRouter: calls.serviceRouter,
     ...{ sending, uploads, jobUploads },
     mail,
     ...{ largeBodies: messages.largeBodies, resultMessages: messages.resultMessages },
@@ -319,7 +324,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     files.inputCopies,
     jobUploads,
     delivery,
-    keeper,
+    sessionManager,
     recovery,
     sending.inbox,
     sending.outbox,
@@ -368,14 +373,14 @@ async function createSendingParts(
   { exchange, submissions, copies }: FileParts,
   home: SwarmHome,
 ): Promise<Sending> {
-  const parcels = await TransferStore.open({
+  const transfers = await TransferStore.open({
     home: home.sending,
     clock: systemClock,
     logger,
     changed: () => changes.changed(),
   });
   const common = {
-    ...{ self, parcels, store, exchange, logger },
+    ...{ self, transfers, store, exchange, logger },
     streams: network.streams,
     clock: systemClock,
     roleOf: (id: NodeId) => membership.member(id)?.role ?? null,
@@ -383,7 +388,7 @@ async function createSendingParts(
   };
   const tasks = () => replica.state().tasks;
   return {
-    parcels,
+    transfers,
     outbox: new TransferOutbox({
       ...common,
       level: () => replica.state().levels.level,
@@ -400,10 +405,10 @@ async function createSendingParts(
 }
 
 function createExecutor(
-  { policy, lending, runner, confinement, logger, store, load, stayAwake }: MachineContext,
+  { policy, sharing, runner, confinement, logger, store, load, stayAwake }: MachineContext,
   { self, replica, network, membership }: StackWithJobs,
-  parts: Pick<FileParts, 'exchange' | 'manifests' | 'transfers' | 'progress' | 'courier' | 'tailSender' | 'inputs'> & {
-    readonly keeper: SessionManager;
+  parts: Pick<FileParts, 'exchange' | 'manifests' | 'transfers' | 'progress' | 'uploader' | 'tailSender' | 'inputs'> & {
+    readonly sessionManager: SessionManager;
     readonly lostLocks: LockDelayReleaser;
     readonly faults: LocalFaultBreaker;
     readonly stores: JobStores;
@@ -424,10 +429,10 @@ function createExecutor(
     versionOf: confinement.guardVersionProbe(detectExecutableVersion),
     clock: systemClock,
     logger,
-    killGraceMs: parts.keeper.graceMs,
+    killGraceMs: parts.sessionManager.graceMs,
     policy: () => effectivePolicy(policy.current, systemClock.wall()),
-    rest: () => lending.rest,
-    lookAtRest: () => lending.refresh(),
+    rest: () => sharing.rest,
+    checkAvailability: () => sharing.refresh(),
     roleOf: (id) => membership.member(id)?.role ?? null,
     connected: () => network.transport.connected(),
   });
@@ -463,7 +468,7 @@ async function createRecovery(
     membership,
     clock: systemClock,
     logger,
-    onNews: (order, before) => {
+    onOrderChanged: (order, before) => {
       activity.record('config', describeOrderChange(membership, order, before));
       changes.changed();
     },
@@ -505,8 +510,8 @@ function createHints(
 
     sessions: () => replica.state().sessions,
     renewed: (id) => network.vouch(id),
-    looked: (load) => history.addSample(load),
+    onLoadSampled: (load) => history.addSample(load),
     members: () => membership.digest,
-    membersHeard: (id, members) => network.compareMembers(id, members),
+    onMembersDigest: (id, members) => network.compareMembers(id, members),
   });
 }

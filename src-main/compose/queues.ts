@@ -22,7 +22,7 @@ export async function createMessageParts(
 ): Promise<Pick<RunningPeer, 'largeBodies' | 'resultMessages'> & { start(): void; stop(): void }> {
   const { exchange, copies } = files;
   const common = { self, store, exchange, connected: () => network.transport.connected() };
-  const keepers = await MessageBodyReplicator.open({
+  const replicator = await MessageBodyReplicator.open({
     ...{ ...common, copies, replica, logger },
     streams: network.streams,
     clock: systemClock,
@@ -40,9 +40,9 @@ export async function createMessageParts(
     clock: systemClock,
     nameOf: (id) => nodeRef(membership, id).name,
   });
-  const parts = [keepers, resultMessages];
+  const parts = [replicator, resultMessages];
   return {
-    largeBodies: new LargeMessageBodies({ ...common, keepers, tooEarly, isCrowded: exceedsLogQuota }),
+    largeBodies: new LargeMessageBodies({ ...common, replicator, tooEarly, isCrowded: exceedsLogQuota }),
     resultMessages,
     start: () => parts.forEach((part) => part.start()),
     stop: () => parts.forEach((part) => part.stop()),

@@ -112,7 +112,7 @@ export interface IncomingBlob extends PiecedBlob {
  * free space unless it is pinned or a record of this machine needs it.
  */
 export interface ContentStore {
-  readonly looks: FileStatReader;
+  readonly statReader: FileStatReader;
   hold(): BlobPin;
   /**
    * Frees disposable data, as far as possible, until `bytes` fit on the disk. Storing does this automatically; call it

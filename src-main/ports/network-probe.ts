@@ -7,7 +7,7 @@ export interface NetworkLink {
 /** The result of a multicast discovery query. */
 export interface MulticastProbeResult {
   /** Whether this machine received its own query, as it does unless something local blocks multicast. */
-  readonly hearsItself: boolean;
+  readonly receivesOwnQuery: boolean;
   /** The number of other devices of any kind that responded. */
   readonly others: number;
   /** The address of another machine that responded with this machine's id, meaning that one is a clone of the other. */

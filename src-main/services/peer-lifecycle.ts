@@ -234,7 +234,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
   async #depart(peer: RunningPeer): Promise<void> {
     this.#stopWatching?.();
     await peer.executor.stop();
-    await peer.keeper.stop();
+    await peer.sessionManager.stop();
     // Hand over before signing the departure: after that the others ignore this machine, including its votes.
     await this.#handOver(peer, 'leave', leaveHandoverMs);
     const revoked = this.#options.revoke(peer.membership, this.self, msg('node.leftSwarm'));

@@ -56,7 +56,7 @@ export interface RunningPeer {
   readonly jobs: JobManager;
   readonly faults: LocalFaultBreaker;
   readonly keptResults: RetainedResults;
-  readonly keeper: SessionManager;
+  readonly sessionManager: SessionManager;
   readonly description: AttributePublisher;
   readonly ownLocks: ExclusiveLocks;
   readonly lostLocks: LockDelayReleaser;
@@ -83,7 +83,7 @@ export interface RunningPeer {
   /** Wakes sleeping machines. */
   readonly waker: Waker;
   readonly offers: ServiceRegistrar;
-  readonly switchboard: ServiceRouter;
+  readonly serviceRouter: ServiceRouter;
   readonly sending: Sending;
   /** Files uploaded by a browser UI, which cannot supply paths; `jobUploads` holds those used as job inputs. */
   readonly uploads: BrowserUploads;

@@ -42,7 +42,7 @@ import { createTasksService } from './jobs/tasks-service.ts';
 
 export interface ServicesOptions {
   readonly holder: PeerHolder<RunningPeer>;
-  readonly door: MembershipControl;
+  readonly membershipControl: MembershipControl;
   readonly invitations: IssuedInvitations;
   readonly requests: PairingRequests;
   readonly neighbours: Neighbours;
@@ -50,7 +50,7 @@ export interface ServicesOptions {
   readonly login: AutostartSetting | null;
   readonly host: SkeinServices['host'];
   readonly policy: PolicyFile;
-  readonly lending: SharingMonitor;
+  readonly sharing: SharingMonitor;
   readonly clock: Clock;
   readonly changes: ChangeNotifier;
   readonly recentFolders: RecentFolders;

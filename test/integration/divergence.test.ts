@@ -47,7 +47,7 @@ function withOtherValue(entry: Entry<LoggedRequest>): Entry<LoggedRequest> {
 
 /** Changes the value in one journal entry, and rewrites the journal with valid checksums. */
 async function alterJournal(home: string): Promise<void> {
-  const opened = await openJournal(join(home, 'journal'), { makeRoom: () => Promise.resolve(false) });
+  const opened = await openJournal(join(home, 'journal'), { freeSpace: () => Promise.resolve(false) });
   if (!opened.ok) throw new Error(opened.failure.message);
   const { journal, records } = opened.value;
   const recovered = decodeJournal(records);

@@ -18,7 +18,7 @@ afterEach(async () => {
 
 /** Rewrites the snapshot in a node's journal, to simulate one written by another version of Skein. */
 async function rewrite(home: string, change: (state: Record<string, unknown>) => object): Promise<void> {
-  const opened = await openJournal(join(home, 'journal'), { makeRoom: () => Promise.resolve(false) });
+  const opened = await openJournal(join(home, 'journal'), { freeSpace: () => Promise.resolve(false) });
   if (!opened.ok) throw new Error(opened.failure.message);
   const { journal, records } = opened.value;
   const recovered = decodeJournal(records);
@@ -33,7 +33,7 @@ async function rewrite(home: string, change: (state: Record<string, unknown>) =>
 }
 
 async function recordsOf(home: string): Promise<number> {
-  const opened = await openJournal(join(home, 'journal'), { makeRoom: () => Promise.resolve(false) });
+  const opened = await openJournal(join(home, 'journal'), { freeSpace: () => Promise.resolve(false) });
   if (!opened.ok) throw new Error(opened.failure.message);
   await opened.value.journal.close();
   return opened.value.records.length;
@@ -67,7 +67,7 @@ it('a journal of a lower feature level is opened and upgraded, and one from a ne
     return view.message === '' ? null : view;
   });
   expect(stopped).toMatchObject({ state: 'degraded', self: { role: 'learner' } });
-  expect(stopped.message).toContain(`the swarm has moved to feature level ${level}`);
+  expect(stopped.message).toContain('is too old for the swarm');
   expect(stopped.message).toContain('Update Skein on this machine');
   await ada.stop();
   expect(await recordsOf(ada.home)).toBe(records);

@@ -45,7 +45,7 @@ let runs = 0;
 let own: ContentStore;
 let theirs: ContentStore;
 let records: SubmissionRecords;
-let courier: ResultUploader;
+let uploader: ResultUploader;
 let fetching: BlobExchange;
 let delivery: ResultDelivery;
 let manifests: ManifestStore;
@@ -74,7 +74,7 @@ beforeAll(async () => {
   const [here, there] = [at(replica.self, own), at(worker, theirs)];
   fetching = there.exchange;
   manifests = here.manifests;
-  courier = new ResultUploader(there);
+  uploader = new ResultUploader(there);
   new ResultDownloader({
     ...here,
     tails: new TailStore(join(root, 'tails'), silentLogger),
@@ -100,9 +100,13 @@ afterAll(async () => {
 /** Sends the folder `in` to the worker, whose task renames it to `out`, and waits until `out` is delivered. */
 async function roundTrip(cwd: string): Promise<void> {
   const asked = { argv: ['mv', 'in', 'out'], env: {}, cwd, inputs: ['in'], outputs: ['out'], retries: 0, slots: 1 };
-  const plan = await planSubmission({ ...asked, each: { type: 'once' }, policy: 'least-loaded' }, own.looks, () => {
-    throw new Error('no machine was named');
-  });
+  const plan = await planSubmission(
+    { ...asked, each: { type: 'once' }, policy: 'least-loaded' },
+    own.statReader,
+    () => {
+      throw new Error('no machine was named');
+    },
+  );
   const manifest = await storePlan(
     plan,
     { store: own, manifests },
@@ -142,7 +146,7 @@ async function roundTrip(cwd: string): Promise<void> {
     await storeOutputs(folder, ['out'], { store: theirs, hold, level, inputs, complete: true }),
   );
   const work = { key, session, submitter: replica.self, spec: plainJob, taskCount: 1, manifest };
-  const brought = await courier.deliver(work, outputs, hold, never);
+  const brought = await uploader.deliver(work, outputs, hold, never);
   const result = { ...key, outcome: { type: 'exited', exitCode: 0 } as const, outputs: brought };
   replica.apply({ type: 'attempts-finished', session, results: [result] });
   const deadline = performance.now() + 10_000;

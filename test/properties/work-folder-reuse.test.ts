@@ -86,9 +86,13 @@ async function applyMutations(
 
 async function sharedOf(cwd: string): Promise<readonly StagedEntry[]> {
   const asked = { argv: ['x'], env: {}, cwd, inputs: ['in'], outputs: [], retries: 0, slots: 1 };
-  const plan = await planSubmission({ ...asked, each: { type: 'once' }, policy: 'least-loaded' }, store.looks, () => {
-    throw new Error('no machine was named');
-  });
+  const plan = await planSubmission(
+    { ...asked, each: { type: 'once' }, policy: 'least-loaded' },
+    store.statReader,
+    () => {
+      throw new Error('no machine was named');
+    },
+  );
   const signal = new AbortController().signal;
   const staging = { hold: store.hold(), signal, level: supportedLevel, submitter: ada };
   return (await readManifest(store, await storePlan(plan, { store, manifests: new ManifestStore(store) }, staging)))

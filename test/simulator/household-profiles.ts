@@ -95,7 +95,7 @@ const slowTiming: Partial<NodeTiming> = {
   quorumMs: timerFactor * lanTiming.quorumMs,
   retryMs: timerFactor * lanTiming.retryMs,
   // Machines that are not waiting for anything learn of commits in batches.
-  commitNewsMs: 200,
+  commitNoticeMs: 200,
   placementMs: timerFactor * lanTiming.placementMs,
   sessionsMs: timerFactor * lanTiming.sessionsMs,
   voterSettleMs: timerFactor * lanTiming.voterSettleMs,

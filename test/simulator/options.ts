@@ -124,7 +124,7 @@ export function drawOptions(forks: RandomStreams): SimOptions {
     nodes: chance(upheaval, 0.08) ? 7 : small,
     faultPhaseMs: between(sizes, 60_000, 240_000),
     // These swarms are too small to batch messages to learners, unless the threshold is lowered.
-    timing: chance(forks.named('options/crowd'), 0.4) ? { crowdFrom: 0 } : {},
+    timing: chance(forks.named('options/crowd'), 0.4) ? { largeSwarmFrom: 0 } : {},
     network: {
       delayMs: between(network, 0.1, 30),
       jitterMs: maybe(network, 0.6, 0, 200),

@@ -13,7 +13,7 @@ import { JobLogStorage } from '../../../src-main/services/jobs/log/job-log-stora
 const perTable = 500;
 const tasksPerJob = 3;
 const apartMs = 60_000;
-const rules = { looksElsewhere: true, learns: false, byIndex: true, isResilient: true };
+const rules = { movesPastMissingExecutable: true, learns: false, byIndex: true, isResilient: true };
 
 /**
  * Writes finished jobs into the job log of a stopped machine. A machine normally retains its last 1,000 jobs and the UI

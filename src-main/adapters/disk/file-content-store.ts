@@ -67,13 +67,13 @@ const inlineHashBytesMax = 1_024 * 1_024;
 type EnsureSpace = (bytes: number, contentBytes: number) => Promise<void>;
 
 /**
- * Opens or creates the store in `dir` and removes what unfinished writes left behind. `roomFor` is awaited before each
+ * Opens or creates the store in `dir` and removes what unfinished writes left behind. `ensureSpace` is awaited before each
  * write. `owner` keeps this store's temporary files apart from those of other machines in a shared folder. Fails with
  * `disk-full` or `disk-failed`.
  */
 export async function openContentStore(
   dir: string,
-  roomFor: EnsureSpace = () => Promise.resolve(),
+  ensureSpace: EnsureSpace = () => Promise.resolve(),
   flushAll: FlushFileSystem | null = null,
   owner: string = dir,
 ): Promise<Result<ContentStore>> {
@@ -87,7 +87,7 @@ export async function openContentStore(
       if (!(await isResumable(join(incoming, name)))) await remove(join(incoming, name));
     let bytes = 0;
     for await (const entry of listBlobs(dir)) bytes += entry.bytes;
-    return ok(new FileContentStore(dir, bytes, { owner, roomFor, departures, flushAll }));
+    return ok(new FileContentStore(dir, bytes, { owner, ensureSpace, departures, flushAll }));
   } catch (error) {
     return { ok: false, failure: diskFailure(error, msg('disk.openingStore'), dir) };
   }
@@ -99,7 +99,7 @@ const blobPath = (dir: string, hash: string): string => join(dir, hash.slice(0, 
 
 interface StoreParts {
   readonly owner: string;
-  readonly roomFor: EnsureSpace;
+  readonly ensureSpace: EnsureSpace;
   readonly departures: HardLinkExports;
   readonly flushAll: FlushFileSystem | null;
 }
@@ -116,7 +116,7 @@ class FileContentStore implements ContentStore {
   /** Bytes reserved for writes that are in progress or about to start. */
   #incomingBytes = 0;
   readonly #pool = new FileWorkerPool();
-  readonly looks = new ThreadedStat(this.#pool);
+  readonly statReader = new ThreadedStat(this.#pool);
   readonly reuseTaskFolder: ContentStore['reuseTaskFolder'] = batchPerTick((passings) =>
     this.#pool.run({ type: 'pass-on', passings }).catch(() => passings.map(() => 'nothing')),
   );
@@ -127,16 +127,16 @@ class FileContentStore implements ContentStore {
   readonly #downloads: PartialDownloads;
   readonly #exports: HardLinkExports;
 
-  constructor(dir: string, bytes: number, { owner, roomFor, departures, flushAll }: StoreParts) {
+  constructor(dir: string, bytes: number, { owner, ensureSpace, departures, flushAll }: StoreParts) {
     this.#owner = owner;
     this.#flush = new BulkFlush(flushAll);
     this.#dir = dir;
     this.#bytes = bytes;
-    this.#ensureSpace = roomFor;
+    this.#ensureSpace = ensureSpace;
     this.#exports = departures;
     this.#downloads = new PartialDownloads(join(dir, temporaryFolder), {
-      hands: this.#pool,
-      roomFor: (coming) => this.#ensureSpace(this.#incomingBytes + coming, this.#incomingBytes + coming),
+      workers: this.#pool,
+      ensureSpace: (coming) => this.#ensureSpace(this.#incomingBytes + coming, this.#incomingBytes + coming),
       keep: (path, content, digests) => this.#commit(path, content, digests),
     });
   }
@@ -189,8 +189,8 @@ class FileContentStore implements ContentStore {
           stageFiles(
             files,
             {
-              hands: this.#pool,
-              looks: this.looks,
+              workers: this.#pool,
+              statReader: this.statReader,
               known: this.#hashCache,
               temporary: () => this.#temporary(),
               keep: (path, content, digests) => this.#commit(path, content, digests),
@@ -279,7 +279,7 @@ class FileContentStore implements ContentStore {
       if (
         !(await this.#exportByLink(file, temporary, kept)) &&
         !(await copyBlobOut(stored, file.hash, toFsPath(temporary), {
-          hands: this.#pool,
+          workers: this.#pool,
           digestsEnding,
           isChecked: this.#verified.has(file.hash),
         }))
@@ -338,7 +338,7 @@ class FileContentStore implements ContentStore {
   async unpack(entries: readonly StagedEntry[], folder: string, isMarked = false): Promise<Result<FileFingerprints>> {
     try {
       await this.ensureSpaceFor(entries.reduce((sum, entry) => sum + (entry.type === 'file' ? entry.bytes : 0), 0));
-      const sources = { hands: this.#pool, pathOf: (hash: ContentHash) => this.pathOf(hash) };
+      const sources = { workers: this.#pool, pathOf: (hash: ContentHash) => this.pathOf(hash) };
       return ok(await unpackEntries(entries, { folder, isMarked }, sources));
     } catch (error) {
       return { ok: false, failure: blobStoreFailure(error, false, errorPath(error) ?? folder) };
@@ -390,7 +390,7 @@ class FileContentStore implements ContentStore {
       this.#verified.delete(entry.hash);
       await rm(gone, { force: true });
       await rm(`${entry.path}${digestsEnding}`, { force: true });
-      freed += entry.room;
+      freed += entry.diskBytes;
     }
     return freed;
   }

@@ -31,7 +31,7 @@ export interface JournalOptions {
    * Called when a write fails for lack of space. Returns true if it freed some, in which case the write is retried once
    * from its start. A failed sync is never retried, whatever the reason.
    */
-  readonly makeRoom?: () => Promise<boolean>;
+  readonly freeSpace?: () => Promise<boolean>;
   /** Schedules a one-shot timer and returns a function that cancels it. */
   readonly setTimer?: SetTimer;
 }
@@ -97,9 +97,9 @@ export async function openJournal(dir: string, options: JournalOptions = {}): Pr
     }
     const { records, tornBytes, created } = recovered.value;
     const segmentBytesMax = options.segmentBytesMax ?? segmentBytesDefault;
-    const makeRoom = options.makeRoom ?? (() => Promise.resolve(false));
+    const freeSpace = options.freeSpace ?? (() => Promise.resolve(false));
     const { setTimer = systemTimer } = options;
-    const environment = { files, dir, lock: lock.value, segmentBytesMax, makeRoom, setTimer };
+    const environment = { files, dir, lock: lock.value, segmentBytesMax, freeSpace, setTimer };
     const journal = new SegmentJournal(environment, recovered.value);
     return ok({ journal, records, tornBytes, created });
   } catch (error) {
@@ -113,7 +113,7 @@ interface JournalEnvironment {
   readonly dir: string;
   readonly lock: ProcessLock | null;
   readonly segmentBytesMax: number;
-  readonly makeRoom: () => Promise<boolean>;
+  readonly freeSpace: () => Promise<boolean>;
   readonly setTimer: SetTimer;
 }
 
@@ -304,7 +304,7 @@ class SegmentJournal implements Journal {
     try {
       return await work();
     } catch (error) {
-      if (!isDiskFull(error) || !(await this.#environment.makeRoom())) throw error;
+      if (!isDiskFull(error) || !(await this.#environment.freeSpace())) throw error;
       return work();
     }
   }

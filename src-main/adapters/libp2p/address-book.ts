@@ -113,36 +113,36 @@ const pathOf = (home: string): string => join(home, 'addresses.json');
 
 /** Loads the address book. It holds only hints, so a damaged file is treated as empty. */
 export async function openAddressBook(home: string): Promise<AddressBook> {
-  const book = new AddressBook();
+  const addressBook = new AddressBook();
   const read = await readSmallFile(pathOf(home), bookBytesMax);
   const document = read.ok && read.value !== null ? parseJson(read.value.toString('utf8')) : null;
-  if (!isObject(document)) return book;
-  for (const [id, list] of parseAddressLists(document['peers'])) book.add(id, list);
+  if (!isObject(document)) return addressBook;
+  for (const [id, list] of parseAddressLists(document['peers'])) addressBook.add(id, list);
   for (const [id, list] of parseAddressLists(document['pinned']))
-    for (const text of list.toReversed()) book.pin(id, text);
+    for (const text of list.toReversed()) addressBook.pin(id, text);
   const port = document['listenPort'];
-  if (typeof port === 'number' && Number.isInteger(port) && port > 0 && port < 65_536) book.listenPort = port;
-  return book;
+  if (typeof port === 'number' && Number.isInteger(port) && port > 0 && port < 65_536) addressBook.listenPort = port;
+  return addressBook;
 }
 
-export function saveAddressBook(home: string, book: AddressBook): Promise<Result<null>> {
+export function saveAddressBook(home: string, addressBook: AddressBook): Promise<Result<null>> {
   const document = {
     version: 1,
-    listenPort: book.listenPort,
-    peers: book.toJson(() => true),
-    pinned: book.pinnedToJson(),
+    listenPort: addressBook.listenPort,
+    peers: addressBook.toJson(() => true),
+    pinned: addressBook.pinnedToJson(),
   };
   return writeFileAtomically(pathOf(home), `${JSON.stringify(document, null, 1)}\n`);
 }
 
 /** Adds addresses to the stored address book while the network is not running, such as after pairing. */
 export async function rememberAddresses(home: string, addresses: readonly string[]): Promise<Result<null>> {
-  const book = await openAddressBook(home);
+  const addressBook = await openAddressBook(home);
   for (const text of addresses) {
     const parsed = parsePeerAddress(text);
-    if (parsed !== null) book.add(parsed.id, [parsed.address]);
+    if (parsed !== null) addressBook.add(parsed.id, [parsed.address]);
   }
-  return saveAddressBook(home, book);
+  return saveAddressBook(home, addressBook);
 }
 
 /** Splits `/ip4/…/tcp/…/p2p/ID`; null for anything else. */

@@ -17,7 +17,7 @@ const relayDelayMs = 700;
 export interface DiallerOptions {
   readonly node: SkeinNode;
   readonly self: NodeId;
-  readonly book: AddressBook;
+  readonly addressBook: AddressBook;
   /** The other members. */
   readonly members: () => readonly NodeId[];
   readonly isMember: (id: NodeId) => boolean;
@@ -35,7 +35,7 @@ export class Dialler {
 
   constructor(options: DiallerOptions) {
     this.#options = options;
-    const { node, book } = options;
+    const { node, addressBook } = options;
     const relays = new RelayDialler(node);
     this.#direct = this.#schedule(
       0,
@@ -49,8 +49,8 @@ export class Dialler {
     );
     node.addEventListener('peer:identify', ({ detail: { connection, listenAddrs } }) => {
       const { direct, direction, remoteAddr } = connection;
-      if (direct && direction === 'outbound') book.confirm(peerOf(connection), remoteAddr.toString());
-      book.add(peerOf(connection), listenAddrs.map(String));
+      if (direct && direction === 'outbound') addressBook.confirm(peerOf(connection), remoteAddr.toString());
+      addressBook.add(peerOf(connection), listenAddrs.map(String));
     });
     node.addEventListener('connection:open', ({ detail: connection }) => {
       this.retry(peerOf(connection));
@@ -85,14 +85,14 @@ export class Dialler {
   }
 
   async dialDirectly(id: NodeId, timeoutMs: number): Promise<void> {
-    const { node, book } = this.#options;
+    const { node, addressBook } = this.#options;
     // All members use the same port, so a peer's loopback, container or former address often reaches a different
     // machine.
     const others = node.getConnections().filter(({ direct, direction }) => direct && direction === 'outbound');
     const taken = [...node.getMultiaddrs(), ...others.map(({ remoteAddr }) => remoteAddr)].map(
       (address) => address.toString().split('/p2p/')[0],
     );
-    const addresses = book.of(id).filter((address) => !taken.includes(address));
+    const addresses = addressBook.of(id).filter((address) => !taken.includes(address));
     // Avoids AbortSignal.any, with which the long-lived signal would retain a reference for every attempt.
     const attempt = new AbortController();
     const giveUp = (): void => attempt.abort();

@@ -17,13 +17,17 @@ const portsMax = 64;
  * Connects to whichever member is at the `HOST[:PORT]` that the user entered, and pins that address in the address
  * book.
  */
-export async function connectManually(node: SkeinNode, book: AddressBook, text: string): Promise<Result<NodeId>> {
+export async function connectManually(
+  node: SkeinNode,
+  addressBook: AddressBook,
+  text: string,
+): Promise<Result<NodeId>> {
   const parsed = parseHostAndPort(text);
   if (!parsed.ok) return parsed;
   const { host, port } = parsed.value;
   // Home networks often resolve a machine's name only by mDNS.
   const hosts = /[.:]|^localhost$/.test(host) ? [host] : [host, `${host}.local`];
-  const knownPorts = book.all().flatMap((address) => parseMultiaddr(address)?.port ?? []);
+  const knownPorts = addressBook.all().flatMap((address) => parseMultiaddr(address)?.port ?? []);
   const ports = port === null ? [...new Set([...defaultPorts.member, ...knownPorts])].slice(0, portsMax) : [port];
   const signal = AbortSignal.timeout(dialTimeoutMs);
   const connectAt = async (address: string): Promise<NodeId> => {
@@ -36,7 +40,7 @@ export async function connectManually(node: SkeinNode, book: AddressBook, text: 
       connection.abort(new Error('not a member port', { cause }));
       throw cause;
     }
-    book.pin(peerOf(connection), address);
+    addressBook.pin(peerOf(connection), address);
     return peerOf(connection);
   };
   try {

@@ -16,7 +16,7 @@ const compareDelayMs = 1_000;
 
 export interface MembershipSyncParts {
   readonly membership: MembershipSet;
-  readonly book: AddressBook;
+  readonly addressBook: AddressBook;
   readonly frames: Pick<Libp2pFrames, 'self' | 'connected' | 'isConnected' | 'watchPeers'>;
   readonly streams: ByteStreams;
   readonly ownAddresses: () => readonly string[];
@@ -126,13 +126,13 @@ export class MembershipSync {
   }
 
   #document(): Uint8Array {
-    const { membership, book, frames, ownAddresses } = this.#parts;
-    const addresses = { ...book.toJson((id) => membership.isMember(id)), [frames.self]: ownAddresses() };
+    const { membership, addressBook, frames, ownAddresses } = this.#parts;
+    const addresses = { ...addressBook.toJson((id) => membership.isMember(id)), [frames.self]: ownAddresses() };
     return Buffer.from(JSON.stringify({ version: 1, membership: membership.encode(), addresses }));
   }
 
   #merge(peer: NodeId, bytes: Uint8Array): void {
-    const { membership, book, frames, logger } = this.#parts;
+    const { membership, addressBook, frames, logger } = this.#parts;
     const document = parseJson(Buffer.from(bytes).toString('utf8'));
     if (!isObject(document) || typeof document['membership'] !== 'string') {
       logger.warn('a peer sent no membership list', { peer });
@@ -144,8 +144,8 @@ export class MembershipSync {
     if (!merged.ok) logger.warn('a membership list was refused', { peer, failure: merged.failure.message });
     for (const [id, addresses] of parseAddressLists(document['addresses'])) {
       if (id === frames.self || !membership.isMember(id)) continue;
-      if (id === peer) book.add(id, addresses);
-      else if (!frames.isConnected(id)) book.addSecondHand(id, addresses);
+      if (id === peer) addressBook.add(id, addresses);
+      else if (!frames.isConnected(id)) addressBook.addSecondHand(id, addresses);
     }
   }
 }

@@ -32,7 +32,7 @@ export async function probeMulticast(self: NodeId, swarm: SwarmId | null): Promi
   ];
   const questions = names.map((name) => ({ name, type: 'PTR' }) as const);
   const others = new Set<string>();
-  let hearsItself = false;
+  let receivesOwnQuery = false;
   let copyAt: string | null = null;
   const responders = usableLinks().map(openResponder);
   for (const responder of responders) {
@@ -40,7 +40,7 @@ export async function probeMulticast(self: NodeId, swarm: SwarmId | null): Promi
     responder.on('warning', () => undefined);
     responder.on('error', () => undefined);
     responder.on('query', (query) => {
-      if (query.questions?.some(({ name }) => name === probeName) === true) hearsItself = true;
+      if (query.questions?.some(({ name }) => name === probeName) === true) receivesOwnQuery = true;
     });
     responder.on('response', ({ answers, additionals }, { address }) => {
       if (own.has(withoutZone(address))) return;
@@ -60,5 +60,5 @@ export async function probeMulticast(self: NodeId, swarm: SwarmId | null): Promi
   await new Promise((resolve) => setTimeout(resolve, listenMs));
   clearInterval(timer);
   await Promise.all(responders.map((responder) => new Promise<void>((resolve) => responder.destroy(() => resolve()))));
-  return { hearsItself, others: others.size, copyAt };
+  return { receivesOwnQuery, others: others.size, copyAt };
 }

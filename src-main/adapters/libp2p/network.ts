@@ -241,7 +241,7 @@ class Libp2pNetwork implements SkeinNetwork {
     const dialler = (this.#dialler = new Dialler({
       node,
       self: identity.id,
-      book: this.#addressBook,
+      addressBook: this.#addressBook,
       members: () => this.#others(),
       isMember: (id) => membership.isMember(id),
       cable: this.#cable,
@@ -249,7 +249,7 @@ class Libp2pNetwork implements SkeinNetwork {
     }));
     const sync = (this.#sync = new MembershipSync({
       membership,
-      book: this.#addressBook,
+      addressBook: this.#addressBook,
       frames: this.transport,
       streams: this.streams,
       ownAddresses: () => this.addresses(),

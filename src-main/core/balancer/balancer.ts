@@ -30,8 +30,8 @@ interface CandidateState {
   open: number;
   done: number;
   failed: number;
-  restsUntil: number;
-  restMs: number;
+  backoffUntil: number;
+  backoffMs: number;
   /** Current weight in the `weighted` policy's round robin. */
   credit: number;
 }
@@ -56,10 +56,10 @@ export class Balancer {
     nowMs: number,
     random: () => number,
   ): BalancerChoice | null {
-    const available = candidates.filter(({ id }) => this.#stateOf(id).restsUntil <= nowMs);
+    const available = candidates.filter(({ id }) => this.#stateOf(id).backoffUntil <= nowMs);
     const [first, ...others] = available;
     if (first === undefined) {
-      const longest = minBy(candidates, ({ id }) => this.#stateOf(id).restsUntil);
+      const longest = minBy(candidates, ({ id }) => this.#stateOf(id).backoffUntil);
       return longest === null ? null : { id: longest.id, reason: msg('placement.failedLeastRecently') };
     }
     if (others.length === 0) return { id: first.id, reason: msg('placement.onlyInstance') };
@@ -81,18 +81,18 @@ export class Balancer {
     if (succeeded === null) return;
     if (succeeded) {
       state.done += 1;
-      state.restMs = 0;
-      state.restsUntil = 0;
+      state.backoffMs = 0;
+      state.backoffUntil = 0;
       return;
     }
     state.failed += 1;
-    state.restMs = Math.min(backoffMaxMs, Math.max(backoffMinMs, 2 * state.restMs));
-    state.restsUntil = nowMs + state.restMs;
+    state.backoffMs = Math.min(backoffMaxMs, Math.max(backoffMinMs, 2 * state.backoffMs));
+    state.backoffUntil = nowMs + state.backoffMs;
   }
 
   stats(id: string, nowMs: number): BalancerStats {
-    const { open, done, failed, restsUntil } = this.#states.get(id) ?? newCandidateState();
-    return { open, done, failed, restsMs: Math.max(0, Math.ceil(restsUntil - nowMs)) };
+    const { open, done, failed, backoffUntil } = this.#states.get(id) ?? newCandidateState();
+    return { open, done, failed, restsMs: Math.max(0, Math.ceil(backoffUntil - nowMs)) };
   }
 
   #chooseAmong(
@@ -151,7 +151,14 @@ export class Balancer {
   }
 }
 
-const newCandidateState = (): CandidateState => ({ open: 0, done: 0, failed: 0, restsUntil: 0, restMs: 0, credit: 0 });
+const newCandidateState = (): CandidateState => ({
+  open: 0,
+  done: 0,
+  failed: 0,
+  backoffUntil: 0,
+  backoffMs: 0,
+  credit: 0,
+});
 
 const toChoice = (candidate: BalancerCandidate | null, reason: string): BalancerChoice | null =>
   candidate === null ? null : { id: candidate.id, reason };

@@ -14,11 +14,11 @@ export interface NodeTiming {
    * Longest delay before nodes with no pending request are told that entries are chosen, unless the next entries tell
    * them sooner.
    */
-  readonly commitNewsMs: number;
-  /** Like `commitNewsMs`, for the learners of a large swarm. */
-  readonly crowdNewsMs: number;
+  readonly commitNoticeMs: number;
+  /** Like `commitNoticeMs`, for the learners of a large swarm. */
+  readonly learnerBatchMs: number;
   /** Number of connected machines from which learners receive entries that do not concern them in batches. */
-  readonly crowdFrom: number;
+  readonly largeSwarmFrom: number;
   /** The retry interval for unanswered requests. */
   readonly retryMs: number;
   /** The interval between reviews of the voters, their ranks and the feature level. */
@@ -39,9 +39,9 @@ export const lanTiming: NodeTiming = {
   answerMs: 400,
   tryMs: 1_000,
   quorumMs: 1_800,
-  commitNewsMs: 10,
-  crowdNewsMs: 100,
-  crowdFrom: 9,
+  commitNoticeMs: 10,
+  learnerBatchMs: 100,
+  largeSwarmFrom: 9,
   retryMs: 1_000,
   placementMs: 1_000,
   sessionsMs: 500,

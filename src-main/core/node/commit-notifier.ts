@@ -13,7 +13,7 @@ export interface CommitNotifierOptions {
   readonly audience: HeartbeatAudience;
   readonly connected: ReadonlySet<NodeId>;
   /** How long commit notices may be delayed for machines with no pending request. */
-  readonly timing: Pick<NodeTiming, 'commitNewsMs' | 'crowdNewsMs'>;
+  readonly timing: Pick<NodeTiming, 'commitNoticeMs' | 'learnerBatchMs'>;
   /** Whether no client is waiting for the latest entries. */
   readonly isIdle: () => boolean;
   readonly arm: (timer: NodeTimer, afterMs: number) => void;
@@ -54,10 +54,10 @@ export class CommitNotifier {
     this.#armLearnerTimer();
     if (this.#armed || isIdle() || !(replica.hasUnannouncedCommit || replica.hasHeldEntries)) return;
     this.#armed = true;
-    arm('commit-news', timing.commitNewsMs);
+    arm('commit-news', timing.commitNoticeMs);
   }
 
-  /** Called when `commitNewsMs` has elapsed: notifies all machines except the batched learners. */
+  /** Called when `commitNoticeMs` has elapsed: notifies all machines except the batched learners. */
   notifyOthers(now: Instant): void {
     this.#armed = false;
     const { replica, connected, audience } = this.#options;
@@ -71,7 +71,7 @@ export class CommitNotifier {
     );
   }
 
-  /** Called when `crowdNewsMs` has elapsed: notifies the batched learners. */
+  /** Called when `learnerBatchMs` has elapsed: notifies the batched learners. */
   notifyLearners(now: Instant): void {
     const { replica, audience } = this.#options;
     this.#learnerTimerArmed = false;
@@ -89,6 +89,6 @@ export class CommitNotifier {
     )
       return;
     this.#learnerTimerArmed = true;
-    arm('crowd-news', timing.crowdNewsMs);
+    arm('crowd-news', timing.learnerBatchMs);
   }
 }

@@ -14,7 +14,7 @@ const beatsWhenIdleAndLarge = 4;
 const beatsForLearners = 14;
 
 export interface HeartbeatAudienceOptions {
-  readonly timing: Pick<NodeTiming, 'heartbeatMs' | 'crowdFrom'>;
+  readonly timing: Pick<NodeTiming, 'heartbeatMs' | 'largeSwarmFrom'>;
   readonly connected: ReadonlySet<NodeId>;
   readonly config: () => VoterConfig | null;
   readonly level: () => number;
@@ -40,7 +40,7 @@ export class HeartbeatAudience {
   }
 
   get isLarge(): boolean {
-    return this.#options.connected.size >= this.#options.timing.crowdFrom;
+    return this.#options.connected.size >= this.#options.timing.largeSwarmFrom;
   }
 
   get batchedLearners(): ReadonlySet<NodeId> {

@@ -69,7 +69,7 @@ export class Leadership {
     const { bully, replica, roleState } = this.#options;
     const current = sameBallot(roleState.ballotOf(from), ballot);
     const { config } = replica;
-    if (!current || config?.id !== ballot.config || !replica.hasSeat || replica.phase !== 'idle') return;
+    if (!current || config?.id !== ballot.config || !replica.isVoter || replica.phase !== 'idle') return;
     bully.takeOver();
     replica.tryToLead(now, 0, ballot);
     this.updateRole(msg('log.handedOver', { reason }));
@@ -200,7 +200,7 @@ export class Leadership {
     this.#config = config;
     // A node that has promised a new epoch takes part in no election of the old one. A machine with a new state
     // directory takes part in none that lists its old one: it would count as live but could not vote.
-    const voters = withLoggedRanks(config.voters, ranks()).filter(({ node }) => node !== self || replica.hasSeat);
+    const voters = withLoggedRanks(config.voters, ranks()).filter(({ node }) => node !== self || replica.isVoter);
     const known = roleState.coordinator;
     const leads = known !== null && known.ballot.epoch === config.epoch && known.ballot.config === config.id;
     if (replica.awaitsEpoch) bully.configure([], isHeir);

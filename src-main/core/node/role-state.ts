@@ -75,9 +75,9 @@ export class RoleState {
 /** Maps a replica's phase to the role shown to users. */
 export function nodeRoleOf(replica: {
   readonly phase: 'idle' | 'preparing' | 'leading';
-  readonly hasSeat: boolean;
+  readonly isVoter: boolean;
 }): NodeRole {
   if (replica.phase === 'leading') return 'coordinator';
   if (replica.phase === 'preparing') return 'candidate';
-  return replica.hasSeat ? 'voter' : 'learner';
+  return replica.isVoter ? 'voter' : 'learner';
 }

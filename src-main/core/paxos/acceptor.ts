@@ -4,7 +4,7 @@ import { compareBallots, sameBallot, type Ballot } from './ballot.ts';
 import type { EffectList } from './effects.ts';
 import type { PaxosMessage, RefusalReason } from './messages.ts';
 import type { SlotLog } from './slot-log.ts';
-import { hasSeat } from './voters.ts';
+import { isVoter } from './voters.ts';
 
 type MessageOfType<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<
   PaxosMessage<Payload>,
@@ -135,7 +135,7 @@ export class Acceptor<Payload> {
     if (config === null || ballot.epoch > config.epoch) return 'behind';
     if (ballot.epoch < config.epoch || ballot.config < config.id) return 'stopped';
     if (ballot.config > config.id) return 'behind';
-    if (from !== ballot.voter || !hasSeat(config, this.#self.node, this.#self.incarnation)) return 'not-a-voter';
+    if (from !== ballot.voter || !isVoter(config, this.#self.node, this.#self.incarnation)) return 'not-a-voter';
     return this.#outbid(ballot);
   }
 

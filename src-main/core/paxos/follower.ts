@@ -25,10 +25,10 @@ interface FollowerOptions<Payload> {
   readonly epochs: Epochs<Payload>;
   readonly out: EffectList<Payload>;
   readonly outcome: ReplicaOutcomeBuilder<Payload>;
-  readonly hasSeat: () => boolean;
+  readonly isVoter: () => boolean;
   /** Called after following a ballot; ends this node's own attempt under a lower one. */
   readonly yieldTo: (ballot: Ballot) => void;
-  readonly noteChosen: (chosen: readonly ChosenEntry<Payload>[]) => void;
+  readonly recordChosen: (chosen: readonly ChosenEntry<Payload>[]) => void;
 }
 
 /** Handles a coordinator's accepts and heartbeats: votes, acknowledges, and advances the commit index. */
@@ -54,7 +54,7 @@ export class Follower<Payload> {
   }
 
   onHeartbeat(now: Instant, from: NodeId, message: MessageOfType<Payload, 'heartbeat'>): void {
-    const { log, acceptor, epochs, outcome, yieldTo, hasSeat } = this.#options;
+    const { log, acceptor, epochs, outcome, yieldTo, isVoter } = this.#options;
     const { ballot, beat, committed } = message;
     const { config } = log;
     const sameEpoch = ballot.epoch === config?.epoch;
@@ -68,7 +68,7 @@ export class Follower<Payload> {
     this.#answered = { ballot, beat };
     // A voter that lags behind the configuration has not compared the ballot with its promise, and one with a new state
     // directory has forgotten its promise. Neither ack can prove that no quorum follows a higher ballot.
-    const seated = !behind && hasSeat();
+    const seated = !behind && isVoter();
     this.#deferredAck = () => this.#sendAck(from, ballot, beat, seated);
     // A voter acks at once, because its ack vouches for its current promise and may not be true later.
     if (seated || (message.pauseMs ?? 0) < deferAckFromMs) this.flushDeferredAck();
@@ -92,12 +92,12 @@ export class Follower<Payload> {
 
   /** Advances the commit index to the coordinator's, using local votes of that ballot and fetching the other entries. */
   #advanceCommit(now: Instant, from: NodeId, ballot: Ballot, committed: Slot): void {
-    const { self, log, acceptor, learner, out, noteChosen } = this.#options;
+    const { self, log, acceptor, learner, out, recordChosen } = this.#options;
     const before = log.committed;
     while (acceptor.chosenByVote(ballot, committed)) {
       const vote = log.voteAt(slot(log.committed + 1));
       if (vote === undefined) break;
-      noteChosen([log.commit(vote.entry)]);
+      recordChosen([log.commit(vote.entry)]);
     }
     if (log.committed > before) out.record({ type: 'committed', slot: log.committed });
     if (from !== self.node) learner.catchUpFrom(now, from, committed);

@@ -23,7 +23,7 @@ import {
   type DurableParts,
 } from './journal-replay.ts';
 import { SlotLog, type ChosenEntry } from './slot-log.ts';
-import { hasSeat, findVoter, type Voter, type VoterConfig } from './voters.ts';
+import { isVoter, findVoter, type Voter, type VoterConfig } from './voters.ts';
 
 type MessageOfType<Payload, Type extends PaxosMessage<Payload>['type']> = Extract<
   PaxosMessage<Payload>,
@@ -67,9 +67,9 @@ export class Replica<Payload> {
       learner: this.#learner,
       out: this.#out,
       outcome: this.#outcome,
-      hasSeat: () => this.hasSeat,
+      isVoter: () => this.isVoter,
       yieldTo: (ballot) => this.#yieldTo(ballot),
-      noteChosen: (chosen) => this.#onChosen(chosen),
+      recordChosen: (chosen) => this.#onChosen(chosen),
     });
   }
 
@@ -119,9 +119,9 @@ export class Replica<Payload> {
   get confirmedBeat(): number {
     return this.#proposer.confirmedBeat;
   }
-  get hasSeat(): boolean {
+  get isVoter(): boolean {
     const config = this.#log.config;
-    return config !== null && !this.awaitsEpoch && hasSeat(config, this.#self.node, this.#self.incarnation);
+    return config !== null && !this.awaitsEpoch && isVoter(config, this.#self.node, this.#self.incarnation);
   }
 
   /** Replays the snapshot and journal. Returns the chosen entries after the snapshot, in order. */
@@ -153,7 +153,7 @@ export class Replica<Payload> {
    */
   tryToLead(now: Instant, extraRounds: number, leave: Ballot | null = null): void {
     const config = this.#log.config;
-    if (config === null || !this.hasSeat) return;
+    if (config === null || !this.isVoter) return;
     const seat = findVoter(config, this.#self.node);
     this.#highestRound += 1 + extraRounds;
     const ballot: Ballot = {

@@ -41,5 +41,5 @@ export const quorumOf = (config: VoterConfig): number => majority(config.voters.
 export const findVoter = (config: VoterConfig, node: NodeId): Voter | undefined =>
   config.voters.find((voter) => voter.node === node);
 
-export const hasSeat = (config: VoterConfig, node: NodeId, incarnation: string): boolean =>
+export const isVoter = (config: VoterConfig, node: NodeId, incarnation: string): boolean =>
   findVoter(config, node)?.incarnation === incarnation;

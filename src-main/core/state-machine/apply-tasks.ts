@@ -109,7 +109,7 @@ export function finishAttempts(
   const ended: EndedAttempt[] = [];
   const stale: StateEvent[] = [];
   const rules = taskRulesOf(context.state);
-  const { looksElsewhere, learns } = rules;
+  const { movesPastMissingExecutable, learns } = rules;
   let count = 0;
   for (const result of results) {
     const over = context.state.tasks.finish(session, result, rules, context.at);
@@ -117,7 +117,7 @@ export function finishAttempts(
     else count += 1;
     ended.push(...over);
     // A failed task may now be waiting for an attempt that no machine can make.
-    if (looksElsewhere && (learns || excludingOutcomes.has(result.outcome.type)))
+    if (movesPastMissingExecutable && (learns || excludingOutcomes.has(result.outcome.type)))
       failIfExecutableNowhere(context, result.job);
   }
   const events = [...endedEvents(ended), ...stale, ...endAttemptLocks(context, ended, 'itself')];

@@ -56,7 +56,7 @@ export function createState(): SwarmState {
 }
 
 export const taskRulesOf = ({ levels: { level } }: Pick<SwarmState, 'levels'>): TaskRules => ({
-  looksElsewhere: level >= missingExecutableLevel,
+  movesPastMissingExecutable: level >= missingExecutableLevel,
   learns: level >= faultyWorkersLevel,
   byIndex: level >= requeueByIndexLevel,
   isResilient: level >= resilientJobsLevel,

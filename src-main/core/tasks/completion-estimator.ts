@@ -92,8 +92,8 @@ export class CompletionEstimator {
   }
 
   /** When one more task would finish on the machine; null if unknown. */
-  doneInMs(seat: WorkerAllocation): number | null {
-    const [first] = this.#expected.isCertain ? this.#slotEstimatesOn(seat) : [];
+  doneInMs(allocation: WorkerAllocation): number | null {
+    const [first] = this.#expected.isCertain ? this.#slotEstimatesOn(allocation) : [];
     return first === undefined || first.freeInMs === Infinity ? null : first.freeInMs + first.runMs;
   }
 
@@ -114,31 +114,34 @@ export class CompletionEstimator {
    * slot.
    */
   tooSlow(
-    seats: readonly WorkerAllocation[],
+    allocations: readonly WorkerAllocation[],
     job: Pick<Job, 'spec' | 'counts'>,
     competitors: Iterable<Job>,
   ): ReadonlySet<NodeId> {
-    const known: { readonly seat: WorkerAllocation; readonly runMs: number }[] = [];
+    const known: { readonly allocation: WorkerAllocation; readonly runMs: number }[] = [];
     let [quickest, shortest, leastTransferMs, slowest, slots] = [Infinity, Infinity, Infinity, 0, 0];
-    for (const seat of seats) {
-      const runMs = this.#lowerBoundMs(seat.worker.node);
+    for (const allocation of allocations) {
+      const runMs = this.#lowerBoundMs(allocation.worker.node);
       if (runMs === null) continue;
-      const transferMs = this.transferMs(seat.worker.node);
-      known.push({ seat, runMs: transferMs + (runMs - transferMs) / this.#expected.marginOn(seat.worker.node) });
+      const transferMs = this.transferMs(allocation.worker.node);
+      known.push({
+        allocation,
+        runMs: transferMs + (runMs - transferMs) / this.#expected.marginOn(allocation.worker.node),
+      });
       quickest = Math.min(quickest, runMs);
-      shortest = Math.min(shortest, this.runMs(seat.worker.node));
-      leastTransferMs = Math.min(leastTransferMs, this.transferMs(seat.worker.node));
+      shortest = Math.min(shortest, this.runMs(allocation.worker.node));
+      leastTransferMs = Math.min(leastTransferMs, this.transferMs(allocation.worker.node));
       slowest = Math.max(slowest, runMs);
-      slots += seat.worker.slots;
+      slots += allocation.worker.slots;
     }
     if (slowest - quickest < gainMinMs) return noMachines;
     const most = (slots * (this.#longTaskFactor * slowest - leastTransferMs)) / (this.#request.slots * shortest);
     const waiting = this.#waitingWork(job, competitors, most);
     if (waiting > most) return noMachines;
-    const slotEstimates = known.flatMap(({ seat }) => this.#slotEstimatesOn(seat));
+    const slotEstimates = known.flatMap(({ allocation }) => this.#slotEstimatesOn(allocation));
     known.sort((left, right) => left.runMs - right.runMs);
     const first = firstWhere(known, ({ runMs }) => this.#tasksFinishedSooner(slotEstimates, runMs) >= waiting);
-    return new Set(known.slice(first).map(({ seat }) => seat.worker.node));
+    return new Set(known.slice(first).map(({ allocation }) => allocation.worker.node));
   }
 
   /**

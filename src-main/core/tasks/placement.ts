@@ -68,7 +68,7 @@ const skippedTasksMax = 256;
 interface JobPlacementPlan {
   /** The machines eligible to run the job, whether or not they have free slots. */
   readonly mayRun: ReadonlySet<NodeId>;
-  readonly seats: readonly WorkerAllocation[];
+  readonly allocations: readonly WorkerAllocation[];
   readonly chooser: WorkerChooser;
   readonly reckoning: CompletionEstimator | null;
   readonly tasks: Iterator<Task>;
@@ -85,8 +85,8 @@ interface JobPlacementPlan {
 export function placeTasks(view: PlacementView, limit: number, waiting = schedulableJobs(view)): Placement {
   if (waiting.length === 0) return { assignments: [], roundRobinNext: view.roundRobinFrom };
   const perSlot = (worker: Worker): number => perSlotOf(view, waiting, worker);
-  const seats = createAllocations(view.workers, (node) => view.tasks.takenOn(node), view.loadOf, perSlot);
-  let slotsFree = seats.reduce((sum, seat) => sum + freeSlots(seat), 0);
+  const allocations = createAllocations(view.workers, (node) => view.tasks.takenOn(node), view.loadOf, perSlot);
+  let slotsFree = allocations.reduce((sum, allocation) => sum + freeSlots(allocation), 0);
   let roundRobinNext = view.roundRobinFrom;
   const assignments: Assignment[] = [];
   const locksTaken = new Set<LockName>();
@@ -96,15 +96,15 @@ export function placeTasks(view: PlacementView, limit: number, waiting = schedul
   const placeOne = (job: MutableJob): number => {
     const { lock, policy } = job.spec;
     if (isLockTaken(view, lock, locksTaken) || !isBelowConcurrencyLimit(job, assignedCounts.get(job.id))) return 0;
-    const plan = plans.get(job.id) ?? planFor(view, job, seats, waiting);
+    const plan = plans.get(job.id) ?? planFor(view, job, allocations, waiting);
     plans.set(job.id, plan);
     const chosen = nextPlaceable(plan, roundRobinNext);
     if (chosen === null) return 0;
-    assignments.push(assignmentOf(view, job, plan, chosen.seat, chosen.task));
+    assignments.push(assignmentOf(view, job, plan, chosen.allocation, chosen.task));
     const takes = resourcesPerTask(job.spec);
-    chosen.seat.used = addResources(chosen.seat.used, takes);
+    chosen.allocation.used = addResources(chosen.allocation.used, takes);
     slotsFree -= takes.slots;
-    if (policy === 'round-robin') roundRobinNext = (chosen.seat.order + 1) % seats.length;
+    if (policy === 'round-robin') roundRobinNext = (chosen.allocation.order + 1) % allocations.length;
     if (lock !== null) locksTaken.add(lock);
     assignedCounts.set(job.id, (assignedCounts.get(job.id) ?? 0) + 1);
     return takes.cores;
@@ -181,16 +181,16 @@ function isLockTaken(view: PlacementView, lock: LockName | null, taken: Readonly
 function planFor(
   view: PlacementView,
   job: MutableJob,
-  seats: readonly WorkerAllocation[],
+  allocations: readonly WorkerAllocation[],
   waiting: readonly Job[],
 ): JobPlacementPlan {
-  const eligible = seats.filter(
+  const eligible = allocations.filter(
     ({ worker }) => view.sessionFor(job, worker) !== null && whyIneligible(job, worker) === null,
   );
   const forecast = forecastCompletion(view, job, eligible, waiting);
   return {
-    mayRun: new Set(eligible.map((seat) => seat.worker.node)),
-    seats: eligible,
+    mayRun: new Set(eligible.map((allocation) => allocation.worker.node)),
+    allocations: eligible,
     chooser: chooserFor(job, eligible, forecast),
     reckoning: forecast?.reckoning ?? null,
     tasks: view.candidates(job),
@@ -257,22 +257,22 @@ function* competingJobs(job: Job, waiting: readonly Job[]): Generator<Job, undef
 function nextPlaceable(
   plan: JobPlacementPlan,
   roundRobinFrom: number,
-): { readonly seat: WorkerAllocation; readonly task: Task } | null {
+): { readonly allocation: WorkerAllocation; readonly task: Task } | null {
   while (plan.skipped < skippedTasksMax && !plan.chooser.isExhausted()) {
     const step = plan.tasks.next();
     if (step.done === true) return null;
-    const seat = plan.chooser.choose(avoidedFor(plan, step.value), roundRobinFrom, step.value);
-    if (seat !== null) return { seat, task: step.value };
+    const allocation = plan.chooser.choose(avoidedFor(plan, step.value), roundRobinFrom, step.value);
+    if (allocation !== null) return { allocation, task: step.value };
     plan.skipped += 1;
   }
   return null;
 }
 
 /** Returns the machines that the task failed on, or none if it failed on every eligible machine. */
-function avoidedFor({ mayRun, seats }: JobPlacementPlan, task: Task): ReadonlySet<NodeId> {
+function avoidedFor({ mayRun, allocations }: JobPlacementPlan, task: Task): ReadonlySet<NodeId> {
   // A task that a worker returned must not be queued behind other tasks again.
   if (task.attempts.at(-1)?.outcome?.type === 'returned')
-    return new Set(seats.flatMap(({ worker, used }) => (used.slots < worker.slots ? [] : worker.node)));
+    return new Set(allocations.flatMap(({ worker, used }) => (used.slots < worker.slots ? [] : worker.node)));
   if (task.avoided.length === 0) return noMachines;
   const avoided = new Set(task.avoided);
   for (const node of mayRun) if (!avoided.has(node)) return avoided;
@@ -283,10 +283,10 @@ function assignmentOf(
   { tasks, sessionFor }: PlacementView,
   job: Job,
   plan: JobPlacementPlan,
-  seat: WorkerAllocation,
+  allocation: WorkerAllocation,
   task: Task,
 ): Assignment {
-  const { worker } = seat;
+  const { worker } = allocation;
   const attempt = task.attemptCount + 1;
   return {
     job: job.id,
@@ -294,7 +294,7 @@ function assignmentOf(
     attempt,
     node: worker.node,
     session: sessionFor(job, worker) ?? worker.session,
-    reason: `${isPreferredWorker(job.spec, worker) ? `${msg('placement.preferred')}, ` : ''}${describeChoice(job, plan, seat, task)}${tasks.filesOf(job)?.describe(worker.node) ?? ''}`,
+    reason: `${isPreferredWorker(job.spec, worker) ? `${msg('placement.preferred')}, ` : ''}${describeChoice(job, plan, allocation, task)}${tasks.filesOf(job)?.describe(worker.node) ?? ''}`,
   };
 }
 

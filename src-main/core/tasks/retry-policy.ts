@@ -36,7 +36,7 @@ export interface RetryContext {
   readonly broken: number;
   readonly retries: number;
   /** Whether the feature level allows trying other machines when one lacks the executable. */
-  readonly looksElsewhere: boolean;
+  readonly movesPastMissingExecutable: boolean;
   /** Whether the task may run only on this machine. */
   readonly isBound: boolean;
   /** Whether the task must not run twice. */
@@ -83,7 +83,7 @@ function judgeUnconstrained(outcome: AttemptOutcome, context: RetryContext): Att
     case 'lost':
       return { ...noPenalty, attempt: 'lost', ...judgeLoss(context.isOnce) };
     case 'broken':
-      if (context.looksElsewhere && isExecutableMissing(outcome))
+      if (context.movesPastMissingExecutable && isExecutableMissing(outcome))
         return { ...noPenalty, attempt: 'failed', task: 'waiting', reason: '', excludeMachine: 'lacks-program' };
       return broken(outcome.reason, outcome.retryable, context);
     default:

@@ -292,7 +292,7 @@ export class TaskTable {
       failures,
       broken,
       retries,
-      looksElsewhere: rules.looksElsewhere,
+      movesPastMissingExecutable: rules.movesPastMissingExecutable,
       isBound,
       isOnce,
     });

@@ -41,7 +41,7 @@ export interface WorkerAllocation {
   /** The assignable capacity: the machine's resources multiplied by the prefetch depth. */
   readonly offer: TaskResources;
   /** The part of `offer` available to other members' tasks. */
-  readonly lent: TaskResources;
+  readonly shared: TaskResources;
   /** The worker's position in the round robin, which is ordered by node id. */
   readonly order: number;
   used: TaskResources;
@@ -73,7 +73,7 @@ export function createAllocations(
       const ours = worker.slots === 0 ? 1 : used.slots / worker.slots;
       const foreignLoad = Math.max(0, (loadOf(worker.node) ?? 0) - ours);
       const offer = scaleResources(machineCapacity(worker.slots, worker.facts), perSlot(worker));
-      return { worker, order, offer, lent: sharedCapacity(offer, worker.limits), used, foreignLoad };
+      return { worker, order, offer, shared: sharedCapacity(offer, worker.limits), used, foreignLoad };
     });
 }
 
@@ -85,28 +85,28 @@ export function capacityFor({ node, slots, facts, limits }: Worker, submitter: N
   return node === submitter ? offer : sharedCapacity(offer, limits);
 }
 
-export const allocatableTo = ({ worker, offer, lent }: WorkerAllocation, submitter: NodeId): TaskResources =>
-  worker.node === submitter ? offer : lent;
+export const allocatableTo = ({ worker, offer, shared }: WorkerAllocation, submitter: NodeId): TaskResources =>
+  worker.node === submitter ? offer : shared;
 
-const fits = (seat: WorkerAllocation, request: ResourceRequest): boolean =>
-  fitsCapacity(allocatableTo(seat, request.submitter), seat.used, request);
+const fits = (allocation: WorkerAllocation, request: ResourceRequest): boolean =>
+  fitsCapacity(allocatableTo(allocation, request.submitter), allocation.used, request);
 
 const usedFraction = ({ worker, used }: WorkerAllocation): number => used.slots / worker.slots;
 
 /** The fraction of a machine used by its tasks and by other load. */
-const busyness = (seat: WorkerAllocation): number => usedFraction(seat) + seat.foreignLoad;
+const busyness = (allocation: WorkerAllocation): number => usedFraction(allocation) + allocation.foreignLoad;
 
 /** Cores share cooling and memory, so a task runs a little slower beside others, and has to wait if no slot is left. */
 const contentionFactor = 0.25;
 
 /** How long a task of `runMs` takes under this worker's current load. */
-export function runMsUnderLoad(seat: WorkerAllocation, runMs: number): number {
-  const busy = busyness(seat);
+export function runMsUnderLoad(allocation: WorkerAllocation, runMs: number): number {
+  const busy = busyness(allocation);
   return runMs * (1 + contentionFactor * busy + Math.max(0, busy - 1));
 }
 
 interface Ranked {
-  readonly seat: WorkerAllocation;
+  readonly allocation: WorkerAllocation;
   readonly cost: number;
 }
 
@@ -117,13 +117,15 @@ interface Ranked {
  */
 export class CheapestFirstChooser implements WorkerChooser {
   readonly #request: ResourceRequest;
-  readonly #costOf: (seat: WorkerAllocation) => number;
-  readonly #ranked = new MinHeap<Ranked>((left, right) => left.cost - right.cost || left.seat.order - right.seat.order);
+  readonly #costOf: (allocation: WorkerAllocation) => number;
+  readonly #ranked = new MinHeap<Ranked>(
+    (left, right) => left.cost - right.cost || left.allocation.order - right.allocation.order,
+  );
 
   constructor(allocations: readonly WorkerAllocation[], request: ResourceRequest, costOf = busyness) {
     this.#request = request;
     this.#costOf = costOf;
-    for (const seat of allocations) this.#ranked.push({ seat, cost: costOf(seat) });
+    for (const allocation of allocations) this.#ranked.push({ allocation, cost: costOf(allocation) });
   }
 
   choose(avoided: ReadonlySet<NodeId>): WorkerAllocation | null {
@@ -132,7 +134,7 @@ export class CheapestFirstChooser implements WorkerChooser {
     while (chosen === null && this.#refreshTop()) {
       const first = this.#ranked.peek();
       if (first === null) break;
-      if (!avoided.has(first.seat.worker.node)) chosen = first.seat;
+      if (!avoided.has(first.allocation.worker.node)) chosen = first.allocation;
       else {
         passedOver.push(first);
         this.#ranked.pop();
@@ -149,11 +151,11 @@ export class CheapestFirstChooser implements WorkerChooser {
   /** Makes the top entry one that is up to date and has capacity. Returns false if there is none. */
   #refreshTop(): boolean {
     for (let first = this.#ranked.peek(); first !== null; first = this.#ranked.peek()) {
-      const hasRoom = fits(first.seat, this.#request);
-      const now = this.#costOf(first.seat);
+      const hasRoom = fits(first.allocation, this.#request);
+      const now = this.#costOf(first.allocation);
       if (hasRoom && now === first.cost) return true;
       this.#ranked.pop();
-      if (hasRoom) this.#ranked.push({ seat: first.seat, cost: now });
+      if (hasRoom) this.#ranked.push({ allocation: first.allocation, cost: now });
     }
     return false;
   }
@@ -174,13 +176,16 @@ export class FullestFirstChooser implements WorkerChooser {
 
   choose(avoided: ReadonlySet<NodeId>): WorkerAllocation | null {
     if (this.isExhausted()) return null;
-    return this.#allocations.find((seat) => !avoided.has(seat.worker.node) && fits(seat, this.#request)) ?? null;
+    return (
+      this.#allocations.find((allocation) => !avoided.has(allocation.worker.node) && fits(allocation, this.#request)) ??
+      null
+    );
   }
 
   isExhausted(): boolean {
     const [first] = this.#allocations;
     if (first !== undefined && !fits(first, this.#request))
-      this.#allocations = this.#allocations.filter((seat) => fits(seat, this.#request));
+      this.#allocations = this.#allocations.filter((allocation) => fits(allocation, this.#request));
     return this.#allocations.length === 0;
   }
 }
@@ -199,11 +204,11 @@ export class RoundRobinChooser implements WorkerChooser {
     let at = this.#firstFrom(roundRobinFrom);
     for (let left = this.#allocations.length; left > 0; left--) {
       if (at >= this.#allocations.length) at = 0;
-      const seat = this.#allocations[at];
-      if (seat === undefined) return null;
-      if (!fits(seat, this.#request)) this.#allocations.splice(at, 1);
-      else if (avoided.has(seat.worker.node)) at += 1;
-      else return seat;
+      const allocation = this.#allocations[at];
+      if (allocation === undefined) return null;
+      if (!fits(allocation, this.#request)) this.#allocations.splice(at, 1);
+      else if (avoided.has(allocation.worker.node)) at += 1;
+      else return allocation;
     }
     return null;
   }
@@ -236,17 +241,17 @@ export class FixedMachineChooser implements WorkerChooser {
   constructor(allocations: readonly WorkerAllocation[], request: ResourceRequest, machines: readonly NodeId[]) {
     this.#request = request;
     this.#machines = machines;
-    this.#allocations = new Map(allocations.map((seat) => [seat.worker.node, seat]));
+    this.#allocations = new Map(allocations.map((allocation) => [allocation.worker.node, allocation]));
   }
 
   choose(_avoided: ReadonlySet<NodeId>, _roundRobinFrom: number, { index }: Task): WorkerAllocation | null {
     const node = this.#machines[index];
-    const seat = node === undefined ? undefined : this.#allocations.get(node);
-    return seat !== undefined && fits(seat, this.#request) ? seat : null;
+    const allocation = node === undefined ? undefined : this.#allocations.get(node);
+    return allocation !== undefined && fits(allocation, this.#request) ? allocation : null;
   }
 
   isExhausted(): boolean {
-    return ![...this.#allocations.values()].some((seat) => fits(seat, this.#request));
+    return ![...this.#allocations.values()].some((allocation) => fits(allocation, this.#request));
   }
 }
 
@@ -254,12 +259,12 @@ export class FixedMachineChooser implements WorkerChooser {
 export class NearestFirstChooser implements WorkerChooser {
   readonly #request: ResourceRequest;
   readonly #jobName: string;
-  #allocations: readonly { readonly seat: WorkerAllocation; readonly place: number }[];
+  #allocations: readonly { readonly allocation: WorkerAllocation; readonly place: number }[];
 
   constructor(allocations: readonly WorkerAllocation[], request: ResourceRequest, jobName: string) {
     this.#request = request;
     this.#jobName = jobName;
-    this.#allocations = allocations.map((seat) => ({ seat, place: hashOfNode(seat.worker.node) }));
+    this.#allocations = allocations.map((allocation) => ({ allocation, place: hashOfNode(allocation.worker.node) }));
   }
 
   choose(avoided: ReadonlySet<NodeId>, _roundRobinFrom: number, task: Task): WorkerAllocation | null {
@@ -269,15 +274,15 @@ export class NearestFirstChooser implements WorkerChooser {
     let least = Number.POSITIVE_INFINITY;
     for (const other of this.#allocations) {
       const distance = hashDistance(place, other.place);
-      if (distance >= least || avoided.has(other.seat.worker.node)) continue;
-      [nearest, least] = [other.seat, distance];
+      if (distance >= least || avoided.has(other.allocation.worker.node)) continue;
+      [nearest, least] = [other.allocation, distance];
     }
     return nearest;
   }
 
   isExhausted(): boolean {
-    if (this.#allocations.some(({ seat }) => !fits(seat, this.#request)))
-      this.#allocations = this.#allocations.filter(({ seat }) => fits(seat, this.#request));
+    if (this.#allocations.some(({ allocation }) => !fits(allocation, this.#request)))
+      this.#allocations = this.#allocations.filter(({ allocation }) => fits(allocation, this.#request));
     return this.#allocations.length === 0;
   }
 }

@@ -15,7 +15,7 @@ export interface RpcLinkOptions {
    * If true (the default), ending a subscription waits for the node's final frame, which blocks forever if the node
    * hangs.
    */
-  readonly isPatient?: boolean;
+  readonly waitsIndefinitely?: boolean;
   /** A subscription with more unread frames than this ends with `limit-reached`. */
   readonly framesMax?: number;
   /** Called with true when the first call starts and with false when the last one finishes. */
@@ -54,14 +54,14 @@ export class RpcLink implements ClientLink<ClientContext> {
   call(path: readonly string[], input: unknown, { signal }: { readonly signal?: AbortSignal | undefined }) {
     if (this.#closed) return Promise.reject(new Error('the connection to the node is closed'));
     if (signal?.aborted === true) return Promise.reject(abortError(signal));
-    const { isPatient = true, framesMax = Infinity, onBusy } = this.#options;
+    const { waitsIndefinitely = true, framesMax = Infinity, onBusy } = this.#options;
     const id = ++this.#lastId;
     return new Promise<unknown>((resolve, reject) => {
       let frames: FrameQueue | null = null;
       const end = (error: Error | null): void => {
         if (!this.#pending.has(id)) return;
         this.#push([id]);
-        if (isPatient) return;
+        if (waitsIndefinitely) return;
         settled();
         frames?.end(error);
       };

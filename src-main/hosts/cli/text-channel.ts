@@ -35,7 +35,7 @@ interface TextChannelOptions extends RpcLinkOptions {
  */
 export function openTextChannel(
   path: string,
-  options: TextChannelOptions = { isPatient: false },
+  options: TextChannelOptions = { waitsIndefinitely: false },
 ): Promise<NodeChannel | null> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path });

@@ -69,7 +69,15 @@ async function forwardRequest({ agent, calls, request, signal, left }: Call): Pr
     isKept: bufferedBody !== null,
     async begin(route, mayWait) {
       const headers = { ...forwardedHeaders(request.headers), ...framing(request, bufferedBody) };
-      const sent = { agent, line: route, method, path: `/${path.join('/')}${url.search}`, headers, mayWait, signal };
+      const sent = {
+        agent,
+        endpoint: route,
+        method,
+        path: `/${path.join('/')}${url.search}`,
+        headers,
+        mayWait,
+        signal,
+      };
       const outgoing = await openServiceRequest(sent);
       return () => sendAndAwaitResponse(outgoing, bufferedBody ?? request);
     },

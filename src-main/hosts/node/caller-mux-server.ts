@@ -211,7 +211,7 @@ class ProxiedCall {
     const headers = Object.fromEntries(parsed.headers);
     const outgoing = await openServiceRequest({
       agent,
-      line: route,
+      endpoint: route,
       method,
       path,
       headers,

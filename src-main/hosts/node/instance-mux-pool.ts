@@ -83,7 +83,7 @@ export class InstanceMuxPool {
     this.#muxes.set(instance, null);
     const close = (): void => void this.#muxes.delete(instance);
     const options: ServiceRequestArgs = {
-      ...{ agent: this.#agent, line: route },
+      ...{ agent: this.#agent, endpoint: route },
       ...{ method: 'CONNECT', path: 'localhost:0', headers: { host: 'localhost' } },
     };
     httpRequest(options)

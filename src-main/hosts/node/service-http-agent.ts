@@ -4,7 +4,7 @@ import type { ServiceEndpoint } from '../../api/service-interfaces.ts';
 import { ServiceSocket } from './service-socket.ts';
 
 export interface ServiceRequestArgs extends ClientRequestArgs {
-  readonly line: ServiceEndpoint;
+  readonly endpoint: ServiceEndpoint;
 }
 
 const options: AgentOptions = { keepAlive: true, maxFreeSockets: 256, timeout: 4_000 };
@@ -16,15 +16,15 @@ export class ServiceHttpAgent extends Agent {
   }
 
   override getName(request?: ClientRequestArgs): string {
-    return (request as ServiceRequestArgs | undefined)?.line.instance ?? '';
+    return (request as ServiceRequestArgs | undefined)?.endpoint.instance ?? '';
   }
 
   override createConnection(
     request: ClientRequestArgs,
     callback?: (error: Error | null, socket: Duplex) => void,
   ): undefined {
-    const { line } = request as ServiceRequestArgs;
-    line.open().then(
+    const { endpoint } = request as ServiceRequestArgs;
+    endpoint.open().then(
       (open) => callback?.(null, new ServiceSocket(open)),
       (error: unknown) => callback?.(error instanceof Error ? error : new Error(String(error)), undefined as never),
     );

@@ -6,7 +6,7 @@ import type { ServiceHttpAgent, ServiceRequestArgs } from './service-http-agent.
 
 export interface ServiceHttpRequest {
   readonly agent: ServiceHttpAgent;
-  readonly line: ServiceEndpoint;
+  readonly endpoint: ServiceEndpoint;
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;

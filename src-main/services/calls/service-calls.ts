@@ -12,13 +12,13 @@ import type { ServiceRouter } from './service-router.ts';
 export interface ServiceCallsDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
-  readonly switchboard: ServiceRouter;
+  readonly serviceRouter: ServiceRouter;
 }
 
 /** Yields the instances to try for one call, best first. Each instance is yielded at most once. */
 export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>): ServiceCalls {
   return function* ({ name, on, policy: policyName }) {
-    const { membership, switchboard } = requireNonObserver(holder, msg('messaging.callServices'));
+    const { membership, serviceRouter } = requireNonObserver(holder, msg('messaging.callServices'));
     const policy = policyName === undefined ? 'two-random' : balancePolicies.find((known) => known === policyName);
     if (policy === undefined)
       throw new FailureError(
@@ -31,14 +31,14 @@ export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>)
     const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
     const tried = new Set<string>();
     for (;;) {
-      const selection = switchboard.choose({ service: name.toLowerCase(), on: onNode, policy }, tried);
+      const selection = serviceRouter.choose({ service: name.toLowerCase(), on: onNode, policy }, tried);
       if (selection === null) return;
       const { instance, reason, isOnlyOne, end } = selection;
       tried.add(instance.id);
       const { id, node, speaks, isRepeatable } = instance;
       yield {
         ...{ instance: id, machine: nodeRef(membership, node).name, speaks, isRepeatable, reason, isOnlyOne, end },
-        open: () => switchboard.open(instance),
+        open: () => serviceRouter.open(instance),
       };
     }
   };

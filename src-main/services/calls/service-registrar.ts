@@ -33,7 +33,7 @@ export interface ServiceRegistrationState {
 export interface ServiceRegistrarOptions {
   readonly self: NodeId;
   readonly replica: Replica;
-  readonly keeper: Pick<SessionManager, 'held'>;
+  readonly sessionManager: Pick<SessionManager, 'held'>;
   readonly sockets: LocalSockets;
   readonly clock: Clock;
 }
@@ -98,8 +98,8 @@ export class ServiceRegistrar {
 
   /** The key expires with this machine's session, so it is written again under each new session. */
   async #publish(key: KvKey, registration: LocalServiceRegistration): Promise<Failure | null> {
-    const { replica, keeper } = this.#options;
-    const session = keeper.held;
+    const { replica, sessionManager } = this.#options;
+    const session = sessionManager.held;
     if (session === null) return fail('no-coordinator', msg('messaging.registerWithoutSession')).failure;
     if (replica.state().kv.get(key)?.session === session) return null;
     return this.#propose({ type: 'put', key, value: encodeRegistration(registration), session });

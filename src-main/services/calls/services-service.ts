@@ -23,7 +23,7 @@ export interface ServicesDependencies {
   readonly replica: Replica;
   readonly hints: PeerHints;
   readonly offers: ServiceRegistrar;
-  readonly switchboard: ServiceRouter;
+  readonly serviceRouter: ServiceRouter;
 }
 
 /** Implements the `services` API: listing, registering and forwarding services. */
@@ -53,7 +53,7 @@ export function createServicesService(
       const { membership } = requireNonObserver(holder, msg('messaging.connectToServices'));
       const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
       const nameOf = (node: Parameters<typeof nodeRef>[1]): string => nodeRef(membership, node).name;
-      const connect = (wanted: ServiceQuery) => requirePeer(holder).switchboard.connect(wanted);
+      const connect = (wanted: ServiceQuery) => requirePeer(holder).serviceRouter.connect(wanted);
       return forwardPort({ sockets, connect, nameOf }, { service: name, on: onNode, policy, port: port ?? 0 }, signal);
     },
   };
@@ -68,7 +68,7 @@ function servicesOf(peer: ServicesDependencies): Service[] {
       return {
         ...{ id, speaks, version, tags: [...tags], since, node: nodeRef(peer.membership, node) },
         roundTripMs: node === peer.self ? 0 : peer.hints.roundTripMs(node),
-        ...peer.switchboard.callStats(instance),
+        ...peer.serviceRouter.callStats(instance),
       };
     }),
   }));

@@ -90,7 +90,7 @@ function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
             msg('doctor.createNewKey'),
           ),
         ];
-  if (!multicast.hearsItself)
+  if (!multicast.receivesOwnQuery)
     return [...copy, finding('discovery', 'bad', msg('doctor.multicastBlocked'), msg('doctor.allowMdns'))];
   if (multicast.others === 0)
     return [...copy, finding('discovery', 'notice', msg('doctor.nobodyAnswers'), msg('doctor.useMainNetwork'))];

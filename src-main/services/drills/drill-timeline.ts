@@ -48,8 +48,8 @@ interface ReassignedTasks {
 export class DrillTimeline {
   readonly #drill: StartedDrill;
   readonly #options: DrillTimelineOptions;
-  readonly #beganAt: number;
-  readonly #began: Instant;
+  readonly #startedAt: number;
+  readonly #started: Instant;
   readonly #steps: Step[] = [];
   /** Jobs that were unfinished when the drill started, or were submitted since. */
   readonly #jobs: Set<JobId>;
@@ -68,8 +68,8 @@ export class DrillTimeline {
   constructor(drill: StartedDrill, options: DrillTimelineOptions) {
     this.#drill = drill;
     this.#options = options;
-    this.#began = options.clock.now();
-    this.#beganAt = options.clock.wall();
+    this.#started = options.clock.now();
+    this.#startedAt = options.clock.wall();
     this.#coordinator = options.coordinator();
     const jobs = options.state().tasks.jobs();
     this.#jobs = new Set(jobs.filter(({ endedAt }) => endedAt === null).map(({ id }) => id));
@@ -100,7 +100,7 @@ export class DrillTimeline {
     const { nameOf, state } = this.#options;
     const phase = this.#end !== null ? 'over' : this.#backAt === null ? 'out' : 'back';
     return {
-      ...{ id, forMs, beganAt: this.#beganAt, state: phase, steps: [...this.#steps] },
+      ...{ id, forMs, beganAt: this.#startedAt, state: phase, steps: [...this.#steps] },
       ...{ machine: nameOf(machine), by: nameOf(by), seenBy: nameOf(seenBy) },
       result: phase === 'back' ? summarizeDrillProgress(state().tasks, this.#jobs) : this.#end,
     };
@@ -218,7 +218,7 @@ export class DrillTimeline {
   }
 
   #afterMs(): number {
-    return Math.round(this.#options.clock.now() - this.#began);
+    return Math.round(this.#options.clock.now() - this.#started);
   }
 }
 

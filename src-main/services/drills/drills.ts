@@ -42,7 +42,7 @@ export interface DrillsOptions extends Omit<DrillTimelineOptions, 'isHere'> {
   readonly connected: () => readonly NodeId[];
   readonly roleOf: (node: NodeId) => Role | null;
   /** Adds a line to this machine's activity list. */
-  readonly say: (text: string) => void;
+  readonly recordActivity: (text: string) => void;
 }
 
 /** The current or most recent drill of this machine. */
@@ -153,7 +153,7 @@ export class Drills {
   }
 
   #cut({ id, by, forMs, witnesses }: Pick<OwnDrill, 'by' | 'witnesses'> & Pick<DrillReport, 'id' | 'forMs'>): void {
-    const { self, clock, cable, nameOf, say, state } = this.#options;
+    const { self, clock, cable, nameOf, recordActivity, state } = this.#options;
     const [machine, asker] = [nameOf(self), nameOf(by)];
     const open = state()
       .tasks.jobs()
@@ -163,7 +163,7 @@ export class Drills {
       ...{ state: 'out', steps: [], result: null },
     };
     this.#own = { outage, by, witnesses, jobs: open.map((job) => job.id) };
-    say(msg('drill.unplugged', { seconds: Math.round(forMs / 1_000), name: asker.name }));
+    recordActivity(msg('drill.unplugged', { seconds: Math.round(forMs / 1_000), name: asker.name }));
     cable.pull(forMs);
     this.#isStarting = false;
   }
@@ -171,7 +171,7 @@ export class Drills {
   #cableChanged(): void {
     if (this.#options.cable.leftMs === null && this.#own?.outage.state === 'out') {
       this.#own = { ...this.#own, outage: { ...this.#own.outage, state: 'back' } };
-      this.#options.say(msg('drill.pluggedIn'));
+      this.#options.recordActivity(msg('drill.pluggedIn'));
       this.#pollTimeline(0);
     }
     this.#options.changed();

@@ -53,8 +53,8 @@ type Due = ReadonlySet<number> | 'all';
  */
 export class ResultQueuePublisher {
   readonly #options: ResultQueuePublisherOptions;
-  /** The jobs that name a queue, each with the attempts already published (`told`). */
-  readonly #followed = new Map<JobId, { readonly queue: QueueName; readonly told: Set<string> }>();
+  /** The jobs that name a queue, each with the attempts already published (`published`). */
+  readonly #followed = new Map<JobId, { readonly queue: QueueName; readonly published: Set<string> }>();
   readonly #expected = new Set<ContentHash>();
   readonly #due = new Map<JobId, Due>();
   readonly #stopping = new AbortController();
@@ -86,7 +86,7 @@ export class ResultQueuePublisher {
     if (job?.submitter !== self || this.#followed.has(id)) return;
     const history = await submissions.read(job.manifest);
     if (history?.resultsTo === undefined || this.#followed.has(id)) return;
-    this.#followed.set(id, { queue: queueName(history.resultsTo), told: new Set(history.told) });
+    this.#followed.set(id, { queue: queueName(history.resultsTo), published: new Set(history.published) });
     this.#markDue(id, 'all');
   }
 
@@ -160,20 +160,20 @@ export class ResultQueuePublisher {
     const job = replica.state().tasks.job(id);
     const followed = this.#followed.get(id);
     if (job === null || followed === undefined) return false;
-    const { queue, told } = followed;
+    const { queue, published } = followed;
     const found =
       due === 'all'
         ? replica.state().tasks.tasksPage(id, 0, job.taskCount).tasks
         : [...due].map((index) => replica.state().tasks.task(id, index));
     const open = found
       .filter((task) => task !== null)
-      .filter((task) => finalTaskStates.has(task.state) && !told.has(decidingAttemptName(task)));
+      .filter((task) => finalTaskStates.has(task.state) && !published.has(decidingAttemptName(task)));
     const ready = open.filter((task) => !delivery.isPending(id, decidingAttemptName(task))).slice(0, tasksPerPass);
     const results = ready.length === 0 ? null : await JobResults.of(this.#options, job);
     for (let at = 0; at < ready.length; at += tasksPerEntry) {
       const tasks = ready.slice(at, at + tasksPerEntry);
       await this.#put(queue, await Promise.all(tasks.map((task) => this.#messageOf(job, task, results))));
-      for (const task of tasks) told.add(decidingAttemptName(task));
+      for (const task of tasks) published.add(decidingAttemptName(task));
       await submissions.recordNotified(job.manifest, tasks.map(decidingAttemptName));
     }
     if (open.length > ready.length) this.#markDue(id, due);

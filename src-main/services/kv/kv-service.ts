@@ -37,7 +37,7 @@ export interface KvDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
-  readonly keeper: Pick<SessionManager, 'held'>;
+  readonly sessionManager: Pick<SessionManager, 'held'>;
   readonly ownLocks: ExclusiveLocks;
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
 }
@@ -198,7 +198,7 @@ function operationOf(peer: KvDependencies, operation: TransactInput['thenOperati
 }
 
 function sessionOf(peer: KvDependencies): SessionId {
-  const session = peer.keeper.held;
+  const session = peer.sessionManager.held;
   if (session !== null) return session;
   throw new FailureError(
     fail('no-coordinator', msg('coordination.keyWithoutSession'), msg('coordination.waitForCoordinator')).failure,

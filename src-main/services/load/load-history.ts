@@ -42,12 +42,12 @@ export interface LoadHistoryOptions {
   readonly usedMemory: () => number;
 }
 
-/** Running totals for the current minute; `looks` is the number of samples. */
+/** Running totals for the current minute; `samples` is the number of samples. */
 interface CurrentMinute {
   readonly minute: number;
   readonly running: number;
   begun: number;
-  looks: number;
+  samples: number;
   cores: number;
   memoryBytes: number;
 }
@@ -88,7 +88,7 @@ export class LoadHistory {
     if (this.#sampleCount % samplesPerMemoryRead === 0) this.#memoryBytes = this.#options.usedMemory();
     this.#sampleCount += 1;
     const current = this.#currentMinute();
-    current.looks += 1;
+    current.samples += 1;
     current.cores += cores;
     current.memoryBytes += this.#memoryBytes;
   }
@@ -142,15 +142,15 @@ export class LoadHistory {
     // Also drop future minutes, which remain after the clock was set back.
     for (const known of this.#minutes.keys())
       if (known <= minute - loadMinutesMax || known >= minute) this.#minutes.delete(known);
-    this.#current = { minute, running: this.#running, begun: 0, looks: 0, cores: 0, memoryBytes: 0 };
+    this.#current = { minute, running: this.#running, begun: 0, samples: 0, cores: 0, memoryBytes: 0 };
     if (this.#options.clock.now() - this.#savedAt >= saveIntervalMs) void this.save();
     return this.#current;
   }
 
   #unfinished(): readonly (readonly [number, Minute])[] {
-    if (this.#current === null || this.#current.looks === 0) return [];
-    const { minute, running, begun, looks, cores, memoryBytes } = this.#current;
-    return [[minute, [roundToThousandths(cores / looks), Math.round(memoryBytes / looks), running, begun]]];
+    if (this.#current === null || this.#current.samples === 0) return [];
+    const { minute, running, begun, samples, cores, memoryBytes } = this.#current;
+    return [[minute, [roundToThousandths(cores / samples), Math.round(memoryBytes / samples), running, begun]]];
   }
 }
 

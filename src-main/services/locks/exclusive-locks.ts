@@ -12,7 +12,7 @@ const catchUpMs = 10_000;
 
 export interface ExclusiveLocksOptions {
   readonly replica: Replica;
-  readonly keeper: Pick<SessionManager, 'held' | 'onState'>;
+  readonly sessionManager: Pick<SessionManager, 'held' | 'onState'>;
   readonly clock: Clock;
 }
 
@@ -21,17 +21,17 @@ export class ExclusiveLocks {
   readonly #claims: LockClaims;
   readonly #unsubscribes: readonly (() => void)[];
 
-  constructor({ replica, keeper, clock }: ExclusiveLocksOptions) {
+  constructor({ replica, sessionManager, clock }: ExclusiveLocksOptions) {
     this.#claims = new LockClaims({
       clock,
       state: () => replica.state(),
-      session: () => keeper.held,
+      session: () => sessionManager.held,
       ask: (command, answer) => void replica.propose(command, { timeoutMs: noTimeoutMs }).then(answer),
       unique: randomUUID,
     });
     this.#unsubscribes = [
       replica.onEvent((event) => this.#claims.onEvent(event)),
-      keeper.onState((state) => {
+      sessionManager.onState((state) => {
         if (state === 'held') this.#claims.onTrusted();
       }),
     ];

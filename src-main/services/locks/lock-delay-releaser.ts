@@ -8,7 +8,7 @@ import type { SessionManager } from '../replica/session-manager.ts';
 export interface LockDelayReleaserOptions {
   readonly self: NodeId;
   readonly replica: Replica;
-  readonly keeper: Pick<SessionManager, 'held' | 'onState'>;
+  readonly sessionManager: Pick<SessionManager, 'held' | 'onState'>;
   /** Whether all tasks of earlier runs of this process are known to have ended. */
   readonly earlierTasksEnded: boolean;
 }
@@ -32,7 +32,7 @@ export class LockDelayReleaser {
       options.replica.onEvent((event) => {
         if (isLoss(event)) this.#endFinishedDelays();
       }),
-      options.keeper.onState(() => this.#endFinishedDelays()),
+      options.sessionManager.onState(() => this.#endFinishedDelays()),
     ];
   }
 
@@ -57,10 +57,10 @@ export class LockDelayReleaser {
   }
 
   #endFinishedDelays(): void {
-    const { replica, keeper } = this.#options;
+    const { replica, sessionManager } = this.#options;
     const { locks, levels } = replica.state();
-    if (keeper.held === null) return;
-    this.#sessions.add(keeper.held);
+    if (sessionManager.held === null) return;
+    this.#sessions.add(sessionManager.held);
     if (levels.level < ownDelaysLevel) return;
     // Delays of one lock that started at the same slot end together.
     for (const [key, lost] of Map.groupBy(locks.delays(), ({ name, delay }) => `${delay.since} ${name}`)) {

@@ -40,7 +40,7 @@ type Holds = Map<string, { readonly session: SessionId; readonly owner: string }
 const callerStopTimeoutMs = 10_000;
 
 export interface LocksDependencies extends LocksViewDependencies {
-  readonly keeper: SessionManager;
+  readonly sessionManager: SessionManager;
   readonly ownLocks: ExclusiveLocks;
   readonly lostLocks: LockDelayReleaser;
   readonly hints: Pick<PeerHints, 'leaseLeftMs' | 'coordinatorSilentMs'>;
@@ -109,7 +109,7 @@ export function createLocksService(
         return { guarded: false };
       }
       // After a sleep, this call may arrive before the session's timer has noticed that the lease is over.
-      const isSure = requirePeer(holder).keeper.trustLeftMs() > 0;
+      const isSure = requirePeer(holder).sessionManager.trustLeftMs() > 0;
       if (!isSure || !guarded.add(name, token, pid)) {
         throw new FailureError(notHeldHere(name, token));
       }
@@ -158,11 +158,11 @@ async function* hold(
     held = await granting;
     // After a partition or a sleep the grant may arrive late, when another owner may already hold the lock.
     const { session } = held.claim;
-    if (held.lost.aborted || peer.keeper.held !== session || peer.keeper.trustLeftMs() === 0) {
+    if (held.lost.aborted || peer.sessionManager.held !== session || peer.sessionManager.trustLeftMs() === 0) {
       yield { type: 'lost', reason: msg('coordination.grantedTooLate') };
       return;
     }
-    peer.keeper.trackWork(ended.promise);
+    peer.sessionManager.trackWork(ended.promise);
     endUse = peer.lostLocks.use(requestedLockNames(request), session);
     const mark = guarded.open(name, held.token);
     holds.set(`${held.token} ${name}`, held.claim);
@@ -171,7 +171,7 @@ async function* hold(
     const reason = await waitForLoss(peer, held, signal);
     if (reason === null) return;
     // Stop the process before notifying the holder, so that no work continues if the notification is late.
-    await guarded.end(name, held.token, peer.keeper.graceMs);
+    await guarded.end(name, held.token, peer.sessionManager.graceMs);
     yield { type: 'lost', reason };
     // The caller needs time to stop. The lock is not released until it has disconnected, so that no other holder
     // overlaps with it.
@@ -187,14 +187,14 @@ async function* hold(
     held ??= await granting.catch(() => null);
     if (held !== null) {
       holds.delete(`${held.token} ${name}`);
-      await guarded.end(name, held.token, peer.keeper.graceMs);
+      await guarded.end(name, held.token, peer.sessionManager.graceMs);
     }
     ended.resolve();
     // A caller that stays connected after a loss may still be working.
     if (signal.aborted) endUse();
     const releasing = held?.release();
     // Without a coordinator the release stays queued, and the caller does not wait for it.
-    if (peer.keeper.state === 'held') await releasing;
+    if (peer.sessionManager.state === 'held') await releasing;
   }
 }
 
@@ -248,7 +248,7 @@ function toLockRequest(
 }
 
 function heldSession(peer: LocksDependencies): SessionId {
-  const session = peer.keeper.held;
+  const session = peer.sessionManager.held;
   if (session !== null) return session;
   throw new FailureError(noSession);
 }
@@ -296,13 +296,13 @@ function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSigna
     };
     const gone = (): void => settle(null);
     const taken = (): void => settle(String(held.lost.reason));
-    const stopWatching = peer.keeper.onState((state) => {
+    const stopWatching = peer.sessionManager.onState((state) => {
       if (state !== 'held') settle(msg('coordination.leaseNotRenewed'));
     });
     signal.addEventListener('abort', gone, { once: true });
     held.lost.addEventListener('abort', taken, { once: true });
     if (signal.aborted) gone();
     else if (held.lost.aborted) taken();
-    else if (peer.keeper.state !== 'held') settle(msg('coordination.leaseNotRenewed'));
+    else if (peer.sessionManager.state !== 'held') settle(msg('coordination.leaseNotRenewed'));
   });
 }

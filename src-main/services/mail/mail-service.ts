@@ -41,7 +41,7 @@ export function createMailService(
     send: ({ to, box, body, wait, key = randomUUID() }, { signal }) => {
       const { membership, mail } = requirePeer(holder);
       const machine = unwrapResult(resolveMember(membership, to));
-      return mail.outgoing.send(machine, { key, box, body }, { isPatient: wait, signal });
+      return mail.outgoing.send(machine, { key, box, body }, { waitsIndefinitely: wait, signal });
     },
     withdraw: async ({ id }) => {
       const { mail } = await readyPeer();

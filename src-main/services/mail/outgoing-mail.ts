@@ -26,7 +26,7 @@ export interface OutboxReceipt {
 interface Caller {
   readonly id: number;
   /** Whether the caller waits until the message has arrived, however long that takes. */
-  readonly isPatient: boolean;
+  readonly waitsIndefinitely: boolean;
   readonly answer: (answer: OutboxReceipt | Failure) => void;
 }
 
@@ -83,13 +83,13 @@ export class OutgoingMail {
   }
 
   /**
-   * Resolves when the message has arrived or, unless `isPatient`, as soon as it is clear that it must wait in the
+   * Resolves when the message has arrived or, unless `waitsIndefinitely`, as soon as it is clear that it must wait in the
    * outbox. Throws a FailureError if the message is refused, in which case it is not kept.
    */
   async send(
     to: NodeId,
     letter: MailPayload,
-    { isPatient, signal }: { readonly isPatient: boolean; readonly signal: AbortSignal },
+    { waitsIndefinitely, signal }: { readonly waitsIndefinitely: boolean; readonly signal: AbortSignal },
   ): Promise<OutboxReceipt> {
     const { store, clock } = this.#options;
     await store.ready();
@@ -98,7 +98,7 @@ export class OutgoingMail {
     const id = known?.id ?? nextId;
     const refusal = known === undefined ? this.#refusal(letter.body) : null;
     if (refusal !== null) throw new FailureError(refusal);
-    const answer = this.#waitForOutcome(id, isPatient, signal);
+    const answer = this.#waitForOutcome(id, waitsIndefinitely, signal);
     const written =
       known === undefined
         ? store.commit({ type: 'sending', id, to, at: clock.wall(), isGivenUp: false, ...letter })
@@ -123,12 +123,12 @@ export class OutgoingMail {
     return diskRefusal() ?? store.state.checkOutboxLimit(body);
   }
 
-  #waitForOutcome(id: number, isPatient: boolean, signal: AbortSignal): Promise<OutboxReceipt> {
+  #waitForOutcome(id: number, waitsIndefinitely: boolean, signal: AbortSignal): Promise<OutboxReceipt> {
     return new Promise((resolve, reject) => {
       const leave = (): void => caller.answer(callerLeft);
       const caller: Caller = {
         id,
-        isPatient,
+        waitsIndefinitely,
         answer: (outcome) => {
           this.#callers.delete(caller);
           signal.removeEventListener('abort', leave);
@@ -194,7 +194,9 @@ export class OutgoingMail {
    * retry.
    */
   async #refuse(letters: readonly OutboxMessage[], failure: Failure): Promise<void> {
-    const nonBlocking = new Set([...this.#callers].filter(({ isPatient }) => !isPatient).map(({ id }) => id));
+    const nonBlocking = new Set(
+      [...this.#callers].filter(({ waitsIndefinitely }) => !waitsIndefinitely).map(({ id }) => id),
+    );
     const [ended, others] = [
       letters.filter(({ id }) => nonBlocking.has(id)),
       letters.filter(({ id }) => !nonBlocking.has(id)),
@@ -205,8 +207,8 @@ export class OutgoingMail {
 
   #postpone(letters: readonly OutboxMessage[], reason: string): void {
     const ids = new Set(letters.map(({ id }) => id));
-    for (const { id, isPatient, answer } of [...this.#callers])
-      if (!isPatient && ids.has(id)) answer({ id, arrived: false, reason });
+    for (const { id, waitsIndefinitely, answer } of [...this.#callers])
+      if (!waitsIndefinitely && ids.has(id)) answer({ id, arrived: false, reason });
     if (letters.every(({ id }) => this.#reasons.get(id) === reason)) return;
     for (const id of ids) this.#reasons.set(id, reason);
     this.#options.changed();

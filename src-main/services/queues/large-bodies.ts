@@ -42,7 +42,7 @@ export interface LargeMessageBodiesOptions {
   readonly self: NodeId;
   readonly store: ContentStore;
   readonly exchange: BlobExchange;
-  readonly keepers: MessageBodyReplicator;
+  readonly replicator: MessageBodyReplicator;
   readonly connected: () => readonly NodeId[];
   /** Why the swarm does not support large messages yet; normally null. */
   readonly tooEarly: () => Failure | null;
@@ -76,7 +76,7 @@ export class LargeMessageBodies {
     const shared = texts.filter(({ length }) => length >= packedBytesMin);
     if (shared.length === 0) return bodies;
     const content = unwrapResult(await this.#options.store.putBytes(Buffer.concat(shared), hold));
-    const replicated = await this.#options.keepers.replicate({ ...content, ticket: randomUUID() }, signal);
+    const replicated = await this.#options.replicator.replicate({ ...content, ticket: randomUUID() }, signal);
     let next = 0;
     return bodies.map((stored, at): StoredBody => {
       const { length: bytes } = texts[at] ?? [];
@@ -98,7 +98,7 @@ export class LargeMessageBodies {
     const unsupported = this.#options.tooEarly();
     if (unsupported !== null) throw new FailureError(unsupported);
     const hash = await this.#addToStore(input, bytes, hold);
-    const large = await this.#options.keepers.replicate({ hash, bytes, ticket: randomUUID() }, signal);
+    const large = await this.#options.replicator.replicate({ hash, bytes, ticket: randomUUID() }, signal);
     return { body: await this.#firstLineOf(hash), large };
   }
 
@@ -159,7 +159,7 @@ export class LargeMessageBodies {
     if (file === undefined) return unwrapResult(await store.putBytes(Buffer.from(body), hold)).hash;
     if (bytes <= pieceBytes) return unwrapResult(await store.putFile(file, hold)).hash;
     const absolute = (await realPath(file)) ?? file;
-    const found = (await store.looks.stat([absolute]))[0] ?? null;
+    const found = (await store.statReader.stat([absolute]))[0] ?? null;
     const stored = found === null ? [] : unwrapResult(await store.stage([{ ...found, absolute }], { hold }));
     if (stored[0] === undefined) throw new FailureError(fail('not-found', msg('messaging.fileGone', { file })).failure);
     return stored[0].hash;

@@ -16,7 +16,7 @@ const abandonedMax = 1_000;
 
 interface Peer {
   readonly replica: Replica;
-  readonly keeper: SessionManager;
+  readonly sessionManager: SessionManager;
 }
 
 /** One delivery of a message, as clients identify it. */
@@ -67,7 +67,7 @@ export class MessageDeliveries {
   subscribe(peer: Peer, queue: QueueName, owner: string, callsBegin: boolean): Subscription {
     let current: Delivery | null = null;
     let count = 0;
-    const unwatch = peer.keeper.onState((state) => {
+    const unwatch = peer.sessionManager.onState((state) => {
       if (state !== 'held' && current !== null && current.pid !== null) void this.#revoke(current);
     });
     return {
@@ -89,7 +89,7 @@ export class MessageDeliveries {
           if (hasDied) report(current, { type: 'failed', reason: consumerDiedReason });
         }
         // Do this even if the session is uncertain: should it survive, nothing else would remove this taker.
-        const { session } = peer.keeper;
+        const { session } = peer.sessionManager;
         if (session !== null)
           void peer.replica.propose({ type: 'message-unwanted', queue, session, owner }, { timeoutMs: noTimeoutMs });
       },
@@ -106,7 +106,7 @@ export class MessageDeliveries {
     }
     delivery.state = 'begun';
     if (pid === null) return true;
-    if (delivery.pid === null) delivery.peer.keeper.trackWork(delivery.over.promise);
+    if (delivery.pid === null) delivery.peer.sessionManager.trackWork(delivery.over.promise);
     delivery.pid = pid;
     return this.#processes.add(delivery.name, ref.token, pid);
   }
@@ -163,15 +163,17 @@ export class MessageDeliveries {
 
   #stop(delivery: Delivery): Promise<void> {
     const { name, taken, peer, over } = delivery;
-    return (delivery.stopped ??= this.#processes.end(name, taken.token, peer.keeper.graceMs).then(over.resolve));
+    return (delivery.stopped ??= this.#processes
+      .end(name, taken.token, peer.sessionManager.graceMs)
+      .then(over.resolve));
   }
 }
 
 const nameOf = ({ queue, id }: Omit<DeliveryRef, 'token'>): string => `${id} ${queue}`;
 const keyOf = (name: string, token: number): string => `${token} ${name}`;
 
-const isLeased = ({ peer: { keeper }, taken }: Delivery): boolean =>
-  keeper.held === taken.session && keeper.trustLeftMs() > 0;
+const isLeased = ({ peer: { sessionManager }, taken }: Delivery): boolean =>
+  sessionManager.held === taken.session && sessionManager.trustLeftMs() > 0;
 
 function report({ peer, taken: { queue, session, message, token } }: Delivery, outcome: MessageOutcome): void {
   const command = { type: 'message-settled', queue, session, message, token, outcome } as const;

@@ -34,7 +34,7 @@ export interface QueuesDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
-  readonly keeper: SessionManager;
+  readonly sessionManager: SessionManager;
   readonly ownLocks: ExclusiveLocks;
   readonly store: ContentStore;
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
@@ -90,10 +90,10 @@ export function createQueuesService(
     take: ({ queue: name, callsBegin }, { signal }) => {
       const [queue, owner] = [queueName(name), `program:${++clientCount}`];
       return fromEachPeer(holder, signal, async function* (peer, until) {
-        const { replica, keeper, membership, store } = peer;
+        const { replica, sessionManager, membership, store } = peer;
         const subscription = deliveries.subscribe(peer, queue, owner, callsBegin);
         try {
-          for await (const taken of takeMessages({ replica, keeper, queue, owner, askers }, until)) {
+          for await (const taken of takeMessages({ replica, sessionManager, queue, owner, askers }, until)) {
             const { message: id, token, content } = taken;
             const { tries, by, at, large } = content;
             const hold = store.hold();
@@ -121,7 +121,7 @@ export function createQueuesService(
       if (!(await deliveries.finish({ queue, id, token }, outcome))) throw requeuedError(queue, id);
       // Use whichever session of this machine took the message; the token decides whether it still holds it.
       const place = peer.replica.state().queues.get(queueName(queue))?.get(id)?.place;
-      const session = place?.type === 'taken' ? place.session : peer.keeper.session;
+      const session = place?.type === 'taken' ? place.session : peer.sessionManager.session;
       if (session === null || ownerOf(session) !== peer.self) throw takenElsewhereError(queue, id);
       const settled = settle(
         peer,

@@ -7,7 +7,7 @@ import type { SessionManager } from '../replica/session-manager.ts';
 
 export interface TakeMessagesOptions {
   readonly replica: Replica;
-  readonly keeper: Pick<SessionManager, 'held' | 'onState'>;
+  readonly sessionManager: Pick<SessionManager, 'held' | 'onState'>;
   readonly queue: QueueName;
   /** Identifies one client on this machine. */
   readonly owner: string;
@@ -20,13 +20,13 @@ export interface TakeMessagesOptions {
  * its session asks again under the next one.
  */
 export async function* takeMessages(
-  { replica, keeper, queue, owner, askers }: TakeMessagesOptions,
+  { replica, sessionManager, queue, owner, askers }: TakeMessagesOptions,
   signal: AbortSignal,
 ): AsyncGenerator<QueueDelivery & { readonly content: QueueMessage }> {
   let wake = (): void => undefined;
   const asked: { answer: ReturnType<Replica['propose']> | null } = { answer: null };
   const ask = (): void => {
-    const session = keeper.held;
+    const session = sessionManager.held;
     if (session === null || asked.answer !== null) return;
     const wanted = { type: 'message-wanted', queue, session, owner } as const;
     asked.answer = replica.propose(wanted, { signal, timeoutMs: noTimeoutMs });
@@ -37,7 +37,7 @@ export async function* takeMessages(
     replica.onEvent((event) => {
       if (affectsQueue(event, queue)) wake();
     }),
-    keeper.onState(() => wake()),
+    sessionManager.onState(() => wake()),
   ];
   const leave = (): void => wake();
   signal.addEventListener('abort', leave, { once: true });
@@ -45,7 +45,7 @@ export async function* takeMessages(
   try {
     while (!signal.aborted) {
       const changed = new Promise<void>((resolve) => (wake = resolve));
-      const session = keeper.held;
+      const session = sessionManager.held;
       const known = replica.state().queues.get(queue);
       const held: QueueDelivery | null = session === null ? null : (known?.heldBy({ session, owner }) ?? null);
       const content = held === null ? null : (known?.get(held.message) ?? null);

@@ -34,7 +34,7 @@ export interface RecoveryOrderStoreOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Called when an order is new here, or has more signatures than `before`. */
-  readonly onNews: (order: SignedOrder, before: SignedOrder | null) => void;
+  readonly onOrderChanged: (order: SignedOrder, before: SignedOrder | null) => void;
 }
 
 /**
@@ -116,7 +116,7 @@ export class RecoveryOrderStore {
     if (held !== null && JSON.stringify(merged) === JSON.stringify(held.record)) return ok(held);
     const known = { order, record: merged, knownMs: held?.knownMs ?? 0, othersWaitMs: 0 };
     this.#orders.set(order.admin, known);
-    this.#options.onNews(known, held);
+    this.#options.onOrderChanged(known, held);
     return ok(known);
   }
 

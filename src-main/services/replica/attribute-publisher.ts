@@ -18,7 +18,7 @@ const renewalsPerCheck = 4;
 
 export interface AttributePublisherOptions {
   readonly replica: Pick<Replica, 'state' | 'propose'>;
-  readonly keeper: Pick<SessionManager, 'held' | 'onRenewed'>;
+  readonly sessionManager: Pick<SessionManager, 'held' | 'onRenewed'>;
   readonly survey: AttributeProbe;
   /** The tags that the machine's owner has set. */
   readonly tags: () => readonly string[];
@@ -35,7 +35,7 @@ export class AttributePublisher {
 
   constructor(options: AttributePublisherOptions) {
     this.#options = options;
-    options.keeper.onRenewed(() => {
+    options.sessionManager.onRenewed(() => {
       if (this.#renewalsToSkip > 0) this.#renewalsToSkip--;
       else void this.publish();
     });
@@ -46,14 +46,14 @@ export class AttributePublisher {
    * again.
    */
   async publish(): Promise<void> {
-    const { replica, keeper, survey, tags, wakeable, logger } = this.#options;
+    const { replica, sessionManager, survey, tags, wakeable, logger } = this.#options;
     const { level } = replica.state().levels;
     if (this.#isPublishing || level < inventoryLevel) return;
     this.#isPublishing = true;
     try {
       const wake = level < wakeLevel ? null : wakeable();
       const facts = { ...(await survey()), tags: tags(), ...(wake === null ? {} : { wake }) };
-      const session = keeper.held;
+      const session = sessionManager.held;
       const node = session === null ? undefined : replica.state().sessions.get(session)?.node;
       if (session === null || node === undefined) return;
       if (hasChanged(replica.state().inventory.attributesOf(node), facts)) {

@@ -7,10 +7,10 @@ export class ProgressMeter implements RateSample {
   bytes = 0;
   bytesPerSecond = 0;
   rated: RateSample['rated'];
-  readonly #context: { readonly parcels: TransferStore; readonly clock: Clock };
+  readonly #context: { readonly transfers: TransferStore; readonly clock: Clock };
   readonly #id: number;
 
-  constructor(context: { readonly parcels: TransferStore; readonly clock: Clock }, id: number) {
+  constructor(context: { readonly transfers: TransferStore; readonly clock: Clock }, id: number) {
     this.#context = context;
     this.#id = id;
     this.rated = { at: context.clock.now(), bytes: 0 };
@@ -21,11 +21,11 @@ export class ProgressMeter implements RateSample {
   }
 
   setBytes(bytes: number): void {
-    const { parcels, clock } = this.#context;
+    const { transfers, clock } = this.#context;
     const before = this.rated;
     this.bytes = bytes;
     updateTransferRate(this, clock.now());
     const { bytesPerSecond } = this;
-    if (this.rated !== before) void parcels.change(this.#id, { arrived: bytes, bytesPerSecond });
+    if (this.rated !== before) void transfers.change(this.#id, { arrived: bytes, bytesPerSecond });
   }
 }

@@ -61,29 +61,29 @@ export function createSendingService(
     },
     cancel: async ({ id }) => {
       const { sending } = requirePeer(holder);
-      requireTransfer(sending.parcels.get(id), id);
+      requireTransfer(sending.transfers.get(id), id);
       await sending.outbox.cancel(id);
       return { id };
     },
     see: async ({ id }) => {
-      const { parcels } = requirePeer(holder).sending;
-      requireTransfer(parcels.get(id), id);
-      await parcels.change(id, { seen: true });
+      const { transfers } = requirePeer(holder).sending;
+      requireTransfer(transfers.get(id), id);
+      await transfers.change(id, { seen: true });
       return { id };
     },
     forget: async ({ id }) => {
-      const { parcels } = requirePeer(holder).sending;
-      if (!isTransferFinished(requireTransfer(parcels.get(id), id).shown.state))
+      const { transfers } = requirePeer(holder).sending;
+      if (!isTransferFinished(requireTransfer(transfers.get(id), id).shown.state))
         throw new FailureError(
           fail('precondition-failed', msg('transfer.unfinished'), msg('transfer.cancelOrDecline')).failure,
         );
       // The rest of the record is retained for a while, because the sender may not know yet that the transfer arrived.
-      await parcels.change(id, { forgotten: true, seen: true, text: null });
+      await transfers.change(id, { forgotten: true, seen: true, text: null });
       return { id };
     },
     trust: async ({ machine, always }) => {
       const peer = requirePeer(holder);
-      await peer.sending.parcels.trust(unwrapResult(resolveMember(peer.membership, machine)), always);
+      await peer.sending.transfers.trust(unwrapResult(resolveMember(peer.membership, machine)), always);
       return { always: viewOf(peer).always };
     },
   };
@@ -91,8 +91,8 @@ export function createSendingService(
 
 const emptyView: SendingView = { parcels: [], always: [] };
 
-function viewOf({ membership, sending: { parcels } }: SendingDependencies): SendingView {
-  const shown = parcels.list().filter(({ forgotten }) => !forgotten);
+function viewOf({ membership, sending: { transfers } }: SendingDependencies): SendingView {
+  const shown = transfers.list().filter(({ forgotten }) => !forgotten);
   return {
     parcels: shown.map(({ shown: parcel }): UserTransfer => ({
       ...parcel,
@@ -100,7 +100,7 @@ function viewOf({ membership, sending: { parcels } }: SendingDependencies): Send
       names: parcel.names.map(readableName),
       paths: parcel.paths.map(readableName),
     })),
-    always: [...parcels.always].map((id) => nodeRef(membership, id)),
+    always: [...transfers.always].map((id) => nodeRef(membership, id)),
   };
 }
 
@@ -112,7 +112,7 @@ function requireTransfer(parcel: StoredTransfer | null, id: number): StoredTrans
 /** Selects the files to send. Throws a FailureError that names what is missing. */
 async function resolvePayload({ store, uploads }: SendingDependencies, content: Content): Promise<TransferPayload> {
   if (content.type === 'text') return content;
-  const options = { looks: store.looks, foldersWhole: true, filesMax: sentFilesMax, byName: true };
+  const options = { statReader: store.statReader, foldersWhole: true, filesMax: sentFilesMax, byName: true };
   if (content.type === 'upload') {
     const cwd = uploads.folderOf(content.upload);
     const selection = unwrapResult(await selectFiles(await uploads.namesIn(content.upload), { ...options, cwd }));

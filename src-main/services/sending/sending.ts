@@ -4,7 +4,7 @@ import type { TransferStore } from './transfer-store.ts';
 
 /** The parts of the subsystem through which users send each other files and texts. */
 export interface Sending {
-  readonly parcels: TransferStore;
+  readonly transfers: TransferStore;
   readonly outbox: TransferOutbox;
   readonly inbox: TransferInbox;
 }

@@ -45,7 +45,7 @@ const statusIntervalMs = 250;
 const keepAliveMs = 10_000;
 
 export interface TransferInboxOptions {
-  readonly parcels: TransferStore;
+  readonly transfers: TransferStore;
   readonly store: ContentStore;
   readonly exchange: BlobExchange;
   readonly streams: ByteStreams;
@@ -84,11 +84,11 @@ export class TransferInbox {
 
   /** Ends unfinished transfers whose files can no longer be fetched. */
   failFromRemovedMembers(): void {
-    const { parcels, roleOf } = this.#options;
-    for (const { id, incoming, state, machine } of parcels.list().map(({ shown }) => shown)) {
+    const { transfers, roleOf } = this.#options;
+    for (const { id, incoming, state, machine } of transfers.list().map(({ shown }) => shown)) {
       if (!incoming || isTransferFinished(state) || roleOf(nodeId(machine.id)) !== null) continue;
       this.#downloads.get(id)?.abort();
-      void parcels.change(id, { state: 'failed', bytesPerSecond: 0, note: memberRemoved(machine.name).message });
+      void transfers.change(id, { state: 'failed', bytesPerSecond: 0, note: memberRemoved(machine.name).message });
     }
   }
 
@@ -99,7 +99,7 @@ export class TransferInbox {
 
   /** Describes each transfer that awaits the user's attention: “ada sends photo.jpg, 2.1 MiB”. */
   waiting(): string[] {
-    const waiting = this.#options.parcels.list().filter(({ shown }) => needsUserAttention(shown));
+    const waiting = this.#options.transfers.list().filter(({ shown }) => needsUserAttention(shown));
     return waiting.map(({ shown }) => {
       const size = shown.text === null ? `, ${formatIecSize(shown.bytes)}` : '';
       return msg('transfer.incoming', { name: shown.machine.name, files: describeTransferContent(shown), size });
@@ -108,12 +108,12 @@ export class TransferInbox {
 
   /** Throws `not-found` if the transfer is no longer pending. */
   async accept(id: number, always: boolean): Promise<void> {
-    const { parcels } = this.#options;
+    const { transfers } = this.#options;
     const { machine, state } = this.#requirePending(id).shown;
     if (state === 'asked') await this.#markAccepted(id);
     if (!always) return;
-    await parcels.trust(nodeId(machine.id), true);
-    for (const { shown } of parcels.list())
+    await transfers.trust(nodeId(machine.id), true);
+    for (const { shown } of transfers.list())
       if (shown.incoming && shown.machine.id === machine.id && shown.state === 'asked')
         await this.#markAccepted(shown.id);
   }
@@ -124,7 +124,7 @@ export class TransferInbox {
   }
 
   #requirePending(id: number): StoredTransfer {
-    const transfer = this.#options.parcels.get(id);
+    const transfer = this.#options.transfers.get(id);
     if (transfer?.shown.incoming === true && !isTransferFinished(transfer.shown.state)) return transfer;
     throw new FailureError(
       fail('not-found', msg('transfer.noPendingTransfer', { id }), msg('transfer.seeInbox')).failure,
@@ -133,7 +133,7 @@ export class TransferInbox {
 
   async #finish(id: number, state: 'declined' | 'cancelled'): Promise<void> {
     this.#downloads.get(id)?.abort();
-    await this.#options.parcels.change(id, { state, seen: true, bytesPerSecond: 0, note: '' });
+    await this.#options.transfers.change(id, { state, seen: true, bytesPerSecond: 0, note: '' });
   }
 
   async #serve(stream: ByteStream): Promise<void> {
@@ -154,8 +154,8 @@ export class TransferInbox {
 
   /** Returns the transfer for a new or repeated request. Throws if the request is refused. */
   async #findOrAdmit(from: NodeId, offer: TransferRequest): Promise<StoredTransfer> {
-    const { parcels } = this.#options;
-    const transfer = parcels.from(from, offer.key);
+    const { transfers } = this.#options;
+    const transfer = transfers.from(from, offer.key);
     if (offer.type === 'withdrawn') {
       if (transfer === null) throw new FailureError(fail('not-found', msg('transfer.unknown')).failure);
       if (!isTransferFinished(transfer.shown.state)) await this.#finish(transfer.shown.id, 'cancelled');
@@ -168,11 +168,11 @@ export class TransferInbox {
   }
 
   #refusal(from: NodeId): Failure | null {
-    const { parcels, roleOf } = this.#options;
+    const { transfers, roleOf } = this.#options;
     const role = roleOf(from);
     if (role === null || role === 'observer')
       return fail('not-authorised', msg('messaging.observersMayNotSend'), msg('node.askForOtherRole')).failure;
-    const waiting = parcels.list().filter(({ shown }) => needsUserAttention(shown) || this.#downloads.has(shown.id));
+    const waiting = transfers.list().filter(({ shown }) => needsUserAttention(shown) || this.#downloads.has(shown.id));
     if (waiting.length >= pendingMax)
       return fail('limit-reached', msg('transfer.inboxFull'), msg('transfer.sendLater')).failure;
     if (waiting.filter(({ shown }) => shown.machine.id === from).length < pendingPerSenderMax) return null;
@@ -181,15 +181,15 @@ export class TransferInbox {
   }
 
   async #admit(from: NodeId, offer: Exclude<TransferRequest, { type: 'withdrawn' }>): Promise<StoredTransfer> {
-    const { parcels, nameOf } = this.#options;
+    const { transfers, nameOf } = this.#options;
     const common = { incoming: true, machine: { id: from, name: nameOf(from) }, seen: false };
     if (offer.type === 'text') {
       const content = { names: [], nameCount: 0, fileCount: 0, bytes: Buffer.byteLength(offer.text) };
-      return parcels.add({ ...common, ...content, text: offer.text, state: 'done' }, { key: offer.key, list: null });
+      return transfers.add({ ...common, ...content, text: offer.text, state: 'done' }, { key: offer.key, list: null });
     }
     const entries = await this.#fetchFileList(from, offer.list);
     const content = { ...summarizeSentNames(entries), ...measureSentFiles(entries), text: null };
-    return parcels.add({ ...common, ...content, state: parcels.always.has(from) ? 'coming' : 'asked' }, offer);
+    return transfers.add({ ...common, ...content, state: transfers.always.has(from) ? 'coming' : 'asked' }, offer);
   }
 
   async #fetchFileList(from: NodeId, list: ContentHash): Promise<ReturnType<typeof readSentFileList>> {
@@ -205,9 +205,9 @@ export class TransferInbox {
    * its sender is connected.
    */
   async #streamStatus(stream: ByteStream, id: number): Promise<void> {
-    const { parcels } = this.#options;
+    const { transfers } = this.#options;
     for (;;) {
-      const transfer = parcels.get(id);
+      const transfer = transfers.get(id);
       if (transfer === null || this.#stopping.signal.aborted) return;
       const { state, arrived, note } = transfer.shown;
       if (state === 'coming') this.#startDownload(transfer);
@@ -219,19 +219,19 @@ export class TransferInbox {
 
   /** Resolves when the transfer has changed, or after `keepAliveMs`. */
   async #waitForChange(id: number, reported: StoredTransfer): Promise<void> {
-    const { parcels, clock } = this.#options;
+    const { transfers, clock } = this.#options;
     await pause(clock, statusIntervalMs, this.#stopping.signal);
-    if (parcels.get(id) !== reported) return;
+    if (transfers.get(id) !== reported) return;
     const changed = new AbortController();
-    const unsubscribe = parcels.onChange((other) => (other === id ? changed.abort() : undefined));
+    const unsubscribe = transfers.onChange((other) => (other === id ? changed.abort() : undefined));
     await pause(clock, keepAliveMs, AbortSignal.any([changed.signal, this.#stopping.signal]));
     unsubscribe();
   }
 
   async #markAccepted(id: number): Promise<void> {
-    const { parcels } = this.#options;
-    await parcels.change(id, { state: 'coming', note: '' });
-    const transfer = parcels.get(id);
+    const { transfers } = this.#options;
+    await transfers.change(id, { state: 'coming', note: '' });
+    const transfer = transfers.get(id);
     if (transfer !== null) this.#startDownload(transfer);
   }
 
@@ -249,7 +249,7 @@ export class TransferInbox {
     { from, key, list }: { readonly from: NodeId; readonly key: string; readonly list: ContentHash },
     signal: AbortSignal,
   ): Promise<void> {
-    const { parcels, store, exchange, kept } = this.#options;
+    const { transfers, store, exchange, kept } = this.#options;
     const entries = await this.#fetchFileList(from, list);
     const files = filesOf(entries);
     const hashes = files.map(({ hash }) => hash);
@@ -272,7 +272,7 @@ export class TransferInbox {
       if (placed === null) throw new FailureError(diskFullFailure(totalFileBytes(entries)));
       const { paths, remarks } = placed;
       const end = { arrived: totalFileBytes(entries), bytesPerSecond: 0, note: remarks.join(' ') };
-      await parcels.change(id, { state: 'done', paths: [...paths], ...end });
+      await transfers.change(id, { state: 'done', paths: [...paths], ...end });
       store.placed(hashes);
       await expireSoon(store, hashes);
     } finally {
@@ -287,12 +287,12 @@ export class TransferInbox {
    */
   async #handleDownloadFailure(id: number, error: unknown, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
-    const { parcels, logger } = this.#options;
+    const { transfers, logger } = this.#options;
     const { code, message, hint = '' } = toFailure(error);
     logger.warn('something that was sent could not be taken in', { id, reason: message });
     const isAway = code === 'peer-unreachable' || code === 'timed-out' || code === 'cancelled';
     const change = isAway ? { note: message } : { state: 'asked' as const, note: `${message} ${hint}`.trim() };
-    await parcels.change(id, { ...change, bytesPerSecond: 0 });
+    await transfers.change(id, { ...change, bytesPerSecond: 0 });
   }
 }
 

@@ -45,7 +45,7 @@ const remarksMax = 20;
 
 export interface TransferOutboxOptions {
   readonly self: NodeId;
-  readonly parcels: TransferStore;
+  readonly transfers: TransferStore;
   readonly store: ContentStore;
   readonly streams: ByteStreams;
   readonly clock: Clock;
@@ -89,7 +89,7 @@ export class TransferOutbox {
 
   /** Resumes the transfers that were in progress when the node stopped. */
   start(): void {
-    for (const { shown, settled, list } of this.#options.parcels.list()) {
+    for (const { shown, settled, list } of this.#options.transfers.list()) {
       if (shown.incoming || settled) continue;
       if (shown.text === null && list === null) this.#fail(shown.id, interrupted);
       else void this.#deliver(shown.id);
@@ -109,11 +109,11 @@ export class TransferOutbox {
 
   /** Starts a transfer and returns its id. */
   async send(to: NodeId, payload: TransferPayload): Promise<number> {
-    const { parcels, nameOf, isConnected } = this.#options;
+    const { transfers, nameOf, isConnected } = this.#options;
     const isText = payload.type === 'text';
     const chosen = isText ? [] : payload.selection.entries;
     const files = chosen.filter((entry) => entry.type === 'file');
-    const { shown } = await parcels.add(
+    const { shown } = await transfers.add(
       {
         incoming: false,
         machine: { id: to, name: nameOf(to) },
@@ -133,21 +133,21 @@ export class TransferOutbox {
 
   /** Cancels a transfer, on the recipient too. */
   async cancel(id: number): Promise<void> {
-    const { parcels } = this.#options;
-    const transfer = parcels.get(id);
+    const { transfers } = this.#options;
+    const transfer = transfers.get(id);
     if (transfer === null || isTransferFinished(transfer.shown.state)) return;
-    await parcels.change(id, { state: 'cancelled', settled: transfer.shown.state === 'reading' });
+    await transfers.change(id, { state: 'cancelled', settled: transfer.shown.state === 'reading' });
     this.#work.get(id)?.abort();
   }
 
   #refusal(to: NodeId, mayWait: boolean): Failure | null {
-    const { self, parcels, roleOf, nameOf, isConnected } = this.#options;
+    const { self, transfers, roleOf, nameOf, isConnected } = this.#options;
     if (to === self) return fail('bad-input', msg('transfer.ownMachine'), msg('transfer.chooseOtherMachine')).failure;
     const role = roleOf(self);
     if (role === null || role === 'observer')
       return fail('not-authorised', msg('messaging.observersMayNotSend'), msg('node.askForOtherRole')).failure;
     if (
-      parcels.list().filter(({ shown }) => !shown.incoming && !isTransferFinished(shown.state)).length >=
+      transfers.list().filter(({ shown }) => !shown.incoming && !isTransferFinished(shown.state)).length >=
       activeTransfersMax
     )
       return fail(
@@ -165,7 +165,7 @@ export class TransferOutbox {
     id: number,
     { selection, spare }: TransferPayload & { readonly type: 'files' },
   ): Promise<void> {
-    const { parcels, store, level } = this.#options;
+    const { transfers, store, level } = this.#options;
     const hold = store.hold();
     const reading = this.#newAbortController(id);
     const meter = new ProgressMeter(this.#options, id);
@@ -182,15 +182,15 @@ export class TransferOutbox {
       const onUnstableFile = (path: string): void => void unfinished.add(path);
       const settled = options.mayMove
         ? selection.entries
-        : await waitForEntriesToSettle(selection.entries, store.looks, onUnstableFile);
+        : await waitForEntriesToSettle(selection.entries, store.statReader, onUnstableFile);
       const entries = await storeEntries(settled, store, { ...options, progress, onUnstableFile });
       const list = await storeSentFileList(entries, store, hold);
-      if (parcels.get(id)?.shown.state !== 'reading') return;
+      if (transfers.get(id)?.shown.state !== 'reading') return;
       const remark = [...[...unfinished].map(stillBeingWrittenWarning), ...selection.remarks]
         .slice(0, remarksMax)
         .join(' ');
       const offered = { state: 'asked' as const, note: remark, arrived: 0 };
-      await parcels.change(id, { ...measureSentFiles(entries), ...offered, remark, list: list.hash });
+      await transfers.change(id, { ...measureSentFiles(entries), ...offered, remark, list: list.hash });
       await spare?.();
       await this.#deliver(id, hold);
     } catch (error) {
@@ -203,9 +203,9 @@ export class TransferOutbox {
 
   /** Runs until the recipient knows the transfer's outcome, holding its blobs in the store meanwhile. */
   async #deliver(id: number, hold = this.#options.store.hold()): Promise<void> {
-    const { parcels, store, logger } = this.#options;
+    const { transfers, store, logger } = this.#options;
     try {
-      const blobs = await this.#holdBlobs(parcels.get(id)?.list ?? null, hold);
+      const blobs = await this.#holdBlobs(transfers.get(id)?.list ?? null, hold);
       await this.#untilSettled(id);
       if (!this.#stopping.signal.aborted) await expireSoon(store, blobs);
     } catch (error) {
@@ -227,10 +227,10 @@ export class TransferOutbox {
 
   /** Reconnects to the recipient whenever the stream breaks, until the transfer is settled. */
   async #untilSettled(id: number): Promise<void> {
-    const { parcels, clock, roleOf } = this.#options;
+    const { transfers, clock, roleOf } = this.#options;
     let abortedTries = 0;
     while (!this.#stopping.signal.aborted) {
-      const transfer = parcels.get(id);
+      const transfer = transfers.get(id);
       if (transfer === null || transfer.settled) return;
       const { machine } = transfer.shown;
       if (roleOf(nodeId(machine.id)) === null) return this.#fail(id, memberRemoved(machine.name));
@@ -240,9 +240,9 @@ export class TransferOutbox {
       abortedTries = outcome === 'nothing' ? abortedTries + 1 : 0;
       if (abortedTries === abortedTriesMax)
         return this.#fail(id, transfersUnsupportedFailure(transfer.shown.machine.name));
-      if (outcome === 'away' && !isTransferFinished(parcels.get(id)?.shown.state ?? 'failed'))
-        await parcels.change(id, { state: 'away', bytesPerSecond: 0 });
-      if (parcels.get(id)?.settled !== true) await pause(clock, retryMs, attempt.signal);
+      if (outcome === 'away' && !isTransferFinished(transfers.get(id)?.shown.state ?? 'failed'))
+        await transfers.change(id, { state: 'away', bytesPerSecond: 0 });
+      if (transfers.get(id)?.settled !== true) await pause(clock, retryMs, attempt.signal);
     }
   }
 
@@ -280,8 +280,8 @@ export class TransferOutbox {
     { state, arrived, failure, ...status }: TransferStatus,
     meter: ProgressMeter,
   ): Promise<void> {
-    const { parcels } = this.#options;
-    const transfer = parcels.get(id);
+    const { transfers } = this.#options;
+    const transfer = transfers.get(id);
     if (transfer === null) return;
     if (failure !== undefined) return this.#fail(id, failure);
     const { shown, remark } = transfer;
@@ -290,7 +290,7 @@ export class TransferOutbox {
     if (shown.state === 'cancelled' && !isTransferFinished(state)) return;
     if (state === 'coming') meter.setBytes(arrived);
     if (shown.state === state && shown.note === note && !isTransferFinished(state)) return;
-    await parcels.change(id, {
+    await transfers.change(id, {
       state,
       note,
       ...(isTransferFinished(state) ? { settled: true, arrived, bytesPerSecond: 0 } : {}),
@@ -305,10 +305,10 @@ export class TransferOutbox {
   }
 
   #fail(id: number, { message, hint }: Failure): void {
-    const { parcels } = this.#options;
+    const { transfers } = this.#options;
     const note = [message, hint ?? ''].join(' ').trim();
-    const ended = isTransferFinished(parcels.get(id)?.shown.state ?? 'failed');
-    void parcels.change(id, { settled: true, bytesPerSecond: 0, ...(ended ? {} : { state: 'failed', note }) });
+    const ended = isTransferFinished(transfers.get(id)?.shown.state ?? 'failed');
+    void transfers.change(id, { settled: true, bytesPerSecond: 0, ...(ended ? {} : { state: 'failed', note }) });
   }
 }
 

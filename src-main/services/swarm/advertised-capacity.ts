@@ -17,7 +17,7 @@ import { effectivePolicy, type PolicyFile } from './owner-policy.ts';
 /** The state from which this machine's advertised capacity is derived. */
 export interface CapacitySources {
   readonly policy: Pick<PolicyFile, 'current'>;
-  readonly lending: Pick<SharingMonitor, 'rest' | 'slotsHeld'>;
+  readonly sharing: Pick<SharingMonitor, 'rest' | 'slotsHeld'>;
   readonly disk: Pick<DiskMonitor, 'state'>;
 }
 
@@ -37,14 +37,14 @@ const runsTasks = (role: Role | undefined): boolean => role === 'worker' || role
  * the swarm's feature level does not support that, accepts nobody, so that no assignment has to be refused.
  */
 export function advertisedCapacity(
-  { policy, lending, disk }: CapacitySources,
+  { policy, sharing, disk }: CapacitySources,
   { role, level, at }: CapacityContext,
 ): Capacity {
   const { slots, accepts, limits } = effectivePolicy(policy.current, at);
-  const isOpen = runsTasks(role) && lending.rest === null && (level >= acceptLimitsLevel || !limits.asks);
+  const isOpen = runsTasks(role) && sharing.rest === null && (level >= acceptLimitsLevel || !limits.asks);
   return {
     // A full disk has no space for other members' files.
-    slots: disk.state === 'ready' && slots > 0 ? slots + lending.slotsHeld : 0,
+    slots: disk.state === 'ready' && slots > 0 ? slots + sharing.slotsHeld : 0,
     os: platform(),
     arch: arch(),
     memoryBytes: totalmem(),

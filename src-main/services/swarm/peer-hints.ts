@@ -60,10 +60,10 @@ export interface PeerHintsOptions {
   /** Called when the log shows that `node` has renewed its session. */
   readonly renewed: (node: NodeId) => void;
   /** Called with each sample from `ownLoad`. */
-  readonly looked: (load: number) => void;
+  readonly onLoadSampled: (load: number) => void;
   /** Returns a digest of this machine's member list. */
   readonly members: () => string;
-  readonly membersHeard: (node: NodeId, members: string) => void;
+  readonly onMembersDigest: (node: NodeId, members: string) => void;
 }
 
 const isAbsence = (value: unknown): value is Absence => absences.some((absence) => absence === value);
@@ -202,7 +202,7 @@ export class HintExchange implements PeerHints {
     const load = this.#options.ownLoad();
     this.#loads.set(self, { load, running: running(), heardAt: clock.now() });
 
-    this.#options.looked(load);
+    this.#options.onLoadSampled(load);
     const listeners = connected().length;
     // A report stands until the next one, so the longer the interval, the more the load is smoothed.
     const weight = this.#published === null ? 1 : Math.min(1, sampleMs / (changedMsPerMachine * listeners));
@@ -232,7 +232,7 @@ export class HintExchange implements PeerHints {
   }
 
   #receive(from: NodeId, bytes: Uint8Array): void {
-    const { clock, isMember, membersHeard } = this.#options;
+    const { clock, isMember, onMembersDigest } = this.#options;
     if (bytes.length > messageBytesMax || !isMember(from)) return;
     const message = parseJson(Buffer.from(bytes).toString('utf8'));
     if (!isRecord(message) || typeof message['load'] !== 'number' || typeof message['running'] !== 'number') return;
@@ -245,7 +245,7 @@ export class HintExchange implements PeerHints {
     else this.#absences.delete(from);
     this.#setUnavailability(from, parseUnavailability(message['rests']));
     // Machines on older versions do not send `members`.
-    if (typeof members === 'string') membersHeard(from, members);
+    if (typeof members === 'string') onMembersDigest(from, members);
     if (typeof slot !== 'number' || !Number.isSafeInteger(slot) || slot < 0) return;
     const timed = typeof sync50 === 'number' && typeof sync99 === 'number' && sync50 >= 0 && sync99 >= 0;
     this.#replicas.set(from, {

@@ -99,7 +99,7 @@ export function createPeersService(
 }
 
 export interface PolicyDependencies extends QuestionDependencies {
-  readonly keeper: SessionManager;
+  readonly sessionManager: SessionManager;
   readonly description: AttributePublisher;
   readonly executor: TaskExecutor;
   readonly hints: HintExchange;
@@ -109,14 +109,14 @@ export interface PolicyDependencies extends QuestionDependencies {
 export interface PolicyServiceOptions {
   readonly holder: PeerHolder<PolicyDependencies>;
   readonly policy: PolicyFile;
-  readonly lending: Pick<SharingMonitor, 'refresh' | 'onChange' | 'check'>;
+  readonly sharing: Pick<SharingMonitor, 'refresh' | 'onChange' | 'check'>;
   readonly changes: ChangeNotifier;
   readonly clock: Clock;
 }
 
 /** The `policy` API: the owner's settings for this machine, which only its local users can change. */
 export function createPolicyService(options: PolicyServiceOptions): SkeinServices['policy'] {
-  const { holder, policy, lending, changes, clock } = options;
+  const { holder, policy, sharing, changes, clock } = options;
   type PolicyView = Awaited<ReturnType<SkeinServices['policy']['get']>>;
   const policyView = async (): Promise<PolicyView> => {
     const { accepts, limits, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags } = policy.current;
@@ -141,7 +141,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
   };
   const applyChange = async (change: Partial<OwnerPolicy>, what: string): Promise<PolicyView> => {
     await policy.set(change);
-    await lending.refresh();
+    await sharing.refresh();
     announce(what);
     void holder.current?.description.publish();
     return policyView();
@@ -149,11 +149,11 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
   // The policy is already enforced here; announcing it only saves the others useless assignments.
   const announce = (what: string): void => {
     changes.changed();
-    void holder.current?.keeper.announceCapacity();
+    void holder.current?.sessionManager.announceCapacity();
     holder.current?.jobs.logs.announce();
     holder.current?.activity.record('policy', what);
   };
-  lending.onChange((rest) => {
+  sharing.onChange((rest) => {
     holder.current?.executor.updateSuspension();
     holder.current?.hints.announceUnavailability(rest);
     announce(
@@ -197,7 +197,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     set: async ({ accepts, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags, anew, ...limited }) => {
       if (slots !== undefined && !Number.isInteger(slots))
         throw new FailureError(fail('bad-input', msg('swarm.slotsNotInteger')).failure);
-      if (when !== undefined) await lending.check(when);
+      if (when !== undefined) await sharing.check(when);
       const accepted = accepts === undefined ? undefined : resolveAcceptPolicy(holder, accepts);
       const saved =
         limited.only === undefined && anew === undefined ? undefined : await commandsFor(limited.only, anew);

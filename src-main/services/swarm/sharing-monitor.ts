@@ -20,7 +20,7 @@ export interface SharingMonitorOptions {
   readonly signs: OwnerActivityProbe;
   readonly clock: Clock;
   /** Whether any task of another member is running here. */
-  readonly isLent: () => boolean;
+  readonly isShared: () => boolean;
   /** Returns the slots occupied by other members' suspended tasks. */
   readonly slotsHeld: () => number;
 }
@@ -107,9 +107,9 @@ export class SharingMonitor {
 
   /** The conditions still apply after the machine stops accepting work, as long as other members' tasks are running. */
   #activePolicy(): SharingConditions {
-    const { policy, isLent } = this.#options;
+    const { policy, isShared } = this.#options;
     const { accepts, when } = policy.current;
-    return accepts.from === 'nobody' && !isLent() ? noSharingConditions : when;
+    return accepts.from === 'nobody' && !isShared() ? noSharingConditions : when;
   }
 
   async #isOnBattery(): Promise<boolean> {
@@ -120,7 +120,7 @@ export class SharingMonitor {
   }
 
   #schedulePoll(): void {
-    const { signs, clock, isLent } = this.#options;
+    const { signs, clock, isShared } = this.#options;
     const { hours, onMains, nobodyHere } = this.#activePolicy();
     if (nobodyHere) this.#unsubscribe ??= signs.follow(() => void this.refresh());
     else {
@@ -128,7 +128,7 @@ export class SharingMonitor {
       this.#unsubscribe = null;
     }
     if (hours === '' && !onMains && !nobodyHere) return;
-    const isQuick = nobodyHere && this.#unavailability === null && isLent();
+    const isQuick = nobodyHere && this.#unavailability === null && isShared();
     const nextMinuteMs = minuteMs - (clock.wall() % minuteMs);
     const waitMs = isQuick ? fastPollMs : onMains || nobodyHere ? slowPollMs : minuteMs;
     this.#cancelPoll = clock.setTimer(Math.min(waitMs, nextMinuteMs), () => void this.refresh());

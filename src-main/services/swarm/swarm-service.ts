@@ -72,7 +72,7 @@ export interface Neighbours {
 
 export interface SwarmServiceOptions {
   readonly holder: PeerHolder<SwarmDependencies>;
-  readonly door: MembershipControl;
+  readonly membershipControl: MembershipControl;
   readonly invitations: IssuedInvitations;
   readonly requests: PairingRequests;
   readonly neighbours: Neighbours;
@@ -88,7 +88,7 @@ export interface SwarmServiceOptions {
 /** The `swarm` API: founding, inviting, joining, leaving, and the overview. */
 export function createSwarmService({
   holder,
-  door,
+  membershipControl,
   invitations,
   requests,
   neighbours,
@@ -130,12 +130,12 @@ export function createSwarmService({
     watch: (call) => changes.watch(overview, call.signal),
     create: async ({ name }) => {
       requireNone();
-      const peer = await door.found(name);
+      const peer = await membershipControl.found(name);
       return { id: peer.membership.swarm, name: peer.membership.genesis.name };
     },
     invite: async (input) => {
       requirePeer(holder);
-      return unwrapResult(await door.invite(input));
+      return unwrapResult(await membershipControl.invite(input));
     },
     invitations: async () => invitations.list(),
     uninvite: async ({ id }) => {
@@ -145,17 +145,17 @@ export function createSwarmService({
     },
     join: ({ link }, call) => {
       requireNone();
-      return streamJoinEvents(door, link, call.signal);
+      return streamJoinEvents(membershipControl, link, call.signal);
     },
     meet: async ({ id }) => ({ request: unwrapResult(await neighbours.meet(nodeId(id))) }),
     meetAt: async ({ host }) => ({ request: unwrapResult(await neighbours.meetAt(host)) }),
     leave: async () => {
       refuseIfLastAdmin(requirePeer(holder));
-      await door.leave();
+      await membershipControl.leave();
       return { left: true };
     },
     renew: async () => {
-      await door.renew();
+      await membershipControl.renew();
       startAgain();
       return { renewed: true };
     },
@@ -169,7 +169,7 @@ export function createSwarmService({
       const id = unwrapResult(resolveMember(peer.membership, member));
       if (id === peer.self)
         throw new FailureError(fail('bad-input', msg('swarm.cannotRemoveSelf'), msg('swarm.useLeave')).failure);
-      unwrapResult(door.revoke(nodeId(id), reason));
+      unwrapResult(membershipControl.revoke(nodeId(id), reason));
       return { revoked: true };
     },
   };
@@ -177,12 +177,12 @@ export function createSwarmService({
 
 /** Yields the verification words as soon as both sides know them, then the membership. */
 async function* streamJoinEvents(
-  door: MembershipControl,
+  membershipControl: MembershipControl,
   link: string,
   signal: AbortSignal,
 ): AsyncGenerator<JoinEvent, void, void> {
   const known = Promise.withResolvers<WordComparison>();
-  const joined = door.join(link, signal, known.resolve);
+  const joined = membershipControl.join(link, signal, known.resolve);
   const compare = await Promise.race([known.promise, joined.then(() => null)]);
   if (compare !== null) yield { type: 'compare', ...compare, words: [...compare.words] };
   const { peer, role, words } = await joined;

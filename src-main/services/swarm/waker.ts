@@ -42,7 +42,7 @@ export interface WakerOptions {
   readonly connected: () => readonly NodeId[];
   readonly members: () => readonly { readonly id: NodeId; readonly name: string; readonly role: Role }[];
   /** Returns a machine's last advertised attributes, including how it may be woken. */
-  readonly factsOf: (node: NodeId) => MachineAttributes | null;
+  readonly attributesOf: (node: NodeId) => MachineAttributes | null;
   /** Returns why a machine is offline, if it announced that. */
   readonly absenceOf: (node: NodeId) => Absence | null;
   /** Returns when a machine was last connected; null if not since this process started. */
@@ -80,7 +80,7 @@ export class Waker {
 
   /** Returns how an offline machine may be woken; null if its owner does not allow that, or it is online. */
   wakeableOf(node: NodeId): WakeOnLanInfo | null {
-    return this.#isAway(node) ? (this.#options.factsOf(node)?.wake ?? null) : null;
+    return this.#isAway(node) ? (this.#options.attributesOf(node)?.wake ?? null) : null;
   }
 
   /**
@@ -88,14 +88,14 @@ export class Waker {
    * deliberately are excluded.
    */
   sleepers(): readonly Worker[] {
-    const { members, factsOf, absenceOf, clock } = this.#options;
+    const { members, attributesOf, absenceOf, clock } = this.#options;
     return members().flatMap(({ id, name }) => {
       const wakeable = this.wakeableOf(id);
       if (wakeable === null || absenceOf(id) === 'off' || !isWithinSharingHours(wakeable, clock.wall())) return [];
       const { slots, members: listed, limits } = wakeable;
       const accepts =
         listed.length === 0 ? ({ from: 'everyone' } as const) : ({ from: 'listed', members: listed } as const);
-      return { session: sessionId(''), node: id, name, slots, accepts, limits, facts: factsOf(id) };
+      return { session: sessionId(''), node: id, name, slots, accepts, limits, facts: attributesOf(id) };
     });
   }
 

@@ -50,7 +50,7 @@ const catchUpPeersMax = 2;
 
 interface Topic {
   readonly feed: TopicOrderBuffer;
-  readonly shelf: TopicHistory;
+  readonly history: TopicHistory;
   readonly listeners: Set<() => void>;
   /** The number of this machine's latest ordered post; `unordered` counts its unordered ones. */
   number: number;
@@ -121,7 +121,7 @@ export class Topics {
 
   /** This machine's history of each topic, by name. */
   get histories(): ReadonlyMap<string, TopicHistory> {
-    return new Map([...this.#topics].map(([name, { shelf }]) => [name, shelf]));
+    return new Map([...this.#topics].map(([name, { history }]) => [name, history]));
   }
 
   /** Returns the post's number. Throws if publication cannot be confirmed. */
@@ -163,7 +163,7 @@ export class Topics {
    */
   async *listen(
     name: string,
-    from: (shelf: TopicHistory) => number,
+    from: (history: TopicHistory) => number,
     signal: AbortSignal,
   ): AsyncGenerator<TopicHistoryItem | number | 'listening'> {
     const topic = this.#topic(name);
@@ -171,12 +171,12 @@ export class Topics {
     const listener = (): void => wake();
     topic.listeners.add(listener);
     signal.addEventListener('abort', listener, { once: true });
-    let next = from(topic.shelf);
+    let next = from(topic.history);
     try {
       yield 'listening';
       while (!signal.aborted) {
         const more = new Promise<void>((resolve) => (wake = resolve));
-        const { items, gone } = topic.shelf.from(next);
+        const { items, gone } = topic.history.from(next);
         if (gone > 0) yield gone;
         next += gone;
         for (const item of items) {
@@ -205,7 +205,7 @@ export class Topics {
     }
     const topic: Topic = {
       feed: new TopicOrderBuffer(),
-      shelf: new TopicHistory(),
+      history: new TopicHistory(),
       listeners: new Set(),
       number: 0,
       unordered: 0,
@@ -244,8 +244,8 @@ export class Topics {
   }
 
   #append(name: string, item: TopicHistoryItem): void {
-    const { shelf, listeners } = this.#topic(name);
-    shelf.add(item);
+    const { history, listeners } = this.#topic(name);
+    history.add(item);
     this.#lastPostAt = this.#options.clock.now();
     for (const wake of listeners) wake();
     this.#options.changed();
@@ -346,9 +346,9 @@ export class Topics {
     const marks = isRecord(request) && isRecord(request['marks']) ? request['marks'] : {};
     const posts: object[] = [];
     let bytes = JSON.stringify({ posts }).length;
-    for (const [topic, { shelf }] of this.#topics) {
+    for (const [topic, { history }] of this.#topics) {
       const read = marks[topic];
-      for (const item of shelf.items) {
+      for (const item of history.items) {
         if (item.type !== 'post' || item.post === null) continue;
         const { source, number } = item.post;
         if (isMarks(read) && (read[source] ?? 0) >= number) continue;

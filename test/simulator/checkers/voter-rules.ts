@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { NodeInput } from '../../../src-main/core/node/messages.ts';
 import { compareBallots, formatBallot } from '../../../src-main/core/paxos/ballot.ts';
-import { hasSeat } from '../../../src-main/core/paxos/voters.ts';
+import { isVoter } from '../../../src-main/core/paxos/voters.ts';
 import type { NodeEffect } from '../../../src-main/runtime/effect-queue.ts';
 import type { ReportViolation, Checker, NodeRun } from './checker.ts';
 
@@ -21,12 +21,12 @@ export class VoterRuleChecker implements Checker {
   }
 
   onBoot(run: NodeRun): void {
-    this.#wasVoter.set(run.node, isVoter(run));
+    this.#wasVoter.set(run.node, votes(run));
   }
 
   onStep(run: NodeRun, input: NodeInput, effects: readonly NodeEffect[]): void {
     const before = this.#wasVoter.get(run.node) ?? false;
-    const after = isVoter(run);
+    const after = votes(run);
     this.#wasVoter.set(run.node, after);
     if (!before && !after) this.#checkNonVoter(run, effects);
     if (input.type === 'received' && input.message.type === 'heartbeat') this.#onHeartbeat(run, input.message, effects);
@@ -61,6 +61,6 @@ export class VoterRuleChecker implements Checker {
   }
 }
 
-function isVoter({ machine, node, incarnation }: NodeRun): boolean {
-  return machine.config !== null && hasSeat(machine.config, node, incarnation);
+function votes({ machine, node, incarnation }: NodeRun): boolean {
+  return machine.config !== null && isVoter(machine.config, node, incarnation);
 }

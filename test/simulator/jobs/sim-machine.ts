@@ -106,10 +106,14 @@ export class SimMachine {
     this.jobs = jobs;
     const slotPool = new ResourceLimiter(() => ({
       all: machineCapacity(world.slots, null),
-      lent: machineCapacity(world.slots, null),
+      shared: machineCapacity(world.slots, null),
     }));
     const isLive = (key: AttemptKey): boolean => stores.all.some((store) => isAttemptOpen(store, key));
-    const backlog = new TaskBacklog({ clock, isLive, roomElsewhere: () => capacityForQueuedTasks(jobs.view, self) });
+    const backlog = new TaskBacklog({
+      clock,
+      isLive,
+      capacityElsewhere: () => capacityForQueuedTasks(jobs.view, self),
+    });
     const run = (attempt: SupervisedAttempt): Promise<AttemptEnd> => {
       const { work, stop, isResilient } = attempt;
       const leaveQueue = backlog.add(work, (reason) => stop.abort(reason), isResilient);

@@ -18,12 +18,12 @@ async function start(): Promise<LocalReplica> {
   const replica = new LocalReplica();
   replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity });
   const clock = new ManualClock();
-  const keeper = { held: session, onState: () => () => undefined };
+  const sessionManager = { held: session, onState: () => () => undefined };
   const peer = {
     self: replica.self,
     replica: Object.assign(replica, { readIndex: async () => ok(replica.status().applied) }),
-    keeper,
-    ownLocks: new ExclusiveLocks({ replica, keeper, clock }),
+    sessionManager,
+    ownLocks: new ExclusiveLocks({ replica, sessionManager, clock }),
     membership: new FakeMembership([]),
     hints: { coordinatorSilentMs: () => clock.now() },
   };

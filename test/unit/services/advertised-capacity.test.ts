@@ -24,7 +24,7 @@ it('advertises allowed commands once every machine supports them, and until then
     await policy.set({ accepts: { from: 'everyone' }, limits });
     const offered = (level: number): Capacity =>
       advertisedCapacity(
-        { policy, lending: { rest: null, slotsHeld: 0 }, disk: { state: 'ready' } },
+        { policy, sharing: { rest: null, slotsHeld: 0 }, disk: { state: 'ready' } },
         { role: 'worker', level, at: wallTime(0) },
       );
     const earlier = offered(allowedCommandsLevel - 1);

@@ -16,7 +16,7 @@ const job = jobId(1);
 async function afterExpiry(change: Partial<JobSpec>) {
   const [clock, replica] = [new ManualClock(), new LocalReplica()];
   const around = { self: replica.self, replica, clock, logger: silentLogger };
-  const keeper = new SessionManager({
+  const sessionManager = new SessionManager({
     ...{ ...around, name: 'me', ttlMs: 20_000, capacity: () => capacity(1) },
     ...{ firstRecord: { incarnation: 'aa', boot: 1 }, nextRecord: async () => ({ incarnation: 'aa', boot: 2 }) },
   });
@@ -29,13 +29,13 @@ async function afterExpiry(change: Partial<JobSpec>) {
   };
   new AttemptSupervisor({
     ...around,
-    ...jobsOver(replica, { clock, keeper }),
+    ...jobsOver(replica, { clock, sessionManager }),
     run,
     cleanUp: async () => undefined,
     queued: () => 0,
   }).start();
   replica.apply({ type: 'level-raised', level: supportedLevel });
-  keeper.start();
+  sessionManager.start();
   await clock.advance(1);
   const spec = { ...plainJob, ...change };
   replica.apply({

@@ -12,7 +12,7 @@ const ttlMs = 20_000;
 it('a machine publishes its attributes once all support that and again on significant changes, and they are retained while it is offline', async () => {
   const clock = new ManualClock();
   const replica = new LocalReplica();
-  const keeper = new SessionManager({
+  const sessionManager = new SessionManager({
     ...{ self: replica.self, name: 'me', ttlMs, replica, clock, logger: silentLogger },
     capacity: () => ({ slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } }),
     firstRecord: { incarnation: 'aa', boot: 1 },
@@ -25,12 +25,12 @@ it('a machine publishes its attributes once all support that and again on signif
   let tags: readonly string[] = [];
   let wake: WakeOnLanInfo | null = null;
   const description = new AttributePublisher({
-    ...{ replica, keeper, logger: silentLogger, tags: () => tags, wakeable: () => wake },
+    ...{ replica, sessionManager, logger: silentLogger, tags: () => tags, wakeable: () => wake },
     survey: async () => ({ ...facts, diskBytes }),
   });
   const told = (): readonly MachineAttributes[] =>
     replica.commands.flatMap((command) => (command.type === 'machine-described' ? command.facts : []));
-  keeper.start();
+  sessionManager.start();
   await settled();
   expect(told()).toEqual([]);
 
@@ -57,7 +57,7 @@ it('a machine publishes its attributes once all support that and again on signif
   await description.publish();
   expect(told()[3]).toEqual({ ...facts, diskBytes, tags, wake });
 
-  await keeper.stop();
+  await sessionManager.stop();
   const restored = restoreSnapshot(takeSnapshot(replica.state()));
   expect(restored.ok && restored.value.inventory.attributesOf(replica.self)).toEqual({
     ...facts,

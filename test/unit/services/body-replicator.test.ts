@@ -16,7 +16,7 @@ it('retains the copy of a finished message while there is no quorum, and release
   const aged: unknown[] = [];
   let isMajority = true;
   let hear: (event: object) => void = () => undefined;
-  const keepers = await MessageBodyReplicator.open({
+  const replicator = await MessageBodyReplicator.open({
     clock,
     logger: silentLogger,
     streams: { handle: () => undefined },
@@ -28,7 +28,7 @@ it('retains the copy of a finished message while there is no quorum, and release
       state: () => ({ queues: { tickets: () => logged } }),
     },
   } as unknown as MessageBodyReplicatorOptions);
-  keepers.start();
+  replicator.start();
   await clock.advance(2_000);
 
   isMajority = false;

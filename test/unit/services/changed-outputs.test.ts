@@ -49,7 +49,7 @@ it('restores access to folders that a task made unreadable, and returns the othe
   }
   await writeFile(join(folder.work, 'open'), 'x');
   // Simulates the permission errors, because these tests may run as root, which can read every folder.
-  vi.spyOn(store.looks, 'list').mockImplementation(async (path, most) => {
+  vi.spyOn(store.statReader, 'list').mockImplementation(async (path, most) => {
     const isClosed = closed.has(path) && ((await stat(path)).mode & 0o700) === 0;
     if (isClosed || path.endsWith('barred')) throw Object.assign(new Error('closed'), { code: 'EACCES' });
     return testFileStats.list(path, most);

@@ -33,7 +33,7 @@ describe('a concurrency limiter', () => {
 
 describe('the capacity of a machine', () => {
   it('hands out its slots first come, first served', async () => {
-    const room = new ResourceLimiter(() => ({ all: slots(3), lent: slots(3) }));
+    const room = new ResourceLimiter(() => ({ all: slots(3), shared: slots(3) }));
     const started: string[] = [];
     const ends = new Map<string, () => void>();
     const use = (name: string, count: number, signal = never): Promise<void> =>
@@ -54,16 +54,16 @@ describe('the capacity of a machine', () => {
   });
 
   it('runs work that needs more than all slots on its own', async () => {
-    const room = new ResourceLimiter(() => ({ all: slots(1), lent: slots(1) }));
+    const room = new ResourceLimiter(() => ({ all: slots(1), shared: slots(1) }));
     expect(await room.use(slots(5), false, never, async () => room.used)).toEqual(slots(5));
   });
 
   it('reserves unshared slots for the owner, whose work does not queue behind that of other members', async () => {
-    const room = new ResourceLimiter(() => ({ all: slots(4), lent: slots(1) }));
+    const room = new ResourceLimiter(() => ({ all: slots(4), shared: slots(1) }));
     const ending = Promise.withResolvers<void>();
     const begun: string[] = [];
-    const use = (name: string, isGuest: boolean): Promise<void> =>
-      room.use(slots(1), isGuest, never, () => {
+    const use = (name: string, isForeign: boolean): Promise<void> =>
+      room.use(slots(1), isForeign, never, () => {
         begun.push(name);
         return ending.promise;
       });
@@ -76,7 +76,7 @@ describe('the capacity of a machine', () => {
   });
 
   it('starts work only when enough memory is left, whoever assigned it', async () => {
-    const room = new ResourceLimiter(() => ({ all: slots(8, 10), lent: slots(8, 10) }));
+    const room = new ResourceLimiter(() => ({ all: slots(8, 10), shared: slots(8, 10) }));
     const ending = Promise.withResolvers<void>();
     const first = room.use(slots(1, 6), false, never, () => ending.promise);
     const second = room.use(slots(1, 6), false, never, async () => room.used.memoryBytes);
@@ -88,7 +88,7 @@ describe('the capacity of a machine', () => {
   });
 
   it('removes an aborted waiter', async () => {
-    const room = new ResourceLimiter(() => ({ all: slots(1), lent: slots(1) }));
+    const room = new ResourceLimiter(() => ({ all: slots(1), shared: slots(1) }));
     const ending = Promise.withResolvers<void>();
     const first = room.use(slots(1), false, never, () => ending.promise);
     const leaving = new AbortController();

@@ -43,7 +43,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
   const lines = network.bulkConnectionsOf(replica.self);
   const records = new SubmissionRecords(join(root, 'submissions'));
   const common = { self: replica.self, replica, store, records, streams, clock, logger: silentLogger };
-  const keeper: SessionManager = new SessionManager({
+  const sessionManager: SessionManager = new SessionManager({
     ...common,
     name: 'me',
     ttlMs,
@@ -57,10 +57,10 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     firstRecord: { incarnation: 'aa', boot: 1 },
     nextRecord: async () => ({ incarnation: 'aa', boot: 2 }),
   });
-  const lostLocks = new LockDelayReleaser({ ...common, keeper, earlierTasksEnded: true });
+  const lostLocks = new LockDelayReleaser({ ...common, sessionManager, earlierTasksEnded: true });
 
   const executor: TaskExecutor = new TaskExecutor({
-    ...jobsOver(replica, { clock, keeper, connected: () => [nodeId('other')] }),
+    ...jobsOver(replica, { clock, sessionManager, connected: () => [nodeId('other')] }),
     faults: new LocalFaultBreaker(clock, () => undefined),
     ...common,
     swarm,
@@ -81,16 +81,16 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     programPath: async (program) => ({ file: `/usr/bin/${program}`, folders: '/usr/bin' }),
     versionOf: async () => '4.4.1',
     inputs: { of: async function* () {} },
-    courier: new ResultUploader(common),
+    uploader: new ResultUploader(common),
     tailSender: { send: () => undefined, flush: () => undefined },
     killGraceMs: 7,
     policy: () => ({ accepts: owner().accepts, limits: owner().limits, slots: 2 }),
     rest: () => owner().rest,
-    lookAtRest: async () => owner().rest,
+    checkAvailability: async () => owner().rest,
     roleOf: (node) => roles.get(node) ?? null,
     connected: () => [nodeId('other')],
   });
   executor.start();
-  keeper.start();
-  return { keeper, executor };
+  sessionManager.start();
+  return { sessionManager, executor };
 }

@@ -9,7 +9,7 @@ import { StreamSwitch } from './paired-streams.ts';
 
 interface Options {
   readonly clock?: Clock;
-  readonly keeper?: Pick<SessionManager, 'session' | 'held' | 'onState'>;
+  readonly sessionManager?: Pick<SessionManager, 'session' | 'held' | 'onState'>;
   readonly connected?: () => readonly NodeId[];
 }
 
@@ -20,7 +20,7 @@ interface Options {
 export function jobsOver(log: LocalReplica, options: Options = {}) {
   const {
     clock = new ManualClock(),
-    keeper = { session: null, held: null, onState: () => () => undefined },
+    sessionManager = { session: null, held: null, onState: () => () => undefined },
     connected = () =>
       log
         .state()
@@ -31,7 +31,7 @@ export function jobsOver(log: LocalReplica, options: Options = {}) {
   const consensus = addConsensusStore({
     stores,
     log,
-    keeper,
+    sessionManager,
     clock,
     assign: (assignments) => void log.apply({ type: 'tasks-assigned', assignments }),
   });

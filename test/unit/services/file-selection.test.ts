@@ -24,9 +24,9 @@ describe('a selection of files', () => {
   afterEach(() => rm(root, { recursive: true, force: true }));
 
   const whole = async (...patterns: string[]) =>
-    unwrapResult(await selectFiles(patterns, { looks: testFileStats, cwd, foldersWhole: true, filesMax: 100 }));
+    unwrapResult(await selectFiles(patterns, { statReader: testFileStats, cwd, foldersWhole: true, filesMax: 100 }));
   const each = async (...patterns: string[]) =>
-    unwrapResult(await selectFiles(patterns, { looks: testFileStats, cwd, foldersWhole: false, filesMax: 100 }));
+    unwrapResult(await selectFiles(patterns, { statReader: testFileStats, cwd, foldersWhole: false, filesMax: 100 }));
   const describeEntries = (entries: readonly SelectedEntry[]): string[] =>
     entries.map((entry) =>
       entry.type === 'link' ? `${entry.path} -> ${entry.target}` : `${entry.type} ${entry.path}`,

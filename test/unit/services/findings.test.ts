@@ -3,7 +3,7 @@ import { deriveFindings, type DoctorObservations } from '../../../src-main/servi
 
 const healthy: DoctorObservations = {
   links: [{ name: 'eth0', address: '10.0.0.2' }],
-  multicast: { hearsItself: true, others: 3, copyAt: null },
+  multicast: { receivesOwnQuery: true, others: 3, copyAt: null },
   port: 4_001,
   system: { os: 'darwin', executable: "/Users/o'neil/node" },
   relayed: [],
@@ -33,18 +33,18 @@ describe('network diagnostics', () => {
     ['a VPN of Windows', { links: [...healthy.links, { name: 'Work VPN', address: '10.9.0.2' }] }, /Work VPN/],
     [
       'a firewall that keeps questions in',
-      { multicast: { hearsItself: false, others: 0, copyAt: null } },
+      { multicast: { receivesOwnQuery: false, others: 0, copyAt: null } },
       /^discovery bad: .*UDP port 5353/,
     ],
     [
       'a network for guests',
-      { multicast: { hearsItself: true, others: 0, copyAt: null } },
+      { multicast: { receivesOwnQuery: true, others: 0, copyAt: null } },
       /^discovery notice: .*Guest networks.*skein join 192/,
     ],
     ['no discovery at all', { multicast: null }, /^discovery notice: .*--no-mdns/],
     [
       'a copied machine',
-      { multicast: { hearsItself: true, others: 3, copyAt: '10.0.0.9' } },
+      { multicast: { receivesOwnQuery: true, others: 3, copyAt: '10.0.0.9' } },
       /^identity bad: .*10\.0\.0\.9.*skein doctor --new-key/,
     ],
     [

@@ -414,7 +414,7 @@ describe('results', () => {
   it('that no pattern named never become configuration files in the home folder of the user', async () => {
     vi.stubEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME', folder);
     const results = new ResultFolder(folder, {
-      ...{ store, turns: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'linux', kept: nothingRetained },
+      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'linux', kept: nothingRetained },
       ...{ ...firstResults, isUnnamed: true },
     });
     const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
@@ -431,7 +431,7 @@ describe('results', () => {
     const common = { type: 'file', hash, bytes: 20, mode: 0o644, modifiedMs: null } as const;
     await writeFile(join(folder, '5'), 'mine');
     const results = new ResultFolder(folder, {
-      ...{ store, turns: new KeyedMutex(), from: 'job 7', overwrite: false, platform: 'linux', kept: nothingRetained },
+      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: false, platform: 'linux', kept: nothingRetained },
       ...firstResults,
     });
     await results.place(
@@ -454,7 +454,7 @@ describe('results', () => {
       ];
       const place = async (from: string) => {
         const results = new ResultFolder(folder, {
-          ...{ store, turns: new KeyedMutex(), from, overwrite: false, platform: 'linux', kept: nothingRetained },
+          ...{ store, mutex: new KeyedMutex(), from, overwrite: false, platform: 'linux', kept: nothingRetained },
           ...firstResults,
         });
         await results.place(entries, null);
@@ -478,7 +478,7 @@ describe('results', () => {
     ];
     for (let time = 0; time < 2; time++) {
       const windows = new ResultFolder(folder, {
-        ...{ store, turns: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'win32', kept: nothingRetained },
+        ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'win32', kept: nothingRetained },
         ...firstResults,
       });
       await windows.place(entries, null);

@@ -11,7 +11,7 @@ const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: 
 describe('a lock that this machine lost', () => {
   let replica: LocalReplica;
   let listener: (state: SessionState) => void;
-  const keeper = {
+  const sessionManager = {
     held: null as SessionId | null,
     onState: (heard: typeof listener) => {
       listener = heard;
@@ -23,7 +23,7 @@ describe('a lock that this machine lost', () => {
     const session = sessionId(`self#aa.${boot}`);
     const program = { version: '1', supports: supportedLevel };
     replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity, program });
-    keeper.held = session;
+    sessionManager.held = session;
     listener('held');
     return session;
   };
@@ -32,7 +32,7 @@ describe('a lock that this machine lost', () => {
   };
   const delays = () => replica.state().locks.get(name)?.delays.length;
   const begin = (earlierTasksEnded = true): LockDelayReleaser =>
-    new LockDelayReleaser({ self: replica.self, replica, keeper, earlierTasksEnded });
+    new LockDelayReleaser({ self: replica.self, replica, sessionManager, earlierTasksEnded });
 
   beforeEach(() => {
     replica = new LocalReplica();
@@ -56,7 +56,7 @@ describe('a lock that this machine lost', () => {
 
   it('waits out its delay when an earlier session gave it to clients that may still be running', async () => {
     take(sessionId('self#aa.1'), 'client:x');
-    keeper.held = null;
+    sessionManager.held = null;
     begin();
     open(2);
     await settled();

@@ -20,7 +20,7 @@ describe('a lock held through an API call', () => {
   let replica: LocalReplica;
   let locks: ReturnType<typeof createLocksService>;
   let leaving: AbortController;
-  let keeper: SessionManager;
+  let sessionManager: SessionManager;
   /** How long a guarded process takes to exit. */
   const ending = { afterMs: 0 };
 
@@ -29,7 +29,7 @@ describe('a lock held through an API call', () => {
     replica = new LocalReplica();
     leaving = new AbortController();
     let boot = 1;
-    keeper = new SessionManager({
+    sessionManager = new SessionManager({
       self: replica.self,
       name: 'me',
       ttlMs,
@@ -40,15 +40,15 @@ describe('a lock held through an API call', () => {
       firstRecord: { incarnation: 'aa', boot },
       nextRecord: async () => ({ incarnation: 'aa', boot: ++boot }),
     });
-    keeper.start();
+    sessionManager.start();
     await settled();
     // The parts of a peer that locks need.
-    const ownLocks = new ExclusiveLocks({ replica, keeper, clock });
+    const ownLocks = new ExclusiveLocks({ replica, sessionManager, clock });
     const membership = new FakeMembership([{ id: replica.self, name: 'self' }]);
-    const lostLocks = new LockDelayReleaser({ self: replica.self, replica, keeper, earlierTasksEnded: true });
+    const lostLocks = new LockDelayReleaser({ self: replica.self, replica, sessionManager, earlierTasksEnded: true });
     const network = { peers: () => [] };
     const hints = { leaseLeftMs: () => null, coordinatorSilentMs: () => 0 };
-    const peer = { self: replica.self, replica, keeper, ownLocks, lostLocks, membership, network, hints };
+    const peer = { self: replica.self, replica, sessionManager, ownLocks, lostLocks, membership, network, hints };
     ending.afterMs = 1_000;
     const end = (): Promise<void> => new Promise((resolve) => void clock.setTimer(ending.afterMs, resolve));
     const guard = { newMark: () => 'mark', watch: () => undefined, forget: () => undefined, end };
@@ -108,7 +108,7 @@ describe('a lock held through an API call', () => {
     if (value?.type !== 'granted') throw new Error('it was not granted');
     await locks.guard({ name: 'store', token: value.token, pid: 7, isOver: false }, { signal: leaving.signal });
     const lost = events.next();
-    const stopped = keeper.stop();
+    const stopped = sessionManager.stop();
     leaving.abort();
     await settled();
     await clock.advance(ending.afterMs - 1);
@@ -127,7 +127,7 @@ describe('a lock held through an API call', () => {
     if (value?.type !== 'granted') throw new Error('it was not granted');
     await locks.guard({ name: 'store', token: value.token, pid: 7, isOver: false }, { signal: leaving.signal });
     void events.next();
-    const stopped = keeper.stop();
+    const stopped = sessionManager.stop();
     await clock.advance(10_000);
     await stopped;
     expect(replica.commands.some(({ type }) => type === 'session-closed')).toBe(false);

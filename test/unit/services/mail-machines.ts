@@ -136,8 +136,12 @@ export class MailMachine {
     this.#end();
   }
 
-  send(to: NodeId, body: string, { box = 'box', key = randomUUID(), isPatient = false } = {}): Promise<OutboxReceipt> {
-    return this.#machines.result(this.outgoing.send(to, { key, box, body }, { isPatient, signal: never }));
+  send(
+    to: NodeId,
+    body: string,
+    { box = 'box', key = randomUUID(), waitsIndefinitely = false } = {},
+  ): Promise<OutboxReceipt> {
+    return this.#machines.result(this.outgoing.send(to, { key, box, body }, { waitsIndefinitely, signal: never }));
   }
 
   /** Returns the bodies of the messages waiting in a mailbox. */

@@ -54,7 +54,7 @@ describe('a message to another machine', () => {
 
   it('is given up after a week and marked as such', async () => {
     machines.network.cut.add(ben);
-    const waiting = failureOf(here.send(ben, 'late', { isPatient: true }));
+    const waiting = failureOf(here.send(ben, 'late', { waitsIndefinitely: true }));
     await machines.until('it to wait', () => here.store.state.outgoing.size === 1);
     machines.clock.moveWall(8 * dayMs);
     await machines.clock.advance(10 * 60_000);
@@ -249,7 +249,7 @@ describe('under random faults', () => {
           else if ('box' in now) {
             const body = String(++count);
             const letter = { key: randomUUID(), box: now.box, body };
-            const options = { isPatient: false, signal: new AbortController().signal };
+            const options = { waitsIndefinitely: false, signal: new AbortController().signal };
             const { runs } = here;
             // Either response (arrived or queued) promises delivery.
             here.outgoing.send(ben, letter, options).then(

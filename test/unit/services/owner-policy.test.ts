@@ -18,9 +18,9 @@ const hourMs = 3_600_000;
 
 /** The battery and user presence signals, which the tests set. */
 const signs = { isOnBattery: false, isUserActive: false as boolean | null };
-const sharingPolicyOf = (policy: PolicyFile, clock: ManualClock, isLent = () => true): SharingMonitor =>
+const sharingPolicyOf = (policy: PolicyFile, clock: ManualClock, isShared = () => true): SharingMonitor =>
   new SharingMonitor({
-    ...{ policy, clock, isLent, slotsHeld: () => 0 },
+    ...{ policy, clock, isShared, slotsHeld: () => 0 },
     signs: {
       isOnBattery: async () => signs.isOnBattery,
       isUserActive: async () => signs.isUserActive,
@@ -39,7 +39,7 @@ describe('a pause', () => {
     service = createPolicyService({
       holder,
       policy,
-      lending: sharingPolicyOf(policy, clock),
+      sharing: sharingPolicyOf(policy, clock),
       changes: new ChangeNotifier(clock),
       clock,
     });
@@ -106,7 +106,7 @@ it('opens a policy file from before the storage limit existed, and persists a li
   const service = createPolicyService({
     holder,
     policy,
-    lending: sharingPolicyOf(policy, clock),
+    sharing: sharingPolicyOf(policy, clock),
     changes: new ChangeNotifier(clock),
     clock,
   });
@@ -133,7 +133,7 @@ it('persists the allowed executables, and rejects any that a job could supply it
   const service = createPolicyService({
     holder,
     policy,
-    lending: sharingPolicyOf(policy, clock),
+    sharing: sharingPolicyOf(policy, clock),
     changes: new ChangeNotifier(clock),
     clock,
   });
@@ -155,7 +155,7 @@ describe('sharing conditions', () => {
   let home: string;
   let clock: ManualClock;
   let policy: PolicyFile;
-  let lending: SharingMonitor;
+  let sharing: SharingMonitor;
   let service: SkeinServices['policy'];
   let told: (Unavailability | null)[];
 
@@ -163,10 +163,10 @@ describe('sharing conditions', () => {
     home = await mkdtemp(join(tmpdir(), 'skein-policy-'));
     clock = new ManualClock();
     policy = await PolicyFile.open(home, 4);
-    lending = sharingPolicyOf(policy, clock);
-    service = createPolicyService({ holder, policy, lending, changes: new ChangeNotifier(clock), clock });
+    sharing = sharingPolicyOf(policy, clock);
+    service = createPolicyService({ holder, policy, sharing, changes: new ChangeNotifier(clock), clock });
     told = [];
-    lending.onChange((rest) => told.push(rest));
+    sharing.onChange((rest) => told.push(rest));
     await service.set({ accepts: { from: 'everyone' } }, call);
   });
   afterEach(() => rm(home, { recursive: true, force: true }));
@@ -174,13 +174,13 @@ describe('sharing conditions', () => {
   it('make the machine unavailable within a second of user input, and survive a restart', async () => {
     const when = { hours: '', onMains: false, nobodyHere: true };
     expect(await service.set({ when }, call)).toMatchObject({ when, slots: 4 });
-    expect(lending.rest).toBeNull();
+    expect(sharing.rest).toBeNull();
     signs.isUserActive = true;
     await clock.advance(1_000);
     expect(told).toEqual([{ why: 'person' }]);
     // Refusing new work must not resume the tasks that are already suspended.
     await service.set({ accepts: { from: 'nobody' } }, call);
-    expect(lending.rest).toEqual({ why: 'person' });
+    expect(sharing.rest).toEqual({ why: 'person' });
     signs.isUserActive = false;
     await clock.advance(60_000);
     expect(told).toEqual([{ why: 'person' }, null]);
@@ -190,9 +190,9 @@ describe('sharing conditions', () => {
   it('can set hours, outside which the machine is unavailable', async () => {
     clock.moveWall(new Date(2026, 0, 5, 6, 59).getTime() - clock.wall());
     await service.set({ when: { ...noSharingConditions, hours: '22:00-07:00' } }, call);
-    expect(lending.rest).toBeNull();
+    expect(sharing.rest).toBeNull();
     await clock.advance(60_000);
-    expect(lending.rest).toEqual({ why: 'hours', until: wallTime(new Date(2026, 0, 5, 22).getTime()) });
+    expect(sharing.rest).toEqual({ why: 'hours', until: wallTime(new Date(2026, 0, 5, 22).getTime()) });
   });
 
   it('are rejected when the machine cannot check them, or when they are invalid', async () => {

@@ -27,11 +27,11 @@ function tenMinutesAmong(
     committed: () => (slot += entries),
     sync: () => null,
     ping: () => Promise.resolve(++pings),
-    looked: () => undefined,
+    onLoadSampled: () => undefined,
     members: () => '',
     sessions: () => createState().sessions,
     renewed: () => undefined,
-    membersHeard: () => undefined,
+    onMembersDigest: () => undefined,
   });
   hints.start();
   for (let second = 0; second < 600; second++) clock.pass(1_000);
@@ -50,10 +50,10 @@ test('a machine announces sleep or shutdown, and the others remember that until 
     ...{
       ping: () => Promise.resolve(1),
       ownLoad: () => 0,
-      looked: () => undefined,
+      onLoadSampled: () => undefined,
       sessions: () => createState().sessions,
       renewed: () => undefined,
-      membersHeard: () => undefined,
+      onMembersDigest: () => undefined,
     },
   };
   const there = new HintExchange({
@@ -91,7 +91,7 @@ test('session renewals of other machines do not trigger hints', () => {
 });
 
 test('in a large swarm, small load fluctuations do not trigger hints', () => {
-  let looks = 0;
-  const wavering = (): number => (looks++ % 2 === 0 ? 0 : 0.15);
+  let statReader = 0;
+  const wavering = (): number => (statReader++ % 2 === 0 ? 0 : 0.15);
   expect(tenMinutesAmong(49, 0, wavering).messages).toBe(tenMinutesAmong(49, 0).messages);
 });

@@ -125,10 +125,10 @@ describe('among machines', () => {
   test('posts of an observer are dropped, even if its own machine and relaying machines accept them', async () => {
     const trusting: Partial<TopicsOptions> = { roleOf: () => 'worker' };
     const strict = await machine(ada, { connected: () => [ben.id] });
-    const keeper = await machine(ben, { ...trusting, connected: () => [ada.id] });
+    const sessionManager = await machine(ben, { ...trusting, connected: () => [ada.id] });
     await (await machine(guest, trusting)).publish('news', 'psst', 'sender', never);
-    await keeper.publish('news', 'tea at four', 'sender', never);
-    await vi.waitFor(() => expect(receivedBodies(keeper).toSorted()).toEqual(['psst', 'tea at four']));
+    await sessionManager.publish('news', 'tea at four', 'sender', never);
+    await vi.waitFor(() => expect(receivedBodies(sessionManager).toSorted()).toEqual(['psst', 'tea at four']));
     expect(receivedBodies(strict)).toEqual(['tea at four']);
     const late = await machine(createSigner(), { connected: () => [ben.id] });
     await vi.waitFor(() => expect(receivedBodies(late)).toEqual(['tea at four']));

@@ -24,17 +24,17 @@ beforeEach(async () => {
   replica = new LocalReplica();
   ended = [];
   const record = { incarnation: 'aa', boot: 1 };
-  const keeper = new SessionManager({
+  const sessionManager = new SessionManager({
     ...{ self: replica.self, name: 'me', ttlMs, replica, clock, logger: silentLogger, capacity: () => capacity },
     ...{ firstRecord: record, nextRecord: async () => ({ ...record, boot: 2 }) },
   });
-  keeper.start();
+  sessionManager.start();
   await settled();
   const parts = {
     membership: { member: () => ({ name: 'me' }) },
     store: { hold: () => ({ release: () => undefined }) },
   };
-  const peer = { self: replica.self, replica, keeper, ...parts } as unknown as QueuesDependencies;
+  const peer = { self: replica.self, replica, sessionManager, ...parts } as unknown as QueuesDependencies;
   deliveries = new MessageDeliveries(
     {
       ...{ newMark: () => 'mark', watch: () => undefined, forget: () => undefined },

@@ -126,7 +126,7 @@ export class RecoveryTestSwarm {
           membership: base.membership,
           clock: base.clock,
           logger: silentLogger,
-          onNews: (order) => base.news.push(order),
+          onOrderChanged: (order) => base.news.push(order),
         }),
         streams: this.wire.of(signer.id),
         clock: base.clock,

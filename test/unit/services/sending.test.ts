@@ -129,13 +129,13 @@ describe('between two machines', () => {
   async function machine(self: NodeId, change: { roles?: Record<string, Role>; takes?: () => Promise<boolean> } = {}) {
     const home = join(root, self);
     const store = unwrapResult(await openContentStore(join(home, 'store')));
-    const parcels = await TransferStore.open({
+    const transfers = await TransferStore.open({
       home,
       clock: systemClock,
       logger: silentLogger,
       changed: () => undefined,
     });
-    const common = { parcels, store, streams: network.of(self), clock: systemClock, logger: silentLogger };
+    const common = { transfers, store, streams: network.of(self), clock: systemClock, logger: silentLogger };
     const people = {
       roleOf: (node: NodeId): Role => change.roles?.[node] ?? 'worker',
       nameOf: (node: NodeId): string => node,
@@ -164,19 +164,19 @@ describe('between two machines', () => {
       () => inbox.stop(),
       () => outbox.stop(),
     );
-    return { parcels, inbox, outbox };
+    return { transfers, inbox, outbox };
   }
 
   async function note(): Promise<TransferPayload> {
     await writeFile(join(root, 'note.txt'), 'a note');
-    const options = { looks: testFileStats, cwd: root, foldersWhole: true, filesMax: 10, byName: true };
+    const options = { statReader: testFileStats, cwd: root, foldersWhole: true, filesMax: 10, byName: true };
     return { type: 'files', selection: unwrapResult(await selectFiles(['note.txt'], options)) };
   }
 
-  const waitForState = (parcels: TransferStore, state: UserTransfer['state'], id = 1): Promise<UserTransfer> =>
+  const waitForState = (transfers: TransferStore, state: UserTransfer['state'], id = 1): Promise<UserTransfer> =>
     vi.waitFor(
       () => {
-        const shown = parcels.get(id)?.shown;
+        const shown = transfers.get(id)?.shown;
         if (shown?.state !== state) throw new Error(`it is ${shown?.state}: ${shown?.note}`);
         return shown;
       },
@@ -189,13 +189,13 @@ describe('between two machines', () => {
     there.inbox.start();
     const here = await machine(ada);
     await here.outbox.send(ben, await note());
-    await waitForState(there.parcels, 'asked');
+    await waitForState(there.transfers, 'asked');
     await there.inbox.accept(1, false);
-    await vi.waitFor(() => expect(there.parcels.get(1)?.shown.note).toContain('not enough disk space for 6 B'));
-    expect(there.parcels.get(1)?.shown.state).toBe('asked');
+    await vi.waitFor(() => expect(there.transfers.get(1)?.shown.note).toContain('not enough disk space for 6 B'));
+    expect(there.transfers.get(1)?.shown.state).toBe('asked');
     hasRoom = true;
     await there.inbox.accept(1, false);
-    await waitForState(here.parcels, 'done');
+    await waitForState(here.transfers, 'done');
     expect(await readFile(join(root, 'Downloads', 'note.txt'), 'utf8')).toBe('a note');
   });
 
@@ -204,8 +204,8 @@ describe('between two machines', () => {
     there.inbox.start();
     const here = await machine(ada);
     await here.outbox.send(ben, { type: 'text', text: 'hello' });
-    expect((await waitForState(here.parcels, 'failed')).note).toContain('Observers may not send.');
-    expect(there.parcels.list()).toEqual([]);
+    expect((await waitForState(here.transfers, 'failed')).note).toContain('Observers may not send.');
+    expect(there.transfers.list()).toEqual([]);
     const observer = await machine(ada, { roles: { ada: 'observer' } });
     expect(() => observer.outbox.check(ben, false)).toThrow(FailureError);
   });
@@ -214,7 +214,7 @@ describe('between two machines', () => {
     network.of(ben).handle('sending', async (stream) => stream.abort('no such service'));
     const here = await machine(ada);
     await here.outbox.send(ben, { type: 'text', text: 'hello' });
-    expect((await waitForState(here.parcels, 'failed')).note).toContain(
+    expect((await waitForState(here.transfers, 'failed')).note).toContain(
       'ben runs a version of Skein that takes nothing',
     );
   });
@@ -223,14 +223,14 @@ describe('between two machines', () => {
     network.cut.add(ben);
     const here = await machine(ada);
     await here.outbox.send(ben, { type: 'text', text: 'later' });
-    await waitForState(here.parcels, 'away');
+    await waitForState(here.transfers, 'away');
     here.outbox.stop();
     const again = await machine(ada);
     const there = await machine(ben);
     there.inbox.start();
     network.cut.clear();
     again.outbox.start();
-    await waitForState(again.parcels, 'done');
-    expect(there.parcels.get(1)?.shown).toMatchObject({ text: 'later', seen: false, machine: { id: 'ada' } });
+    await waitForState(again.transfers, 'done');
+    expect(there.transfers.get(1)?.shown).toMatchObject({ text: 'later', seen: false, machine: { id: 'ada' } });
   });
 });

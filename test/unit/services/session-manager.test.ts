@@ -9,7 +9,7 @@ const ttlMs = 20_000;
 describe('a session', () => {
   let clock: ManualClock;
   let replica: LocalReplica;
-  let keeper: SessionManager;
+  let sessionManager: SessionManager;
   let states: SessionState[];
   let slots: number;
   let disk: { full: boolean };
@@ -21,7 +21,7 @@ describe('a session', () => {
     slots = 2;
     let boot = 1;
     disk = { full: false };
-    keeper = new SessionManager({
+    sessionManager = new SessionManager({
       self: replica.self,
       name: 'me',
       ttlMs,
@@ -35,13 +35,13 @@ describe('a session', () => {
         return { incarnation: 'aa', boot: ++boot };
       },
     });
-    keeper.onState((state) => states.push(state));
-    keeper.start();
+    sessionManager.onState((state) => states.push(state));
+    sessionManager.start();
     await settled();
   });
 
   it('opens under the name of its incarnation and boot', () => {
-    expect(keeper.held).toBe('self#aa.1');
+    expect(sessionManager.held).toBe('self#aa.1');
     expect(states).toEqual(['held']);
   });
 
@@ -49,7 +49,7 @@ describe('a session', () => {
     await clock.advance(ttlMs);
     const renewals = replica.commands.filter((command) => command.type === 'session-renewed');
     expect(renewals.map((command) => command.renewal)).toEqual([1, 2, 3, 4]);
-    expect(keeper.state).toBe('held');
+    expect(sessionManager.state).toBe('held');
   });
 
   it('is renewed together with that of another machine once half of the interval has passed', async () => {
@@ -87,11 +87,11 @@ describe('a session', () => {
   it('becomes uncertain after 70 % of its TTL without a renewal, well before it expires', async () => {
     replica.held = true;
     await clock.advance(0.7 * ttlMs - 1_001);
-    expect(keeper.state).toBe('held');
+    expect(sessionManager.state).toBe('held');
     await clock.advance(1_001);
-    expect(keeper.state).toBe('uncertain');
-    expect(keeper.held).toBeNull();
-    expect(keeper.session).toBe('self#aa.1');
+    expect(sessionManager.state).toBe('uncertain');
+    expect(sessionManager.held).toBeNull();
+    expect(sessionManager.session).toBe('self#aa.1');
   });
 
   it('does not trust a renewal that was sent long before it was chosen', async () => {
@@ -100,18 +100,18 @@ describe('a session', () => {
     replica.release();
     replica.held = true;
     await settled();
-    expect(keeper.state).toBe('uncertain');
+    expect(sessionManager.state).toBe('uncertain');
     // The session manager has sent another renewal at once.
     replica.release();
     await settled();
-    expect(keeper.state).toBe('held');
+    expect(sessionManager.state).toBe('held');
   });
 
   it('also checks the wall clock, because the monotonic clock may stop while the machine sleeps', async () => {
     replica.held = true;
     clock.moveWall(ttlMs);
     await clock.advance(ttlMs / 20);
-    expect(keeper.state).toBe('uncertain');
+    expect(sessionManager.state).toBe('uncertain');
   });
 
   it('is reopened with the next boot number when the swarm has expired it', async () => {
@@ -119,7 +119,7 @@ describe('a session', () => {
     await settled();
     await clock.advance(1);
     expect(states).toEqual(['held', 'opening', 'held']);
-    expect(keeper.held).toBe('self#aa.2');
+    expect(sessionManager.held).toBe('self#aa.2');
   });
 
   it('is reopened as soon as its boot number can be written, however long the disk was full', async () => {
@@ -129,7 +129,7 @@ describe('a session', () => {
     expect(states).toEqual(['held', 'opening']);
     disk.full = false;
     await clock.advance(10_000);
-    expect(keeper.held).toBe('self#aa.2');
+    expect(sessionManager.held).toBe('self#aa.2');
   });
 
   it('publishes a policy that changed while it was being opened', async () => {
@@ -153,9 +153,9 @@ describe('a session', () => {
   });
 
   it('is closed in the log when the machine stops', async () => {
-    await keeper.stop();
+    await sessionManager.stop();
     expect(replica.commands.at(-1)).toEqual({ type: 'session-closed', session: 'self#aa.1' });
-    expect(keeper.state).toBe('closed');
+    expect(sessionManager.state).toBe('closed');
     await clock.advance(2 * ttlMs);
     expect(replica.commands.at(-1)?.type).toBe('session-closed');
   });

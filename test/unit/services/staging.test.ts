@@ -105,7 +105,7 @@ describe('files between submitter and worker', () => {
       clock: systemClock,
       logger: silentLogger,
     });
-  const courier = (): ResultUploader =>
+  const uploader = (): ResultUploader =>
     new ResultUploader({
       replica: new LocalReplica(),
       self: worker,
@@ -246,7 +246,7 @@ describe('files between submitter and worker', () => {
       });
     const delivery = deliveryOf();
     delivery.start();
-    const outputs = await courier().deliver(
+    const outputs = await uploader().deliver(
       work,
       { entries: await filesOf(theirs, { 'deep/one.txt': 'one', 'two.txt': 'two' }), remarks: ['one is no file'] },
       theirs.hold(),
@@ -295,7 +295,7 @@ describe('files between submitter and worker', () => {
     });
     expect(await stranger.offer(work, { entries, remarks: [] }, never)).toBeNull();
     replica.apply({ type: 'tasks-cancelled', job: work.key.job, indices: null, by: 'me', reason: '' });
-    await expect(courier().deliver(work, { entries, remarks: [] }, theirs.hold(), never)).rejects.toMatchObject({
+    await expect(uploader().deliver(work, { entries, remarks: [] }, theirs.hold(), never)).rejects.toMatchObject({
       failure: { message: expect.stringContaining('the attempt has ended') },
     });
     expect(await own.has(entries[0]?.hash ?? work.manifest)).toBe(false);
@@ -306,7 +306,7 @@ describe('files between submitter and worker', () => {
     const asked = runJob(await putManifest(own));
     await records.write(asked.manifest, { folder: root, perTask: false });
     const entries = await filesOf(theirs, { 'a.txt': 'a', '.profile': 'b', '.ssh/rc': 'c' });
-    const outputs = await courier().deliver(asked, { entries, remarks: ['all is well'] }, theirs.hold(), never);
+    const outputs = await uploader().deliver(asked, { entries, remarks: ['all is well'] }, theirs.hold(), never);
     expect(outputs).toMatchObject({ fileCount: 1, bytes: 1 });
     expect(await own.has(entries[1]?.hash ?? asked.manifest)).toBe(false);
     expect((await records.read(asked.manifest))?.remarks).toEqual([
@@ -322,7 +322,7 @@ describe('files between submitter and worker', () => {
     await records.write(asked.manifest, { folder: root, perTask: false });
     // The worker does not accept bulk connections yet.
     const small = await filesOf(theirs, { 'a.txt': 'abc' });
-    await courier().deliver(asked, { entries: small, remarks: [] }, theirs.hold(), never);
+    await uploader().deliver(asked, { entries: small, remarks: [] }, theirs.hold(), never);
     expect([await own.missing(small.map(({ hash }) => hash)), passed]).toEqual([new Set(), [4]]);
     exchangeOf(worker, theirs);
     replica.state().levels.initialize(supportedLevel);
@@ -370,7 +370,7 @@ describe('files between submitter and worker', () => {
     const asked = runJob(await putManifest(own));
     await records.write(asked.manifest, { folder: root, perTask: false });
     const entries = await filesOf(theirs, { 'a.txt': 'a'.repeat(102_400) });
-    const outputs = await courier().deliver(asked, { entries, remarks: [] }, theirs.hold(), never);
+    const outputs = await uploader().deliver(asked, { entries, remarks: [] }, theirs.hold(), never);
     expect(outputs).toMatchObject({ fileCount: 1, bytes: 102_400 });
     const { job } = asked.key;
     expect(said).toEqual([
@@ -379,7 +379,7 @@ describe('files between submitter and worker', () => {
     ]);
     // A blob that is already stored needs no space.
     free = 0;
-    expect(await courier().deliver(asked, { entries, remarks: [] }, theirs.hold(), never)).toEqual(outputs);
+    expect(await uploader().deliver(asked, { entries, remarks: [] }, theirs.hold(), never)).toEqual(outputs);
   });
 
   it('are checked against the worker’s copy of the manifest when the submitter has lost its own', async () => {
@@ -387,7 +387,7 @@ describe('files between submitter and worker', () => {
     exchangeOf(worker, theirs);
     const asked = runJob(await putManifest(theirs));
     const entries = await filesOf(theirs, { 'a.txt': 'a', '.profile': 'b' });
-    const outputs = await courier().deliver(asked, { entries, remarks: [] }, theirs.hold(), never);
+    const outputs = await uploader().deliver(asked, { entries, remarks: [] }, theirs.hold(), never);
     expect(outputs).toMatchObject({ fileCount: 1 });
   });
 

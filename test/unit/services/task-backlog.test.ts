@@ -21,7 +21,7 @@ describe('tasks that wait for a slot', () => {
     backlog = new TaskBacklog({
       clock,
       isLive: () => isLive,
-      roomElsewhere: () => {
+      capacityElsewhere: () => {
         let left = free;
         return () => left-- > 0;
       },

@@ -42,7 +42,7 @@ describe('the executor', () => {
   let replica: LocalReplica;
   let store: ContentStore;
   let programs: FakeProcessRunner;
-  let keeper: SessionManager;
+  let sessionManager: SessionManager;
   let executor: TaskExecutor;
 
   let accepts: AcceptPolicy;
@@ -69,7 +69,7 @@ describe('the executor', () => {
     rest = null;
     hasProgram = true;
     const owner = () => ({ accepts, limits, rest, hasProgram });
-    ({ keeper, executor } = startExecutor({
+    ({ sessionManager, executor } = startExecutor({
       root,
       clock,
       replica,
@@ -358,7 +358,7 @@ describe('the executor', () => {
     rest = { why: 'person' };
     executor.updateSuspension();
     expect([programs.holds, executor.suspendedSlots]).toEqual([[true], 2]);
-    await keeper.announceCapacity();
+    await sessionManager.announceCapacity();
 
     const own = await assign(wide);
     await until('the owner has the slots', () => programs.started.length === 2);

@@ -34,15 +34,15 @@ it('a swarm with mixed versions lists the machines that need an update, until th
     level: 1,
     supports: supportedLevel,
     waitsFor: ['mini', 'studio'],
-    words: `The swarm uses feature level 1 of ${supportedLevel}: the newest features are unavailable until Skein is updated on mini, studio.`,
+    words: 'The newest features are unavailable until Skein is updated on mini, studio.',
   });
   swarm.replica.state().levels.initialize(supportedLevel);
   expect(versionsView(swarm)).toBeNull();
 });
 
-it('an outdated machine reports its version, the feature level of the swarm, and what to do', () => {
+it('an outdated machine reports its version and what to do', () => {
   const notice = outdatedNotice;
   expect(notice).toContain('This machine runs Skein');
-  expect(notice).toContain('the swarm has moved to feature level 3');
+  expect(notice).toContain('is too old for the swarm');
   expect(notice).toContain('Update Skein on this machine');
 });

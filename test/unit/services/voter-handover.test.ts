@@ -53,11 +53,11 @@ const three = [a, b, nodeId('c')];
 
 describe('handing over a seat', () => {
   it('ends when the next configuration has a coordinator, not when the stop-sign is seen', async () => {
-    let looks = 0;
+    let statReader = 0;
     const { peer, clock, said, elapsedMs } = setUp({ voters: three, configId: 1, followed: 1 }, (state) => {
-      looks += 1;
-      if (looks === 2) Object.assign(state, { voters: [b], configId: 2, followed: null });
-      if (looks === 5) state.followed = 2;
+      statReader += 1;
+      if (statReader === 2) Object.assign(state, { voters: [b], configId: 2, followed: null });
+      if (statReader === 5) state.followed = 2;
     });
     expect(await handOverVote(peer, { departure: 'shutdown', withinMs: 2_000, clock })).toBe(true);
     expect(said).toEqual(['shutdown']);

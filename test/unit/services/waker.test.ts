@@ -42,7 +42,7 @@ function household(wake: Partial<NonNullable<MachineAttributes['wake']>> | null 
       connected: () => [...here].filter((node) => node !== self),
       members: () =>
         [ada, ben, cleo, guest].map((id) => ({ id, name: id, role: id === guest ? 'observer' : 'worker' })),
-      factsOf: (node) => (node === ben ? facts : null),
+      attributesOf: (node) => (node === ben ? facts : null),
       absenceOf: () => absence.ben,
       lastSeen: () => seen.ben,
       changed: () => undefined,

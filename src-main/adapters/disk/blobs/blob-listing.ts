@@ -12,7 +12,7 @@ export interface BlobEntry {
   readonly path: string;
   readonly bytes: number;
   /** Disk usage in bytes: even a small file takes a whole block. */
-  readonly room: number;
+  readonly diskBytes: number;
   readonly usedMs: number;
 }
 
@@ -24,8 +24,8 @@ export async function* listBlobs(dir: string): AsyncGenerator<BlobEntry> {
       if (!hashPattern.test(name)) continue;
       const path = join(dir, folder, name);
       const found = await stat(path);
-      const room = Math.max(found.size, found.blocks * blockBytes);
-      yield { hash: contentHash(name), path, bytes: found.size, room, usedMs: found.mtimeMs };
+      const diskBytes = Math.max(found.size, found.blocks * blockBytes);
+      yield { hash: contentHash(name), path, bytes: found.size, diskBytes, usedMs: found.mtimeMs };
     }
   }
 }

@@ -16,8 +16,8 @@ const partialSuffix = '.part';
 const partialMsMax = 3 * 86_400_000;
 
 interface DownloadDependencies {
-  readonly hands: FileWorkerPool;
-  readonly roomFor: (bytes: number) => Promise<void>;
+  readonly workers: FileWorkerPool;
+  readonly ensureSpace: (bytes: number) => Promise<void>;
   /** Moves a complete file into the store. */
   readonly keep: (path: string, content: StoredBlob, digests: Uint8Array) => Promise<void>;
 }
@@ -55,14 +55,14 @@ export class PartialDownloads {
     if (hashOfDigests(digests) !== hash || digests.length !== pieceCount(bytes) * digestBytes)
       return fail('corrupt', msg('disk.hashesMismatch', { hash }), msg('disk.fetchElsewhere'));
     const path = this.#pathOf(hash);
-    const { hands, roomFor } = this.#dependencies;
+    const { workers, ensureSpace } = this.#dependencies;
     const opening =
       this.#open.get(hash) ??
-      roomFor(bytes).then(() =>
+      ensureSpace(bytes).then(() =>
         PartialFile.open(
           { path, bytes, digests },
           {
-            hands,
+            workers,
             keep: (hold) => this.#commit(path, { hash, bytes }, digests, hold),
             closed: () => void this.#open.delete(hash),
           },

@@ -15,7 +15,7 @@ import {
 } from './piece-hashing.ts';
 
 interface PartialFileOwner {
-  readonly hands: FileWorkerPool;
+  readonly workers: FileWorkerPool;
   /** Moves the complete file into the store. */
   readonly keep: (hold?: BlobPin) => Promise<Result<StoredBlob>>;
   readonly closed: () => void;
@@ -120,7 +120,7 @@ export class PartialFile implements IncomingBlob {
     const expected = this.digests.subarray(index * digestBytes, (index + 1) * digestBytes);
     return (
       piece.length === pieceLength(this.bytes, index) &&
-      Buffer.compare(await this.#owner.hands.digest(piece), expected) === 0
+      Buffer.compare(await this.#owner.workers.digest(piece), expected) === 0
     );
   }
 

@@ -28,7 +28,7 @@ export const pieceBuffer = (bytes: number): Uint8Array<SharedArrayBuffer> =>
   new Uint8Array(new SharedArrayBuffer(bytes));
 
 interface DigestOptions {
-  readonly hands: FileWorkerPool;
+  readonly workers: FileWorkerPool;
   readonly signal?: AbortSignal | undefined;
   /** Called with the length of each finished piece. */
   readonly progress?: ((bytes: number) => void) | undefined;
@@ -42,7 +42,7 @@ export async function digestPieces(
   from: FileHandle,
   to: FileHandle | null,
   bytes: number,
-  { hands, signal, progress }: DigestOptions,
+  { workers, signal, progress }: DigestOptions,
 ): Promise<Uint8Array | null> {
   const count = pieceCount(bytes);
   const digests = new Uint8Array(count * digestBytes);
@@ -56,7 +56,7 @@ export async function digestPieces(
       const piece = buffer.subarray(0, pieceLength(bytes, index));
       whole &&= await readWhole(from, piece, index * pieceBytes);
       const [digest] = await Promise.all([
-        hands.digest(piece),
+        workers.digest(piece),
         to === null ? null : writeWhole(to, piece, index * pieceBytes),
       ]);
       digests.set(digest, index * digestBytes);

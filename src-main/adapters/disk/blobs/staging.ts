@@ -27,8 +27,8 @@ const concurrency = 8;
 
 /** The parts of the store that staging uses. */
 export interface StagingStore {
-  readonly hands: FileWorkerPool;
-  readonly looks: FileStatReader;
+  readonly workers: FileWorkerPool;
+  readonly statReader: FileStatReader;
   readonly known: FileHashCache;
   /** Returns a new path for a temporary file. */
   temporary(): string;
@@ -51,7 +51,7 @@ export async function stageFiles(
   if (options.mayMove === true || !isKnown.includes(false)) return stored;
   let changing = [...files.entries()].filter(([index]) => isKnown[index] !== true);
   for (let tries = 1; changing.length > 0; tries++) {
-    const now = await store.looks.stat(changing.map(([, { absolute }]) => absolute));
+    const now = await store.statReader.stat(changing.map(([, { absolute }]) => absolute));
     changing = changing.flatMap(([index, file], nth) => {
       const found = now[nth] ?? null;
       return found !== null && hasSameStat(file, found) ? [] : [[index, { ...file, ...found }]];
@@ -128,7 +128,7 @@ function groupIntoBlobs(
 
 async function stagePacked(files: readonly FileToStore[], store: StagingStore): Promise<readonly StoredFile[]> {
   const path = store.temporary();
-  const packed = await store.hands.run({ type: 'pack', paths: files.map((file) => file.absolute), into: path });
+  const packed = await store.workers.run({ type: 'pack', paths: files.map((file) => file.absolute), into: path });
   const hash = contentHash(packed.hash);
   await store.keep(path, { hash, bytes: packed.bytes.reduce((sum, bytes) => sum + bytes, 0) }, null);
   let at = 0;
@@ -154,7 +154,7 @@ async function stageLarge(
   try {
     const { size } = await from.stat();
     to = own ? null : await open(temporary, 'wx', 0o600);
-    const digests = await digestPieces(from, to, size, { ...options, hands: store.hands });
+    const digests = await digestPieces(from, to, size, { ...options, workers: store.workers });
     if (digests === null)
       throw new FailureError(
         fail('precondition-failed', msg('disk.fileShrank', { path }), msg('disk.tryAgain')).failure,

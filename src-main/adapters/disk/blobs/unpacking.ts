@@ -12,7 +12,7 @@ import type { FileWorkerPool } from './file-worker-pool.ts';
 import type { UnpackEntry } from './file-worker-messages.ts';
 
 interface Sources {
-  readonly hands: FileWorkerPool;
+  readonly workers: FileWorkerPool;
   pathOf(hash: ContentHash): Promise<string | null>;
 }
 
@@ -41,7 +41,7 @@ export async function unpackEntries(
     const { type, bytes, at, mode, modifiedMs } = entry;
     unpacked.push({ type, path: entry.path, source: large ? null : path, at, bytes, mode, modifiedMs });
   }
-  return sources.hands.run({ type: 'unpack', folder, entries: unpacked, isMarked });
+  return sources.workers.run({ type: 'unpack', folder, entries: unpacked, isMarked });
 }
 
 async function copyLarge(from: string, to: string): Promise<void> {

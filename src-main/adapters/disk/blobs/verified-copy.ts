@@ -66,10 +66,10 @@ export async function writeAndHash(
 }
 
 /** Whether a file's bytes hash to the given blob hash. Rejects with system errors. */
-export async function fileMatchesHash(path: string, name: ContentHash, hands: FileWorkerPool): Promise<boolean> {
+export async function fileMatchesHash(path: string, name: ContentHash, workers: FileWorkerPool): Promise<boolean> {
   await using file = await open(toFsPath(path), 'r');
   const { size } = await file.stat();
-  const digests = size > pieceBytes ? await digestPieces(file, null, size, { hands }) : null;
+  const digests = size > pieceBytes ? await digestPieces(file, null, size, { workers }) : null;
   if (digests !== null && hashOfDigests(digests) === name) return true;
   // Earlier versions hash large blobs like small ones, with a single SHA-256.
   const hash = createHash('sha256');
@@ -78,7 +78,7 @@ export async function fileMatchesHash(path: string, name: ContentHash, hands: Fi
 }
 
 interface CopyOut {
-  readonly hands: FileWorkerPool;
+  readonly workers: FileWorkerPool;
   readonly digestsEnding: string;
   /** The blob was verified recently, so a piece-hashed blob is not hashed again. */
   readonly isChecked: boolean;
@@ -89,13 +89,13 @@ export async function copyBlobOut(
   stored: string,
   hash: ContentHash,
   to: string | Buffer,
-  { hands, digestsEnding, isChecked }: CopyOut,
+  { workers, digestsEnding, isChecked }: CopyOut,
 ): Promise<boolean> {
   const isPieced = await access(`${stored}${digestsEnding}`).then(
     () => true,
     () => false,
   );
-  if (isPieced) return copyPieced(stored, to, isChecked ? null : { hash, hands });
+  if (isPieced) return copyPieced(stored, to, isChecked ? null : { hash, workers });
   const whole = await writeAndHash(readFileChunks(stored), to);
   await syncFileData(to);
   return whole.hash === hash;
@@ -110,7 +110,7 @@ export async function syncFileData(path: string | Buffer): Promise<void> {
 async function copyPieced(
   stored: string,
   to: string | Buffer,
-  check: { readonly hash: ContentHash; readonly hands: FileWorkerPool } | null,
+  check: { readonly hash: ContentHash; readonly workers: FileWorkerPool } | null,
 ): Promise<boolean> {
   await copyFile(stored, to, constants.COPYFILE_FICLONE);
   await using file = await open(to, 'r+');

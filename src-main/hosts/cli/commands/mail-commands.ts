@@ -140,7 +140,7 @@ interface ReaderState {
   readonly box: string;
   readonly isFollowing: boolean;
   readonly output: ConfirmedOutput;
-  restMs: number;
+  backoffMs: number;
   hasWaited: boolean;
   /** The id of the last handled message. That message is redelivered if a restart interrupted its confirmation. */
   handled: number | null;
@@ -149,13 +149,13 @@ interface ReaderState {
 function read(context: CliContext, { follow }: { readonly follow?: boolean }, box: string): Promise<number> {
   return withConfirmedOutput(context, async (output) => {
     const isFollowing = follow === true;
-    const state: ReaderState = { box, isFollowing, output, restMs: retryMs, hasWaited: false, handled: null };
+    const state: ReaderState = { box, isFollowing, output, backoffMs: retryMs, hasWaited: false, handled: null };
     if (!isFollowing) return readMessages(context, (await context.node()).client, state, output.signal);
     return acrossRestarts(context, output.signal, async (client, signal) => {
       while ((await readMessages(context, client, state, signal)) === exitCodes.error) {
         // Read the message again after the delay, since it may have been removed meanwhile.
-        await pause(state.restMs, undefined, { signal });
-        state.restMs = Math.min(2 * state.restMs, retryMsMax);
+        await pause(state.backoffMs, undefined, { signal });
+        state.backoffMs = Math.min(2 * state.backoffMs, retryMsMax);
       }
       return undefined;
     });
@@ -190,7 +190,7 @@ async function readMessages(
       state.handled = next.id;
     }
     await client.mail.confirm({ id: next.id });
-    state.restMs = retryMs;
+    state.backoffMs = retryMs;
   }
   return undefined;
 }

@@ -23,7 +23,7 @@ import { sortedNaturally } from './natural-order.ts';
 import { expandPathPattern, nameOutsidePaths, pathWithin } from './path-matching.ts';
 
 export interface FileSelectionOptions {
-  readonly looks: FileStatReader;
+  readonly statReader: FileStatReader;
   /** The absolute folder that patterns are relative to. */
   readonly cwd: string;
   /** Whether a matched folder is selected with everything below it. */
@@ -65,7 +65,7 @@ export async function selectFiles(
   patterns: readonly string[],
   options: FileSelectionOptions,
 ): Promise<Result<FileSelection>> {
-  const { looks, cwd, foldersWhole, filesMax, inputs } = options;
+  const { statReader, cwd, foldersWhole, filesMax, inputs } = options;
   const entries = new Map<string, SelectedEntry>();
   const remarks: string[] = [];
   let reading = cwd;
@@ -84,7 +84,7 @@ export async function selectFiles(
           roots.delete(absolute);
         }
     const walk: WalkOptions = {
-      looks,
+      statReader,
       besides: new Map(foldersWhole ? [...roots.values()].map(({ real, path }) => [real, path]) : []),
       filesOnly: !foldersWhole,
       within,
@@ -102,7 +102,7 @@ export async function selectFiles(
       reading = absolute;
       const path = pathBelow(roots, absolute);
       if (entries.has(path) || isBehindSymlink(path, entries)) continue;
-      const [found = null] = await looks.stat([absolute]);
+      const [found = null] = await statReader.stat([absolute]);
       const real = join((await realPath(dirname(absolute))) ?? dirname(absolute), basename(absolute));
       await selectRoot({ real, path, found }, walk, () => inputs?.rulesIn(absolute) ?? null);
     }
@@ -185,7 +185,7 @@ async function selectRoot({ real, path, found }: Root, walk: WalkOptions, rulesO
 /** Returns the roots by absolute path, omitting matches inside a folder that is selected whole. */
 async function resolveRoots(
   matches: ReadonlySet<string>,
-  { looks, cwd, foldersWhole, byName = false }: FileSelectionOptions,
+  { statReader, cwd, foldersWhole, byName = false }: FileSelectionOptions,
 ): Promise<Map<string, Root>> {
   const insideOf = (path: string): string | null => (path === cwd ? '' : pathWithin(cwd, path));
   const insides = new Map([...matches].map((path) => [path, byName ? null : insideOf(path)]));
@@ -197,7 +197,7 @@ async function resolveRoots(
   const folders = new Map<string, string>();
   const roots = new Map<string, Root>();
   const chosen = [...matches].filter((absolute) => !foldersWhole || !hasMatchedAncestor(absolute, matches));
-  const found = await looks.stat(chosen);
+  const found = await statReader.stat(chosen);
   for (const [at, absolute] of chosen.entries()) {
     const folder = dirname(absolute);
     const real = folders.get(folder) ?? (await realPath(folder)) ?? folder;

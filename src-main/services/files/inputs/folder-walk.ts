@@ -27,7 +27,7 @@ export interface SelectedTree {
 }
 
 export interface WalkOptions {
-  readonly looks: FileStatReader;
+  readonly statReader: FileStatReader;
   /** The other selected roots, from real path to path in the task's folder. A symlink into one of them stays a symlink. */
   readonly besides: ReadonlyMap<string, string>;
   readonly take: (entry: SelectedEntry) => void;
@@ -61,7 +61,7 @@ async function followLink(
   options: WalkOptions,
   rulesOf: IgnoreRulesProvider,
 ): Promise<void> {
-  const [found] = await options.looks.stat([target]);
+  const [found] = await options.statReader.stat([target]);
   if (found?.type === 'file') options.take(toSelectedFile(link.path, target, found));
   else if (found?.type === 'folder' && options.filesOnly) return;
   else if (found?.type !== 'folder') options.remark(msg('files.specialFile', { path: readableName(link.path) }));
@@ -110,7 +110,7 @@ async function walkFolder(
   tree: SelectedTree,
   { folder, path, rulesOf }: { readonly folder: string; readonly path: string; readonly rulesOf: IgnoreRulesProvider },
   options: WalkOptions,
-  listing = options.looks.list(folder, options.listingMax()),
+  listing = options.statReader.list(folder, options.listingMax()),
 ): Promise<void> {
   const listed = await listing;
   const rules = rulesOf(folder, listed.names);
@@ -128,7 +128,7 @@ async function walkFolder(
   const prefetched = new Map<string, typeof listing>();
   const prefetch = (): void => {
     for (const next of folders.splice(0, prefetchFoldersMax - prefetched.size)) {
-      const prefetchedListing = options.looks.list(next, options.listingMax());
+      const prefetchedListing = options.statReader.list(next, options.listingMax());
       // The error surfaces when the walk awaits this listing.
       prefetchedListing.catch(() => undefined);
       prefetched.set(next, prefetchedListing);

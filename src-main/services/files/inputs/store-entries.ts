@@ -28,11 +28,11 @@ export interface StoreEntriesOptions extends StagingOptions {
  */
 export async function waitForEntriesToSettle(
   entries: readonly SelectedEntry[],
-  looks: FileStatReader,
+  statReader: FileStatReader,
   unfinished: (path: string) => void,
   isWatched: (file: SelectedFile) => boolean = () => true,
 ): Promise<readonly SelectedEntry[]> {
-  const statAll: FileStatReader['stat'] = (paths) => looks.stat(paths).catch(() => []);
+  const statAll: FileStatReader['stat'] = (paths) => statReader.stat(paths).catch(() => []);
   const refreshed = async (some: readonly SelectedFile[]): Promise<readonly SelectedFile[]> => {
     const found = await statAll(some.map(({ absolute }) => absolute));
     return some.map((file, at) =>
@@ -87,7 +87,7 @@ async function storePlain(
   for (const file of files) {
     if (signal?.aborted === true) throw new FailureError({ code: 'cancelled', message: msg('disk.readingCancelled') });
     staged.push(stagedFile(file, unwrapResult(await store.putFile(file.absolute, hold))));
-    const [now] = await store.looks.stat([file.absolute]);
+    const [now] = await store.statReader.stat([file.absolute]);
     if (now?.modifiedMs !== file.modifiedMs || now.bytes !== file.bytes) onUnstableFile?.(file.absolute);
   }
   return staged;

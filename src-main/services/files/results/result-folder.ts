@@ -23,7 +23,7 @@ import { withLinkFallback } from '../manifests/symlink-fallback.ts';
 export interface ResultSource {
   readonly store: ContentStore;
   /** Locks by path, so that a destination cannot change between checking it and writing it. */
-  readonly turns: KeyedMutex;
+  readonly mutex: KeyedMutex;
   /** The user-facing name of the results' producer: `job 81`, `task 81.3`. */
   readonly from: string;
   /** Whether results replace existing files. */
@@ -115,7 +115,7 @@ export class ResultFolder {
       const [entry] = group;
       if (entry?.type === 'folder') made.push({ path: await this.#ensureFolder(this.#sanitize(entry.path)), entry });
       else
-        await this.#source.turns.runAll(group.map(lockKeyOf), () =>
+        await this.#source.mutex.runAll(group.map(lockKeyOf), () =>
           entry?.type === 'link' ? this.#placeLink(entry) : this.#placeFiles(filesOf(group)),
         );
     }
@@ -142,7 +142,7 @@ export class ResultFolder {
     const { store } = this.#source;
     const destinations: { readonly file: StagedFile; readonly spot: Destination }[] = [];
     for (const file of files) destinations.push({ file, spot: await this.#destinationOf(file) });
-    const found = await store.looks.stat(destinations.map(({ spot: destination }) => destination.wanted));
+    const found = await store.statReader.stat(destinations.map(({ spot: destination }) => destination.wanted));
     const isClear = ({ spot: destination }: (typeof destinations)[number], at: number): boolean =>
       found[at] === null && !destination.isTaken;
     const { umask } = this.#source;

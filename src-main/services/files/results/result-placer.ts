@@ -67,7 +67,7 @@ export class ResultPlacer {
     const own = await this.ownFolder(job, task);
     const folder = new ResultFolder(job.record.folder, {
       store: this.#store,
-      turns: this.#locks,
+      mutex: this.#locks,
       from,
       overwrite: job.record.overwrite === true,
       isUnnamed: job.spec.createdFiles === true,

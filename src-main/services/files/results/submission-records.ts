@@ -47,7 +47,7 @@ export interface SubmissionHistory extends SubmissionRecord {
   /** Attempts whose outputs have been written to their folder. */
   readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
   /** Attempts for which a message was sent to the `resultsTo` queue. */
-  readonly told: ReadonlySet<string>;
+  readonly published: ReadonlySet<string>;
   /** Sentences for the user about where outputs were placed. */
   readonly remarks: readonly string[];
   /** Whether the job had ended when the log was last checked. Failed tasks may still be rerun. */
@@ -72,13 +72,13 @@ interface LiveHistory extends SubmissionRecord {
   /** For each attempt, the file offset of the line with its result list. */
   readonly received: AttemptNumberMap;
   readonly delivered: AttemptNumberMap;
-  readonly told: Set<string>;
+  readonly published: Set<string>;
   readonly remarks: string[];
   ended: boolean;
 }
 
 const remarkPrefix = 'remark ';
-const toldPrefix = 'told ';
+const publishedPrefix = 'told ';
 const requestSuffix = '.asked';
 /** The most remarks shown about one job's results. */
 export const remarksMax = 20;
@@ -167,9 +167,9 @@ export class SubmissionRecords {
 
   /** Not synced: losing this event in a crash only repeats a queue message, which is deduplicated by its key. */
   async recordNotified(manifest: ContentHash, names: readonly string[]): Promise<void> {
-    await this.#append(manifest, toldPrefix + names.join(' '), false);
-    const told = (await this.#historyOf(manifest))?.told;
-    for (const name of names) told?.add(name);
+    await this.#append(manifest, publishedPrefix + names.join(' '), false);
+    const published = (await this.#historyOf(manifest))?.published;
+    for (const name of names) published?.add(name);
   }
 
   /** Records each remark once, up to `remarksMax`: a hundred thousand tasks may all make the same remark. */
@@ -245,7 +245,7 @@ const newHistory = (record: SubmissionRecord): LiveHistory => ({
   ...{
     received: new AttemptNumberMap(),
     delivered: new AttemptNumberMap(),
-    told: new Set(),
+    published: new Set(),
     remarks: [],
     ended: false,
   },
@@ -276,8 +276,8 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
   if (delivered !== undefined) history.delivered.set(delivered);
   const remark = event.startsWith(remarkPrefix) ? parseJson(event.slice(remarkPrefix.length)) : null;
   if (typeof remark === 'string') history.remarks.push(remark);
-  if (event.startsWith(toldPrefix))
-    for (const name of event.slice(toldPrefix.length).split(' ')) history.told.add(name);
+  if (event.startsWith(publishedPrefix))
+    for (const name of event.slice(publishedPrefix.length).split(' ')) history.published.add(name);
   if (event === 'ended' || event === 'open') history.ended = event === 'ended';
 }
 

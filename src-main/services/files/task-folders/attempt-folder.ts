@@ -79,11 +79,11 @@ export async function storeOutputs(
 ): Promise<Result<StoredOutputs>> {
   const limit = level >= manyResultsLevel ? outputFilesMax : legacyOutputFilesMax;
   const closed: string[] = [];
-  const looks = withPermissionRepair(store.looks, (path) => closed.push(path));
+  const statReader = withPermissionRepair(store.statReader, (path) => closed.push(path));
   // Input files do not count towards the limit.
   const filesMax = limit + inputs.length;
   const options = {
-    looks,
+    statReader,
     cwd: folder.work,
     foldersWhole: true,
     filesMax,
@@ -142,17 +142,17 @@ export async function storeCreatedFiles(
  * A process may make its own folders unreadable, so try `chmod` first. A folder that stays unreadable is reported to
  * `closed` and treated as empty.
  */
-function withPermissionRepair(looks: FileStatReader, closed: (folder: string) => void): FileStatReader {
+function withPermissionRepair(statReader: FileStatReader, closed: (folder: string) => void): FileStatReader {
   const onAccessDenied = (otherwise: () => ReturnType<FileStatReader['list']>) => (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EACCES' && error.code !== 'EPERM') throw error;
     return otherwise();
   };
   return {
-    stat: (paths) => looks.stat(paths),
+    stat: (paths) => statReader.stat(paths),
     list: (folder, limit) =>
-      looks
+      statReader
         .list(folder, limit)
-        .catch(onAccessDenied(() => chmod(toFsPath(folder), 0o700).then(() => looks.list(folder, limit))))
+        .catch(onAccessDenied(() => chmod(toFsPath(folder), 0o700).then(() => statReader.list(folder, limit))))
         .catch(
           onAccessDenied(() => {
             closed(folder);

@@ -12,14 +12,14 @@ const assignMs = 3_000;
 interface ConsensusStoreOptions {
   readonly stores: JobStores;
   readonly log: Pick<Replica, 'state' | 'propose' | 'onEvent'> & { status(): Pick<ReplicaStatus, 'coordinator'> };
-  readonly keeper: Pick<SessionManager, 'session' | 'held' | 'onState'>;
+  readonly sessionManager: Pick<SessionManager, 'session' | 'held' | 'onState'>;
   /** Proposes assignments in the coordinator's own name. */
   readonly assign: (assignments: readonly Assignment[]) => void;
   readonly clock: Clock;
 }
 
 /** Wraps the consensus log as a `JobStore` and adds it to `stores`. */
-export function addConsensusStore({ stores, log, keeper, assign, clock }: ConsensusStoreOptions): JobStore {
+export function addConsensusStore({ stores, log, sessionManager, assign, clock }: ConsensusStoreOptions): JobStore {
   let answer: ((result: CommandResult) => void) | null = null;
   const store: JobStore = {
     owner: null,
@@ -30,9 +30,9 @@ export function addConsensusStore({ stores, log, keeper, assign, clock }: Consen
       return log.status().coordinator;
     },
     get session() {
-      return keeper.session;
+      return sessionManager.session;
     },
-    holdsLease: (session) => keeper.held === session,
+    holdsLease: (session) => sessionManager.held === session,
     propose: (command, options) => {
       if (command.type !== 'tasks-assigned') return log.propose(command, options);
       return new Promise((resolve) => {
@@ -46,7 +46,7 @@ export function addConsensusStore({ stores, log, keeper, assign, clock }: Consen
     },
   };
   stores.add(store);
-  keeper.onState(() => stores.emit({ type: 'contact-changed' }, store));
+  sessionManager.onState(() => stores.emit({ type: 'contact-changed' }, store));
   log.onEvent((event) => {
     if (event.type === 'coordinator-changed') stores.emit({ type: 'contact-changed' }, store);
     if (event.type === 'applied' || event.type === 'state-replaced') stores.emit(event, store);

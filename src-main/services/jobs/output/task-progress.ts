@@ -38,7 +38,7 @@ interface LocalTask {
 
 /** The polling state of one local task. */
 interface PollState {
-  looks: number;
+  polls: number;
   /** The start of each stream by path, cached once the stream is long enough. */
   readonly begins: Map<string, string>;
   printed: ProgressReport | null;
@@ -66,7 +66,7 @@ export class TaskProgress {
 
   /** Starts polling a task's progress. Returns a function that stops it. */
   follow(task: LocalTask): () => void {
-    this.#local.set(task, { looks: 0, begins: new Map(), printed: null });
+    this.#local.set(task, { polls: 0, begins: new Map(), printed: null });
     this.#cancel ??= this.#options.clock.setTimer(pollMs, () => void this.#poll());
     return () => void this.#local.delete(task);
   }
@@ -110,7 +110,7 @@ export class TaskProgress {
    * found stays until there is a new one.
    */
   async #scanOutput({ folder, argv }: LocalTask, state: PollState): Promise<ProgressReport | null> {
-    if (++state.looks % pollsPerOutputScan !== 0) return state.printed;
+    if (++state.polls % pollsPerOutputScan !== 0) return state.printed;
     for (const path of [folder.stderr, folder.stdout]) {
       const end = await this.#readTail(path, tailBytes);
       if (end === '') continue;

@@ -8,15 +8,15 @@ import {
   type TaskResources,
 } from '../../../core/tasks/task-resources.ts';
 
-/** This machine's resources for all tasks (`all`), and the part that other members' tasks may use (`lent`). */
+/** This machine's resources for all tasks (`all`), and the part that other members' tasks may use (`shared`). */
 export interface ResourceLimits {
   readonly all: TaskResources;
-  readonly lent: TaskResources;
+  readonly shared: TaskResources;
 }
 
 interface Waiter {
   readonly takes: TaskResources;
-  readonly isGuest: boolean;
+  readonly isForeign: boolean;
   readonly start: () => void;
 }
 
@@ -44,11 +44,11 @@ export class ResourceLimiter {
 
   async use<Value>(
     takes: TaskResources,
-    isGuest: boolean,
+    isForeign: boolean,
     signal: AbortSignal,
     work: () => Promise<Value>,
   ): Promise<Value> {
-    await this.#acquire(takes, isGuest, signal);
+    await this.#acquire(takes, isForeign, signal);
     try {
       return await work();
     } finally {
@@ -68,7 +68,7 @@ export class ResourceLimiter {
     this.#used = addResources(this.#used, takes);
   }
 
-  #acquire(takes: TaskResources, isGuest: boolean, signal: AbortSignal): Promise<void> {
+  #acquire(takes: TaskResources, isForeign: boolean, signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) {
         reject(new FailureError(fail('cancelled', msg('run.cancelledBeforeStart')).failure));
@@ -80,7 +80,7 @@ export class ResourceLimiter {
       };
       const entry: Waiter = {
         takes,
-        isGuest,
+        isForeign,
         start: () => {
           signal.removeEventListener('abort', leave);
           resolve();
@@ -95,11 +95,11 @@ export class ResourceLimiter {
   #admit(): void {
     let isSharedPartFull = false;
     for (const next of this.#waiting) {
-      if (next.isGuest && isSharedPartFull) continue;
-      const { all, lent } = this.#limits();
+      if (next.isForeign && isSharedPartFull) continue;
+      const { all, shared } = this.#limits();
       const isAlone = this.#used.slots <= 0;
       if (!isAlone && !fitsCapacity(all, this.#used, next.takes)) return;
-      if (!isAlone && next.isGuest && !fitsCapacity(lent, this.#used, next.takes)) {
+      if (!isAlone && next.isForeign && !fitsCapacity(shared, this.#used, next.takes)) {
         isSharedPartFull = true;
         continue;
       }

@@ -25,7 +25,7 @@ export interface TaskBacklogOptions {
   /** Whether the attempt is still open in the log. */
   readonly isLive: (key: AttemptKey) => boolean;
   /** Returns a predicate for whether another machine has capacity for a task and would otherwise stay idle. */
-  readonly roomElsewhere: () => (key: AttemptKey) => boolean;
+  readonly capacityElsewhere: () => (key: AttemptKey) => boolean;
 }
 
 interface QueuedTask {
@@ -73,12 +73,12 @@ export class TaskBacklog {
   }
 
   #returnOverdue(): void {
-    const { clock, isLive, roomElsewhere } = this.#options;
+    const { clock, isLive, capacityElsewhere } = this.#options;
     // Until the log records the returned tasks, the capacity that they will take elsewhere still looks free.
     this.#returned = this.#returned.filter(isLive);
     const [first] = this.#waiting;
     if (first === undefined || clock.now() - first.since < queueTimeMaxMs || this.#returned.length > 0) return;
-    const hasCapacity = roomElsewhere();
+    const hasCapacity = capacityElsewhere();
     for (const { key, leave } of [...this.#waiting].reverse()) {
       if (!hasCapacity(key)) continue;
       this.#returned.push(key);

@@ -74,7 +74,7 @@ export interface TaskExecutorOptions {
   readonly hasProgram: ExecutableCheck;
   readonly programPath: ExecutableResolver;
   readonly versionOf: ExecutableVersionProbe;
-  readonly courier: ResultUploader;
+  readonly uploader: ResultUploader;
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly inputs: Pick<StdinStreams, 'of'>;
   readonly clock: Clock;
@@ -85,7 +85,7 @@ export interface TaskExecutorOptions {
   readonly policy: () => { readonly accepts: AcceptPolicy; readonly limits: AcceptLimits; readonly slots: number };
   /** Why this machine is unavailable for other members' tasks: the last known value. The next function checks afresh. */
   readonly rest: () => Unavailability | null;
-  readonly lookAtRest: () => Promise<Unavailability | null>;
+  readonly checkAvailability: () => Promise<Unavailability | null>;
   /** The submitter's current role; null if it is no longer a member. */
   readonly roleOf: (node: NodeId) => Role | null;
 
@@ -117,16 +117,16 @@ export class TaskExecutor {
     this.#capacity = new ResourceLimiter(() => {
       const { slots, limits } = options.policy();
       const all = machineCapacity(slots, replica.state().inventory.attributesOf(options.self));
-      return { all, lent: sharedCapacity(all, limits) };
+      return { all, shared: sharedCapacity(all, limits) };
     });
     this.#suspender = new TaskSuspender({
-      ...{ clock, room: this.#capacity, rest: options.rest },
+      ...{ clock, limiter: this.#capacity, rest: options.rest },
       mayGoElsewhere: ({ key }) => this.#capacityElsewhere()(key),
     });
     this.#backlog = new TaskBacklog({
       clock,
       isLive: (key) => isAttemptOpen({ state: replica.state() }, key),
-      roomElsewhere: () => capacityForQueuedTasks(options.view, options.self),
+      capacityElsewhere: () => capacityForQueuedTasks(options.view, options.self),
     });
     this.#signatures = new JobSignatures(options.swarm, () => replica.state().tasks.jobs());
     this.#ended = new AttemptFolderRetention(
@@ -239,9 +239,9 @@ export class TaskExecutor {
   #runnerForOthers({ spec }: AttemptWork, folder: AttemptFolder): Pick<ProcessRunner, 'start'> {
     const { policy, runner, confinement, programPath } = this.#options;
     const { limits } = policy();
-    const lent = withSharingLimits(confinement.isOn ? confinement.wrapRunner(runner, folder) : runner, limits);
+    const shared = withSharingLimits(confinement.isOn ? confinement.wrapRunner(runner, folder) : runner, limits);
     // A job that sets its own variables only gets here if the owner approved everything it does.
-    return restrictsCommands(limits) && setsNoEnv({ spec }) ? installedOnlyRunner(lent, programPath) : lent;
+    return restrictsCommands(limits) && setsNoEnv({ spec }) ? installedOnlyRunner(shared, programPath) : shared;
   }
 
   /**
@@ -262,7 +262,7 @@ export class TaskExecutor {
       confinement,
       hasProgram,
       versionOf,
-      courier,
+      uploader,
       replica,
       lostLocks,
       attemptsHome,
@@ -281,7 +281,7 @@ export class TaskExecutor {
       refusal: (manifest, item) =>
         this.#rejectionReason(work, isOwn ? undefined : taskParameters(work.spec, manifest, item)),
       rest: async () =>
-        work.submitter === self ? null : this.#unavailableReason(work, await this.#options.lookAtRest()),
+        work.submitter === self ? null : this.#unavailableReason(work, await this.#options.checkAvailability()),
       trackProcess: (program, argv) => {
         const isPrivate = work.spec.private === true;
         const endFollowing = progress.follow({ key: work.key, folder, argv, isPrivate });
@@ -335,7 +335,7 @@ export class TaskExecutor {
         };
         return this.#capacity.use(resourcesPerTask(of.spec), !isOwn, signal, begin).finally(endWait);
       },
-      deliver: (of, files, hold, signal) => courier.deliver(of, files, hold, signal),
+      deliver: (of, files, hold, signal) => uploader.deliver(of, files, hold, signal),
       streamedStdin: (of, signal) => this.#options.inputs.of(of, signal),
       progressed,
     };

@@ -13,7 +13,7 @@ const pollMs = 15_000;
 
 export interface TaskSuspenderOptions {
   readonly clock: Clock;
-  readonly room: ResourceLimiter;
+  readonly limiter: ResourceLimiter;
   readonly rest: () => Unavailability | null;
   /** Whether another machine has capacity for the task now. */
   readonly mayGoElsewhere: (work: AttemptWork) => boolean;
@@ -54,21 +54,21 @@ export class TaskSuspender {
     this.#tasks.add(task);
     this.update();
     return () => {
-      if (task.heldAt !== null) this.#options.room.reclaim(releasedShare(work));
+      if (task.heldAt !== null) this.#options.limiter.reclaim(releasedShare(work));
       this.#tasks.delete(task);
     };
   }
 
   /** Called when the machine's availability may have changed. */
   update(): void {
-    const { room, clock, rest } = this.#options;
+    const { limiter, clock, rest } = this.#options;
     const isUnavailable = rest() !== null;
     for (const task of this.#tasks) {
       if (isUnavailable === (task.heldAt !== null)) continue;
       task.program.hold(isUnavailable);
       task.heldAt = isUnavailable ? clock.now() : null;
-      if (isUnavailable) room.release(releasedShare(task.work));
-      else room.reclaim(releasedShare(task.work));
+      if (isUnavailable) limiter.release(releasedShare(task.work));
+      else limiter.reclaim(releasedShare(task.work));
     }
     if (isUnavailable && this.#tasks.size > 0) this.#cancelPoll ??= clock.setTimer(pollMs, () => this.#evictOverdue());
   }

@@ -50,7 +50,7 @@ export function previewQueueMessages(
 
 export interface ClaimedMessagesDependencies {
   readonly replica: Replica;
-  readonly keeper: SessionManager;
+  readonly sessionManager: SessionManager;
   readonly ownLocks: ExclusiveLocks;
   readonly store: ContentStore;
   readonly largeBodies: LargeMessageBodies;
@@ -68,8 +68,8 @@ export async function withClaimedMessages<Value>(
 ): Promise<Value> {
   if (each.type !== 'messages') return submit(null);
   if (stdin !== undefined) throw new FailureError(fail('bad-input', msg('submit.messageIsStdin')).failure);
-  const { replica, keeper, store } = peer;
-  const session = keeper.held;
+  const { replica, sessionManager, store } = peer;
+  const session = sessionManager.held;
   if (session === null) throw new FailureError(fail('no-coordinator', msg('submit.notConnectedYet')).failure);
   const claimed = { queue: queueName(each.queue), session, claim: `job:${randomUUID()}` };
   const hold = store.hold();

@@ -72,9 +72,9 @@ export class CommandPathResolver {
   }
 
   async #findInside(path: string): Promise<Lookup> {
-    const { cwd, looks } = this.#options;
+    const { cwd, statReader } = this.#options;
     const real = await realPath(join(cwd, path)).catch(() => null);
-    const [found] = real === null ? [] : await looks.stat([real]).catch(() => []);
+    const [found] = real === null ? [] : await statReader.stat([real]).catch(() => []);
     if (real === null || (found?.type !== 'file' && found?.type !== 'folder')) return null;
     if (found.type === 'folder') return { path, reason: 'folder' };
     this.#realCwd ??= realPath(cwd);

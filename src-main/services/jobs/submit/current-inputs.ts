@@ -108,7 +108,7 @@ export async function withCurrentList(peer: ResultsPeer, submission: CheckedSubm
   const gathered = (await gatheredFiles(peer, upstream)).find((file) => file.path === path);
   if (gathered !== undefined) return { ...submission, list: { ...list, path: gathered.absolute } };
   const real = await realPath(resolve(cwd, list.path)).catch(() => null);
-  const [found] = real === null ? [] : await peer.store.looks.stat([real]);
+  const [found] = real === null ? [] : await peer.store.statReader.stat([real]);
   if (real === null || found?.type !== 'file') return submission;
   const current = (await UpstreamOverlay.of(peer, upstream, [])).resolve(toSelectedFile(path, real, found), 'path');
   return typeof current === 'object' ? { ...submission, list: { ...list, path: current.absolute } } : submission;

@@ -10,7 +10,7 @@ import { inputWarnings } from './input-warnings.ts';
 import { formatNameList } from './format-name-list.ts';
 
 export interface InputOptions extends Pick<CheckedSubmission, 'exclude' | 'gitignore'> {
-  readonly looks: FileStatReader;
+  readonly statReader: FileStatReader;
   /** The submission's working directory, as an absolute path. */
   readonly cwd: string;
 }
@@ -19,12 +19,12 @@ export interface InputOptions extends Pick<CheckedSubmission, 'exclude' | 'gitig
 export async function selectInputs(
   patterns: readonly string[],
   use: 'shared' | 'each',
-  { looks, cwd, ...exclusions }: InputOptions,
+  { statReader, cwd, ...exclusions }: InputOptions,
 ): Promise<FileSelection> {
   if (patterns.length === 0 && use === 'shared') return { entries: [], remarks: [] };
   const inputs = new InputPatterns(cwd, exclusions);
   const isShared = use === 'shared';
-  const options = { looks, cwd, inputs, filesMax: tasksPerJobMax, foldersWhole: isShared, mayBeEmpty: isShared };
+  const options = { statReader, cwd, inputs, filesMax: tasksPerJobMax, foldersWhole: isShared, mayBeEmpty: isShared };
   const { entries, remarks } = unwrapResult(await selectFiles(patterns, options));
   const excluded = isShared ? [] : [...inputs.excluded].map((path) => pathWithin(cwd, path) ?? path).sort();
   return {

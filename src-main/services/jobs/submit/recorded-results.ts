@@ -133,7 +133,7 @@ export async function locateResult(
   const { job, task, entry, name, target } = result;
   const from = formatProducer(job, task);
   const candidates = [conflictName(target, from, 2), conflictName(target, from), target];
-  const stats = await store.looks.stat(candidates).catch(() => []);
+  const stats = await store.statReader.stat(candidates).catch(() => []);
   const files = candidates.flatMap((path, at) =>
     stats[at]?.type === 'file' ? toSelectedFile(name, path, stats[at]) : [],
   );

@@ -167,7 +167,7 @@ class UpToDateCheck {
 
   async #fileAt(name: string): Promise<SelectedFile | null> {
     const absolute = join(this.#folder, name);
-    const [found] = await this.#peer.store.looks.stat([absolute]).catch(() => []);
+    const [found] = await this.#peer.store.statReader.stat([absolute]).catch(() => []);
     return found?.type === 'file' ? toSelectedFile(name, absolute, found) : null;
   }
 }

@@ -110,7 +110,7 @@ export async function planSubmission(
   const folder = resolve(cwd, submission.outputFolder ?? '.');
   const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
   if (folderFailure !== null) throw new FailureError(folderFailure);
-  const selecting = { looks: statCache, cwd, exclude: submission.exclude, gitignore: submission.gitignore };
+  const selecting = { statReader: statCache, cwd, exclude: submission.exclude, gitignore: submission.gitignore };
   const shared = await selectInputs(submission.inputs, 'shared', selecting);
   const long = longListOf(submission.each);
   const { items: elements, remarks } =
@@ -178,7 +178,7 @@ export async function storePlan(
     // Standard input is a copy that the command line has just finished.
     const isWatched = ({ path }: SelectedFile): boolean => plan.awaitsWriters && path !== stdinStagingPath;
     return storeEntries(
-      await waitForEntriesToSettle(entries, store.looks, storing.onUnstableFile, isWatched),
+      await waitForEntriesToSettle(entries, store.statReader, storing.onUnstableFile, isWatched),
       store,
       storing,
     );

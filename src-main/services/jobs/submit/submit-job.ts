@@ -181,7 +181,7 @@ export async function planFor(
   );
   const whole = await planSubmission(
     submission,
-    peer.store.looks,
+    peer.store.statReader,
     (text) => resolveMember(peer.membership, text),
     messages,
     results,

@@ -112,12 +112,12 @@ describe('a segment journal on a full disk', () => {
       let asked = 0;
       disk.fault = (change, number) =>
         room || number < at || change.type !== 'write' ? null : { code: 'ENOSPC', bytesTaken: 5 };
-      const makeRoom = (): Promise<boolean> => {
+      const freeSpace = (): Promise<boolean> => {
         asked += 1;
         room = true;
         return Promise.resolve(true);
       };
-      const opened = await openJournal(dir, { files: disk, lockPath: null, segmentBytesMax, makeRoom });
+      const opened = await openJournal(dir, { files: disk, lockPath: null, segmentBytesMax, freeSpace });
       if (!opened.ok) {
         expect(opened.failure.code).toBe('disk-full');
         continue;
@@ -149,7 +149,7 @@ describe('a segment journal on a full disk', () => {
   it('never retries a failed sync', async () => {
     const disk = new MemoryDisk();
     let syncs = 0;
-    const opened = await openJournal(dir, { files: disk, lockPath: null, makeRoom: () => Promise.resolve(true) });
+    const opened = await openJournal(dir, { files: disk, lockPath: null, freeSpace: () => Promise.resolve(true) });
     if (!opened.ok) throw new Error(opened.failure.message);
     disk.fault = (change) => {
       if (change.type !== 'sync') return null;

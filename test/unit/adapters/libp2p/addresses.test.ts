@@ -87,20 +87,20 @@ describe('the address book', () => {
   const { id } = createSigner();
 
   it('never evicts a pinned address, or the one that worked last', () => {
-    const book = new AddressBook();
-    book.pin(id, '/dns/desk/tcp/1');
-    book.confirm(id, `/ip6zone/eth0/ip6/fe80::1/tcp/1/p2p/${id}`);
-    for (let host = 1; host <= 100; host++) book.add(id, [`/ip4/10.0.0.${host}/tcp/1`]);
-    expect(book.of(id).slice(0, 2)).toEqual(['/ip6/fe80::1/tcp/1', '/ip4/10.0.0.100/tcp/1']);
-    expect(book.of(id).slice(16)).toEqual(['/dns/desk/tcp/1']);
+    const addressBook = new AddressBook();
+    addressBook.pin(id, '/dns/desk/tcp/1');
+    addressBook.confirm(id, `/ip6zone/eth0/ip6/fe80::1/tcp/1/p2p/${id}`);
+    for (let host = 1; host <= 100; host++) addressBook.add(id, [`/ip4/10.0.0.${host}/tcp/1`]);
+    expect(addressBook.of(id).slice(0, 2)).toEqual(['/ip6/fe80::1/tcp/1', '/ip4/10.0.0.100/tcp/1']);
+    expect(addressBook.of(id).slice(16)).toEqual(['/dns/desk/tcp/1']);
   });
 
   it('accepts only dialable addresses from whatever a peer sends', () => {
     const documents = fc.oneof(fc.jsonValue(), fc.record({ [id]: fc.array(fc.oneof(noise, fc.jsonValue())) }));
     const dialable = fc.property(documents, (document) => {
-      const book = new AddressBook();
-      for (const [peer, list] of parseAddressLists(document)) book.add(peer, list);
-      expect(book.all().map(parseMultiaddr)).not.toContain(null);
+      const addressBook = new AddressBook();
+      for (const [peer, list] of parseAddressLists(document)) addressBook.add(peer, list);
+      expect(addressBook.all().map(parseMultiaddr)).not.toContain(null);
     });
     fc.assert(dialable, seeded);
   });

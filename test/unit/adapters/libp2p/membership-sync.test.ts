@@ -42,7 +42,7 @@ function machines(count: number, links: (from: number, to: number) => boolean): 
     const membership = unwrapResult(decodeMembership(set.encode()));
     const sync = new MembershipSync({
       membership,
-      book: new AddressBook(),
+      addressBook: new AddressBook(),
       frames: {
         self: signer.id,
         connected: () => others,

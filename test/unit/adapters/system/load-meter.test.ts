@@ -16,14 +16,14 @@ test('I/O wait counts as neither busy nor idle, as in os.cpus()', () => {
 });
 
 test('load is measured since the last sample, and stays within bounds when cores go offline', () => {
-  const looks = [
+  const statReader = [
     { busy: 900, all: 1_000 },
     { busy: 950, all: 1_200 },
     { busy: 950, all: 1_200 },
     { busy: 500, all: 600 },
     { busy: 900, all: 700 },
   ];
-  const load = loadMeter(() => looks.shift() ?? { busy: 0, all: 0 });
+  const load = loadMeter(() => statReader.shift() ?? { busy: 0, all: 0 });
   expect([load(), load(), load(), load()]).toEqual([0.25, 0, 0, 1]);
 });
 

@@ -64,7 +64,7 @@ describe('the coordinator of a large swarm', () => {
       cluster.input(asker, { type: 'requested', requests: [put(asker, sequence)] });
       cluster.until(() => cluster.at(asker).committed === before + sequence, 10);
     }
-    cluster.until(() => cluster.at(bystander).committed === before + 20, lanTiming.crowdNewsMs + 5);
+    cluster.until(() => cluster.at(bystander).committed === before + 20, lanTiming.learnerBatchMs + 5);
     expect(heard.get(bystander)).toBeLessThanOrEqual(3);
   });
 
@@ -189,7 +189,7 @@ describe('the coordinator of a large swarm', () => {
     for (let sequence = 2; sequence <= 5; sequence++) {
       cluster.advance(2_500);
       renew(cluster, other, sequence);
-      cluster.advance(2 * lanTiming.crowdNewsMs);
+      cluster.advance(2 * lanTiming.learnerBatchMs);
       expect(cluster.at(other).outstandingCount).toBe(0);
     }
   });

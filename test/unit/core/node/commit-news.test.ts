@@ -25,10 +25,10 @@ describe('the notification that an entry is chosen', () => {
     const { cluster, coordinator, first, second, heartbeats } = settled();
     const before = cluster.at(coordinator).committed;
     cluster.input(first, { type: 'requested', requests: [put(first, 1)] });
-    cluster.until(() => cluster.at(first).committed > before, lanTiming.commitNewsMs / 2);
+    cluster.until(() => cluster.at(first).committed > before, lanTiming.commitNoticeMs / 2);
     expect(heartbeats).toEqual([first]);
     expect(cluster.at(second).committed).toBe(before);
-    cluster.until(() => cluster.at(second).committed > before, lanTiming.commitNewsMs + 5);
+    cluster.until(() => cluster.at(second).committed > before, lanTiming.commitNoticeMs + 5);
   });
 
   it('is not sent immediately for a mere session renewal', () => {
@@ -36,9 +36,9 @@ describe('the notification that an entry is chosen', () => {
     const before = cluster.at(coordinator).committed;
     const renewed = { type: 'session-renewed', session: sessionId(`${first}#i1.1`), renewal: 1 } as const;
     cluster.input(first, { type: 'requested', requests: [{ ...put(first, 1), command: renewed }] });
-    cluster.until(() => cluster.at(coordinator).committed > before, lanTiming.commitNewsMs / 2);
+    cluster.until(() => cluster.at(coordinator).committed > before, lanTiming.commitNoticeMs / 2);
     expect(heartbeats).toEqual([]);
-    cluster.until(() => cluster.at(first).committed > before, lanTiming.commitNewsMs + 5);
+    cluster.until(() => cluster.at(first).committed > before, lanTiming.commitNoticeMs + 5);
   });
 
   it('needs no extra message while entries follow one another', () => {
@@ -51,6 +51,6 @@ describe('the notification that an entry is chosen', () => {
     // The first notification timer fires meanwhile, causing one round for all entries rather than one per entry.
     expect(heartbeats.length).toBeLessThan(20);
     const last = cluster.at(coordinator).committed;
-    cluster.until(() => cluster.ids.every((id) => cluster.at(id).committed === last), lanTiming.commitNewsMs + 5);
+    cluster.until(() => cluster.ids.every((id) => cluster.at(id).committed === last), lanTiming.commitNoticeMs + 5);
   });
 });

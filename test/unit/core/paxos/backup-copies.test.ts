@@ -65,6 +65,6 @@ describe('one voter and a durable learner', () => {
     pair.learner.tryToLead(pair.now, 0);
     pair.settle();
     expect(pair.learner.phase).toBe('idle');
-    expect(pair.learner.hasSeat).toBe(false);
+    expect(pair.learner.isVoter).toBe(false);
   });
 });

@@ -90,17 +90,17 @@ describe('the coordinator of three voters', () => {
 
   it('sends an entry to one other voter immediately and to the third a little later', () => {
     const { cluster, accepts, write, others } = busy();
-    cluster.advance(lanTiming.commitNewsMs + 5);
+    cluster.advance(lanTiming.commitNoticeMs + 5);
     accepts.clear();
     write();
     expect([...accepts.values()]).toEqual([1]);
-    cluster.advance(lanTiming.commitNewsMs + 5);
+    cluster.advance(lanTiming.commitNoticeMs + 5);
     expect(others.map((node) => accepts.get(node))).toEqual([1, 1]);
   });
 
   it('falls back to the third voter after that short wait when the other one is gone', () => {
     const { cluster, coordinator, accepts, write, others } = busy();
-    cluster.advance(lanTiming.commitNewsMs + 5);
+    cluster.advance(lanTiming.commitNoticeMs + 5);
     accepts.clear();
     write();
     const [hurried] = accepts.keys();
@@ -110,9 +110,9 @@ describe('the coordinator of three voters', () => {
       write();
       return cluster.now - from;
     });
-    expect(Math.max(...took)).toBeLessThan(2 * lanTiming.commitNewsMs);
+    expect(Math.max(...took)).toBeLessThan(2 * lanTiming.commitNoticeMs);
     // From now on all voters are sent the accept immediately.
-    expect(took[2]).toBeLessThan(lanTiming.commitNewsMs);
+    expect(took[2]).toBeLessThan(lanTiming.commitNoticeMs);
     expect(others.filter((node) => cluster.at(node).committed + 2 >= cluster.at(coordinator).committed)).toHaveLength(
       1,
     );
@@ -120,12 +120,12 @@ describe('the coordinator of three voters', () => {
 
   it('does not skip a voter on which a client is waiting for the log', () => {
     const { cluster, coordinator, accepts, write, others } = busy();
-    cluster.advance(lanTiming.commitNewsMs + 5);
+    cluster.advance(lanTiming.commitNoticeMs + 5);
     accepts.clear();
     write();
     const spared = others.find((node) => !accepts.has(node)) ?? coordinator;
     const before = cluster.at(spared).committed;
     cluster.input(spared, { type: 'requested', requests: [put(spared, 1)] });
-    cluster.until(() => cluster.at(spared).committed > before + 1, lanTiming.commitNewsMs / 2);
+    cluster.until(() => cluster.at(spared).committed > before + 1, lanTiming.commitNoticeMs / 2);
   });
 });

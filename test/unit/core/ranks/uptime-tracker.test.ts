@@ -49,12 +49,12 @@ describe('the uptime tracker', () => {
 
   it('returns a record to persist once an hour', () => {
     const evidence = new UptimeTracker(self);
-    const looks = Array.from({ length: 18 }, (_, look) =>
+    const statReader = Array.from({ length: 18 }, (_, look) =>
       evidence.sample(instant(look * 10 * minuteMs), wallTime(epoch + look * 10 * minuteMs), [present]),
     );
     // The first sample only starts the wait for connections.
-    expect(looks.flatMap((kept, look) => (kept === null ? [] : [look]))).toEqual([1, 6, 12]);
-    expect(looks[12]?.met.map(({ node }) => node)).toEqual([self, present]);
+    expect(statReader.flatMap((kept, look) => (kept === null ? [] : [look]))).toEqual([1, 6, 12]);
+    expect(statReader[12]?.met.map(({ node }) => node)).toEqual([self, present]);
   });
 
   it('survives a restart, counting downtime as sleep', () => {

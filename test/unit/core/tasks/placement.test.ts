@@ -259,18 +259,18 @@ describe('place', () => {
     for (let at = 0; at < 500; at++) log.open(`m${at}`, 20);
     log.submit(10_000);
     const view = viewOf(log);
-    let looks = 0;
+    let statReader = 0;
     const workers = view.workers.map((worker) => ({
       ...worker,
       get slots() {
-        looks += 1;
+        statReader += 1;
         return worker.slots;
       },
     }));
     expect(placeTasks({ ...view, workers }, 10_000).assignments).toHaveLength(10_000);
     // A full scan would need 5,000,000 reads. Reads are counted because timing would depend on this machine's other
     // load.
-    expect(looks).toBeLessThan(300_000);
+    expect(statReader).toBeLessThan(300_000);
   });
 });
 
